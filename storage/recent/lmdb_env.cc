@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <condition_variable>
 #include <cstdio>
 #include <cstring>
 #include <map>
@@ -44,7 +45,18 @@ constexpr size_t kReserveStepBytes = size_t{1} << 20;
 /// LMDB demands one open handle per environment and process, whoever asks: so this is process-wide.
 struct EnvRegistry {
   std::mutex mutex;
-  std::map<std::string, std::weak_ptr<LmdbEnv>> open;
+  std::map<std::string, std::weak_ptr<LmdbEnv>> open;  // expired: it is about to be closed
+  std::condition_variable closed;
+
+  /// Null: it is not open. One that is on its way out is waited for: closing it would take the
+  /// file locks of its successor along, and with them what protects that one's readers.
+  std::shared_ptr<LmdbEnv> Find(const std::string& identity, std::unique_lock<std::mutex>& lock) {
+    for (auto known = open.find(identity); known != open.end(); known = open.find(identity)) {
+      if (auto found = known->second.lock()) return found;
+      closed.wait(lock);
+    }
+    return nullptr;
+  }
 };
 
 EnvRegistry& Registry() {
@@ -122,17 +134,15 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
     return ErrnoStatus(errno, "create " + folder);
   }
   EnvRegistry& registry = Registry();
-  std::lock_guard lock(registry.mutex);
+  std::unique_lock lock(registry.mutex);
   ASSIGN_OR_RETURN(std::string identity, FileIdentity(folder));
-  auto known = registry.open.find(identity);
-  if (known != registry.open.end()) {
-    if (auto found = known->second.lock()) {
-      if (options.writable && !found->writable()) {
-        return FailedPrecondition("open {}: this process has it open for reading only", folder);
-      }
-      if (found->faulted()) return Unavailable("open {}: a page cannot be read", folder);
-      return found;
+  if (auto found = registry.Find(identity, lock)) {
+    lock.unlock();  // this may have become its last owner
+    if (options.writable && !found->writable()) {
+      return FailedPrecondition("open {}: this process has it open for reading only", folder);
     }
+    if (found->faulted()) return Unavailable("open {}: a page cannot be read", folder);
+    return found;
   }
   std::shared_ptr<LmdbEnv> env(new LmdbEnv(folder, options));
   if (int code = mdb_env_create(&env->env_)) return LmdbStatus(code, "create environment");
@@ -180,6 +190,7 @@ LmdbEnv::~LmdbEnv() {
   }
   range_.Clear();
   mdb_env_close(env_);
+  registry.closed.notify_all();
 }
 
 int LmdbEnv::OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, unsigned* table) {
