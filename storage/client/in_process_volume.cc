@@ -217,11 +217,10 @@ void InProcessVolume::Drain() {
 
 size_t InProcessVolume::StaleReads() const {
   std::lock_guard lock(state_->storing);
-  const std::shared_ptr<LmdbEnv> recent = state_->recent->env();
-  std::vector<LmdbEnv*> envs = state_->base->envs();
-  envs.push_back(recent.get());
+  auto envs = state_->base->Envs();
+  envs.push_back(state_->recent->env());
   size_t stale = 0;
-  for (LmdbEnv* env : envs) {
+  for (const auto& env : envs) {
     const size_t newest = env->last_txn_id();
     for (const LmdbReader& reader : env->Readers()) stale += reader.txn_id < newest ? 1 : 0;
   }

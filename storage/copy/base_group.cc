@@ -23,6 +23,7 @@ constexpr std::string_view kGroupStateKey = "state";
 constexpr std::string_view kDeadKey = "dead";
 constexpr size_t kReserveBytesMin = size_t{1} << 20;
 constexpr size_t kReserveBytesMax = size_t{16} << 20;
+constexpr size_t kLmdbPageBytes = 4096;
 constexpr size_t kSpareBytesMin = size_t{4} << 20;
 constexpr unsigned kTablesOfAGroup = 4;  // made one a transaction, then the state
 
@@ -44,28 +45,6 @@ bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key)
   return false;
 }
 
-/// A read-only LMDB transaction for the length of one call.
-class ShortRead {
- public:
-  static StatusOr<ShortRead> Begin(LmdbEnv& env) {
-    ShortRead read;
-    if (int code = GuardedMapCall(
-            [&] { return mdb_txn_begin(env.get(), nullptr, MDB_RDONLY, &read.txn_); })) {
-      return LmdbStatus(code, "begin read of " + env.folder());
-    }
-    return read;
-  }
-  ShortRead(ShortRead&& other) noexcept : txn_(std::exchange(other.txn_, nullptr)) {}
-  ~ShortRead() {
-    if (txn_ != nullptr) mdb_txn_abort(txn_);
-  }
-  MDB_txn* get() const { return txn_; }
-
- private:
-  ShortRead() = default;
-  MDB_txn* txn_ = nullptr;
-};
-
 Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
                        const std::vector<DroppedPrefix>& dead) {
   for (const DroppedPrefix& dropped : dead) {
@@ -80,15 +59,6 @@ Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
 }
 
 }  // namespace
-
-StatusOr<GroupTables> GroupTables::Open(LmdbEnv& env) {
-  GroupTables tables;
-  ASSIGN_OR_RETURN(tables.rows, env.OpenTable("rows", KeyOrder::kBytes));
-  ASSIGN_OR_RETURN(tables.history, env.OpenTable("history", KeyOrder::kVersioned));
-  ASSIGN_OR_RETURN(tables.tombstones, env.OpenTable("tombstones", KeyOrder::kBytes));
-  ASSIGN_OR_RETURN(tables.meta, env.OpenTable("meta", KeyOrder::kBytes));
-  return tables;
-}
 
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
   MDB_val key = GroupVal(kGroupStateKey), value;
@@ -107,19 +77,20 @@ StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
 StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, GroupId id,
                                                      const Uuid& volume, size_t map_bytes,
                                                      bool sync_later) {
-  std::unique_ptr<BaseGroup> group(new BaseGroup);
   LmdbOptions options;
   options.writable = true;
   options.map_bytes = map_bytes;
   options.max_tables = kTablesOfAGroup;
   options.sync_later = sync_later;
-  ASSIGN_OR_RETURN(group->env_, LmdbEnv::Open(folder, options));
+  ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(folder, options));
+  options.sync_later = false;
+  std::unique_ptr<BaseGroup> group(new BaseGroup(env, options));
   // What was made here before is there: what is not is damage, not to be made anew.
-  const bool made_before = group->env_->last_txn_id() > kTablesOfAGroup;
-  auto tables = GroupTables::Open(*group->env_);
+  const bool made_before = env->last_txn_id() > kTablesOfAGroup;
+  auto tables = GroupTables::Open(*env);
   if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", folder);
   ASSIGN_OR_RETURN(group->tables_, std::move(tables));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*group->env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, group->BeginWrite());
   auto state = ReadGroupState(txn.get(), group->tables_);
   if (state.ok()) {
     group->state_ = *state;
@@ -136,16 +107,40 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, 
   } else {
     return state.status();
   }
-  ASSIGN_OR_RETURN(const ShortRead read, ShortRead::Begin(*group->env_));
-  RETURN_IF_ERROR(group->NoteUntrimmed(read.get(), kMaxLsn));
+  ASSIGN_OR_RETURN(const auto read, group->BeginRead());
+  RETURN_IF_ERROR(group->NoteUntrimmed(read->get(), kMaxLsn));
   group->applied_.store(group->state_.applied);
   group->floor_.store(group->state_.floor);
   return group;
 }
 
+StatusOr<std::unique_ptr<LmdbReadTxn>> BaseGroup::BeginRead() const {
+  ASSIGN_OR_RETURN(auto env, Env());
+  return LmdbReadTxn::Begin(std::move(env));
+}
+
+StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
+  ASSIGN_OR_RETURN(auto env, Env());
+  return LmdbWriteTxn::Begin(std::move(env));
+}
+
 /// LMDB writes to the file, not through the map: without room a commit fails, and no more.
-Status BaseGroup::Reserve() {
-  return env_->Reserve(std::clamp(env_->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax));
+Status BaseGroup::MakeRoom() {
+  ASSIGN_OR_RETURN(const auto env, Env());
+  env->ClearDeadReaders();  // of killed computes: they keep freed pages from being used again
+  return env->Reserve(std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax));
+}
+
+/// LMDB does not tell how many pages it copied: about one an entry at most, and none twice.
+Status BaseGroup::LimitMemory(size_t changed_entries) {
+  ASSIGN_OR_RETURN(auto env, Env());
+  memory_bytes_ =
+      std::max(memory_bytes_, std::min(changed_entries * kLmdbPageBytes, env->used_bytes()));
+  if (memory_bytes_ <= memory_bytes_max_) return OkStatus();
+  memory_bytes_ = 0;
+  env.reset();
+  env_.CloseWhenUnused();
+  return Env().status();  // here, so that the home thread need not
 }
 
 Status BaseGroup::NoteUntrimmed(MDB_txn* txn, Lsn history) {
@@ -167,10 +162,8 @@ Status BaseGroup::StoreState(MDB_txn* txn, const GroupState& state) {
 
 StatusOr<std::unique_ptr<GroupDrain>> BaseGroup::BeginDrain(Lsn to, const DrainFloors& floors) {
   CHECK_GE(to, applied());
-  env_->ClearDeadReaders();  // of killed computes: they would keep freed pages from being used
-                             // again
-  RETURN_IF_ERROR(Reserve());
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  RETURN_IF_ERROR(MakeRoom());
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   std::unique_ptr<GroupDrain> drain(
       new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kDrain, to, floors));
   RETURN_IF_ERROR(drain->OpenCursors());
@@ -178,11 +171,11 @@ StatusOr<std::unique_ptr<GroupDrain>> BaseGroup::BeginDrain(Lsn to, const DrainF
 }
 
 StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* value) {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
   KeyBuffer stored;
   stored.SetStored(user_key);
   MDB_val key = GroupVal(stored.view()), found;
-  int code = GuardedGet(read.get(), tables_.rows, &key, &found);
+  int code = GuardedGet(read->get(), tables_.rows, &key, &found);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
   std::string_view bytes = GroupView(found);
@@ -276,10 +269,10 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
 }
 
 StatusOr<uint64_t> BaseGroup::Hash(uint64_t before) {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
   uint64_t hash = before;
   RETURN_IF_ERROR(
-      VisitRows(read.get(), tables_, "", end_,
+      VisitRows(read->get(), tables_, "", end_,
                 [&](std::string_view key, std::string_view value, Lsn lsn) -> StatusOr<bool> {
                   uint64_t number = lsn.value();
                   hash = Checksum64(key, hash);
@@ -291,13 +284,13 @@ StatusOr<uint64_t> BaseGroup::Hash(uint64_t before) {
 }
 
 Status BaseGroup::Verify() {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
-  return GroupCheck(read.get(), tables_, end_).Step(SIZE_MAX).status();
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return GroupCheck(read->get(), tables_, end_).Step(SIZE_MAX).status();
 }
 
 StatusOr<size_t> BaseGroup::Bytes() {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
-  return GroupBytes(read.get(), tables_);
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return GroupBytes(read->get(), tables_);
 }
 
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
@@ -312,9 +305,9 @@ StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
 }
 
 Status BaseGroup::BeginAsPartOf(const BaseGroup& from) {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(from.env()));
-  ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read.get(), from.tables()));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(const auto read, from.BeginRead());
+  ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, dead));
   RETURN_IF_ERROR(NoteUntrimmed(txn.get(), kMaxLsn));
   GroupState state = state_;
@@ -327,7 +320,7 @@ Status BaseGroup::BeginAsPartOf(const BaseGroup& from) {
 Status BaseGroup::RaiseFloor(Lsn to) {
   CHECK_LE(to, applied());
   if (state_.floor >= to.value()) return OkStatus();
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   GroupState state = state_;
   state.floor = to.value();
   return Commit(std::move(txn), state);
@@ -335,9 +328,9 @@ Status BaseGroup::RaiseFloor(Lsn to) {
 
 Status BaseGroup::LookBeyondEnd() {
   if (end_.empty()) return OkStatus();
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
   MDB_cursor* cursor = nullptr;
-  if (int code = GuardedCursorOpen(read.get(), tables_.rows, &cursor))
+  if (int code = GuardedCursorOpen(read->get(), tables_.rows, &cursor))
     return LmdbStatus(code, "open rows");
   MDB_val key = GroupVal(end_), value;
   const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
@@ -348,13 +341,13 @@ Status BaseGroup::LookBeyondEnd() {
 }
 
 StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn.get(), tables_.rows, &cursor))
     return LmdbStatus(code, "open rows");
   int code = MDB_SUCCESS;
-  size_t cut = 0;
-  while (code == MDB_SUCCESS && cut < bytes) {
+  size_t cut = 0, entries = 0;
+  for (; code == MDB_SUCCESS && cut < bytes; ++entries) {
     MDB_val key = GroupVal(end_), value;
     code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
     if (code != MDB_SUCCESS) break;
@@ -367,14 +360,17 @@ StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
   state.map_changes = map_changes_;
   RETURN_IF_ERROR(Commit(std::move(txn), state));
   needs_cut_.store(code == MDB_SUCCESS);
+  RETURN_IF_ERROR(LimitMemory(entries));
   return cut;
 }
 
 Status BaseGroup::FinishAsPart() {
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   GroupState state = state_;
   state.flags &= ~kGroupIncomplete;
-  return Commit(std::move(txn), state);
+  RETURN_IF_ERROR(Commit(std::move(txn), state));
+  ASSIGN_OR_RETURN(const auto env, Env());
+  return env->SyncFromNowOn();
 }
 
 /// The last change of a transaction.
@@ -388,27 +384,30 @@ Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
 }
 
 StatusOr<size_t> BaseGroup::SpareBytes() {
+  ASSIGN_OR_RETURN(const auto env, Env());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
-  ASSIGN_OR_RETURN(const size_t allocated, AllocatedBytes(*env_));
+  ASSIGN_OR_RETURN(const size_t allocated, AllocatedBytes(*env));
   return allocated > used ? allocated - used : 0;
 }
 
 Status BaseGroup::WeighFile() {
+  ASSIGN_OR_RETURN(const auto env, Env());
   ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
   spare_kept_ = std::min(spare_kept_, spare);
   if (!has_spare() && spare > spare_kept_ + std::max(kSpareBytesMin, used / 2))
-    spare_since_.store(env_->last_txn_id());
+    spare_since_.store(env->last_txn_id());
   return OkStatus();
 }
 
 Status BaseGroup::GiveSpareBack() {
+  ASSIGN_OR_RETURN(const auto env, Env());
   const size_t last = spare_since_.load();
-  while (env_->last_txn_id() < last + 2) {
-    ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  while (env->last_txn_id() < last + 2) {
+    ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
     RETURN_IF_ERROR(Commit(std::move(txn), state_));
   }
-  ASSIGN_OR_RETURN(const auto freed_later, PunchFreePages(env_, last));
+  ASSIGN_OR_RETURN(const auto freed_later, PunchFreePages(env, last));
   if (!freed_later.has_value()) return OkStatus();
   spare_since_.store(0);
   ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
@@ -417,8 +416,8 @@ Status BaseGroup::GiveSpareBack() {
 }
 
 Status BaseGroup::CheckPages(std::string_view begin, std::string_view end) const {
-  ASSIGN_OR_RETURN(ShortRead read, ShortRead::Begin(*env_));
-  return CheckLmdbTree(*env_, read.get(), "rows", begin, end);
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return CheckLmdbTree(read->env(), read->get(), "rows", begin, end);
 }
 
 Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const {
@@ -440,8 +439,8 @@ Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_v
 Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
                               const std::vector<ImportedRow>& rows) {
   RETURN_IF_ERROR(CheckPages(begin, end));
-  RETURN_IF_ERROR(Reserve());
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  RETURN_IF_ERROR(MakeRoom());
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(RemoveRows(txn.get(), begin, end));
   std::unique_ptr<GroupDrain> drain(
       new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kMend, kMaxLsn, DrainFloors()));

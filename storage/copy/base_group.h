@@ -33,8 +33,8 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "storage/copy/group_env.h"
 #include "storage/copy/stretch.h"
-#include "storage/recent/lmdb_env.h"
 
 namespace sixfold::storage {
 
@@ -64,15 +64,6 @@ struct GroupState {
 };
 static_assert(sizeof(GroupState) == 64);
 
-struct GroupTables {
-  unsigned rows = 0;
-  unsigned history = 0;
-  unsigned tombstones = 0;
-  unsigned meta = 0;
-
-  static StatusOr<GroupTables> Open(LmdbEnv& env);
-};
-
 /// Reads "state"; NotFound in a fresh environment.
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
 
@@ -88,7 +79,7 @@ class GroupDrain;
 class BaseGroup {
  public:
   /// Opens the group, or creates it empty at LSN 0. Several syncs; with `sync_later` (of a new one
-  /// that nobody would miss) none is before SyncFromNowOn() of its environment.
+  /// that nobody would miss) none is before FinishAsPart().
   static StatusOr<std::unique_ptr<BaseGroup>> Open(const std::string& folder, GroupId id,
                                                    const Uuid& volume, size_t map_bytes,
                                                    bool sync_later = false);
@@ -99,6 +90,10 @@ class BaseGroup {
     map_changes_ = map_changes;
     end_ = end;
   }
+  /// What LMDB may keep of the memory that its transactions took (group_env.h).
+  void set_memory_bytes_max(size_t bytes) { memory_bytes_max_ = bytes; }
+  /// After a transaction that put or removed so many entries: sees to that limit.
+  Status LimitMemory(size_t changed_entries);
   /// Keys end before it; "": no end.
   const std::string& end() const { return end_; }
   /// Serves no snapshot below `to`, which is applied, any more. In turn with drains.
@@ -128,9 +123,11 @@ class BaseGroup {
   Status BeginAsPartOf(const BaseGroup& from);
   Status FinishAsPart();
   /// Asks the file system for room before a transaction, in proportion to what the group has.
-  Status Reserve();
-  LmdbEnv& env() const { return *env_; }
-  const std::shared_ptr<LmdbEnv>& shared_env() const { return env_; }
+  Status MakeRoom();
+  /// Not to be kept longer than it is used. Errors, also of transactions: GroupEnv::Use's.
+  StatusOr<std::shared_ptr<LmdbEnv>> Env() const { return env_.Use(); }
+  StatusOr<std::unique_ptr<LmdbReadTxn>> BeginRead() const;
+  StatusOr<LmdbWriteTxn> BeginWrite();
   const GroupTables& tables() const { return tables_; }
 
   /// Begins a drain to `to`; feed keys ascending, then Finish.
@@ -162,7 +159,8 @@ class BaseGroup {
 
  private:
   friend class GroupDrain;
-  BaseGroup() = default;
+  BaseGroup(std::shared_ptr<LmdbEnv> env, const LmdbOptions& options)
+      : env_(std::move(env), options) {}
 
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
@@ -171,7 +169,9 @@ class BaseGroup {
   Status NoteUntrimmed(MDB_txn* txn, Lsn history);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
 
-  std::shared_ptr<LmdbEnv> env_;
+  mutable GroupEnv env_;
+  size_t memory_bytes_ = 0;  // that LMDB keeps, at most
+  size_t memory_bytes_max_ = SIZE_MAX;
   GroupTables tables_;
   GroupState state_;
   uint64_t map_changes_ = 0;

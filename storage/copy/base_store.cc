@@ -85,8 +85,10 @@ Status BaseStore::FindGone() {
 }
 
 void BaseStore::PlaceGroups() {
-  for (size_t i = 0; i < groups_.size(); ++i)
+  for (size_t i = 0; i < groups_.size(); ++i) {
     groups_[i]->SetPlace(map_.changes(), map_.group(i).end);
+    groups_[i]->set_memory_bytes_max(options_.memory_bytes / groups_.size());
+  }
 }
 
 Status BaseStore::Wipe(const std::string& folder) {
@@ -234,13 +236,11 @@ StatusOr<std::vector<uint64_t>> BaseStore::BytesOfGroups() const {
   return bytes;
 }
 
-void BaseStore::ClearDeadReaders() {
-  for (const auto& group : groups_) group->env().ClearDeadReaders();
-}
-
-std::vector<LmdbEnv*> BaseStore::envs() const {
-  std::vector<LmdbEnv*> envs;
-  for (const auto& group : groups_) envs.push_back(&group->env());
+std::vector<std::shared_ptr<LmdbEnv>> BaseStore::Envs() const {
+  std::vector<std::shared_ptr<LmdbEnv>> envs;
+  for (const auto& group : groups_) {
+    if (auto env = group->Env(); env.ok()) envs.push_back(std::move(*env));
+  }
   return envs;
 }
 

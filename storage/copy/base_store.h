@@ -34,7 +34,8 @@ struct BaseOptions {
   // Of each group: address space, of which a process has 128 TiB for all of them. Far beyond the
   // largest limit that a group may have, so that one that waits for its split goes on growing.
   size_t map_bytes = size_t{64} << 30;
-  std::vector<std::string> split_keys;  // of a new base: where its groups are cut
+  size_t memory_bytes = size_t{512} << 20;  // that all groups together keep between drains
+  std::vector<std::string> split_keys;      // of a new base: where its groups are cut
 };
 
 class BaseExport;
@@ -101,9 +102,8 @@ class BaseStore {
   /// Reads all of it; not OK where anything is damaged (BaseGroup::Verify).
   Status Verify() const;
   StatusOr<uint64_t> Bytes() const;
-  void ClearDeadReaders();
-  /// The groups' environments.
-  std::vector<LmdbEnv*> envs() const;
+  /// The groups' environments, but for those that cannot be opened.
+  std::vector<std::shared_ptr<LmdbEnv>> Envs() const;
 
   /// All rows as of the LSN it says, while drains go on.
   StatusOr<std::unique_ptr<BaseExport>> Export() const;

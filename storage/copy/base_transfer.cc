@@ -24,7 +24,7 @@ StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export() const {
   out->map_ = map_;
   out->lsn_ = kMaxLsn;
   for (const auto& group : groups_) {
-    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(group->shared_env()));
+    ASSIGN_OR_RETURN(auto txn, group->BeginRead());
     ASSIGN_OR_RETURN(GroupState state, ReadGroupState(txn->get(), group->tables()));
     out->lsn_ = std::min(out->lsn_, Lsn(state.applied));
     out->txns_.push_back(std::move(txn));

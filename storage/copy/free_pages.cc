@@ -79,7 +79,7 @@ StatusOr<std::vector<bool>> FreePagesOf(LmdbReadTxn& read, size_t pages) {
 
 StatusOr<std::optional<size_t>> PunchFreePages(const std::shared_ptr<LmdbEnv>& env, size_t last) {
   // What its next write transaction may overwrite, nobody needs: LMDB's own rule.
-  ASSIGN_OR_RETURN(const LmdbWriteTxn lock, LmdbWriteTxn::Begin(*env));
+  ASSIGN_OR_RETURN(const LmdbWriteTxn lock, LmdbWriteTxn::Begin(env));
   if (last + 1 >= mdb_txn_id(lock.get())) return std::nullopt;
   for (const LmdbReader& reader : env->Readers()) {
     if (reader.txn_id <= last) return std::nullopt;

@@ -7,9 +7,9 @@ namespace sixfold::storage {
 
 StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts) {
   constexpr size_t kKeysAPart = 64;  // what lies between them differs in size, by a factor of two
-  ASSIGN_OR_RETURN(const auto read, LmdbReadTxn::Begin(group.shared_env()));
+  ASSIGN_OR_RETURN(const auto read, group.BeginRead());
   ASSIGN_OR_RETURN(const auto keys,
-                   KeysAcross(group.env(), read->get(), "rows", kKeysAPart * parts));
+                   KeysAcross(read->env(), read->get(), "rows", kKeysAPart * parts));
   std::vector<std::string> cuts;
   for (size_t part = 1; part < parts; ++part) {
     const size_t before = part * (keys.size() + 1) / parts;

@@ -397,6 +397,8 @@ StatusOr<DrainResult> GroupDrain::Finish() {
   }
   mdb_cursor_close(std::exchange(rows_, nullptr));
   RETURN_IF_ERROR(group_.Commit(std::move(txn_), state));
+  RETURN_IF_ERROR(
+      group_.LimitMemory(result_.rows_written + result_.history_written + result_.trimmed));
   return result_;
 }
 

@@ -24,9 +24,9 @@ std::string_view CopyView(const MDB_val& val) {
 class CopySlice {
  public:
   static StatusOr<CopySlice> Begin(const BaseGroup& from, BaseGroup& to) {
-    RETURN_IF_ERROR(to.Reserve());
-    ASSIGN_OR_RETURN(auto read, LmdbReadTxn::Begin(from.shared_env()));
-    ASSIGN_OR_RETURN(LmdbWriteTxn write, LmdbWriteTxn::Begin(to.env()));
+    RETURN_IF_ERROR(to.MakeRoom());
+    ASSIGN_OR_RETURN(auto read, from.BeginRead());
+    ASSIGN_OR_RETURN(LmdbWriteTxn write, to.BeginWrite());
     CopySlice slice(from, to, std::move(read), std::move(write));
     if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().rows, &slice.rows_))
       return LmdbStatus(code, "regroup: open rows");
@@ -74,7 +74,10 @@ class CopySlice {
     *complete = true;
     return copied;
   }
-  Status Commit() { return write_.Commit(); }
+  Status Commit() {
+    RETURN_IF_ERROR(write_.Commit());
+    return to_.LimitMemory(entries_);
+  }
 
  private:
   CopySlice(const BaseGroup& from, BaseGroup& to, std::unique_ptr<LmdbReadTxn> read,
@@ -97,6 +100,7 @@ class CopySlice {
   }
 
   Status Put(unsigned table, std::string_view key, std::string_view bytes, unsigned flags) {
+    ++entries_;
     MDB_val k = CopyVal(key), v = CopyVal(bytes);
     if (int code = GuardedPut(write_.get(), table, &k, &v, flags))
       return LmdbStatus(code, "regroup: put");
@@ -187,11 +191,12 @@ class CopySlice {
   }
 
   const BaseGroup& from_;
-  const BaseGroup& to_;
+  BaseGroup& to_;
   std::unique_ptr<LmdbReadTxn> read_;
   LmdbWriteTxn write_;
   MDB_cursor* rows_ = nullptr;
   MDB_cursor* history_ = nullptr;
+  size_t entries_ = 0;  // that were put
   Lsn floor_;
   std::vector<DroppedPrefix> dead_;  // at or below floor_
 };
@@ -247,9 +252,7 @@ StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
 Status Regrouping::Seal() {
   CHECK(complete_ && !out_of_step());
   RETURN_IF_ERROR(into_.RaiseFloor(from_.floor()));
-  if (made_ == nullptr) return OkStatus();
-  RETURN_IF_ERROR(made_->FinishAsPart());
-  return made_->env().SyncFromNowOn();
+  return made_ == nullptr ? OkStatus() : made_->FinishAsPart();
 }
 
 }  // namespace sixfold::storage

@@ -420,12 +420,12 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
     DrainAll();
     Tidy();
   };
-  const auto allocated = [&] { return *AllocatedBytes(store_->group(0).env()); };
+  const auto allocated = [&] { return *AllocatedBytes(**store_->group(0).Env()); };
   fill("kept");
   const size_t one_table = allocated();
   fill("dropped");
   EXPECT_GT(allocated(), one_table * 3 / 2);
-  const size_t file_bytes = store_->group(0).env().used_bytes();
+  const size_t file_bytes = (*store_->group(0).Env())->used_bytes();
   RecordStretch drop;
   drop.AddDropped("dropped/", Lsn(++lsn_));
   ASSERT_TRUE(store_->Drain(drop, Lsn(lsn_), {}).ok());
@@ -433,11 +433,11 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
   Tidy();
   EXPECT_LT(allocated(), one_table + kKeptAhead);
   fill("other");
-  EXPECT_LT(store_->group(0).env().used_bytes(), file_bytes * 5 / 4);
+  EXPECT_LT((*store_->group(0).Env())->used_bytes(), file_bytes * 5 / 4);
   for (int i = 0; i < 4'000; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kDelete, fmt::format("other/{:04}", i), ""}});
   {
-    const auto reader = LmdbReadTxn::Begin(store_->group(0).shared_env());
+    const auto reader = store_->group(0).BeginRead();
     ASSERT_TRUE(reader.ok());
     DrainAll();
     for (int i = 0; i < 5; ++i) EXPECT_FALSE(Step(1000));
@@ -466,12 +466,12 @@ TEST_F(RegroupingTest, PagesFreedByManyDrainsAreAllGivenBack) {
   ASSERT_TRUE(store_->has_spare());
   Tidy();
   constexpr size_t kKeptAhead = 6 << 20;
-  EXPECT_LT(*AllocatedBytes(store_->group(0).env()), kKeptAhead);
+  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);
   store_.reset();
   store_ = Open("a");
   Log(Lsn(++lsn_), {{MutationKind::kPut, key(0), "v"}});
   DrainAll();
-  EXPECT_LT(*AllocatedBytes(store_->group(0).env()), kKeptAhead);  // the holes stay
+  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);  // the holes stay
 }
 
 TEST_F(RegroupingTest, CutsHaveAsManyRowsBetweenThem) {

@@ -30,10 +30,10 @@ char ProcessState(int pid) {
 
 }  // namespace
 
-void ReadWatch::Look(const std::vector<LmdbEnv*>& envs) {
+void ReadWatch::Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs) {
   const uint64_t now_ms = clock_.MonotonicMillis();
   still_.clear();
-  for (LmdbEnv* env : envs) LookAt(*env, now_ms);
+  for (const auto& env : envs) LookAt(*env, now_ms);
   since_ms_.swap(still_);
 }
 

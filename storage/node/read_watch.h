@@ -25,7 +25,7 @@ class ReadWatch {
   ReadWatch(const Clock& clock, uint64_t held_max_ms) : clock_(clock), held_max_ms_(held_max_ms) {}
 
   /// Every second or so, with the environments that others read.
-  void Look(const std::vector<LmdbEnv*>& envs);
+  void Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs);
 
  private:
   using Key = std::tuple<std::string, LmdbReader>;  // folder

@@ -339,11 +339,10 @@ void StorageNode::WatchReaders() {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (now_ms < watched_ms_ + kWatchMs) return;
   watched_ms_ = now_ms;
-  const std::shared_ptr<LmdbEnv> recent = feeder_->recent().env();
-  std::vector<LmdbEnv*> envs = {recent.get()};
+  std::vector<std::shared_ptr<LmdbEnv>> envs = {feeder_->recent().env()};
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
-    const std::vector<LmdbEnv*> groups = slot->base->envs();
+    const auto groups = slot->base->Envs();
     envs.insert(envs.end(), groups.begin(), groups.end());
   }
   read_watch_.Look(envs);

@@ -349,14 +349,15 @@ Status LmdbEnv::Probe() const {
   return code == 0 && !faulted() ? OkStatus() : LmdbStatus(EIO, "read " + folder_);
 }
 
-StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(LmdbEnv& env) {
-  CHECK(env.writable(), "{}", env.folder());
+StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
+  CHECK(env->writable(), "{}", env->folder());
   // Left in the middle, mdb_txn_begin would keep LMDB's lock.
-  RETURN_IF_ERROR(env.Probe());
+  RETURN_IF_ERROR(env->Probe());
   MDB_txn* txn = nullptr;
-  if (int code = mdb_txn_begin(env.get(), nullptr, 0, &txn)) return LmdbStatus(code, "begin write");
-  OrderAfter(env.get());
-  return LmdbWriteTxn(txn, env);
+  if (int code = mdb_txn_begin(env->get(), nullptr, 0, &txn))
+    return LmdbStatus(code, "begin write");
+  OrderAfter(env->get());
+  return LmdbWriteTxn(txn, std::move(env));
 }
 
 LmdbWriteTxn::~LmdbWriteTxn() {
@@ -367,13 +368,14 @@ void LmdbWriteTxn::OrderAfterReaders() const { OrderAfter(env_->get()); }
 
 Status LmdbWriteTxn::Commit() {
   CHECK(txn_ != nullptr);
+  const std::shared_ptr<LmdbEnv> env = std::move(env_);
   OrderBefore(mdb_txn_env(txn_));
-  if (env_->faulted()) {
+  if (env->faulted()) {
     mdb_txn_abort(std::exchange(txn_, nullptr));
-    return LmdbStatus(EIO, "commit to " + env_->folder());
+    return LmdbStatus(EIO, "commit to " + env->folder());
   }
 #if defined(SIXFOLD_SIM)
-  if (sim::commit_watch != nullptr) sim::commit_watch->Before(env_->folder());
+  if (sim::commit_watch != nullptr) sim::commit_watch->Before(env->folder());
 #endif
   volatile bool returned = false;
   const int code = GuardedMapCall([this, &returned] {
@@ -384,10 +386,10 @@ Status LmdbWriteTxn::Commit() {
   MDB_txn* const txn = std::exchange(txn_, nullptr);
   if (!returned) mdb_txn_abort(txn);
 #if defined(SIXFOLD_SIM)
-  if (sim::commit_watch != nullptr && !sim::commit_watch->After(env_->folder()))
+  if (sim::commit_watch != nullptr && !sim::commit_watch->After(env->folder()))
     return Unavailable("the power is gone");
 #endif
-  return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env_->folder());
+  return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env->folder());
 }
 
 StatusOr<std::unique_ptr<LmdbReadTxn>> LmdbReadTxn::Begin(std::shared_ptr<LmdbEnv> env) {

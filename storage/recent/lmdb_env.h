@@ -5,7 +5,7 @@
 //  thread.
 //  3. Maps are sized once, hugely, and never resized: address space only.
 //  4. Nothing of an environment is used after fork().
-//  5. An environment is never closed while a transaction of it lives (LmdbReadTxn keeps it open).
+//  5. An environment is never closed while a transaction of it lives (each keeps it open).
 //
 // LMDB's errors become Status: MAP_FULL, ENOSPC and READERS_FULL are ResourceExhausted, CORRUPTED,
 // PAGE_NOTFOUND and the like DataLoss.
@@ -130,9 +130,9 @@ class LmdbEnv {
 /// could not be read; its calls are made through Guarded…, but in memory_only environments.
 class LmdbWriteTxn {
  public:
-  static StatusOr<LmdbWriteTxn> Begin(LmdbEnv& env);
+  static StatusOr<LmdbWriteTxn> Begin(std::shared_ptr<LmdbEnv> env);
   LmdbWriteTxn(LmdbWriteTxn&& other) noexcept
-      : txn_(std::exchange(other.txn_, nullptr)), env_(other.env_) {}
+      : txn_(std::exchange(other.txn_, nullptr)), env_(std::move(other.env_)) {}
   ~LmdbWriteTxn();
   MDB_txn* get() const { return txn_; }
   Status Commit();
@@ -141,9 +141,9 @@ class LmdbWriteTxn {
   void OrderAfterReaders() const;
 
  private:
-  LmdbWriteTxn(MDB_txn* txn, const LmdbEnv& env) : txn_(txn), env_(&env) {}
+  LmdbWriteTxn(MDB_txn* txn, std::shared_ptr<LmdbEnv> env) : txn_(txn), env_(std::move(env)) {}
   MDB_txn* txn_;
-  const LmdbEnv* env_;
+  std::shared_ptr<LmdbEnv> env_;  // until it is committed
 };
 
 /// A read transaction that is renewed over and over. Not thread-safe.

@@ -210,7 +210,7 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
   trim_target_ = Lsn(0);
   trim_position_.clear();
   bytes_ = 0;
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
   RETURN_IF_ERROR(StoreState(txn.get()));
   RETURN_IF_ERROR(txn.Commit());
   // With the old places nothing above either may be read, with the new ones nothing below `from`.
@@ -236,7 +236,7 @@ Status RecentLayer::OpenEnvironment(const std::string& folder) {
 }
 
 Status RecentLayer::LoadState() {
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
   MDB_val key = ValOf({kStateKey, sizeof(kStateKey)}), value;
   if (int code = mdb_get(txn.get(), table_, &key, &value)) {
     return LmdbStatus(code, "read state of recent layer");
@@ -287,7 +287,7 @@ Status RecentLayer::ApplyRecords(std::span<const DurableRecord> records) {
   for (const DurableRecord& record : records) bytes += record.mutations.rest().size();
   // Keys share pages with others, which are copied before they are written.
   RETURN_IF_ERROR(env_->Reserve(kReserveBytes + std::min(bytes, kSliceBytes) * 3));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
   auto batch = std::make_unique<WriteBatch>(std::move(txn), table_);
   size_t slice_bytes = 0;
   for (const DurableRecord& record : records) {
@@ -297,7 +297,7 @@ Status RecentLayer::ApplyRecords(std::span<const DurableRecord> records) {
       if (slice_bytes > kSliceBytes) {
         RETURN_IF_ERROR(Flush(*batch));
         RETURN_IF_ERROR(env_->Reserve(kReserveBytes + kSliceBytes * 3));
-        ASSIGN_OR_RETURN(LmdbWriteTxn next, LmdbWriteTxn::Begin(*env_));
+        ASSIGN_OR_RETURN(LmdbWriteTxn next, LmdbWriteTxn::Begin(env_));
         batch = std::make_unique<WriteBatch>(std::move(next), table_);
         slice_bytes = 0;
       }
@@ -396,7 +396,7 @@ StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
   CHECK_LE(up_to, applied());
   if (up_to < covered_from() || (up_to == covered_from() && trim_target_ != up_to)) return true;
   RETURN_IF_ERROR(env_->Reserve(kReserveBytes));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(*env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
   WriteBatch batch(std::move(txn), table_);
   if (trim_target_ != up_to) {
     trim_target_ = up_to;

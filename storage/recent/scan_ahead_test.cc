@@ -21,7 +21,7 @@ class ScanAheadTest : public testing::Test {
     options.writable = true;
     env_ = std::move(*LmdbEnv::Open(folder_ / "env", options));
     const unsigned rows = *env_->OpenTable("rows", KeyOrder::kBytes);
-    LmdbWriteTxn txn = std::move(*LmdbWriteTxn::Begin(*env_));
+    LmdbWriteTxn txn = std::move(*LmdbWriteTxn::Begin(env_));
     // Every other one first: pages are split, and do not follow one another.
     for (int i = 0; i < kRows; ++i) {
       std::string key = KeyOf(i < kRows / 2 ? 2 * i : 2 * (i - kRows / 2) + 1), value(200, 'v');

@@ -248,7 +248,7 @@ void TwoPutsBare(benchmark::State& state) {
       keys.insert(BenchKey(random.Uniform(kRows)));
     ++number;
     state.ResumeTiming();
-    auto txn = *LmdbWriteTxn::Begin(*env);
+    auto txn = *LmdbWriteTxn::Begin(env);
     for (const std::string& each : keys) {
       std::string old = fmt::format("{:08}{}", number, each);
       MDB_val key{each.size(), const_cast<char*>(each.data())}, bytes{value.size(), value.data()};

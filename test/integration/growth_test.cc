@@ -303,10 +303,6 @@ class SlowGrowth : public testing::Test {
     const uint64_t needed = 6 * (kGroups * group_bytes_ / 2 * 5 / 4 + kLogBytes);
     if (std::filesystem::space("/tmp").available < needed)
       GTEST_SKIP() << "six copies need " << (needed >> 30) << " GiB, which /tmp has not";
-    // LMDB keeps for each group as much memory as its largest transaction needed.
-    const uint64_t memory = 6 * kGroups * group_bytes_ / 2;
-    if (static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * kPageBytes < memory)
-      GTEST_SKIP() << "three daemons may need " << (memory >> 30) << " GiB of memory";
     cluster_ = std::make_unique<StorageCluster>(
         fmt::format("segment_bytes: 16777216, drain_interval_ms: 1000, group_bytes: {}, "
                     "drain_bytes: {}, recent_bytes: {}, keep_log_bytes: 33554432",
