@@ -13,6 +13,7 @@
 #include "storage/copy/group_drain.h"
 #include "storage/copy/row_value.h"
 #include "storage/recent/lmdb_tree.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/scan_ahead.h"
 #include "storage/recent/version_key.h"
 
@@ -26,13 +27,6 @@ constexpr size_t kReserveBytesMax = size_t{16} << 20;
 constexpr size_t kLmdbPageBytes = 4096;
 constexpr size_t kSpareBytesMin = size_t{4} << 20;
 constexpr unsigned kTablesOfAGroup = 4;  // made one a transaction, then the state
-
-MDB_val GroupVal(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
-std::string_view GroupView(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
 
 uint64_t StateChecksum(const GroupState& state) {
   return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
@@ -51,7 +45,7 @@ Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
     std::string name(kDeadKey);
     PutBigEndian64(&name, dropped.lsn.value());
     name += dropped.prefix;
-    MDB_val key = GroupVal(name), value{0, nullptr};
+    MDB_val key = ValOf(name), value{0, nullptr};
     if (int code = GuardedPut(txn, tables.meta, &key, &value, 0))
       return LmdbStatus(code, "put dead prefix");
   }
@@ -61,7 +55,7 @@ Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
 }  // namespace
 
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
-  MDB_val key = GroupVal(kGroupStateKey), value;
+  MDB_val key = ValOf(kGroupStateKey), value;
   int code = GuardedGet(txn, tables.meta, &key, &value);
   if (code == MDB_NOTFOUND) return NotFound("the group has no state");
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read group state");
@@ -152,7 +146,7 @@ Status BaseGroup::NoteUntrimmed(MDB_txn* txn, Lsn history) {
 Status BaseGroup::StoreState(MDB_txn* txn, const GroupState& state) {
   GroupState summed = state;
   summed.checksum = StateChecksum(state);
-  MDB_val key = GroupVal(kGroupStateKey);
+  MDB_val key = ValOf(kGroupStateKey);
   MDB_val value{sizeof(summed), &summed};
   if (int code = GuardedPut(txn, tables_.meta, &key, &value, 0)) {
     return LmdbStatus(code, "put group state");
@@ -174,11 +168,11 @@ StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* valu
   ASSIGN_OR_RETURN(const auto read, BeginRead());
   KeyBuffer stored;
   stored.SetStored(user_key);
-  MDB_val key = GroupVal(stored.view()), found;
+  MDB_val key = ValOf(stored.view()), found;
   int code = GuardedGet(read->get(), tables_.rows, &key, &found);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
-  std::string_view bytes = GroupView(found);
+  std::string_view bytes = ViewOf(found);
   if (IsLongKey(user_key)) {
     std::vector<BucketEntry> entries;
     if (!ParseBucket(bytes, &entries)) return Corrupt("row bucket is damaged");
@@ -198,10 +192,10 @@ StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupT
   std::vector<DroppedPrefix> dead;
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn, tables.meta, &cursor)) return LmdbStatus(code, "open meta");
-  MDB_val key = GroupVal(kDeadKey), value;
+  MDB_val key = ValOf(kDeadKey), value;
   int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
-  while (code == MDB_SUCCESS && GroupView(key).starts_with(kDeadKey)) {
-    std::string_view rest = GroupView(key).substr(kDeadKey.size());
+  while (code == MDB_SUCCESS && ViewOf(key).starts_with(kDeadKey)) {
+    std::string_view rest = ViewOf(key).substr(kDeadKey.size());
     if (rest.size() > 8) {
       dead.push_back({std::string(rest.substr(8)), Lsn(LoadBigEndian64(rest.data()))});
     }
@@ -246,18 +240,18 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
   if (int code = GuardedCursorOpen(txn, tables.rows, &cursor)) return LmdbStatus(code, "open rows");
   KeyBuffer from;
   from.SetStored(begin);
-  MDB_val key = GroupVal(from.view()), value;
+  MDB_val key = ValOf(from.view()), value;
   int code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
   Status failed;
   ScanAhead ahead;
   std::string_view before = from.view();
-  while (code == MDB_SUCCESS && (end.empty() || GroupView(key) < end)) {
+  while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
     // LMDB goes from page to page whatever is on them.
-    if (GroupView(key) < before) failed = Corrupt("rows are out of order");
+    if (ViewOf(key) < before) failed = Corrupt("rows are out of order");
     if (!failed.ok()) break;
-    before = GroupView(key);
-    ahead.At(txn, "rows", GroupView(key));
-    auto more = VisitStored(GroupView(key), GroupView(value), dead, begin, visit, damaged);
+    before = ViewOf(key);
+    ahead.At(txn, "rows", ViewOf(key));
+    auto more = VisitStored(ViewOf(key), ViewOf(value), dead, begin, visit, damaged);
     if (!more.ok()) failed = more.status();
     if (!more.ok() || !*more) break;
     code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT);
@@ -332,7 +326,7 @@ Status BaseGroup::LookBeyondEnd() {
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(read->get(), tables_.rows, &cursor))
     return LmdbStatus(code, "open rows");
-  MDB_val key = GroupVal(end_), value;
+  MDB_val key = ValOf(end_), value;
   const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
@@ -348,7 +342,7 @@ StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
   int code = MDB_SUCCESS;
   size_t cut = 0, entries = 0;
   for (; code == MDB_SUCCESS && cut < bytes; ++entries) {
-    MDB_val key = GroupVal(end_), value;
+    MDB_val key = ValOf(end_), value;
     code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
     if (code != MDB_SUCCESS) break;
     cut += key.mv_size + value.mv_size;
@@ -426,9 +420,9 @@ Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_v
     return LmdbStatus(code, "open rows");
   int code = MDB_SUCCESS;
   while (code == MDB_SUCCESS) {
-    MDB_val key = GroupVal(begin), value;
+    MDB_val key = ValOf(begin), value;
     code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
-    if (code == MDB_SUCCESS && !end.empty() && GroupView(key) >= end) break;
+    if (code == MDB_SUCCESS && !end.empty() && ViewOf(key) >= end) break;
     if (code == MDB_SUCCESS) code = GuardedCursorDel(cursor, 0);
   }
   mdb_cursor_close(cursor);

@@ -5,16 +5,10 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "storage/recent/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {
-
-MDB_val ReaderVal(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
-std::string_view ReaderBytes(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
 
 /// Whether a history key is of this drain and stored key.
 bool SameHistoryKey(std::string_view stored, std::string_view wanted) {
@@ -183,17 +177,17 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
   MDB_val name, value;
   if (IsLongKey(key)) [[unlikely]] {
     stored.SetStored(key);
-    name = ReaderVal(stored.view());
+    name = ValOf(stored.view());
   } else {
-    name = ReaderVal(key);
+    name = ValOf(key);
   }
   int code = GuardedGet(group->txn->get(), group->group.tables.rows, &name, &value);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
   if (!IsLongKey(key)) [[likely]]
-    return Resolve(*group, key, ReaderBytes(value), version);
+    return Resolve(*group, key, ViewOf(value), version);
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(ReaderBytes(value), &entries)) return Corrupt("row bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is damaged");
   for (const BucketEntry& entry : entries) {
     if (entry.suffix == SuffixOf(key)) return Resolve(*group, key, entry.payload, version);
   }
@@ -238,10 +232,10 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
   wanted.Append64(drain.value());
   wanted.AppendStored(user_key);
   wanted.AppendVersion(snapshot_);
-  MDB_val key = ReaderVal(wanted.view()), value;
+  MDB_val key = ValOf(wanted.view()), value;
   int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_RANGE);
-  if (code == MDB_SUCCESS && SameHistoryKey(ReaderBytes(key), wanted.view())) {
-    ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, ReaderBytes(value)));
+  if (code == MDB_SUCCESS && SameHistoryKey(ViewOf(key), wanted.view())) {
+    ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, ViewOf(value)));
     return true;
   }
   // All versions of this drain are newer than S; the oldest names the next group.
@@ -249,11 +243,11 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
     code = GuardedCursorGet(group.history, &key, &value, code == MDB_SUCCESS ? MDB_PREV : MDB_LAST);
   }
   if (code == MDB_NOTFOUND ||
-      (code == MDB_SUCCESS && !SameHistoryKey(ReaderBytes(key), wanted.view()))) {
+      (code == MDB_SUCCESS && !SameHistoryKey(ViewOf(key), wanted.view()))) {
     return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
-  ASSIGN_OR_RETURN(StoredVersion oldest, DecodeRowValue(user_key, ReaderBytes(value)));
+  ASSIGN_OR_RETURN(StoredVersion oldest, DecodeRowValue(user_key, ViewOf(value)));
   *older = oldest.previous;
   return false;
 }
@@ -264,13 +258,13 @@ StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view us
   wanted.Append64(drain.value());
   wanted.AppendStored(user_key);
   wanted.AppendVersion(kMaxLsn);
-  MDB_val key = ReaderVal(wanted.view()), value;
+  MDB_val key = ValOf(wanted.view()), value;
   int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_KEY);
   if (code == MDB_NOTFOUND) {
     return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
-  if (!ParseBucket(ReaderBytes(value), &bucket_)) return Corrupt("history bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &bucket_)) return Corrupt("history bucket is damaged");
   bool any = false;
   for (const BucketEntry& entry : bucket_) {  // newest first within a suffix
     if (entry.suffix != SuffixOf(user_key)) continue;
@@ -309,12 +303,12 @@ Status BaseCursor::OpenIn(const BaseView::Place& place) {
 }
 
 StatusOr<bool> BaseCursor::Step(int operation, std::string_view from) {
-  MDB_val key = ReaderVal(from), value;
+  MDB_val key = ValOf(from), value;
   int code = GuardedCursorGet(cursor_, &key, &value, operation);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "step rows");
-  stored_ = ReaderBytes(key);
-  payload_ = ReaderBytes(value);
+  stored_ = ViewOf(key);
+  payload_ = ViewOf(value);
   return true;
 }
 

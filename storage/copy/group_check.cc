@@ -2,14 +2,12 @@
 
 #include <lmdb.h>
 
+#include "storage/recent/lmdb_val.h"
+
 namespace sixfold::storage {
 namespace {
 
 constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's own
-
-std::string_view ViewOf(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
 
 }  // namespace
 

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
@@ -15,16 +16,9 @@ namespace {
 
 constexpr std::string_view kDeadMark = "dead";
 
-MDB_val DrainVal(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
-std::string_view DrainView(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
-
 Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_view bytes,
               unsigned flags) {
-  MDB_val stored = DrainVal(key), value = DrainVal(bytes);
+  MDB_val stored = ValOf(key), value = ValOf(bytes);
   if (int code = GuardedPut(txn, table, &stored, &value, flags))
     return LmdbStatus(code, "drain: put");
   return OkStatus();
@@ -48,7 +42,7 @@ Status GroupDrain::OpenCursors() {
   }
   MDB_val key, value;
   int code = GuardedCursorGet(rows_, &key, &value, MDB_LAST);
-  if (code == MDB_SUCCESS) last_row_key_ = DrainView(key);
+  if (code == MDB_SUCCESS) last_row_key_ = ViewOf(key);
   if (code == MDB_NOTFOUND) rows_empty_ = true;
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
   return OkStatus();
@@ -123,12 +117,12 @@ Status GroupDrain::EnterBucket(std::string_view user_key) {
   bucket_.prefix = user_key.substr(0, kMaxPlainKeyBytes);
   KeyBuffer stored;
   stored.SetStored(user_key);
-  MDB_val key = DrainVal(stored.view()), value;
+  MDB_val key = ValOf(stored.view()), value;
   int code = GuardedGet(txn_.get(), group_.tables().rows, &key, &value);
   if (code == MDB_NOTFOUND) return OkStatus();
   if (code != MDB_SUCCESS) return LmdbStatus(code, "drain: read bucket");
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(DrainView(value), &entries)) return Corrupt("row bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is damaged");
   for (const BucketEntry& entry : entries) {
     bucket_.rows.emplace(entry.suffix, entry.payload);
   }
@@ -161,7 +155,7 @@ Status GroupDrain::FlushBucket() {
     RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().tombstones, tombstones.view(), value, 0));
   }
   if (bucket.rows.empty()) {
-    MDB_val stored = DrainVal(key.view());
+    MDB_val stored = ValOf(key.view());
     int code = GuardedDel(txn_.get(), group_.tables().rows, &stored, nullptr);
     return code == MDB_SUCCESS || code == MDB_NOTFOUND ? OkStatus()
                                                        : LmdbStatus(code, "drain: delete bucket");
@@ -202,11 +196,11 @@ StatusOr<bool> GroupDrain::ReadOld(std::string_view user_key, StoredVersion* old
     return true;
   }
   if (rows_empty_ || user_key > last_row_key_) return false;
-  MDB_val key = DrainVal(user_key), value;
+  MDB_val key = ValOf(user_key), value;
   int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_KEY);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "drain: read row");
-  decode(DrainView(value));
+  decode(ViewOf(value));
   row_found_ = true;
   return true;
 }
@@ -220,7 +214,7 @@ Status GroupDrain::WriteRow(std::string_view user_key, const StoredVersion& vers
     return OkStatus();
   }
   bool append = rows_empty_ || user_key > last_row_key_;
-  MDB_val key = DrainVal(user_key);
+  MDB_val key = ValOf(user_key);
   MDB_val room{RowValueBytes(version), nullptr};
   // Appended pages are left full: half the file of a bulk load in key order.
   unsigned flags = MDB_RESERVE | (append ? MDB_APPEND : 0);
@@ -318,7 +312,7 @@ Status GroupDrain::TrimTombstones() {
   Status failed;
   for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
     if (LoadBigEndian64(key.mv_data) > floor_.value()) break;
-    failed = RemoveTombstone(DrainView(key).substr(8), DrainView(value));
+    failed = RemoveTombstone(ViewOf(key).substr(8), ViewOf(value));
     if (!failed.ok()) break;
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
@@ -358,14 +352,14 @@ Status GroupDrain::TrimDead() {
   size_t removed = 0;
   for (const DroppedPrefix& dropped : dead) {
     if (dropped.lsn > floor_) break;
-    MDB_val key = DrainVal(dropped.prefix), value;
+    MDB_val key = ValOf(dropped.prefix), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
-    while (code == MDB_SUCCESS && DrainView(key).starts_with(dropped.prefix)) {
+    while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
       if (removed == kDeadRows) return OkStatus();
       code = GuardedCursorDel(rows_, 0);
       ++removed;
       ++result_.trimmed;
-      key = DrainVal(dropped.prefix);
+      key = ValOf(dropped.prefix);
       if (code == MDB_SUCCESS) code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "drop rows");
@@ -373,7 +367,7 @@ Status GroupDrain::TrimDead() {
     std::string mark(kDeadMark);
     PutBigEndian64(&mark, dropped.lsn.value());
     mark += dropped.prefix;
-    MDB_val name = DrainVal(mark);
+    MDB_val name = ValOf(mark);
     if (int gone = GuardedDel(txn_.get(), group_.tables().meta, &name, nullptr)) {
       return LmdbStatus(gone, "forget dead prefix");
     }

@@ -7,18 +7,12 @@
 #include "core/base/check.h"
 #include "storage/copy/base_store.h"
 #include "storage/copy/row_value.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/scan_ahead.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
-
-MDB_val CopyVal(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
-std::string_view CopyView(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
 
 /// One slice of the copying: a read transaction of one group, a write transaction of the other.
 class CopySlice {
@@ -55,17 +49,17 @@ class CopySlice {
   /// were; *complete: there are no more.
   StatusOr<size_t> CopyRows(std::string* position, std::string_view end, size_t bytes,
                             bool* complete) {
-    MDB_val key = CopyVal(*position), value;
+    MDB_val key = ValOf(*position), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     size_t copied = 0;
     ScanAhead ahead;
-    while (code == MDB_SUCCESS && (end.empty() || CopyView(key) < end)) {
+    while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
       if (copied >= bytes) {
-        position->assign(CopyView(key));
+        position->assign(ViewOf(key));
         return copied;
       }
-      ahead.At(read_->get(), "rows", CopyView(key));
-      const std::string_view stored = CopyView(key), row = CopyView(value);
+      ahead.At(read_->get(), "rows", ViewOf(key));
+      const std::string_view stored = ViewOf(key), row = ViewOf(value);
       copied += stored.size() + row.size();
       if (!IsDead(stored)) RETURN_IF_ERROR(CopyRow(stored, row));
       code = GuardedCursorGet(rows_, &key, &value, MDB_NEXT);
@@ -101,7 +95,7 @@ class CopySlice {
 
   Status Put(unsigned table, std::string_view key, std::string_view bytes, unsigned flags) {
     ++entries_;
-    MDB_val k = CopyVal(key), v = CopyVal(bytes);
+    MDB_val k = ValOf(key), v = ValOf(bytes);
     if (int code = GuardedPut(write_.get(), table, &k, &v, flags))
       return LmdbStatus(code, "regroup: put");
     return OkStatus();
@@ -152,13 +146,13 @@ class CopySlice {
     first.Append64(drain.value());
     first.AppendStored(stored);
     first.AppendVersion(kMaxLsn);
-    MDB_val key = CopyVal(first.view()), value;
+    MDB_val key = ValOf(first.view()), value;
     int code = GuardedCursorGet(history_, &key, &value, MDB_SET_RANGE);
     Lsn older = drain;
     while (code == MDB_SUCCESS && key.mv_size == first.view().size() &&
-           WithoutVersion(CopyView(key)) == WithoutVersion(first.view())) {
-      RETURN_IF_ERROR(Put(to_.tables().history, CopyView(key), CopyView(value), 0));
-      ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(stored, CopyView(value)));
+           WithoutVersion(ViewOf(key)) == WithoutVersion(first.view())) {
+      RETURN_IF_ERROR(Put(to_.tables().history, ViewOf(key), ViewOf(value), 0));
+      ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(stored, ViewOf(value)));
       older = version.previous;
       code = GuardedCursorGet(history_, &key, &value, MDB_NEXT);
     }
@@ -173,14 +167,14 @@ class CopySlice {
     name.Append64(drain.value());
     name.AppendStored(user_key);
     name.AppendVersion(kMaxLsn);
-    MDB_val key = CopyVal(name.view()), value;
+    MDB_val key = ValOf(name.view()), value;
     int code = GuardedCursorGet(history_, &key, &value, MDB_SET_KEY);
     if (code == MDB_NOTFOUND)
       return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
     if (code != MDB_SUCCESS) return LmdbStatus(code, "regroup: read history");
-    RETURN_IF_ERROR(Put(to_.tables().history, name.view(), CopyView(value), 0));
+    RETURN_IF_ERROR(Put(to_.tables().history, name.view(), ViewOf(value), 0));
     std::vector<BucketEntry> entries;
-    if (!ParseBucket(CopyView(value), &entries)) return Corrupt("history bucket is damaged");
+    if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("history bucket is damaged");
     Lsn older = drain;
     for (const BucketEntry& entry : entries) {
       if (entry.suffix != SuffixOf(user_key)) continue;

@@ -4,18 +4,12 @@
 
 #include "core/base/check.h"
 #include "storage/recent/lmdb_env.h"
+#include "storage/recent/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr int kStepsBeforeSeek = 4;
-
-MDB_val ToVal(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
-std::string_view FromVal(const MDB_val& val) {
-  return {static_cast<const char*>(val.mv_data), val.mv_size};
-}
 
 }  // namespace
 
@@ -57,19 +51,19 @@ StatusOr<bool> RecentCursor::Step(int operation) {
   int code = GuardedCursorGet(cursor_, &key, &value, operation);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "step recent cursor");
-  stored_ = FromVal(key);
-  payload_ = FromVal(value);
+  stored_ = ViewOf(key);
+  payload_ = ViewOf(value);
   if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
   return true;
 }
 
 StatusOr<bool> RecentCursor::SetRange(std::string_view from) {
-  MDB_val key = ToVal(from), value;
+  MDB_val key = ValOf(from), value;
   int code = GuardedCursorGet(cursor_, &key, &value, MDB_SET_RANGE);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "seek recent cursor");
-  stored_ = FromVal(key);
-  payload_ = FromVal(value);
+  stored_ = ViewOf(key);
+  payload_ = ViewOf(value);
   if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
   return true;
 }

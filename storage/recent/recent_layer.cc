@@ -12,6 +12,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/version_key.h"
 
@@ -32,10 +33,6 @@ struct StoredState {
   uint64_t covered_from;
 };
 static_assert(sizeof(StoredState) == 32);
-
-MDB_val ValOf(std::string_view bytes) {
-  return MDB_val{bytes.size(), const_cast<char*>(bytes.data())};
-}
 
 size_t TableBytes(MDB_txn* txn, unsigned table) {
   MDB_stat stat;
