@@ -21,6 +21,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr std::string_view kGroupStateKey = "state";
+constexpr std::string_view kWindowKey = "window";
 constexpr std::string_view kDeadKey = "dead";
 constexpr size_t kReserveBytesMin = size_t{1} << 20;
 constexpr size_t kReserveBytesMax = size_t{16} << 20;
@@ -30,13 +31,6 @@ constexpr unsigned kTablesOfAGroup = 4;  // made one a transaction, then the sta
 
 uint64_t StateChecksum(const GroupState& state) {
   return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
-}
-
-bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key) {
-  for (const DroppedPrefix& dropped : dead) {
-    if (key.starts_with(dropped.prefix)) return true;
-  }
-  return false;
 }
 
 Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
@@ -49,6 +43,15 @@ Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
     if (int code = GuardedPut(txn, tables.meta, &key, &value, 0))
       return LmdbStatus(code, "put dead prefix");
   }
+  return OkStatus();
+}
+
+Status PutWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state, Lsn floor) {
+  const std::string bytes = EncodeRowValue(kWindowKey, {.lsn = floor});
+  MDB_val key = ValOf(kWindowKey), value = ValOf(bytes);
+  const int code = floor < Lsn(state.applied) ? GuardedPut(txn, tables.meta, &key, &value, 0)
+                                              : GuardedDel(txn, tables.meta, &key, nullptr);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "put window floor");
   return OkStatus();
 }
 
@@ -66,6 +69,15 @@ StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
     return Corrupt("group state fails its checksum");
   if (state.version != 1) return FailedPrecondition("group format {} is not known", state.version);
   return state;
+}
+
+StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state) {
+  MDB_val key = ValOf(kWindowKey), value;
+  const int code = GuardedGet(txn, tables.meta, &key, &value);
+  if (code == MDB_NOTFOUND) return Lsn(state.applied);
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "read window floor");
+  ASSIGN_OR_RETURN(const StoredVersion floor, DecodeRowValue(kWindowKey, ViewOf(value)));
+  return floor.lsn;
 }
 
 StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, GroupId id,
@@ -103,6 +115,8 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, 
   }
   ASSIGN_OR_RETURN(const auto read, group->BeginRead());
   RETURN_IF_ERROR(group->NoteUntrimmed(read->get(), kMaxLsn));
+  ASSIGN_OR_RETURN(group->window_floor_,
+                   ReadWindowFloor(read->get(), group->tables_, group->state_));
   group->applied_.store(group->state_.applied);
   group->floor_.store(group->state_.floor);
   return group;
@@ -186,6 +200,13 @@ StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* valu
   if (version.tombstone) return false;
   value->assign(version.value);
   return true;
+}
+
+bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key) {
+  for (const DroppedPrefix& dropped : dead) {
+    if (key.starts_with(dropped.prefix)) return true;
+  }
+  return false;
 }
 
 StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables) {
@@ -308,7 +329,7 @@ Status BaseGroup::BeginAsPartOf(const BaseGroup& from) {
   state.flags |= kGroupIncomplete;
   state.applied = from.state_.applied;
   state.floor = from.state_.floor;
-  return Commit(std::move(txn), state);
+  return Commit(std::move(txn), state, from.window_floor_);
 }
 
 Status BaseGroup::RaiseFloor(Lsn to) {
@@ -318,6 +339,12 @@ Status BaseGroup::RaiseFloor(Lsn to) {
   GroupState state = state_;
   state.floor = to.value();
   return Commit(std::move(txn), state);
+}
+
+Status BaseGroup::RaiseWindowFloor(Lsn to) {
+  if (window_floor_ >= to) return OkStatus();
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  return Commit(std::move(txn), state_, to);
 }
 
 Status BaseGroup::LookBeyondEnd() {
@@ -367,11 +394,17 @@ Status BaseGroup::FinishAsPart() {
   return env->SyncFromNowOn();
 }
 
-/// The last change of a transaction.
 Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
+  return Commit(std::move(txn), state, window_floor_);
+}
+
+/// The last change of a transaction.
+Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor) {
+  RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));
   RETURN_IF_ERROR(StoreState(txn.get(), state));
   RETURN_IF_ERROR(txn.Commit());
   state_ = state;
+  window_floor_ = window_floor;
   applied_.store(state.applied, std::memory_order_release);
   floor_.store(state.floor, std::memory_order_release);
   return WeighFile();

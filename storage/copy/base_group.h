@@ -4,9 +4,10 @@
 //   rows        key -> row value (row_value.h): the newest version; a tombstone where a live
 //               snapshot still sees what was before
 //   history     drain LSN, key, ~LSN -> row value: versions that this drain replaced and a
-//               registered snapshot (or the backtrack window) still sees
+//               registered snapshot or a moment of the history window (moments.h) still sees
 //   tombstones  drain LSN, key -> where to look when the floor passes that drain
-//   meta        "state" -> GroupState; "dead" ~ LSN ~ prefix -> "": prefixes whose rows are to go
+//   meta        "state" -> GroupState; "dead" ~ LSN ~ prefix -> "": prefixes whose rows are to go;
+//               "window" -> the window floor, where it is below applied; graves (graves.h)
 // A long key's entry lies in the bucket of its first 490 bytes, in each of these tables.
 //
 // History is a chain: a row names the drain whose group of history entries holds its next older
@@ -19,13 +20,15 @@
 //  2. A version with LSN <= applied is never applied again.
 //  3. What S sees is right for every S >= floor that is either >= applied or was registered before
 //     the drains above it. Readers refuse any other S.
-//  4. History groups with drain LSN <= floor are needed by no one.
+//  4. What a listed moment >= window floor sees is right, graves taken into account.
+//  5. History groups with a drain LSN at or below both floors are needed by no one.
 // The group map's owner (BaseStore) calls from one thread; readers use their own read transactions.
 #pragma once
 
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,20 +37,21 @@
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "storage/copy/group_env.h"
+#include "storage/copy/moments.h"
 #include "storage/copy/stretch.h"
 
 namespace sixfold::storage {
 
 /// What must stay readable.
 struct DrainFloors {
-  std::vector<Lsn> snapshots;  // registered ones, ascending
-  Lsn backtrack = kMaxLsn;     // time travel reaches back to here; kMaxLsn: there is none
+  std::vector<Lsn> snapshots;              // registered ones, ascending
+  std::optional<int64_t> window_start_us;  // wall clock; nothing: there is no history window
+  std::vector<Moment> moments;  // for a base those to be added to its window, for a group all
 
-  /// The lowest LSN that must stay readable after a drain to `to`.
-  Lsn Lowest(Lsn to) const {
-    Lsn lowest = snapshots.empty() || snapshots.front() > to ? to : snapshots.front();
-    return backtrack < lowest ? backtrack : lowest;
-  }
+  // The lowest LSN that must stay readable after a drain to `to`:
+  Lsn OfSnapshots(Lsn to) const { return snapshots.empty() ? to : std::min(snapshots.front(), to); }
+  Lsn OfWindow(Lsn to) const { return moments.empty() ? to : std::min(moments.front().lsn, to); }
+  Lsn Lowest(Lsn to) const { return std::min(OfSnapshots(to), OfWindow(to)); }
 };
 
 inline constexpr uint32_t kGroupIncomplete = 2;  // part of another group is being copied into it
@@ -66,6 +70,8 @@ static_assert(sizeof(GroupState) == 64);
 
 /// Reads "state"; NotFound in a fresh environment.
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
+/// No moment below it can be read.
+StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
 
 struct DrainResult {
   size_t rows_written = 0;
@@ -98,6 +104,12 @@ class BaseGroup {
   const std::string& end() const { return end_; }
   /// Serves no snapshot below `to`, which is applied, any more. In turn with drains.
   Status RaiseFloor(Lsn to);
+  /// … and no moment.
+  Status RaiseWindowFloor(Lsn to);
+  // In turn with drains.
+  Lsn window_floor() const { return window_floor_; }
+  /// History at or below it may be gone.
+  Lsn history_floor() const { return std::min(floor(), window_floor_); }
   /// It has rows beyond its end: they belong to another group since it was split, or were copied
   /// for a merge that was given up. Any thread.
   bool needs_cut() const { return needs_cut_.load(std::memory_order_relaxed); }
@@ -168,12 +180,14 @@ class BaseGroup {
   Status WeighFile();
   Status NoteUntrimmed(MDB_txn* txn, Lsn history);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
+  Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
 
   mutable GroupEnv env_;
   size_t memory_bytes_ = 0;  // that LMDB keeps, at most
   size_t memory_bytes_max_ = SIZE_MAX;
   GroupTables tables_;
   GroupState state_;
+  Lsn window_floor_;
   uint64_t map_changes_ = 0;
   std::string end_;
   std::atomic<bool> needs_cut_ = false;
@@ -199,6 +213,7 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const RowVisitor& visit, const DamageVisitor& damaged);
 /// Bytes in use.
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables);
+bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key);
 StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables);
 
 }  // namespace sixfold::storage

@@ -57,7 +57,7 @@ StatusOr<std::shared_ptr<BaseReader>> BaseReader::Newer(uint64_t changes) {
   return newer_;
 }
 
-BaseView::BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
+BaseView::BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots)
     : reader_(std::move(reader)), snapshots_(snapshots) {
   for (size_t i = 0; i < map().size(); ++i) {
     groups_.push_back(std::make_unique<GroupView>());
@@ -93,8 +93,10 @@ Status BaseView::Check(const GroupState& state) const {
     return Unavailable("the copy is at {}, the recent layer starts at {}", state.applied,
                        covered_from_);
   }
+  if (snapshots_ == nullptr) [[unlikely]]
+    return OkStatus();
   bool kept = snapshot_.value() >= state.floor &&
-              (snapshot_.value() >= state.applied || snapshots_.Holds(snapshot_));
+              (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));
   if (kept) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,

@@ -63,7 +63,8 @@ class BaseCursor;
 
 class BaseView {
  public:
-  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots);
+  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
+      : BaseView(std::move(reader), &snapshots) {}
   ~BaseView();
 
   /// Moves on to S; read transactions are renewed when they are first touched. The base must have
@@ -76,6 +77,10 @@ class BaseView {
 
  private:
   friend class BaseCursor;
+  friend class PastView;
+
+  /// For PastView, which sees to its own floor.
+  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots);
 
   struct GroupView {
     GroupId id;
@@ -118,7 +123,7 @@ class BaseView {
                                    Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
-  const SnapshotRegistry& snapshots_;
+  const SnapshotRegistry* snapshots_;               // null: of a PastView
   std::vector<std::unique_ptr<GroupView>> groups_;  // as in the map
   // Merged into others: to be read until the next renewal, and known to cursors for ever.
   std::vector<std::unique_ptr<GroupView>> left_;

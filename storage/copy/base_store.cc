@@ -12,6 +12,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_compare.h"
 #include "storage/copy/group_changes.h"
@@ -27,6 +28,14 @@ Status MakeFolder(const std::string& folder) {
     return ErrnoStatus(errno, "create " + folder);
   }
   return OkStatus();
+}
+
+/// The present does not depend on them.
+StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& folder) {
+  auto moments = LoadMoments(folder);
+  if (!absl::IsDataLoss(moments.status())) return moments;
+  log::Warning("{}: its history window begins anew: {}", folder, ToString(moments.status()));
+  return std::vector<Moment>();
 }
 
 }  // namespace
@@ -55,6 +64,7 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
   ASSIGN_OR_RETURN(store->group_changes_, LoadGroupChanges(options.folder));
   while (!store->group_changes_.empty() && !store->map_.Allows(store->group_changes_.front()))
     store->group_changes_.erase(store->group_changes_.begin());  // done
+  ASSIGN_OR_RETURN(store->moments_, MomentsOrNone(options.folder));
   RETURN_IF_ERROR(store->FindGone());
   for (size_t i = 0; i < store->map_.size(); ++i) {
     GroupId id = store->map_.group(i).id;
@@ -152,14 +162,32 @@ std::vector<BaseStore::Share> BaseStore::SharesOfDrain(Lsn to) {
   return shares;
 }
 
+/// For the groups: with all moments that the window has once it has moved.
+DrainFloors BaseStore::WithWindow(DrainFloors floors) const {
+  if (!floors.window_start_us.has_value()) return {.snapshots = std::move(floors.snapshots)};
+  Lsn furthest;
+  for (const auto& group : groups_) furthest = std::max(furthest, group->applied());
+  floors.moments = MoveWindow(moments_, floors.moments, furthest, *floors.window_start_us);
+  return floors;
+}
+
+StatusOr<DrainFloors> BaseStore::StoreWindow(const DrainFloors& floors) {
+  DrainFloors moved = WithWindow(floors);
+  if (moved.moments == moments_) return moved;
+  RETURN_IF_ERROR(StoreMoments(options_.folder, moved.moments));
+  moments_ = moved.moments;
+  return moved;
+}
+
 StatusOr<DrainResult> BaseStore::Drain(Stretch& stretch, Lsn to, const DrainFloors& floors,
                                        BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
   CHECK(!next_map_.has_value(), "a new map is to be installed first");
   RETURN_IF_ERROR(Remember(stretch.group_changes(), to));
   if (regrouping_ != nullptr && regrouping_->out_of_step()) GiveUpRegrouping();
+  ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
   std::vector<Share> shares = SharesOfDrain(to);
-  const auto take = [&](size_t i) { shares[i].result = shares[i].Take(stretch, to, floors); };
+  const auto take = [&](size_t i) { shares[i].result = shares[i].Take(stretch, to, kept); };
   if (worker != nullptr) {
     worker->RunParts(shares.size(), take);
   } else {
@@ -177,20 +205,22 @@ StatusOr<DrainResult> BaseStore::Drain(Stretch& stretch, Lsn to, const DrainFloo
 }
 
 bool BaseStore::HasUntrimmed(const DrainFloors& floors) const {
+  const DrainFloors kept = WithWindow(floors);
   return std::any_of(groups_.begin(), groups_.end(), [&](const auto& group) {
-    return group->untrimmed() <= floors.Lowest(group->applied());
+    return group->untrimmed() <= kept.Lowest(group->applied());
   });
 }
 
 /// By drains of nothing.
 Status BaseStore::TrimMore(const DrainFloors& floors, BackgroundWorker& worker) {
+  ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
   std::vector<BaseGroup*> groups;
   for (const auto& group : groups_) {
-    if (group->untrimmed() <= floors.Lowest(group->applied())) groups.push_back(group.get());
+    if (group->untrimmed() <= kept.Lowest(group->applied())) groups.push_back(group.get());
   }
   std::vector<Status> results(groups.size());
   worker.RunParts(groups.size(), [&](size_t i) {
-    auto drain = groups[i]->BeginDrain(groups[i]->applied(), floors);
+    auto drain = groups[i]->BeginDrain(groups[i]->applied(), kept);
     results[i] = drain.ok() ? (*drain)->Finish().status() : drain.status();
   });
   for (const Status& result : results) RETURN_IF_ERROR(result);

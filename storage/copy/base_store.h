@@ -116,6 +116,8 @@ class BaseStore {
 
   struct Share;
   std::vector<Share> SharesOfDrain(Lsn to);
+  DrainFloors WithWindow(DrainFloors floors) const;
+  StatusOr<DrainFloors> StoreWindow(const DrainFloors& floors);
   Status Remember(const std::vector<GroupChange>& logged, Lsn to);
   Status ReplaceGroupChanges(std::vector<GroupChange> changes);
   Status BeginRegrouping(const GroupChange& change);
@@ -130,6 +132,7 @@ class BaseStore {
   BaseOptions options_;
   GroupMap map_;
   std::vector<std::unique_ptr<BaseGroup>> groups_;
+  std::vector<Moment> moments_;  // as their file has them
   mutable std::mutex changes_mutex_;
   // Guarded by changes_mutex_:
   std::vector<GroupChange> group_changes_;  // the first one is under way

@@ -29,7 +29,8 @@ Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_vi
 GroupDrain::GroupDrain(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
                        const DrainFloors& floors)
     : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors) {
-  floor_ = std::max(group.floor(), floors.Lowest(to));
+  floor_ = std::max(group.floor(), floors.OfSnapshots(to));
+  window_floor_ = std::max(group.window_floor(), floors.OfWindow(to));
 }
 
 GroupDrain::~GroupDrain() {
@@ -50,7 +51,9 @@ Status GroupDrain::OpenCursors() {
 
 bool GroupDrain::Seen(Lsn from, Lsn until) const {
   auto snapshot = std::lower_bound(floors_.snapshots.begin(), floors_.snapshots.end(), from);
-  return snapshot != floors_.snapshots.end() && *snapshot < until;
+  if (snapshot != floors_.snapshots.end() && *snapshot < until) return true;
+  const auto moment = std::ranges::lower_bound(floors_.moments, from, {}, &Moment::lsn);
+  return moment != floors_.moments.end() && moment->lsn < until;
 }
 
 Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& versions) {
@@ -71,12 +74,11 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
   }
   const bool has_old = exists && damage.ok();
   // What is below the floor is needed by nobody (and may be trimmed already).
-  Lsn older = has_old && old.previous > floor_ ? old.previous : Lsn(0);
+  Lsn older = has_old && old.previous > history_floor() ? old.previous : Lsn(0);
   std::string old_value;  // puts may move the pages of this transaction
   std::vector<StoredVersion> chain;
   if (has_old) {
-    bool needed = Seen(old.lsn, versions.front().lsn) || floors_.backtrack < versions[0].lsn ||
-                  versions[0].kind == MutationKind::kMax;
+    bool needed = Seen(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
     if (needed) old_value = old.value;
     old.value = old_value;
     chain.push_back(old);
@@ -91,8 +93,7 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
 
   std::vector<StoredVersion> kept;  // newest first
   for (size_t i = chain.size() - 1; i-- > 0;) {
-    bool backtracked = i == 0 && has_old && floors_.backtrack < chain[1].lsn;
-    if (!Seen(chain[i].lsn, chain[i + 1].lsn) && !backtracked) continue;
+    if (!Seen(chain[i].lsn, chain[i + 1].lsn)) continue;
     kept.push_back(chain[i]);
     kept.back().previous = older;
   }
@@ -175,7 +176,7 @@ Status GroupDrain::GiveUpHistory(std::string_view user_key, const Status& damage
   if (!group_.CheckPages(user_key, std::string(user_key) + '\0').ok()) return damage;
   SIM_MARK("a damaged row is replaced by a drain");
   ++result_.rows_lost;
-  floor_ = to_;
+  floor_ = window_floor_ = to_;
   return OkStatus();
 }
 
@@ -284,6 +285,8 @@ Status GroupDrain::AddDead(const DroppedPrefix& dropped) {
 }
 
 Status GroupDrain::TrimHistory() {
+  ASSIGN_OR_RETURN(const auto any_grave, Graves(txn_.get(), group_.tables()).FirstIn("", ""));
+  Status failed;
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().history, &cursor)) {
     return LmdbStatus(code, "open history");
@@ -291,15 +294,18 @@ Status GroupDrain::TrimHistory() {
   MDB_val key, value;
   int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
   for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
-    if (LoadBigEndian64(key.mv_data) > floor_.value()) break;
+    if (LoadBigEndian64(key.mv_data) > history_floor().value()) break;
+    if (any_grave.has_value() && key.mv_size > 2 * kVersionBytes)
+      failed = TendGraves(std::string(WithoutVersion(ViewOf(key)).substr(kVersionBytes)), nullptr);
+    if (!failed.ok()) break;
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
     if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-    if (i + 1 == kTrimEntries) untrimmed_ = floor_;
+    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
   }
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "trim history");
-  return OkStatus();
+  return failed;
 }
 
 Status GroupDrain::TrimTombstones() {
@@ -317,7 +323,7 @@ Status GroupDrain::TrimTombstones() {
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
     if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-    if (i + 1 == kTrimEntries) untrimmed_ = floor_;
+    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
   }
   mdb_cursor_close(cursor);
   RETURN_IF_ERROR(failed);
@@ -341,17 +347,38 @@ Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view pay
     StoredVersion row;
     Status damage;  // of a row that somebody wrote since, or will find
     ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &damage));
-    if (found && damage.ok() && row.tombstone && row.lsn <= floor_)
-      RETURN_IF_ERROR(RemoveRow(user_key));
+    if (!found || !damage.ok() || !row.tombstone || row.lsn > floor_) continue;
+    RETURN_IF_ERROR(RemoveRow(user_key));
+    if (row.lsn <= window_floor_ || row.previous <= history_floor()) continue;
+    SIM_MARK("a tombstone moves to the graves");
+    const Grave grave{user_key, row};
+    KeyBuffer place;
+    place.SetStored(user_key);
+    RETURN_IF_ERROR(TendGraves(place.view(), &grave));
   }
   return OkStatus();
+}
+
+/// Removes those whose history has gone. Damaged ones cost the window, not the copy.
+Status GroupDrain::TendGraves(std::string_view stored, const Grave* fresh) {
+  Graves graves(txn_.get(), group_.tables());
+  auto kept = graves.At(stored, history_floor());
+  if (absl::IsDataLoss(kept.status())) {
+    ++result_.rows_lost;
+    window_floor_ = to_;
+    kept = std::vector<Grave>();
+  }
+  RETURN_IF_ERROR(kept.status());
+  if (fresh != nullptr)
+    kept->insert(std::ranges::upper_bound(*kept, fresh->user_key, {}, &Grave::user_key), *fresh);
+  return graves.Replace(stored, *kept);
 }
 
 Status GroupDrain::TrimDead() {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn_.get(), group_.tables()));
   size_t removed = 0;
   for (const DroppedPrefix& dropped : dead) {
-    if (dropped.lsn > floor_) break;
+    if (dropped.lsn > history_floor()) break;
     MDB_val key = ValOf(dropped.prefix), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
@@ -388,9 +415,10 @@ StatusOr<DrainResult> GroupDrain::Finish() {
     state.map_changes = group_.map_changes_;
   } else {
     state.floor = state.applied;
+    window_floor_ = Lsn(state.applied);
   }
   mdb_cursor_close(std::exchange(rows_, nullptr));
-  RETURN_IF_ERROR(group_.Commit(std::move(txn_), state));
+  RETURN_IF_ERROR(group_.Commit(std::move(txn_), state, window_floor_));
   RETURN_IF_ERROR(
       group_.LimitMemory(result_.rows_written + result_.history_written + result_.trimmed));
   return result_;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "storage/copy/base_group.h"
+#include "storage/copy/graves.h"
 #include "storage/copy/row_value.h"
 
 namespace sixfold::storage {
@@ -62,12 +63,15 @@ class GroupDrain {
   Status TrimTombstones();
   Status TrimDead();
   Status RemoveTombstone(std::string_view stored, std::string_view payload);
+  Status TendGraves(std::string_view stored, const Grave* fresh);
+  Lsn history_floor() const { return std::min(floor_, window_floor_); }
 
   BaseGroup& group_;
   LmdbWriteTxn txn_;
   Purpose purpose_;
   Lsn to_;
   Lsn floor_;
+  Lsn window_floor_;
   DrainFloors floors_;
   MDB_cursor* rows_ = nullptr;
   bool row_found_ = false;    // rows_ stands on the key being taken

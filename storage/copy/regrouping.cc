@@ -6,6 +6,7 @@
 
 #include "core/base/check.h"
 #include "storage/copy/base_store.h"
+#include "storage/copy/graves.h"
 #include "storage/copy/row_value.h"
 #include "storage/recent/lmdb_val.h"
 #include "storage/recent/scan_ahead.h"
@@ -61,13 +62,32 @@ class CopySlice {
       ahead.At(read_->get(), "rows", ViewOf(key));
       const std::string_view stored = ViewOf(key), row = ViewOf(value);
       copied += stored.size() + row.size();
-      if (!IsDead(stored)) RETURN_IF_ERROR(CopyRow(stored, row));
+      // The other group may have forgotten already that what lies there is to go.
+      if (!HasDeadPrefix(dead_, stored)) RETURN_IF_ERROR(CopyRow(stored, row));
       code = GuardedCursorGet(rows_, &key, &value, MDB_NEXT);
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "regroup: read rows");
     *complete = true;
     return copied;
   }
+  /// Graves of [begin, end) with their history, about `bytes`. The stored key to go on with;
+  /// nothing: these were all.
+  StatusOr<std::optional<std::string>> CopyGraves(std::string begin, std::string_view end,
+                                                  size_t bytes) {
+    const Graves from(read_->get(), from_.tables());
+    for (size_t copied = 0;;) {
+      ASSIGN_OR_RETURN(auto stored, from.FirstIn(begin, end));
+      if (!stored.has_value() || copied >= bytes) return stored;
+      ASSIGN_OR_RETURN(const auto graves, from.At(*stored, floor_));
+      RETURN_IF_ERROR(Graves(write_.get(), to_.tables()).Replace(*stored, graves));
+      const size_t before = put_bytes_;
+      for (const Grave& grave : graves)
+        RETURN_IF_ERROR(CopyHistory(*stored, grave.user_key, grave.tombstone.previous));
+      copied += stored->size() + put_bytes_ - before;
+      begin = *stored + '\0';
+    }
+  }
+  size_t put_bytes() const { return put_bytes_; }
   Status Commit() {
     RETURN_IF_ERROR(write_.Commit());
     return to_.LimitMemory(entries_);
@@ -80,14 +100,8 @@ class CopySlice {
         to_(to),
         read_(std::move(read)),
         write_(std::move(write)),
-        floor_(std::max(from.floor(), to.floor())) {}
+        floor_(std::max(from.history_floor(), to.history_floor())) {}
 
-  /// The other group may have forgotten already that what lies there is to go.
-  bool IsDead(std::string_view stored) const {
-    return std::any_of(dead_.begin(), dead_.end(), [&](const DroppedPrefix& dropped) {
-      return stored.starts_with(dropped.prefix);
-    });
-  }
   Status CopyRow(std::string_view stored, std::string_view row) {
     RETURN_IF_ERROR(Put(to_.tables().rows, stored, row, MDB_APPEND));
     return IsBucketKey(stored) ? CopyBehindBucket(stored, row) : CopyBehind(stored, stored, row);
@@ -95,6 +109,7 @@ class CopySlice {
 
   Status Put(unsigned table, std::string_view key, std::string_view bytes, unsigned flags) {
     ++entries_;
+    put_bytes_ += key.size() + bytes.size();
     MDB_val k = ValOf(key), v = ValOf(bytes);
     if (int code = GuardedPut(write_.get(), table, &k, &v, flags))
       return LmdbStatus(code, "regroup: put");
@@ -106,8 +121,7 @@ class CopySlice {
   Status CopyBehind(std::string_view stored, std::string_view user_key, std::string_view row) {
     ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, row));
     if (version.tombstone) RETURN_IF_ERROR(PutTombstone(stored, {}));
-    return CopyHistory(user_key, version.previous,
-                       [&](Lsn drain) { return CopyVersions(stored, drain); });
+    return CopyHistory(stored, user_key, version.previous);
   }
   Status CopyBehindBucket(std::string_view stored, std::string_view bucket) {
     std::vector<BucketEntry> entries;
@@ -117,17 +131,16 @@ class CopySlice {
       user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
       ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, entry.payload));
       if (version.tombstone) AppendBucketEntry(&tombstones, entry.suffix, "");
-      RETURN_IF_ERROR(CopyHistory(user_key, version.previous, [&](Lsn drain) {
-        return CopyVersionBucket(stored, user_key, drain);
-      }));
+      RETURN_IF_ERROR(CopyHistory(stored, user_key, version.previous));
     }
     return tombstones.empty() ? OkStatus() : PutTombstone(stored, tombstones);
   }
-  /// From the newest drain that replaced a version of it on; `copy` returns the one before.
-  template <typename CopyOfDrain>
-  Status CopyHistory(std::string_view user_key, Lsn drain, CopyOfDrain copy) {
+  /// From the newest drain that replaced a version of it on.
+  Status CopyHistory(std::string_view stored, std::string_view user_key, Lsn drain) {
     while (drain > floor_) {  // what is at or below it may be trimmed already
-      ASSIGN_OR_RETURN(const Lsn older, copy(drain));
+      ASSIGN_OR_RETURN(const Lsn older, IsBucketKey(stored)
+                                            ? CopyVersionBucket(stored, user_key, drain)
+                                            : CopyVersions(stored, drain));
       if (older >= drain) return Corrupt("history of {} does not go back", ToHex(user_key));
       drain = older;
     }
@@ -191,6 +204,7 @@ class CopySlice {
   MDB_cursor* rows_ = nullptr;
   MDB_cursor* history_ = nullptr;
   size_t entries_ = 0;  // that were put
+  size_t put_bytes_ = 0;
   Lsn floor_;
   std::vector<DroppedPrefix> dead_;  // at or below floor_
 };
@@ -235,17 +249,21 @@ StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
   ASSIGN_OR_RETURN(CopySlice slice, CopySlice::Begin(from_, into_));
   std::string position = position_;
   bool complete = false;
-  ASSIGN_OR_RETURN(const size_t copied, slice.CopyRows(&position, end_, bytes, &complete));
+  // Graves that are copied ahead of their rows are copied again with them.
+  ASSIGN_OR_RETURN(const auto next_grave, slice.CopyGraves(position, end_, bytes));
+  ASSIGN_OR_RETURN(const size_t copied,
+                   slice.CopyRows(&position, next_grave.value_or(end_), bytes, &complete));
   RETURN_IF_ERROR(slice.Commit());
-  position_ = std::move(position);
-  complete_ = complete;
-  return copied;
+  position_ = complete ? next_grave.value_or(position) : position;
+  complete_ = complete && !next_grave.has_value();
+  return std::max(copied, slice.put_bytes());
 }
 
 /// History that the other one has given up was not copied.
 Status Regrouping::Seal() {
   CHECK(complete_ && !out_of_step());
   RETURN_IF_ERROR(into_.RaiseFloor(from_.floor()));
+  RETURN_IF_ERROR(into_.RaiseWindowFloor(from_.window_floor()));
   return made_ == nullptr ? OkStatus() : made_->FinishAsPart();
 }
 

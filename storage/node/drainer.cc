@@ -87,6 +87,7 @@ void Drainer::Tick(Lsn pin) {
   const uint64_t now_ms = clock_.MonotonicMillis();
   const Lsn applied = feeder_.drainable();
   if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
+  NoteMoment(now_ms, applied);
   TrimSome();
   if (busy_) return;
   const Lsn target = soon_ ? applied : OldEnough(now_ms);
@@ -173,6 +174,14 @@ void Drainer::RegroupTurnDone(CopySlot& slot, const StatusOr<size_t>& bytes) {
   Report(slot, slot.base->InstallMap());
   log::Info("copy {}: its base has {} groups now", slot.id(), slot.base->map().size());
   if (on_regrouped_) on_regrouped_(slot);
+}
+
+void Drainer::NoteMoment(uint64_t now_ms, Lsn applied) {
+  if (options_.history_seconds == 0 || now_ms < next_moment_ms_) return;
+  if (!moments_.empty() && moments_.back().lsn >= applied) return;
+  next_moment_ms_ = now_ms + 1'000 * (1 + options_.history_seconds / kMomentsAWindow);
+  std::erase_if(moments_, [lsn = drained()](const Moment& moment) { return moment.lsn < lsn; });
+  moments_.push_back({clock_.WallMicros(), applied});
 }
 
 /// What was applied long enough ago.
@@ -274,7 +283,12 @@ DrainFloors Drainer::Floors(Lsn target) {
         "connection {} of process {} holds a snapshot of LSN {} for {} s: too old, given up",
         live.owner, live.pid, live.lsn, (now_ns - live.since_ns) / 1'000'000'000);
   }
-  return PrepareDrain(feeder_.recent(), target, now_ns, oldest_ns);
+  DrainFloors floors = PrepareDrain(feeder_.recent(), target, now_ns, oldest_ns);
+  if (options_.history_seconds == 0) return floors;
+  floors.window_start_us =
+      clock_.WallMicros() - static_cast<int64_t>(options_.history_seconds * 1'000'000);
+  floors.moments = moments_;
+  return floors;
 }
 
 void Drainer::Start(Lsn target) {

@@ -35,7 +35,7 @@ struct DrainOptions {
   uint64_t phase_ms = 0;           // drain_turns.h
   uint64_t bytes = 512 << 20;      // of log: then earlier
   uint64_t age_min_ms = 1'000;
-  uint64_t history_seconds = 0;
+  uint64_t history_seconds = 0;  // the history window (copy/moments.h); 0: none
   uint64_t snapshot_age_max_ms = 86'400'000;
   uint64_t keep_log_bytes = 256 << 20;  // for peers that are down
 };
@@ -75,6 +75,7 @@ class Drainer {
     uint64_t at_ms;
     Lsn applied;
   };
+  void NoteMoment(uint64_t now_ms, Lsn applied);
   Lsn OldEnough(uint64_t now_ms);
   bool ShouldDrain(uint64_t now_ms, Lsn target) const;
   void Start(Lsn target);
@@ -98,6 +99,8 @@ class Drainer {
   std::vector<std::unique_ptr<CopySlot>>& slots_;
   DrainOptions options_;
   std::deque<Sample> samples_;
+  std::vector<Moment> moments_;  // that some base may not have listed yet
+  uint64_t next_moment_ms_ = 0;
   uint64_t last_drain_ms_ = 0;
   bool busy_ = false;
   bool soon_ = false;

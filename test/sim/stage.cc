@@ -10,6 +10,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
+#include "storage/copy/past_view.h"
 
 namespace sixfold::sim {
 
@@ -73,6 +74,7 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   // Told by the seed itself, so that the other histories are what they always were.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
+  if (seed % 4 == 0) options.drain.history_seconds = 2 + seed % 7;
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);
   logging_cluster = cluster_.get();
@@ -338,6 +340,28 @@ void Stage::CompareBases(Lsn lsn) {
     world_.Trace(fmt::format("copy {}: {:016x}", i, *hash));
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
+    CheckWindow(folder);
+  }
+}
+
+/// Each moment of a base's history window shows what the volume was then.
+void Stage::CheckWindow(const std::string& base_folder) {
+  Oracle& oracle = cluster_->oracle();
+  const auto moments = storage::LoadMoments(base_folder);
+  if (!moments.ok()) return oracle.Fail(ToString(moments.status()));
+  for (const storage::Moment& moment : *moments) {
+    const auto past = storage::PastView::Open(base_folder, moment.wall_us);
+    if (!past.ok()) return oracle.Fail(ToString(past.status()));
+    ViewRows view;
+    const Status read =
+        (*past)->Visit("", [&](std::string_view key, std::string_view value, Lsn lsn) {
+          view.lsns.emplace(key, lsn);
+          return view.rows.emplace(key, value).second;
+        });
+    // Rows that are mended lose their past.
+    if (cluster_->rotten() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read))) continue;
+    if (!read.ok()) return oracle.Fail(ToString(read));
+    oracle.CheckView("the history window", (*past)->moment().lsn, std::move(view));
   }
 }
 
