@@ -79,6 +79,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.replace_after_ms = settings.replace_after_s * 1'000;
   options.scrub.interval_ms = settings.scrub_interval_ms;
   options.scrub.bytes_per_s = settings.scrub_bytes_per_s;
+  options.archive.folder = settings.archive_dir;
   options.recent_bytes = settings.recent_bytes;
   options.group_bytes = settings.group_bytes;
   return options;

@@ -138,7 +138,8 @@ struct ClusterSettings {
   uint64_t scrub_interval_ms = 86'400'000;  // between passes over all logs and rows; 0: none
   uint64_t replace_after_s = 3'600;         // a copy that is out so long is built anew; 0: never
   uint64_t scrub_bytes_per_s = 16 << 20;
-  bool direct_io = true;  // O_DIRECT|O_DSYNC through io_uring; false: pwrite + fdatasync
+  std::string archive_dir;  // where sealed log segments are copied; "": nowhere
+  bool direct_io = true;    // O_DIRECT|O_DSYNC through io_uring; false: pwrite + fdatasync
   // Commits.
   uint64_t refuse_after_ms = 10'000;  // VolumeOptions::refuse_after_ms
   uint64_t unknown_after_ms = 30'000;

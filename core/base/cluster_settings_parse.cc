@@ -60,12 +60,22 @@ constexpr BoolSetting kBoolSettings[] = {
     {"allow_network_filesystem", &ClusterSettings::allow_network_filesystem},
 };
 
+struct FolderSetting {
+  const char* name;
+  std::string ClusterSettings::*member;
+  bool instances = false;
+};
+constexpr FolderSetting kFolderSettings[] = {
+    {"archive_dir", &ClusterSettings::archive_dir},
+    {"secure_file_priv", &ClusterSettings::secure_file_priv, true},
+};
+
 std::vector<std::string_view> SettingNames() {
   std::vector<std::string_view> names;
   for (const auto& setting : kNumberSettings) names.push_back(setting.name);
   for (const auto& setting : kBoolSettings) names.push_back(setting.name);
   names.push_back("log_level");
-  names.push_back("secure_file_priv");
+  for (const auto& setting : kFolderSettings) names.push_back(setting.name);
   return names;
 }
 
@@ -103,10 +113,12 @@ Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
     return yaml.Expected(yaml.Key(place, "os_metrics_interval_s"), "0, 1, 5, 10, 15, 30 or 60");
   if (const auto at = yaml.Key(place, "log_level"); at.node.IsDefined())
     RETURN_IF_ERROR(ParseLogLevel(yaml, at, &settings->log_level));
-  if (const auto at = yaml.Key(place, "secure_file_priv"); at.node.IsDefined()) {
+  for (const FolderSetting& setting : kFolderSettings) {
+    const auto at = yaml.Key(place, setting.name);
+    if (!at.node.IsDefined()) continue;
     if (!at.node.IsScalar() || !at.node.Scalar().starts_with('/'))
       return yaml.Expected(at, "the absolute path of a folder");
-    settings->secure_file_priv = at.node.Scalar();
+    settings->*setting.member = at.node.Scalar();
   }
   if (settings->restart_delay_ms_max < settings->restart_delay_ms_min)
     return yaml.Error(place, "expected restart_delay_ms_max of at least restart_delay_ms_min");
@@ -138,8 +150,9 @@ std::vector<SettingChange> ChangedSettings(const ClusterSettings& from, const Cl
     if (from.*setting.member != to.*setting.member)
       changes.push_back({setting.name, setting.at_once});
   if (from.log_level != to.log_level) changes.push_back({"log_level", false, true});
-  if (from.secure_file_priv != to.secure_file_priv)
-    changes.push_back({"secure_file_priv", false, true});
+  for (const FolderSetting& setting : kFolderSettings)
+    if (from.*setting.member != to.*setting.member)
+      changes.push_back({setting.name, false, setting.instances});
   return changes;
 }
 

@@ -498,6 +498,14 @@ void SegmentLog::WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
   disk_.Flush();
 }
 
+Lsn SegmentLog::SealedUpTo(Lsn durable) const {
+  const auto later = segments_.lower_bound(durable);
+  if (later == segments_.begin()) return start();
+  const auto first_open =
+      std::ranges::lower_bound(index_, std::prev(later)->first, {}, &BatchEntry::first);
+  return first_open == index_.end() ? start() : first_open->prev_end;
+}
+
 void SegmentLog::RecycleBefore(Lsn lsn) {
   while (segments_.size() > 1) {
     const auto oldest = segments_.begin();

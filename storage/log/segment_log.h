@@ -94,6 +94,8 @@ class SegmentLog {
   /// OutOfRange below start(). One that the disk does not give back ends them, and is the error of
   /// a call that starts there.
   Status Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out);
+  /// Where the batches end whose segments take no more, given that all up to `durable` stays.
+  Lsn SealedUpTo(Lsn durable) const;
   /// Frees segments that hold only LSNs below `lsn`.
   void RecycleBefore(Lsn lsn);
 

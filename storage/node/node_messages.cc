@@ -255,10 +255,11 @@ void StorageNode::Pin(Session& session, Lsn from) {
   session.pinned = std::min(session.pinned, from);
 }
 
-/// Copies that are catching up still need the log from here on.
+/// Copies that are catching up, and the archive, still need the log from here on.
 Lsn StorageNode::LogPin() const {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   Lsn pin = catch_up_->LogPin();
+  if (archive_ != nullptr) pin = std::min(pin, archive_->LogPin(heard_vdl_));
   for (const auto& session : sessions_) {
     const uint64_t age_ms = now_ms - session->pins_since_ms;
     if (age_ms < kPinMs) pin = std::min(pin, session->pinned_before);

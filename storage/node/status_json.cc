@@ -71,6 +71,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"epoch", status.epoch.value()},
                                {"vdl", status.vdl.value()},
                                {"applied_lsn", status.recent_applied.value()},
+                               {"archived_lsn", status.archived.value()},
                                {"recent_bytes", status.recent_bytes},
                                {"bytes", bytes},
                                {"groups", groups},

@@ -15,6 +15,7 @@ struct NodeStatus {
   Uuid volume;
   Epoch epoch;
   Lsn vdl;
+  Lsn archived;
   Lsn recent_applied;
   size_t recent_bytes = 0;
   uint64_t log_checks = 0;  // passes since the daemon started

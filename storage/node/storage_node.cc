@@ -149,6 +149,11 @@ Status StorageNode::StartVolume() {
   });
   growth_ = std::make_unique<GroupGrowth>(*drainer_, options_.group_bytes,
                                           [this](const Regroup& wanted) { AskToRegroup(wanted); });
+  if (!options_.archive.folder.empty()) {
+    archive_ = std::make_unique<LogArchive>(options_.archive,
+                                            fmt::format("{}-{}", volume_.ToString(), options_.az),
+                                            slots_, MakeWorker());
+  }
   for (const auto& slot : slots_) {
     if (slot->host != nullptr)
       NoteWriter(slot->host->state().promised(), slot->host->state().applicable(), 0);
@@ -219,6 +224,7 @@ void StorageNode::Tick() {
   catch_up_->Tick();
   drainer_->Tick(LogPin());
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
+  if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
   log_scrub_->Tick();
   base_scrub_->Tick();
   ForgetCompared(false);
@@ -484,6 +490,7 @@ std::string StorageNode::StatusJson() const {
     status.recent_applied = feeder_->recent().applied();
     status.recent_bytes = feeder_->recent().bytes();
   }
+  if (archive_ != nullptr) status.archived = archive_->archived();
   if (log_scrub_ != nullptr) status.log_checks = log_scrub_->passes();
   if (base_scrub_ != nullptr) status.row_checks = base_scrub_->passes();
   for (const auto& slot : slots_) status.slots.push_back(slot.get());

@@ -23,9 +23,9 @@
 #include "core/base/disk.h"
 #include "core/base/network.h"
 #include "core/base/task_loop.h"
-#include "storage/node/copy_slot.h"
 #include "storage/node/drainer.h"
 #include "storage/node/fault_disk.h"
+#include "storage/node/log_archive.h"
 #include "storage/node/read_watch.h"
 #include "storage/node/recent_feeder.h"
 #include "storage/node/scrub_options.h"
@@ -58,6 +58,7 @@ struct NodeOptions {
   SegmentLogOptions log;
   DrainOptions drain;
   ScrubOptions scrub;
+  ArchiveOptions archive;
   uint64_t recent_bytes = 512 << 20;
   uint64_t group_bytes = 10ull << 30;     // a larger protection group is split
   uint64_t read_hold_max_ms = 3'600'000;  // then the process that holds it is killed
@@ -168,6 +169,7 @@ class StorageNode {
   std::unique_ptr<RecentFeeder> feeder_;
   std::unique_ptr<Drainer> drainer_;
   std::unique_ptr<GroupGrowth> growth_;
+  std::unique_ptr<LogArchive> archive_;  // where one is asked for
   std::unique_ptr<PeerLinks> links_;
   std::unique_ptr<PeerCatchUp> catch_up_;
   std::unique_ptr<LogScrub> log_scrub_;

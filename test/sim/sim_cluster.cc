@@ -114,6 +114,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.log = options_.log;
   options.drain = options_.drain;
   options.scrub = options_.scrub;
+  if (options_.archives) options.archive.folder = HostFolder(host);
   options.recent_bytes = options_.recent_bytes;
   options.group_bytes = options_.group_bytes;
   return options;

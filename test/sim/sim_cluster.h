@@ -31,6 +31,7 @@ struct ClusterOptions {
   storage::VolumeOptions volume;  // the writer's times and sizes
   WorkloadOptions workload;
   size_t lanes = 4;
+  bool archives = false;
   bool one_machine = false;  // instances may read in every AZ
 };
 

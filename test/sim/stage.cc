@@ -11,6 +11,8 @@
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
 #include "storage/copy/past_view.h"
+#include "storage/copy/small_file.h"
+#include "storage/log/archive_file.h"
 
 namespace sixfold::sim {
 
@@ -75,6 +77,7 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
   if (seed % 4 == 0) options.drain.history_seconds = 2 + seed % 7;
+  options.archives = seed % 7 == 0;
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);
   logging_cluster = cluster_.get();
@@ -322,6 +325,7 @@ void Stage::ComeTogether() {
              seldom([&] { return cluster_->oracle().views() >= views + kLastCommits; })))
     return;
   CompareBases(durable);
+  if (cluster_->options().archives) CompareArchives();
 }
 
 /// The comparison the daemons have: all rows of each copy at one LSN.
@@ -341,6 +345,31 @@ void Stage::CompareBases(Lsn lsn) {
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
     CheckWindow(folder);
+  }
+}
+
+/// All archives tell of one log: a batch that an epoch annulled would be a second one behind the
+/// same predecessor.
+void Stage::CompareArchives() {
+  Oracle& oracle = cluster_->oracle();
+  std::map<Lsn, uint64_t> follows;  // the end of a batch -> the next one's checksum
+  for (size_t n = 0; n < kHosts; ++n) {
+    const storage::NodeOptions node = cluster_->NodeOptionsOf(n);
+    const auto files = storage::ListArchive(
+        fmt::format("{}/{}-{}", node.archive.folder, node.volume.ToString(), node.az));
+    Lsn end;
+    for (const storage::ArchiveFile& file : files.value()) {
+      if (file.from < std::exchange(end, file.to)) oracle.Fail("archived twice: " + file.path);
+      const std::string bytes = storage::ReadSmallFile(file.path).value();
+      for (std::string_view rest = bytes; !rest.empty();) {
+        const auto batch = storage::BatchView::Parse(rest);
+        if (!batch.ok()) return oracle.Fail(ToString(batch.status()));
+        rest.remove_prefix(batch->bytes().size());
+        const storage::BatchHeader& header = batch->header();
+        if (follows.emplace(header.prev_end, header.checksum).first->second != header.checksum)
+          oracle.Fail(fmt::format("archives differ behind {}", header.prev_end));
+      }
+    }
   }
 }
 

@@ -79,6 +79,7 @@ class Stage {
   bool Together();
   bool LookedThrough();
   void CompareBases(Lsn lsn);
+  void CompareArchives();
   void CheckWindow(const std::string& base_folder);
 
   SimWorld world_;

@@ -1,0 +1,99 @@
+#include "storage/node/log_archive.h"
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "storage/log/archive_file.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr size_t kArchiveFileBytesMax = 64 << 20;  // it is made in memory
+constexpr uint64_t kArchiveAgainMs = 1'000;        // times the failures in a row …
+constexpr uint64_t kArchiveAgainMsMax = 30'000;
+
+}  // namespace
+
+LogArchive::LogArchive(const ArchiveOptions& options, std::string_view name,
+                       const std::vector<std::unique_ptr<CopySlot>>& slots,
+                       std::unique_ptr<BackgroundWorker> worker)
+    : folder_(fmt::format("{}/{}", options.folder, name)),
+      backlog_bytes_max_(options.backlog_bytes_max),
+      slots_(slots),
+      worker_(std::move(worker)) {}
+
+void LogArchive::Tick(uint64_t now_ms) {
+  if (busy_ || now_ms < begun_ms_ + std::min(failures_ * kArchiveAgainMs, kArchiveAgainMsMax))
+    return;
+  begun_ms_ = now_ms;
+  if (!archived_.has_value()) return FindEnd();
+  if (CopySlot* const slot = Source(); slot != nullptr) ArchiveNext(*slot);
+}
+
+Lsn LogArchive::LogPin(Lsn vdl) const {
+  return std::max(archived(), vdl - std::min(vdl.value(), backlog_bytes_max_));
+}
+
+/// The copy whose log leaves the smallest gap; of two alike, by turns after each failure.
+CopySlot* LogArchive::Source() const {
+  const auto goes_on_at = [this](const CopySlot& slot) {
+    return std::max(slot.host->log().start(), archived());
+  };
+  CopySlot* best = nullptr;
+  for (size_t i = 0; i < slots_.size(); ++i) {
+    CopySlot& slot = *slots_[(i + failures_) % slots_.size()];
+    if (!slot.serves() ||
+        slot.host->log().SealedUpTo(slot.host->state().applicable()) <= goes_on_at(slot))
+      continue;
+    if (best == nullptr || goes_on_at(slot) < goes_on_at(*best)) best = &slot;
+  }
+  return best;
+}
+
+void LogArchive::FindEnd() {
+  busy_ = true;
+  auto files = std::make_shared<StatusOr<std::vector<ArchiveFile>>>();
+  worker_->Run([this, files] { *files = ListArchive(folder_); },
+               [this, files, alive = alive_] {
+                 if (!*alive) return;
+                 if (files->ok()) archived_ = (*files)->empty() ? Lsn() : (*files)->back().to;
+                 Finished(files->status());
+               });
+}
+
+void LogArchive::ArchiveNext(CopySlot& slot) {
+  // The file is let go of at home, whose thread it belongs to.
+  auto piece = std::make_shared<LogPiece>(
+      slot.host->log().PieceAt(archived(), slot.host->state().applicable(), kArchiveFileBytesMax));
+  if (piece->batches.empty()) return;
+  busy_ = true;
+  auto written = std::make_shared<Status>();
+  worker_->Run([this, raw = piece.get(), written] { *written = WriteArchiveFile(folder_, *raw); },
+               [this, &slot, piece, written, alive = alive_] {
+                 if (!*alive) return;
+                 if (absl::IsDataLoss(*written)) slot.log_suspect = piece->batches.front().first;
+                 if (written->ok()) OnArchived(*piece);
+                 Finished(*written);
+               });
+}
+
+void LogArchive::OnArchived(const LogPiece& piece) {
+  const Lsn from = piece.batches.front().prev_end;
+  if (archived() != Lsn() && from > archived()) {
+    SIM_MARK("an archive has a gap");
+    log::Warning("archive {}: it lacks the log from {} to {}; those of other AZs may have it",
+                 folder_, archived(), from);
+  }
+  archived_ = piece.batches.back().end;
+}
+
+void LogArchive::Finished(const Status& status) {
+  busy_ = false;
+  if (status.ok() && failures_ > 0) log::Info("archive {}: it goes on", folder_);
+  if (!status.ok() && failures_ == 0) {
+    log::Error("archive {}: {}; up to {} MiB of log are kept until that is put right", folder_,
+               ToString(status), backlog_bytes_max_ >> 20);
+  }
+  failures_ = status.ok() ? 0 : failures_ + 1;
+}
+
+}  // namespace sixfold::storage
