@@ -70,6 +70,25 @@ TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
   }
 }
 
+/// Nothing but the writes themselves wakes the loop, and they finish while it looks at others.
+TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
+  PosixDisk disk(loop_, GetParam());
+  const auto file = *disk.CreateZeroed(folder_ / "a", 128 * kBlockBytes);
+  AlignedBuffer block;
+  block.Append(std::string(kBlockBytes, 'b'));
+  for (size_t round = 0; round < (GetParam() ? 400 : 8); ++round) {
+    const size_t writes = 1 + round % 64;
+    size_t done = 0;
+    for (size_t i = 0; i < writes; ++i)
+      file->SubmitWrite(2 * i * kBlockBytes, block.view(), [&](const Status&) { ++done; });
+    disk.Flush();
+    bool given_up = false;
+    const auto patience = loop_.After(30'000'000, [&] { given_up = true; });
+    while (done < writes && !given_up) loop_.RunOnce();
+    ASSERT_EQ(done, writes) << "round " << round;
+  }
+}
+
 TEST_P(PosixDiskTest, CreatesInBackground) {
   PosixDisk disk(loop_, GetParam());
   std::unique_ptr<File> file;

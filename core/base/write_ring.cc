@@ -37,30 +37,37 @@ void WriteRing::Joined::Add(WritePtr write) {
   writes.push_back(std::move(write));
 }
 
-WriteRing::Kernel WriteRing::Start(io_uring* ring) {
-  constexpr unsigned kDeferred = IORING_SETUP_SINGLE_ISSUER | IORING_SETUP_DEFER_TASKRUN;
-  if (io_uring_queue_init(kRingEntries, ring, kDeferred) == 0) return Kernel::kDeferring;
-  if (io_uring_queue_init(kRingEntries, ring, 0) == 0) return Kernel::kInterrupting;
-  return Kernel::kNone;
+/// The loop watches the ring itself, which is readable for as long as it has completions. Not
+/// IORING_SETUP_DEFER_TASKRUN with an eventfd: that is told once, and some kernels then keep
+/// finished writes without telling it again, for ever.
+bool WriteRing::Start(io_uring* ring) {
+  return io_uring_queue_init(kRingEntries, ring, IORING_SETUP_COOP_TASKRUN) == 0 ||
+         io_uring_queue_init(kRingEntries, ring, 0) == 0;  // before Linux 5.19
 }
 
 WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
     : loop_(loop),
-      kernel_(use_io_uring ? Start(&ring_) : Kernel::kNone),
+      has_ring_(use_io_uring && Start(&ring_)),
       wakeup_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
   CHECK(wakeup_.valid());
-  if (kernel_ != Kernel::kNone) CHECK_EQ(io_uring_register_eventfd(&ring_, wakeup_.get()), 0);
-  watch_ = loop_.WatchFd(wakeup_.get(), EventLoop::kRead, [this](unsigned) { OnWakeup(); });
+  wakeup_watch_ = loop_.WatchFd(wakeup_.get(), EventLoop::kRead, [this](unsigned) {
+    uint64_t count;
+    (void)!read(wakeup_.get(), &count, sizeof(count));
+    TellFinished();
+  });
+  if (has_ring_)
+    ring_watch_ =
+        loop_.WatchFd(ring_.ring_fd, EventLoop::kRead, [this](unsigned) { TellFinished(); });
 }
 
 WriteRing::~WriteRing() {
-  watch_.Cancel();
-  if (kernel_ == Kernel::kNone) return;
+  ring_watch_.Cancel();
+  if (!has_ring_) return;
   while (under_way_ > 0) {
     io_uring_cqe* cqe = nullptr;
     const int waited = io_uring_wait_cqe(&ring_, &cqe);
     if (waited == -EINTR) continue;
-    CHECK_EQ(waited, 0);  // -EEXIST: by another thread than its home
+    CHECK_EQ(waited, 0);
     delete static_cast<Joined*>(io_uring_cqe_get_data(cqe));
     io_uring_cqe_seen(&ring_, cqe);
     --under_way_;
@@ -75,15 +82,15 @@ void WriteRing::Submit(std::shared_ptr<Target> target, uint64_t offset, std::str
 }
 
 void WriteRing::Flush() {
-  if (queued_.empty()) return;
   while (!queued_.empty()) {
-    if (kernel_ == Kernel::kNone || queued_.front()->target->synchronous) {
+    if (!has_ring_ || queued_.front()->target->synchronous) {
       WriteNow(TakeQueued());
     } else if (!GiveToKernel()) {
       break;  // the rest goes when completions make room
     }
   }
-  if (kernel_ != Kernel::kNone) io_uring_submit(&ring_);
+  // Also what the kernel had no memory for the last time.
+  if (has_ring_ && io_uring_sq_ready(&ring_) > 0) io_uring_submit(&ring_);
 }
 
 WriteRing::WritePtr WriteRing::TakeQueued() {
@@ -107,14 +114,11 @@ bool WriteRing::GiveToKernel() {
   return true;
 }
 
-void WriteRing::OnWakeup() {
-  uint64_t count;
-  (void)!read(wakeup_.get(), &count, sizeof(count));
-  if (kernel_ == Kernel::kDeferring) io_uring_get_events(&ring_);
+void WriteRing::TellFinished() {
   std::vector<Finished> finished;
   finished.swap(finished_);
   io_uring_cqe* cqe = nullptr;
-  while (kernel_ != Kernel::kNone && io_uring_peek_cqe(&ring_, &cqe) == 0) {
+  while (has_ring_ && io_uring_peek_cqe(&ring_, &cqe) == 0) {
     const std::unique_ptr<Joined> joined(static_cast<Joined*>(io_uring_cqe_get_data(cqe)));
     const int result = cqe->res;
     io_uring_cqe_seen(&ring_, cqe);

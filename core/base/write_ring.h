@@ -71,24 +71,19 @@ class WriteRing {
     Status status;
   };
 
-  enum class Kernel {
-    kNone,          ///< no io_uring
-    kInterrupting,  ///< before Linux 6.1: a finished write interrupts the loop's wait
-    kDeferring,     ///< finished writes are taken in when the loop asks for them
-  };
-
-  static Kernel Start(io_uring* ring);
+  static bool Start(io_uring* ring);
   WritePtr TakeQueued();
   bool GiveToKernel();
-  void OnWakeup();
+  void TellFinished();
   void OnCompletion(Joined& joined, int result, std::vector<Finished>* finished);
   void WriteNow(WritePtr write);
 
   EventLoop& loop_;
   io_uring ring_{};
-  const Kernel kernel_;
-  UniqueFd wakeup_;
-  EventLoop::Watch watch_;
+  const bool has_ring_;
+  UniqueFd wakeup_;  // for finished_
+  EventLoop::Watch wakeup_watch_;
+  EventLoop::Watch ring_watch_;
   std::deque<WritePtr> queued_;
   std::vector<Finished> finished_;  // by WriteNow
   size_t under_way_ = 0;
