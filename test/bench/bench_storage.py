@@ -69,6 +69,12 @@ def healing(load):
           f"{GOALS['beside']} |")
 
 
+def az_away(load, seconds):
+    print("\n| the third AZ | commits/s of 8 clients | p50 ms | p99 ms |\n| --- | --- | --- | --- |")
+    for each in map(json.loads, run(load, "az-away", seconds).splitlines()):
+        print(f"| {each['az']} | {each['per_s']:,} | {each['p50_ms']:.2f} | {each['p99_ms']:.2f} |", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, required=True)
@@ -76,6 +82,7 @@ def main():
     options = parser.parse_args()
     commits(options.bin / "bench_storage_load", options.seconds)
     engine(options.bin / "bench_engine")
+    az_away(options.bin / "bench_storage_load", options.seconds)
     healing(options.bin / "bench_storage_load")
 
 

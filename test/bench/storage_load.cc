@@ -5,10 +5,12 @@
 //   bench_storage_load reopen MIB          a dead writer's log ends in so much
 //   bench_storage_load rebuild MIB         a disk with so many rows is replaced
 //   bench_storage_load rebuild-beside MIB CLIENTS BYTES TIMES  … while clients commit: a line each
+//   bench_storage_load az-away SECONDS     commits with all AZs, one that hangs, one that is dead
 //   bench_storage_load updates MILLIONS    rows are changed again and again: a line each
 #include <algorithm>
 #include <cstdio>
 #include <deque>
+#include <semaphore>
 
 #include "core/base/event_loop.h"
 #include "core/base/log.h"
@@ -25,17 +27,19 @@ double MillisSince(SteadyClock::time_point start) {
   return std::chrono::duration<double, std::milli>(SteadyClock::now() - start).count();
 }
 
+/// What was measured, in one turn or several.
 struct Pace {
-  double per_s;
-  double p50_ms;
-  double p99_ms;
-};
+  std::vector<double> waits_ms;
+  double rows = 0;
+  double seconds = 0;
 
-Pace PaceOf(std::vector<double> times_ms, size_t count, double seconds) {
-  std::sort(times_ms.begin(), times_ms.end());
-  return {static_cast<double>(count) / seconds, times_ms[times_ms.size() / 2],
-          times_ms[times_ms.size() * 99 / 100]};
-}
+  double per_s() const { return rows / seconds; }
+  double PercentileMs(size_t percent) {
+    const auto nth = waits_ms.begin() + static_cast<ptrdiff_t>(waits_ms.size() * percent / 100);
+    std::ranges::nth_element(waits_ms, nth);
+    return *nth;
+  }
+};
 
 struct ClientWork {
   size_t bytes = 0;               // of a row
@@ -60,20 +64,22 @@ class Client {
     request.txn = TxnId(number_ << 32 | ++count_);
     request.mutations = {{MutationKind::kPut, key, large ? kLarge : value_}};
     begun_ = SteadyClock::now();
-    writer_.Commit(request, [this](CommitOutcome, Lsn) {
+    writer_.Commit(request, [this](CommitOutcome outcome, Lsn) {
+      CHECK(outcome == CommitOutcome::kDurable);
       times_.push_back(MillisSince(begun_));
-      ++committed;
-      if (stop || times_.size() == work_.commits) return idle_.set_value();
+      if (stop || times_.size() == work_.commits) return idle_.release();
       Commit();
     });
   }
-  const std::vector<double>& Wait() {
-    idle_.get_future().wait();
-    return times_;
+  /// Until it has stopped; then it may begin again.
+  void WaitAndAddTo(Pace* pace) {
+    idle_.acquire();
+    pace->waits_ms.insert(pace->waits_ms.end(), times_.begin(), times_.end());
+    pace->rows += static_cast<double>(times_.size());
+    times_.clear();
   }
 
   static inline std::atomic<bool> stop = false;
-  static inline std::atomic<uint64_t> committed = 0;  // by all
 
  private:
   static inline const std::string kLarge = std::string(kLargeBytes, 'l');
@@ -85,7 +91,7 @@ class Client {
   uint64_t count_ = 0;
   SteadyClock::time_point begun_;
   std::vector<double> times_;
-  std::promise<void> idle_;
+  std::binary_semaphore idle_{0};
 };
 
 /// Rows of 10 KB, so many MiB.
@@ -98,6 +104,7 @@ Lsn Fill(VolumeWriter& writer, uint64_t mib) {
                                     {{MutationKind::kPut, fmt::format("fill/{:08}", row), value}}));
     if (under_way.size() < 64) continue;
     last = under_way.front().get().lsn;
+    CHECK(writer.durable() >= last && last != Lsn(), "the volume takes no commits");
     under_way.pop_front();
   }
   for (auto& commit : under_way) last = commit.get().lsn;
@@ -121,21 +128,28 @@ struct Load {
   size_t bytes;  // a row
 };
 
-Pace Commit(VolumeWriter& writer, const Load& load, int seconds) {
+std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientWork& work) {
   std::deque<Client> clients;
+  for (size_t i = 0; i < count; ++i) clients.emplace_back(writer, i + 1, work);
+  return clients;
+}
+
+/// The clients commit for as long as `meanwhile` takes; without one, until their work is done.
+void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile, Pace* pace) {
   Client::stop = false;
   const auto begun = SteadyClock::now();
-  for (size_t i = 0; i < load.clients; ++i)
-    clients.emplace_back(writer, i + 1, ClientWork{.bytes = load.bytes}).Commit();
-  std::this_thread::sleep_for(std::chrono::seconds(seconds));
-  Client::stop = true;
-  std::vector<double> all;
-  for (Client& client : clients) {
-    const auto& times = client.Wait();
-    all.insert(all.end(), times.begin(), times.end());
+  for (Client& client : clients) client.Commit();
+  if (meanwhile) {
+    meanwhile();
+    Client::stop = true;
   }
-  const size_t commits = all.size();
-  return PaceOf(std::move(all), commits, MillisSince(begun) / 1000);
+  for (Client& client : clients) client.WaitAndAddTo(pace);
+  pace->seconds += MillisSince(begun) / 1000;
+}
+
+void CommitFor(std::deque<Client>& clients, double seconds, Pace* pace) {
+  CommitDuring(
+      clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, pace);
 }
 
 /// The limit of the above: the rows of all clients go to six files in one write each, and at four
@@ -149,9 +163,8 @@ class RawWrites {
     for (int i = 0; i < 6; ++i)
       files_.push_back(*disk_.CreateZeroed(folder_ / std::to_string(i), kFileBytes));
   }
-  Pace Run(int seconds) {
+  void Run(double seconds, Pace* pace) {
     const auto begun = SteadyClock::now();
-    std::vector<double> times;
     while (MillisSince(begun) < seconds * 1000.0) {
       const auto start = SteadyClock::now();
       done_ = 0;
@@ -166,10 +179,11 @@ class RawWrites {
       }
       disk_.Flush();
       loop_.Run();
-      times.push_back(MillisSince(start));
+      pace->waits_ms.push_back(MillisSince(start));
+      pace->rows += static_cast<double>(clients_);
     }
-    const size_t count = times.size() * clients_;
-    return PaceOf(std::move(times), count, MillisSince(begun) / 1000);
+    pace->seconds += MillisSince(begun) / 1000;
+    while (disk_.pending_writes() > 0) loop_.RunOnce();
   }
 
  private:
@@ -185,7 +199,8 @@ class RawWrites {
   uint64_t rounds_ = 0;
 };
 
-/// On a volume in service: its log goes to files that were used before, as the limit's does.
+/// On a volume in service: its log goes to files that were used before, as the limit's does. The
+/// two take turns of a second, because a disk's pace drifts.
 void Commits(int seconds, const std::vector<Load>& loads) {
   constexpr uint64_t kUsedMib = 512;  // as many spare files a copy keeps
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
@@ -194,12 +209,21 @@ void Commits(int seconds, const std::vector<Load>& loads) {
   Fill(**writer, kUsedMib);
   for (const Load& load : loads) {
     DrainAll(cluster, (*writer)->durable());
-    const Pace ours = Commit(**writer, load, seconds);
-    const Pace raw = RawWrites(load).Run(seconds);
+    auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
+    RawWrites limit(load);
+    Pace ours, raw;
+    for (int turn = 0; turn < seconds; ++turn) {
+      CommitFor(clients, 1, &ours);
+      // What the daemons still have to do is not to slow the limit down.
+      for (char az : StorageCluster::kAzs) cluster.Signal(az, SIGSTOP);
+      limit.Run(1, &raw);
+      for (char az : StorageCluster::kAzs) cluster.Signal(az, SIGCONT);
+    }
     fmt::print(
         "{{\"clients\": {}, \"bytes\": {}, \"per_s\": {:.1f}, \"p50_ms\": {:.3f}, "
         "\"p99_ms\": {:.3f}, \"raw_per_s\": {:.1f}, \"raw_p50_ms\": {:.3f}}}\n",
-        load.clients, load.bytes, ours.per_s, ours.p50_ms, ours.p99_ms, raw.per_s, raw.p50_ms);
+        load.clients, load.bytes, ours.per_s(), ours.PercentileMs(50), ours.PercentileMs(99),
+        raw.per_s(), raw.PercentileMs(50));
     std::fflush(stdout);
   }
 }
@@ -262,53 +286,57 @@ void Rebuild(uint64_t mib) {
              size_mib * 1000 / write_ms);
 }
 
-/// Both copies have their base, and all up to `last`. What comes all the time they may lack.
+/// Both copies have the same base, and all up to `last`. What comes all the time they may lack.
 bool Follow(const nlohmann::json& status, Lsn last) {
   if (status.is_null()) return false;
+  if (status["copies"][0]["base_lsn"] != status["copies"][1]["base_lsn"]) return false;
   return std::ranges::all_of(status["copies"], [&](const nlohmann::json& copy) {
     return (copy["state"] == "ok" || copy["state"] == "behind") &&
            copy["durable_lsn"].get<uint64_t>() >= last.value();
   });
 }
 
-/// Commits per second while it lasts.
-double RateDuring(const std::function<void()>& wait) {
-  const uint64_t before = Client::committed;
-  const auto start = SteadyClock::now();
-  wait();
-  return static_cast<double>(Client::committed - before) / MillisSince(start) * 1000;
-}
-
-/// What clients that commit all the time notice of it.
+/// What clients that commit all the time notice of it. Their pace without it is taken for as long,
+/// and from a drain on as well: both times have as many drains in them.
 void RebuildBesideCommits(uint64_t mib, const Load& load, uint64_t times) {
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   DrainAll(cluster, Fill(**writer, mib));
-  std::deque<Client> clients;
-  for (size_t i = 0; i < load.clients; ++i)
-    clients.emplace_back(**writer, i + 1, ClientWork{.bytes = load.bytes}).Commit();
+  auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
   for (uint64_t i = 0; i < times; ++i) {
-    for (char az : StorageCluster::kAzs) cluster.Drain(az);  // so that none does so by itself
-    std::this_thread::sleep_for(std::chrono::seconds(2));
-    const double alone_s = RateDuring([] { std::this_thread::sleep_for(std::chrono::seconds(4)); });
     const uint64_t copy = LoseDisk(cluster);
-    const double without_s =
-        RateDuring([] { std::this_thread::sleep_for(std::chrono::seconds(2)); });
-    const auto start = SteadyClock::now();
-    const double beside_s = RateDuring([&] {
+    const auto rebuild = [&, last = (*writer)->durable()] {
       OrderCopy(cluster, "attach", copy);
-      WaitFor([&, last = (*writer)->durable()] { return Follow(cluster.Status('c'), last); }, 600);
-    });
-    const double took_s = MillisSince(start) / 1000;
-    fmt::print(
-        "{{\"alone_per_s\": {:.1f}, \"without_per_s\": {:.1f}, \"beside_per_s\": {:.1f}, "
-        "\"rebuild_s\": {:.1f}}}\n",
-        alone_s, without_s, beside_s, took_s);
+      CHECK(WaitFor([&] { return Follow(cluster.Status('c'), last); }, 600));
+    };
+    Pace beside, alone;
+    CommitDuring(clients, rebuild, &beside);
+    DrainAll(cluster, (*writer)->durable());
+    CommitFor(clients, beside.seconds, &alone);
+    DrainAll(cluster, (*writer)->durable());
+    fmt::print("{{\"alone_per_s\": {:.1f}, \"beside_per_s\": {:.1f}, \"rebuild_s\": {:.1f}}}\n",
+               alone.per_s(), beside.per_s(), beside.seconds);
     std::fflush(stdout);
   }
-  Client::stop = true;
-  for (Client& client : clients) client.Wait();
+}
+
+void AzAway(int seconds) {
+  StorageCluster cluster("segment_bytes: 67108864");
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  auto clients = MakeClients(**writer, 8, {.bytes = 100});
+  const auto measure = [&](const char* state) {
+    Pace pace;
+    CommitFor(clients, seconds, &pace);
+    fmt::print("{{\"az\": \"{}\", \"per_s\": {:.0f}, \"p50_ms\": {:.3f}, \"p99_ms\": {:.3f}}}\n",
+               state, pace.per_s(), pace.PercentileMs(50), pace.PercentileMs(99));
+  };
+  measure("is there");
+  cluster.Signal('c', SIGSTOP);
+  measure("stands still");
+  cluster.Kill('c');
+  measure("is dead");
 }
 
 /// Pages of an environment that hold nothing, and how many there are.
@@ -337,24 +365,17 @@ void Updates(uint64_t millions) {
   StorageCluster cluster("segment_bytes: 67108864, drain_interval_ms: 10000");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
-  std::deque<Client> clients;
+  auto clients = MakeClients(**writer, kClients, kWork);
   for (uint64_t million = 0; million <= millions; ++million) {  // the first one makes the rows
-    const auto begun = SteadyClock::now();
-    for (size_t i = 0; i < kClients; ++i) clients.emplace_back(**writer, i + 1, kWork).Commit();
-    std::vector<double> all;
-    for (size_t i = million * kClients; i < clients.size(); ++i) {
-      const auto& times = clients[i].Wait();
-      all.insert(all.end(), times.begin(), times.end());
-    }
-    const double took_s = MillisSince(begun) / 1000;
+    Pace pace;
+    CommitDuring(clients, nullptr, &pace);
     const auto [recent_free, recent] = FreePagesIn(RecentOf(cluster));
     const auto [base_free, base] = FreePagesIn(cluster.CopyFolder('a', 0) + "/base/pg-1");
-    std::sort(all.begin(), all.end());
     fmt::print(
         "{{\"millions\": {}, \"per_s\": {:.0f}, \"p50_ms\": {:.2f}, \"p99_ms\": {:.2f}, "
         "\"recent_mib\": {}, \"recent_free_mib\": {}, \"base_mib\": {}, \"base_free_mib\": {}}}\n",
-        million, static_cast<double>(all.size()) / took_s, all[all.size() / 2],
-        all[all.size() * 99 / 100], recent >> 8, recent_free >> 8, base >> 8, base_free >> 8);
+        million, pace.per_s(), pace.PercentileMs(50), pace.PercentileMs(99), recent >> 8,
+        recent_free >> 8, base >> 8, base_free >> 8);
     std::fflush(stdout);
   }
 }
@@ -377,6 +398,8 @@ int main(int argc, char** argv) {
     Rebuild(number(2));
   } else if (what == "rebuild-beside") {
     RebuildBesideCommits(number(2), {number(3), number(4)}, number(5));
+  } else if (what == "az-away") {
+    AzAway(static_cast<int>(number(2)));
   } else if (what == "updates") {
     Updates(number(2));
   } else {
