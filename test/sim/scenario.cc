@@ -24,6 +24,7 @@ Scenario::Scenario(uint64_t seed, bool print) : stage_(seed, print) {
   }
   if (world().Chance(3))
     cluster().wires().SetWeather(world().Between(3, 30), world().Between(1, 100) * kMs);
+  if (seed % 5 == 3) cluster().wires().SetStorm(world().Between(5, 200));
 }
 
 Outcome Scenario::Run() {

@@ -45,6 +45,29 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
   }
 
   void Send(size_t to, Message message) {
+    if (message.end || wires.mangled_one_in_ == 0 || !wires.world_.Chance(wires.mangled_one_in_))
+      return Carry(to, std::move(message));
+    Mangle(to, std::move(message));
+  }
+
+  void Mangle(size_t to, Message message) {
+    SimWorld& world = wires.world_;
+    const auto self = shared_from_this();
+    world.Schedule(nullptr, world.Between(10 * kMs, kSecond), [self] { self->Break(kUs, kUs); });
+    const bool in_time = world.Chance(3), late = in_time || world.Chance(2);
+    world.Trace(fmt::format("a message of type {} to {} {}", message.type, ends[to].host->name,
+                            in_time ? "comes twice"
+                            : late  ? "is overtaken"
+                                    : "is lost"));
+    if (in_time) Carry(to, message);
+    if (!late) return;
+    world.Schedule(nullptr, world.Between(kUs, world.Chance(2) ? kMs : 200 * kMs),
+                   [self, to, message = std::move(message)] {
+                     if (self->ends[1 - to].open) self->Carry(to, message);
+                   });
+  }
+
+  void Carry(size_t to, Message message) {
     End& end = ends[to];
     if (broken || !end.open) return;
     end.bytes += message.body.size();

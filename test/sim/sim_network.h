@@ -3,9 +3,11 @@
 // What can happen to a stream: each message takes its own time, but those of one direction stay in
 // order; between connections nothing is ordered. A cut between two hosts, one way or both, holds
 // messages back until it heals, or the connection breaks. A break loses what is under way, in both
-// directions, and each side hears of it at another time. A message is never duplicated or lost
-// alone: a stream does not do that; a sender that connects anew and says it again does, and the
-// code under test does so.
+// directions, and each side hears of it at another time.
+//
+// In a storm single messages are also lost, come twice, or overtake each other. No stream does
+// that, and progress relies on it: so such a connection breaks within a second. What is
+// acknowledged and what is read must not rely on it.
 #pragma once
 
 #include <deque>
@@ -38,6 +40,8 @@ class SimWires {
   void PowerLost(const SimHost& host);
   /// One message in so many takes up to `slow_ns`.
   void SetWeather(uint64_t one_in, uint64_t slow_ns);
+  /// One message in so many is lost, repeated or overtaken; 0: none.
+  void SetStorm(uint64_t one_in) { mangled_one_in_ = one_in; }
   SimWorld& world() { return world_; }
 
  private:
@@ -54,6 +58,7 @@ class SimWires {
   std::map<std::string, Accepting*> listeners_;
   std::vector<std::weak_ptr<SimPipe>> pipes_;
   std::set<std::pair<std::string, std::string>> cuts_;
+  uint64_t mangled_one_in_ = 0;
   uint64_t slow_one_in_ = 100;
   uint64_t slow_ns_ = 5 * kMs;
 };

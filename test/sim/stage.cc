@@ -76,8 +76,8 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   // Told by the seed itself, so that the other histories are what they always were.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
-  if (seed % 4 == 0) options.drain.history_seconds = 2 + seed % 7;
-  options.archives = seed % 7 == 0;
+  if (seed % 4 == 2) options.drain.history_seconds = 2 + seed % 7;
+  options.archives = seed % 7 == 3;
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);
   logging_cluster = cluster_.get();
@@ -201,6 +201,7 @@ void Stage::EndFaults() {
   world_.Trace("no more faults");
   cluster_->wires().HealAll();
   cluster_->wires().SetWeather(100, 5 * kMs);
+  cluster_->wires().SetStorm(0);
   cluster_->ForgetCut();
   promotes_ = true;
   for (size_t n = 0; n < kHosts; ++n) {
