@@ -6,6 +6,9 @@
 #include "core/protocol/output_buffer.h"
 #include "core/sql/test_corpus.h"
 #include "core/topology/topology.h"
+#include "storage/copy/group_changes.h"
+#include "storage/copy/group_map.h"
+#include "storage/copy/moments.h"
 #include "storage/copy/row_value.h"
 #include "storage/log/batch.h"
 #include "storage/log/superblock.h"
@@ -124,6 +127,15 @@ void AddFiles(Inputs& inputs) {
   inputs.Add("segment_log_fuzz", "other_header", "\4\1\3\0\40\0\1\1\2\3\2\60\0\1\1"s);
 }
 
+void AddSmallFiles(Inputs& inputs) {
+  const auto add = [&](const char* name, std::string_view bytes) {
+    inputs.Add("small_files_fuzz", name, bytes.substr(0, bytes.size() - sizeof(uint64_t)));
+  };
+  add("groups", GroupMap::Cut({"m"}).Encode());
+  add("splits", EncodeGroupChanges({{Lsn(9), GroupId(1), "c"}, {Lsn(10), GroupId(2), ""}}));
+  add("moments", EncodeMoments({{1, Lsn(2)}, {3, Lsn(4)}}));
+}
+
 void AddTexts(Inputs& inputs) {
   topology::Topology topology;
   topology.cluster = "cluster";
@@ -189,6 +201,7 @@ int main(int count, char** arguments) {
   AddBatches(inputs);
   AddMessages(inputs);
   AddFiles(inputs);
+  AddSmallFiles(inputs);
   AddTexts(inputs);
   AddPackets(inputs);
   return 0;

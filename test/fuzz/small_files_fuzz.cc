@@ -1,0 +1,24 @@
+// The small files of a base: `groups`, `splits`, `moments`. Input: what one holds before its
+// checksum.
+#include "core/base/check.h"
+#include "storage/copy/group_changes.h"
+#include "storage/copy/group_map.h"
+#include "storage/copy/moments.h"
+#include "storage/copy/small_file.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  using namespace sixfold::storage;
+  std::string bytes(reinterpret_cast<const char*>(data), size);
+  EndSmallFile(&bytes);
+  if (const auto map = GroupMap::Decode(bytes); map.ok())
+    CHECK_LT(map->IndexOf(bytes), map->size());
+  if (const auto changes = DecodeGroupChanges(bytes); changes.ok()) {
+    GroupMap map = GroupMap::Cut({"m"});
+    for (const GroupChange& change : *changes) {
+      if (map.Allows(change)) map = map.After(change);
+    }
+  }
+  if (const auto moments = DecodeMoments(bytes); moments.ok())
+    CHECK(EncodeMoments(*moments) == bytes);
+  return 0;
+}
