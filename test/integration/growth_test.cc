@@ -330,7 +330,16 @@ class SlowGrowth : public testing::Test {
     }
   }
   void ExpectEqualCopies() {
-    EXPECT_TRUE(WaitFor([&] { return cluster_->AllCopiesEqual(); }, patience_s_));
+    const auto drained = [&](char az) {
+      const nlohmann::json status = cluster_->Status(az);
+      return !status.is_null() && status["copies"][1]["base_lsn"] == writer_->durable().value();
+    };
+    EXPECT_TRUE(WaitFor(
+        [&] {
+          return std::ranges::all_of(StorageCluster::kAzs, drained) &&
+                 cluster_->AllCopiesEqual(patience_s_);
+        },
+        patience_s_));
   }
   Lsn DropAllButKept() {
     std::vector<std::string> prefixes;  // of "row/00010000" and all that follow

@@ -138,18 +138,18 @@ class StorageCluster {
     (void)topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"drain"})", 2000);
   }
   /// Of each copy's base: {"copies": [{id, base_lsn, hash}]}.
-  nlohmann::json Hash(char az) const {
-    const auto reply =
-        topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"hash"})", 20'000);
+  nlohmann::json Hash(char az, int patience_s = 20) const {
+    const auto reply = topology::ControlCall(cluster_.StorageControlSocket(Az(az)),
+                                             R"({"cmd":"hash"})", patience_s * 1000);
     return reply.ok() ? nlohmann::json::parse(*reply) : nlohmann::json();
   }
-  /// After a drain: six bases of one LSN and content.
-  bool AllCopiesEqual() const {
+  /// After a drain: six bases of one LSN and content. `patience_s`: for an AZ to read its two.
+  bool AllCopiesEqual(int patience_s = 20) const {
     std::set<std::pair<uint64_t, std::string>> seen;
     size_t copies = 0;
     for (char az : kAzs) {
       Drain(az);
-      const nlohmann::json hashes = Hash(az);
+      const nlohmann::json hashes = Hash(az, patience_s);
       if (hashes.is_null()) return false;
       for (const auto& copy : hashes["copies"]) {
         seen.emplace(copy["base_lsn"].get<uint64_t>(), copy.value("hash", "none"));
