@@ -4,6 +4,8 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/physical/union_nodes.h"
+#include "core/plan/session_context.h"
+#include "core/types/collation.h"
 #include "core/types/compare_values.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
@@ -142,6 +144,30 @@ void Binder::BindBody(const sql::QueryBody& body, const sql::QueryExpression* ow
   }
 }
 
+/// Texts agree on a collation as those of COALESCE do; 1267 where one would lose characters.
+types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColumn& right) {
+  constexpr uint8_t kNoneIsStronger = 1;
+  types::DataType type = UnionType(left.type, right.type);
+  const bool alike = left.type.collation != nullptr && left.type.collation == right.type.collation;
+  if (alike || !type.IsString() || type.collation->IsBinary()) return type;
+  const auto operand = [this](const OutputColumn& column) -> Expression* {
+    if (column.constant != nullptr) return column.constant;
+    auto* value = arena()->New<SlotExpr>(0, 0, column.type);
+    value->set_coercibility(column.coercibility);
+    return value;
+  };
+  FunctionDef either = *functions_.Find("coalesce");
+  either.name = "UNION";
+  FunctionCall call(&either, {operand(left), operand(right)});
+  BindContext context{&session_, &session_.diagnostics()};
+  context.memory = &memory_;
+  either.bind(call, context);
+  const types::Collation* agreed = call.type().collation;
+  if (agreed != nullptr && !agreed->IsBinary() && call.coercibility() != kNoneIsStronger)
+    type.collation = agreed;
+  return type;
+}
+
 void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent, uint32_t level,
                               const CteEntry* ctes, BoundQuery* query) {
   RequireStack();
@@ -158,7 +184,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   query->columns = sides[0].columns;
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
-    types.push_back(UnionType(sides[0].columns[c].type, sides[1].columns[c].type));
+    types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c]));
     OutputColumn& column = query->columns[c];
     ResultColumn info;
     info.name = info.original_name = column.info.name;
@@ -166,6 +192,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
     info.source = ColumnSource::kStored;
     column.type = types.back();
     column.info = info;
+    column.constant = nullptr;
     column.coercibility = std::min(column.coercibility, sides[1].columns[c].coercibility);
   }
   auto types_of = [](const BoundQuery& side) {

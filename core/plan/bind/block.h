@@ -42,6 +42,7 @@ struct OutputColumn {
   ResultColumn info;
   types::DataType type;
   uint8_t coercibility = 2;  // of the expression behind it, for who compares a subquery's rows
+  Expression* constant = nullptr;  // that expression, where it is one
 };
 
 /// A use of an enclosing block's row: its slot (column or aggregate) and that block's level.
