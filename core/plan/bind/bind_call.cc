@@ -138,8 +138,8 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   if (call.function == sql::AggregateFunction::kAnyValue) return BindAnyValue(call);
   const bool allowed = clause_ == Clause::kSelect || clause_ == Clause::kHaving ||
                        clause_ == Clause::kOrderBy || clause_ == Clause::kWindow;
-  if (inside_aggregate_ && call.function != sql::AggregateFunction::kGrouping)
-    Raise(kErInvalidGroupFunc);
+  const bool nested = inside_aggregate_ && call.function != sql::AggregateFunction::kGrouping;
+  if (nested && binding_alias_ > 0) Raise(kErInvalidGroupFunc);
   const sql::QuerySpecification* select = scope_->specification;
   if (call.function == sql::AggregateFunction::kGrouping && select != nullptr &&
       !select->with_rollup)
@@ -149,7 +149,8 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   aggregate.kind = AggregateKindOf(call.function, call.star);
   aggregate.distinct = call.distinct;
   aggregate.separator = std::string(call.separator);
-  inside_aggregate_ = true;
+  const bool was_inside = std::exchange(inside_aggregate_, true);
+  const uint32_t outer_results = outer_results_;
   // References made while binding tell which block the aggregate belongs to.
   std::vector<ColumnExpr*> columns;
   for (const sql::Expression* argument : call.arguments)
@@ -166,7 +167,7 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
     }
     aggregate.order_by.push_back({BindScalar(*item.expression), item.descending});
   }
-  inside_aggregate_ = false;
+  inside_aggregate_ = was_inside;
 
   PrepareArguments(&aggregate);
   uint32_t depth_min = UINT32_MAX;
@@ -179,7 +180,8 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
     });
   }
   // Aggregates over outer columns only belong to the outer query.
-  uint32_t up = depth_min == UINT32_MAX ? 0 : depth_min;
+  const bool stays = outer_results_ != outer_results;
+  uint32_t up = depth_min == UINT32_MAX || stays ? 0 : depth_min;
   Scope* owner = scope_;
   uint32_t owner_level = level_;
   for (uint32_t i = 0; i < up && owner != nullptr; i++) {
@@ -192,14 +194,15 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
     up = 0;
     owner = scope_;
   }
-  if (depth_min == UINT32_MAX && !allowed) {
+  if (depth_min == UINT32_MAX && !allowed && !stays) {
     // COUNT(*) in a WHERE: of the nearest query around that can have aggregates.
     while (owner != nullptr && (owner->block == scope_->block || !owner->block->aggregates_allowed))
       owner = owner->parent;
     if (owner != nullptr) up = level_ - owner->block->level;
   }
-  if (owner == nullptr || owner->block == nullptr || (up == 0 && !allowed))
+  if (owner == nullptr || owner->block == nullptr || (up == 0 && (!allowed || nested)))
     Raise(kErInvalidGroupFunc);
+  if (nested) outer_results_++;
   if (up > 0) MoveReferences(columns, up, owner->block->level);
   aggregate.type = AggregateType(aggregate.kind, aggregate.args, session_);
   QueryBlock* block = owner->block;

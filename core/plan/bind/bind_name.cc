@@ -251,6 +251,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
         // An alias of an enclosing query: bound with that query's names, seen from this depth.
         Scope* saved = scope_;
         scope_ = scope;
+        outer_results_++;
         Expression* bound = BindAlias(*scope, *alias);
         scope_ = saved;
         return bound;

@@ -335,6 +335,9 @@ class Binder {
   uint32_t level_ = 0;
   Clause clause_ = Clause::kSelect;
   bool inside_aggregate_ = false;
+  // How often an alias or an aggregate of an enclosing query was bound: an aggregate over one
+  // cannot be that query's as well.
+  uint32_t outer_results_ = 0;
   bool trusted_ = false;  // inside ANY_VALUE
   std::vector<std::pair<const sql::QueryExpression*, SubqueryUse>> subquery_uses_;
   /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.
