@@ -13,6 +13,7 @@
 #include "core/types/json.h"
 #include "core/types/result_type.h"
 #include "core/types/sql_error.h"
+#include "core/types/sql_mode.h"
 #include "core/types/time_zone.h"
 
 namespace sixfold::exec {
@@ -146,17 +147,18 @@ Value CastToTemporal(const FunctionCall& call, const Value& value, EvalContext& 
   const DataType& to = call.type();
   const DataType& from = call.arg(0).type();
   const types::ConversionContext conversion = ConversionOf(context);
+  const bool truncates = (conversion.sql_mode & types::kSqlModeTimeTruncateFractional) != 0;
   if (to.id == TypeId::kTime) {
     int64_t micros;
     if (!types::ToTime(value, from, conversion, &micros)) return Value::Null();
     if (IsNumberBeyondTime(value, from, conversion)) return Value::Null();
-    return Value::Time(types::RoundTimeMicros(micros, 0, to.scale, false));
+    return Value::Time(types::RoundTimeMicros(micros, 0, to.scale, truncates));
   }
   types::DateTime t;
   if (!types::ToDatetime(value, from, types::DateRulesOf(conversion.sql_mode), conversion, &t))
     return Value::Null();
   if (to.id == TypeId::kDate) return Value::Date(types::PackDate(t));
-  if (!types::RoundDatetime(&t, 0, to.scale, false)) return Value::Null();
+  if (!types::RoundDatetime(&t, 0, to.scale, truncates)) return Value::Null();
   return Value::Datetime(types::PackDatetime(t));
 }
 

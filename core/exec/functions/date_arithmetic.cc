@@ -367,8 +367,31 @@ Value EvalConvertTz(const FunctionCall& call, EvalContext& context) {
   return Value::Datetime(to_zone->TimestampToLocal(utc));
 }
 
+// The operand of CAST(… AT TIME ZONE 'UTC' AS DATETIME).
+
+void BindAtUtc(FunctionCall& call, BindContext& context) {
+  const types::TypeId from = call.arg(0).type().id;
+  if (from != types::TypeId::kTimestamp && from != types::TypeId::kDatetime &&
+      from != types::TypeId::kNull)
+    throw MakeError(ErrorCode::kInvalidCast, "TIMESTAMP WITH TIME ZONE");
+  BindConvertTz(call, context);
+}
+
+/// A TIMESTAMP does not go by the session's time, which is the same twice when clocks are set back.
+Value EvalAtUtc(const FunctionCall& call, EvalContext& context) {
+  const Value value = call.EvalArg(0, context);
+  if (value.is_null()) return value;
+  int64_t utc = value.int_value();
+  if (call.arg(0).type().id == types::TypeId::kDatetime &&
+      !ConversionOf(context).time_zone->LocalToTimestamp(value.int_value(), &utc,
+                                                         types::TimeZone::kLastSecond))
+    return Value::Null();
+  return Value::Datetime(types::TimeZone::Utc().TimestampToLocal(utc));
+}
+
 constexpr FunctionDef kDateArithmeticTable[] = {
     {"addtime", 2, 2, BindAddTime, EvalAddTime<false>},
+    {"at utc", 1, 1, BindAtUtc, EvalAtUtc},
     {"convert_tz", 3, 3, BindConvertTz, EvalConvertTz},
     {"curdate", 0, 0, BindToday, EvalCurdate, true},
     {"current_date", 0, 0, BindToday, EvalCurdate, true},

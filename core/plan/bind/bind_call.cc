@@ -300,11 +300,16 @@ void Binder::MoveReferences(const std::vector<ColumnExpr*>& columns, uint32_t up
 }
 
 Expression* Binder::BindCast(const sql::Cast& cast) {
-  if (cast.at_time_zone != nullptr) Raise(kErNotSupported, "AT TIME ZONE");
   const types::DataType type = CastType(cast.type, session_);
   const FunctionDef* def = functions_.Find("cast");
   if (def == nullptr) Raise(kErNotSupported, "CAST");
-  Expression* bound = CallDef(def, {BindScalar(*cast.operand)}, &type);
+  Expression* operand = BindScalar(*cast.operand);
+  if (cast.at_time_zone != nullptr) {
+    const std::string_view zone = sql::As<sql::Literal>(*cast.at_time_zone).text;
+    if (zone != "+00:00" && zone != "UTC") throw MakeError(ErrorCode::kUnknownTimeZone, zone);
+    operand = Call("at utc", {operand});
+  }
+  Expression* bound = CallDef(def, {operand}, &type);
   auto* call = dynamic_cast<FunctionCall*>(bound);
   const bool is_written = view_depth_ == 0 && cast.span.end <= text_.size();
   if (call != nullptr && is_written && type.id == types::TypeId::kDecimal) {
