@@ -339,6 +339,7 @@ struct SchemaDef {
   std::string name;
   const types::Collation* collation = nullptr;
   bool encrypted = false;
+  bool read_only = false;
 };
 
 using TablePtr = std::shared_ptr<const TableDef>;

@@ -364,6 +364,8 @@ void VisitSchema(F& f, T& schema) {
   f.Field(schema.name);
   f.Field(schema.collation);
   f.Field(schema.encrypted);
+  if (f.AtEnd()) return;  // written before this was
+  f.Field(schema.read_only);
 }
 
 template <typename T, typename Visit>

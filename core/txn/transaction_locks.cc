@@ -57,6 +57,11 @@ void VolumeTransaction::RequireWriter() {
   }
 }
 
+void VolumeTransaction::RequireWritableSchema(std::string_view schema) {
+  const catalog::SchemaPtr now = manager_.catalog().Schema(schema).definition;
+  if (now != nullptr && now->read_only) throw MakeError(ErrorCode::kSchemaReadOnly, schema);
+}
+
 LockOutcome VolumeTransaction::LockMetadata(std::string_view lock_key, LockMode mode,
                                             WaitFor what) {
   core_->owner.set_weight(changes_.changes());
@@ -77,7 +82,9 @@ LockOutcome VolumeTransaction::LockSchemaName(std::string_view schema, LockMode 
   if (locks != nullptr && locks->scope() == TableLocks::Scope::kEverything) {
     throw MakeError(ErrorCode::kCantUpdateWithReadlock);
   }
-  return LockMetadata(SchemaLockKey(schema), mode, WaitFor::kSchemaMetadata);
+  const LockOutcome outcome = LockMetadata(SchemaLockKey(schema), mode, WaitFor::kSchemaMetadata);
+  if (mode == LockMode::kIntendExclusive) RequireWritableSchema(schema);
+  return outcome;
 }
 
 LockOutcome VolumeTransaction::LockTableName(std::string_view schema, std::string_view table,
@@ -239,6 +246,7 @@ void VolumeTransaction::UseTable(const catalog::TablePtr& table, LockMode intent
   const bool writes = intention == LockMode::kIntendExclusive;
   if (!HasAskedFor({table->schema, table->name, "", writes}))
     LockTableName(table->schema, table->name, intention);
+  if (writes) RequireWritableSchema(table->schema);
   if (!catalog_changed()) {
     const auto now = manager_.catalog().Table(table->schema, table->name);
     if (now.definition == nullptr || now.definition->version != table->version) {

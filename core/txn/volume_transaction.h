@@ -215,6 +215,8 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   void RequireWritable();
   void RequireChangesAllowed();  // by read_only
   void RequireWriter();
+  /// 3989 where it is READ ONLY. Asked under a lock that ALTER DATABASE waits for.
+  void RequireWritableSchema(std::string_view schema);
 
   /// Metadata lock on the table, an intention to lock rows shared or exclusively; its newest
   /// definition must still be `table`: 1412.

@@ -839,6 +839,7 @@ enum class ErrorCode : uint16_t {
   kInvalidJsonAttribute = 3980,
   kInvalidUserAttributeJson = 3982,
   kImpossibleStringConversion = 3988,
+  kSchemaReadOnly = 3989,
   kInvalidCast = 3998,
   kUserReferencedAsDefiner = 4005,
   kCannotUserReferencedAsDefiner = 4006,

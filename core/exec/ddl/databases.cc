@@ -40,6 +40,23 @@ const types::Collation* ServerCollation(SessionContext& session) {
   return collation != nullptr ? collation : &types::kUtf8mb4Collation;
 }
 
+/// One that is read only takes no other change, unless the same statement ends that.
+void ChangeReadOnly(SessionContext& session, const sql::DatabaseOptions& options,
+                    catalog::SchemaDef* schema) {
+  const bool was = schema->read_only;
+  if (options.read_only != sql::YesNo::kNotWritten)
+    schema->read_only = options.read_only == sql::YesNo::kYes;
+  if (!schema->read_only) return;
+  if (was) {
+    if (options.charset.empty() && options.collation.empty() && options.encryption.empty()) return;
+    throw MakeError(ErrorCode::kSchemaReadOnly, schema->name);
+  }
+  // Waits for the transactions that have changed rows already.
+  txn::Transaction& transaction = session.transaction();
+  for (const catalog::TablePtr& table : transaction.catalog().ListTables(schema->name))
+    transaction.catalog_writer().LockTable(schema->name, table->name);
+}
+
 }  // namespace
 
 StatementResult CreateDatabase(SessionContext& session, const sql::CreateDatabaseStatement& tree) {
@@ -73,6 +90,7 @@ StatementResult AlterDatabase(SessionContext& session, const sql::AlterDatabaseS
   const catalog::SchemaPtr found = session.transaction().catalog().FindSchema(name);
   if (found == nullptr) throw MakeError(ErrorCode::kSchemaNotExist, name);
   catalog::SchemaDef schema = *found;
+  ChangeReadOnly(session, tree.options, &schema);
   schema.collation =
       catalog::ResolveCollation(tree.options.charset, tree.options.collation, schema.collation);
   session.transaction().catalog_writer().AlterSchema(schema);
@@ -95,6 +113,7 @@ StatementResult DropDatabase(SessionContext& session, const sql::DropDatabaseSta
     session.diagnostics().Note(ErrorCode::kDbDropExists, tree.name);
     return {};
   }
+  if (schema->read_only) throw MakeError(ErrorCode::kSchemaReadOnly, tree.name);
   const std::vector<catalog::TablePtr> tables = transaction.catalog().ListTables(tree.name);
   std::vector<DdlName> names;
   for (const catalog::TablePtr& table : tables) names.push_back({table->schema, table->name});

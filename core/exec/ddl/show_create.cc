@@ -375,7 +375,8 @@ std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exist
     text += fmt::format(" COLLATE {}", collation.name);
   }
   return text +
-         fmt::format(" */ /*!80016 DEFAULT ENCRYPTION='{}' */", schema.encrypted ? 'Y' : 'N');
+         fmt::format(" */ /*!80016 DEFAULT ENCRYPTION='{}' */", schema.encrypted ? 'Y' : 'N') +
+         (schema.read_only ? " /* READ ONLY = 1 */" : "");
 }
 
 }  // namespace sixfold::exec

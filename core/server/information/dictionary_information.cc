@@ -5,6 +5,7 @@
 #include "core/server/information/visible_tables.h"
 #include "core/sql/keyword.h"
 #include "core/sql/parser.h"
+#include "core/txn/catalog_view.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::server {
@@ -35,8 +36,13 @@ constexpr Column kSchemataExtensions[] = {
     Name("CATALOG_NAME"), Name("SCHEMA_NAME"), {"OPTIONS", Type::kText, 256}};
 
 void FillSchemataExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  for (const std::string& schema : SchemaNames(session, hints.Get("SCHEMA_NAME")))
-    row.Text("def").Text(schema).Text("").Send();
+  for (const std::string& schema : SchemaNames(session, hints.Get("SCHEMA_NAME"))) {
+    const catalog::SchemaPtr found = CatalogOf(session).FindSchema(schema);
+    row.Text("def")
+        .Text(schema)
+        .Text(found != nullptr && found->read_only ? "READ ONLY=1" : "")
+        .Send();
+  }
 }
 
 constexpr Column kTablesExtensions[] = {Name("TABLE_CATALOG"),
