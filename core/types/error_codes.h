@@ -855,6 +855,8 @@ enum class ErrorCode : uint16_t {
   kWarnTriggerExists = 4099,
   kTriggerExistsOnOtherTable = 4100,
   kSrsUnusedProjParameterPresent = 4107,
+  kGipkColumnExists = 4108,
+  kGipkFailedAutoincColumnExists = 4109,
 };
 
 }  // namespace sixfold

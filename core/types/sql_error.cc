@@ -861,6 +861,8 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kWarnTriggerExists, "ER_WARN_TRIGGER_EXISTS", "HY000", "Trigger '{}' already exists on the table '{}'.'{}'."},
     {ErrorCode::kTriggerExistsOnOtherTable, "ER_TRIGGER_EXISTS_ON_OTHER_TABLE", "HY000", "Trigger '{}'.'{}' already exists on a different table. The 'IF NOT EXISTS' clause is only supported for triggers associated with the same table."},
     {ErrorCode::kSrsUnusedProjParameterPresent, "ER_SRS_UNUSED_PROJ_PARAMETER_PRESENT", "SR002", "The spatial reference system definition for SRID {} contains unused projection parameter \"{}\"."},
+    {ErrorCode::kGipkColumnExists, "ER_GIPK_COLUMN_EXISTS", "HY000", "Failed to generate invisible primary key. Column 'my_row_id' already exists."},
+    {ErrorCode::kGipkFailedAutoincColumnExists, "ER_GIPK_FAILED_AUTOINC_COLUMN_EXISTS", "HY000", "Failed to generate invisible primary key. Auto-increment column already exists."},
 };
 // clang-format on
 

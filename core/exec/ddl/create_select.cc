@@ -204,6 +204,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
     }
   }
   for (const sql::KeyDefinition* key : tree.keys) draft.AddKey(*key);
+  draft.GeneratePrimaryKey();
   if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
 
   catalog::TableDef table = draft.Finish();

@@ -62,6 +62,7 @@ TableDef BuildTable(SessionContext& session, const sql::CreateTableStatement& tr
   for (const sql::TableOption& option : tree.options) draft.ApplyOption(option);
   draft.AddColumnsAndChecks(tree);
   for (const sql::KeyDefinition* key : tree.keys) draft.AddKey(*key);
+  draft.GeneratePrimaryKey();
   if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
   return draft.Finish();
 }

@@ -347,6 +347,26 @@ void TableDraft::ChooseClusteredIndex() {
   if (table_.merge.active) table_.implicit_row_id = true;
 }
 
+bool TableDraft::HasPrimaryKey() const {
+  return std::ranges::any_of(
+      keys_, [](const DraftKey& key) { return key.index.kind == IndexKind::kPrimary; });
+}
+
+void TableDraft::GeneratePrimaryKey() {
+  if (HasPrimaryKey() || table_.engine != "InnoDB" ||
+      session_.UnsignedVariable("sql_generate_invisible_primary_key") == 0)
+    return;
+  sql::ColumnDefinition id;
+  id.name = "my_row_id";
+  id.type.keyword = sql::TypeKeyword::kBigInt;
+  id.type.is_unsigned = id.auto_increment = id.invisible = true;
+  id.key = sql::ColumnKey::kPrimary;
+  if (FindColumn(id.name) >= 0) throw MakeError(ErrorCode::kGipkColumnExists);
+  if (std::ranges::any_of(table_.columns, &ColumnDef::auto_increment))
+    throw MakeError(ErrorCode::kGipkFailedAutoincColumnExists);
+  AddColumn(id, 0);
+}
+
 TableDef TableDraft::Finish() {
   if (table_.columns.empty()) throw MakeError(ErrorCode::kTableMustHaveAVisibleColumn);
   FinishRenames();
@@ -370,6 +390,8 @@ TableDef TableDraft::Finish() {
   CheckExpressions();
   CheckAutoIncrement();
   if (keys_.size() > kMaxKeys) throw MakeError(ErrorCode::kTooManyKeys, kMaxKeys);
+  if (!HasPrimaryKey() && session_.UnsignedVariable("sql_require_primary_key") != 0)
+    throw MakeError(ErrorCode::kTableWithoutPk);
   OrderKeys();
   ChooseClusteredIndex();
 

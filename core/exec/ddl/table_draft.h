@@ -72,6 +72,9 @@ class TableDraft {
   /// The session's default_storage_engine, or the one for temporary tables.
   void UseDefaultEngine();
 
+  /// For a new table without a primary key, where sql_generate_invisible_primary_key asks for one.
+  void GeneratePrimaryKey();
+
   catalog::TableDef Finish();
 
  private:
@@ -97,6 +100,7 @@ class TableDraft {
   void CheckKey(DraftKey& key);
   /// That a multi-valued key's part may stand there.
   void CheckArrayPart(const DraftKey& key, size_t ordinal) const;
+  bool HasPrimaryKey() const;
   void CheckAutoIncrement();
   void AddForeignKeyIndexes();
   void OrderKeys();
