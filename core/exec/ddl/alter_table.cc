@@ -365,11 +365,9 @@ void AlterWork::Apply(const sql::AlterItem& item) {
       throw MakeError(ErrorCode::kKeyDoesNotExist, item.old_name, table_->name);
     case AlterAction::kRenameKey:
       return;  // done before keys were added
-    case AlterAction::kRenameTable: {
-      new_name_ = {item.table.schema.empty() ? table_->schema : std::string(item.table.schema),
-                   std::string(item.table.table)};
+    case AlterAction::kRenameTable:
+      new_name_ = ResolveDdlName(session_, item.table);
       return;
-    }
     case AlterAction::kOption:
       if (item.option.kind == sql::TableOptionKind::kAutoIncrement) sets_counter_ = true;
       return draft_.ApplyOption(item.option);
