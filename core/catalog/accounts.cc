@@ -72,6 +72,33 @@ bool PatternMatches(std::string_view pattern, std::string_view text, bool ignore
   return p == pattern.size();
 }
 
+/// Whether `pattern` matches every name that `other` does.
+bool PatternCovers(std::string_view pattern, std::string_view other) {
+  constexpr int kOne = 256, kAny = 257;
+  const auto symbols = [](std::string_view text) {
+    std::vector<int> all;
+    for (size_t i = 0; i < text.size(); ++i) {
+      const bool escaped = text[i] == '\\' && i + 1 < text.size();
+      all.push_back(escaped ? text[++i] : text[i] == '_' ? kOne : text[i] == '%' ? kAny : text[i]);
+    }
+    return all;
+  };
+  const std::vector<int> wanted = symbols(other);
+  std::vector<bool> covered(wanted.size() + 1);  // so many of them, by the symbols so far
+  covered[0] = true;
+  for (const int symbol : symbols(pattern)) {
+    if (symbol == kAny) {
+      std::fill(std::find(covered.begin(), covered.end(), true), covered.end(), true);
+      continue;
+    }
+    for (size_t n = wanted.size(); n > 0; --n)
+      covered[n] =
+          covered[n - 1] && (symbol == kOne ? wanted[n - 1] != kAny : wanted[n - 1] == symbol);
+    covered[0] = false;
+  }
+  return covered.back();
+}
+
 std::optional<uint32_t> ParseIpv4(std::string_view text) {
   uint32_t address = 0;
   int parts = 0;
@@ -276,6 +303,16 @@ bool AccountSet::Has(const Account& account, const std::vector<AccountName>& rol
         return true;
     }
     return false;
+  });
+}
+
+bool AccountSet::HasOnSchemas(const Account& account, const std::vector<AccountName>& roles,
+                              Privilege privilege, std::string_view pattern) const {
+  return AnyOf(account, roles, [&](const Account& a) {
+    return Unrestricted(a, pattern).Has(privilege) ||
+           std::ranges::any_of(a.databases, [&](const auto& grant) {
+             return grant.second.Has(privilege) && PatternCovers(grant.first, pattern);
+           });
   });
 }
 

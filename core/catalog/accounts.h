@@ -187,6 +187,9 @@ class AccountSet {
   /// it.
   bool Has(const Account& account, const std::vector<AccountName>& roles, Privilege privilege,
            std::string_view schema, std::string_view table, std::string_view column) const;
+  /// On every schema that a pattern of GRANT (`app\_%`) stands for.
+  bool HasOnSchemas(const Account& account, const std::vector<AccountName>& roles,
+                    Privilege privilege, std::string_view pattern) const;
   bool HasOnRoutine(const Account& account, const std::vector<AccountName>& roles,
                     Privilege privilege, const RoutineName& routine) const;
   /// Any privilege at all on the schema or something in it: may USE it and see it listed.

@@ -105,6 +105,10 @@ class SessionContext {
                               bool /*wildcard*/) {
     RequirePrivilege(privilege, schema, table, "");
   }
+  /// The same (1044) for every schema that a pattern of GRANT stands for.
+  virtual void RequireOnSchemas(std::string_view privilege, std::string_view pattern) {
+    RequirePrivilege(privilege, pattern, "", "");
+  }
   /// Stored functions (core/plan/stored_programs.h); null: there are none.
   virtual StoredPrograms* stored_programs() { return nullptr; }
   /// information_schema, performance_schema and the like.

@@ -221,6 +221,12 @@ std::unique_ptr<BoundAccount> Accounts::Definer(std::string_view user_at_host) {
   return bound;
 }
 
+void Accounts::RequireOnSchemas(Session& session, Privilege privilege, std::string_view pattern) {
+  const BoundAccount& bound = Refreshed(session);
+  if (bound.set->HasOnSchemas(bound.account, bound.active_roles, privilege, pattern)) return;
+  throw MakeError(ErrorCode::kDbaccessDeniedError, bound.account.user, bound.account.host, pattern);
+}
+
 void Accounts::RequireRoutine(Session& session, Privilege privilege,
                               const catalog::RoutineDef& routine) {
   const BoundAccount& bound = Refreshed(session);

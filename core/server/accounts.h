@@ -79,6 +79,8 @@ class Accounts {
   /// An account with its default roles, for programs that run with their definer's rights; throws
   /// 1449 where it is gone.
   std::unique_ptr<BoundAccount> Definer(std::string_view user_at_host);
+  /// Throws 1044.
+  void RequireOnSchemas(Session& session, catalog::Privilege privilege, std::string_view pattern);
   /// Throws 1370.
   void RequireRoutine(Session& session, catalog::Privilege privilege,
                       const catalog::RoutineDef& routine);

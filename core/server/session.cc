@@ -111,6 +111,10 @@ void Session::RequirePrivilege(std::string_view privilege, std::string_view sche
   server_.accounts().Require(*this, privilege, schema, table, column);
 }
 
+void Session::RequireOnSchemas(std::string_view privilege, std::string_view pattern) {
+  server_.accounts().RequireOnSchemas(*this, catalog::FindPrivilege(privilege).value(), pattern);
+}
+
 void Session::RequireColumns(std::string_view privilege, std::string_view schema,
                              std::string_view table,
                              const std::set<std::string, std::less<>>& columns, bool wildcard) {

@@ -124,6 +124,7 @@ class Session final : public plan::SessionContext {
                         std::string_view column) override;
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table,
                       const std::set<std::string, std::less<>>& columns, bool wildcard) override;
+  void RequireOnSchemas(std::string_view privilege, std::string_view pattern) override;
   plan::VirtualTables& virtual_tables() override;
   std::string ReadLocalInfile(std::string_view name, bool first) override;
   bool WaitFor(const std::function<bool()>& condition, uint64_t timeout_ms, bool sleeps) override;

@@ -135,11 +135,15 @@ Wanted WantedBy(const Place& place, const Statement& tree) {
 /// Nobody gives what he does not have, or may not pass on.
 void RequireMayGrant(SessionContext& session, const Place& place, const Wanted& wanted) {
   const std::string table = place.kind == Place::Kind::kTable ? place.name : std::string();
-  session.RequirePrivilege("GRANT OPTION", place.schema, table, "");
+  const auto require = [&](std::string_view privilege) {
+    if (place.kind == Place::Kind::kSchema)
+      return session.RequireOnSchemas(privilege, place.schema);
+    session.RequirePrivilege(privilege, place.schema, table, "");
+  };
+  require("GRANT OPTION");
   for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
     const auto privilege = static_cast<Privilege>(i);
-    if (wanted.whole.Has(privilege))
-      session.RequirePrivilege(catalog::PrivilegeName(privilege), place.schema, table, "");
+    if (wanted.whole.Has(privilege)) require(catalog::PrivilegeName(privilege));
   }
   for (const std::string& name : wanted.dynamic) session.RequirePrivilege(name, "", "", "");
   for (const auto& [column, set] : wanted.columns) {

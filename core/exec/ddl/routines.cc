@@ -73,7 +73,12 @@ std::string CheckTypes(const sql::Program& program, const types::Collation* data
   return text;
 }
 
-void RequireAlterable(SessionContext& session, const RoutineDef& routine) {
+/// Before it is looked for: who may not change a routine does not learn whether there is one.
+void RequireAlterable(SessionContext& session, const DdlName& name, RoutineType type) {
+  RoutineDef routine;
+  routine.schema = name.schema;
+  routine.name = name.table;
+  routine.type = type;
   if (plan::StoredPrograms* programs = session.stored_programs()) {
     programs->RequireAlterable(routine);
   }
@@ -180,6 +185,7 @@ StatementResult CreateRoutine(SessionContext& session, const sql::CreateRoutineS
 StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineStatement& tree) {
   const DdlName name = ResolveDdlName(session, tree.name);
   const RoutineType type = TypeOf(tree.routine);
+  RequireAlterable(session, name, type);
   txn::Transaction& transaction = session.transaction();
   transaction.catalog_writer().LockRoutine(name.schema, type, name.table);
   const RoutinePtr found = transaction.catalog().FindRoutine(name.schema, type, name.table);
@@ -187,7 +193,6 @@ StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineSta
     throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type),
                     name.schema + "." + name.table);
   }
-  RequireAlterable(session, *found);
   RoutineDef routine = *found;
   Apply(*tree.characteristics, &routine);
   routine.altered_s = session.clock().WallMicros() / 1'000'000;
@@ -198,6 +203,7 @@ StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineSta
 StatementResult DropRoutine(SessionContext& session, const sql::DropRoutineStatement& tree) {
   const DdlName name = ResolveDdlName(session, tree.name);
   const RoutineType type = TypeOf(tree.routine);
+  RequireAlterable(session, name, type);
   txn::Transaction& transaction = session.transaction();
   transaction.catalog_writer().LockRoutine(name.schema, type, name.table);
   const RoutinePtr found = transaction.catalog().FindRoutine(name.schema, type, name.table);
@@ -208,7 +214,6 @@ StatementResult DropRoutine(SessionContext& session, const sql::DropRoutineState
     session.diagnostics().Note(ErrorCode::kSpDoesNotExist, word, full);
     return {};
   }
-  RequireAlterable(session, *found);
   transaction.catalog_writer().DropRoutine(*found);
   ForgetGrants(session, *found);
   return {};
