@@ -113,6 +113,10 @@ StatementResult CreateView(SessionContext& session, const sql::CreateViewStateme
     if (tree.security == sql::SqlSecurity::kNotWritten)
       view.security_invoker = existing->security_invoker;
   }
+  if (view.algorithm == "MERGE" && !plan::HasRowsOfItsTables(*tree.query)) {
+    session.diagnostics().Warn(ErrorCode::kWarnViewMerge);
+    view.algorithm = "UNDEFINED";
+  }
   if (tree.check_option == sql::ViewCheckOption::kLocal) view.check_option = "LOCAL";
   if (tree.check_option == sql::ViewCheckOption::kCascaded) view.check_option = "CASCADED";
   if (!view.check_option.empty() && !IsUpdatableView(view, transaction.catalog()))

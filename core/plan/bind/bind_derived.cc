@@ -1,10 +1,13 @@
 // Derived tables and views in FROM: computed first, or merged into the query around them.
+#include <algorithm>
+
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/sql/parser.h"
 #include "core/txn/missing_table.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -102,6 +105,10 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     named_view_ = view.get();
     named_view_alias_ = arena()->Copy(alias);
   }
+  const std::pair name(view->schema, view->name);
+  if (std::ranges::count(open_views_, name) > 0)
+    throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
+  open_views_.push_back(name);
   view_depth_++;
   definer_depth_ += with_definer;
   try {
@@ -135,6 +142,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     throw;
   }
   view_depth_--;
+  open_views_.pop_back();
   definer_depth_ -= with_definer;
   if (view_depth_ == 0) named_view_ = nullptr;
 }

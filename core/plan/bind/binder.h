@@ -357,7 +357,8 @@ class Binder {
   bool aliases_visible_ = false;
   uint32_t binding_alias_ = 0;
   uint32_t view_depth_ = 0;
-  const catalog::ViewDef* named_view_ = nullptr;  // the outermost one
+  std::vector<std::pair<std::string, std::string>> open_views_;  // whose bodies are being bound
+  const catalog::ViewDef* named_view_ = nullptr;                 // the outermost one
   std::string_view named_view_alias_;
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
