@@ -7,6 +7,7 @@
 #include "core/server/session.h"
 #include "core/server/statements.h"
 #include "core/server/variable_ids.h"
+#include "core/types/collation.h"
 #include "core/types/convert.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -23,6 +24,9 @@ exec::StatementResult PrepareFromText(StatementContext& context,
     types::ConversionContext conversion;
     conversion.arena = &arena;
     text = value.is_null() ? "NULL" : std::string(types::ToText(value, type, conversion));
+    if (value.is_string() && type.collation != nullptr && !type.collation->IsBinary())
+      types::ConvertCharset(std::exchange(text, {}), *type.collation->charset,
+                            types::kUtf8mb4Charset, &text);
   }
   PreparedStatements& prepared = context.connection.commands().prepared();
   prepared.CloseNamed(statement.name);

@@ -435,15 +435,17 @@ void StatementRunner::LockForChange() {
   change_lock_->ForChange(session_.MetadataPatience());
 }
 
-exec::StatementResult StatementRunner::RunInternal(std::string sql, exec::ResultSink& sink) {
+exec::StatementResult StatementRunner::RunInternal(std::string sql, exec::ResultSink& sink,
+                                                   std::span<const plan::Parameter> parameters) {
   Arena arena;
-  const sql::ParseResult parsed = sql::Parse(sql, {}, &arena);
+  const sql::ParseResult parsed =
+      sql::Parse(sql, {.allow_parameters = !parameters.empty()}, &arena);
   CHECK(parsed.statement != nullptr && parsed.is_last);
   bool commit = false;
   exec::StatementResult result = InTransaction(
       [&] {
         const auto prepared = exec::Prepare(session_, *parsed.statement, sql);
-        return prepared->Execute(session_, {}, sink);
+        return prepared->Execute(session_, parameters, sink);
       },
       &commit);
   if (commit) session_.DropTransaction();

@@ -115,7 +115,8 @@ class StatementRunner {
   /// An OK without rows, with what the session has changed.
   void ReplyOk(uint64_t affected = 0, uint64_t insert_id = 0, std::string_view info = {});
   /// Parses and runs one query of the server's own (SHOW), its rows to the sink.
-  exec::StatementResult RunInternal(std::string sql, exec::ResultSink& sink);
+  exec::StatementResult RunInternal(std::string sql, exec::ResultSink& sink,
+                                    std::span<const plan::Parameter> parameters = {});
 
   Server& server() { return server_; }
   Connection& connection() { return connection_; }
