@@ -56,9 +56,12 @@ void FillSlowLog(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
+void ForgetGeneralLog(Session& session) { session.server().query_log().ForgetCommands(); }
+void ForgetSlowLog(Session& session) { session.server().query_log().ForgetSlowStatements(); }
+
 constexpr VirtualTableSpec kLogTables[] = {
-    {kMysqlSchema, "general_log", kGeneralLog, FillGeneralLog},
-    {kMysqlSchema, "slow_log", kSlowLog, FillSlowLog},
+    {kMysqlSchema, "general_log", kGeneralLog, FillGeneralLog, ForgetGeneralLog},
+    {kMysqlSchema, "slow_log", kSlowLog, FillSlowLog, ForgetSlowLog},
 };
 
 }  // namespace

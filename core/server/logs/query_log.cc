@@ -182,4 +182,14 @@ std::vector<LoggedStatement> QueryLog::slow_statements() const {
   return {slow_rows_.begin(), slow_rows_.end()};
 }
 
+void QueryLog::ForgetCommands() {
+  std::lock_guard lock(mutex_);
+  command_rows_.clear();
+}
+
+void QueryLog::ForgetSlowStatements() {
+  std::lock_guard lock(mutex_);
+  slow_rows_.clear();
+}
+
 }  // namespace sixfold::server

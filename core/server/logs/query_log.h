@@ -67,6 +67,9 @@ class QueryLog {
 
   std::vector<LoggedCommand> commands() const;
   std::vector<LoggedStatement> slow_statements() const;
+  /// Empty the tables; the files stay.
+  void ForgetCommands();
+  void ForgetSlowStatements();
 
  private:
   std::unique_ptr<LogFile> Place(std::unique_ptr<LogFile>* file, std::string_view name);
