@@ -23,8 +23,23 @@ struct ByteRange {
 constexpr ByteRange kNoBytes{1, 0};
 constexpr unsigned char kKanaShift = 0x8E;    // EUC-JP: a half-width kana follows
 constexpr unsigned char kTripleShift = 0x8F;  // EUC-JP: JIS X 0212 follows
+constexpr uint32_t kFirstVendorRow = 0xF5;    // EUC-JP
 constexpr uint32_t kQuadsBelowSupplementary = 39'420;
 constexpr uint32_t kFirstSupplementaryQuad = 189'000;  // 90 30 81 30 is U+10000
+
+/// ICU has Microsoft's reading of JIS X 0208; `sjis` and `ujis` have the standard's.
+constexpr std::pair<uint32_t, uint32_t> kMicrosoftToJis[] = {{0xFF5E, 0x301C}, {0x2225, 0x2016},
+                                                             {0xFF0D, 0x2212}, {0xFFE0, 0xA2},
+                                                             {0xFFE1, 0xA3},   {0xFFE2, 0xAC}};
+
+/// Of the places that a set has for one character, whether this is the one that is written.
+bool IsWrittenSo(UConverter* converter, UChar32 code_point, std::string_view bytes) {
+  const auto unit = static_cast<UChar>(code_point);
+  char written[8];
+  UErrorCode status = U_ZERO_ERROR;
+  const int32_t size = ucnv_fromUChars(converter, written, sizeof(written), &unit, 1, &status);
+  return U_SUCCESS(status) && std::string_view(written, static_cast<size_t>(size)) == bytes;
+}
 
 }  // namespace
 
@@ -96,7 +111,19 @@ void MultiByteMap::Add(void* converter, std::initializer_list<unsigned char> byt
   *slot = static_cast<uint32_t>(code_point);
   uint32_t packed = 0;
   for (const unsigned char byte : bytes) packed = packed << 8 | byte;
-  from_unicode_.emplace(*slot, packed);
+  const auto [known, is_first] = from_unicode_.emplace(*slot, packed);
+  // What JIS X 0212 has is not written to the rows that vendors added behind JIS X 0208.
+  const bool replaces =
+      !is_first && (bytes.size() == 3 ? known->second >> 8 >= kFirstVendorRow
+                                      : IsWrittenSo(static_cast<UConverter*>(converter), code_point,
+                                                    {end - bytes.size(), bytes.size()}));
+  if (replaces) known->second = packed;
+  if (bytes.size() != 2 || (rule_.charset != "sjis" && rule_.charset != "ujis")) return;
+  for (const auto& [microsoft, jis] : kMicrosoftToJis) {
+    if (*slot != microsoft) continue;
+    *slot = jis;
+    from_unicode_.emplace(jis, packed);
+  }
 }
 
 void MultiByteMap::FillPairs(void* converter) {
