@@ -1,5 +1,6 @@
 #include "core/exec/select_file.h"
 
+#include "core/exec/file_format.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
 #include "core/exec/server_files.h"
@@ -18,34 +19,54 @@ namespace {
 /// Writes fields so that LOAD DATA with the same FIELDS and LINES reads them back.
 class FieldFormatter {
  public:
-  explicit FieldFormatter(const sql::FileFormat& format) : format_(format) {}
+  /// `charset`: of the file; null: each column's own.
+  FieldFormatter(const sql::FileFormat& format, const types::Charset* charset)
+      : format_(format), charset_(charset) {}
 
   void BeginRow(std::string* out) const { out->append(format_.lines_starting); }
-  void EndRow(std::string* out) const { out->append(format_.lines_terminated); }
+  void EndRow(std::string* out) const {
+    out->append(format_.lines_terminated.empty() ? format_.fields_terminated
+                                                 : format_.lines_terminated);
+  }
 
   /// `text` null: NULL.
-  void Append(const std::string* text, bool is_text, bool first, std::string* out) const {
+  void Append(const std::string* text, const types::DataType& type, bool first,
+              std::string* out) const {
     if (!first) out->append(format_.fields_terminated);
+    if (HasFixedRows(format_) && !types::IsLargeObject(type) && type.id != types::TypeId::kJson &&
+        type.id != types::TypeId::kGeometry) {
+      const std::string_view shown = text == nullptr ? std::string_view() : *text;
+      AppendEscaped(shown, type, /*enclosed=*/false, out);
+      out->append(std::max(FixedWidthOf(type), shown.size()) - shown.size(), ' ');
+      return;
+    }
     if (text == nullptr) {
       out->append(format_.fields_escaped.empty() ? "NULL" : format_.fields_escaped);
       if (!format_.fields_escaped.empty()) out->push_back('N');
       return;
     }
     const bool enclosed =
-        !format_.fields_enclosed.empty() && (is_text || !format_.optionally_enclosed);
+        !format_.fields_enclosed.empty() && (!type.IsNumeric() || !format_.optionally_enclosed);
     if (enclosed) out->append(format_.fields_enclosed);
-    for (const char c : *text) {
-      if (!format_.fields_escaped.empty() && NeedsEscape(c, enclosed)) {
-        out->append(format_.fields_escaped);
-        out->push_back(c == '\0' ? '0' : c);
-      } else {
-        out->push_back(c);
-      }
-    }
+    AppendEscaped(*text, type, enclosed, out);
     if (enclosed) out->append(format_.fields_enclosed);
   }
 
  private:
+  void AppendEscaped(std::string_view text, const types::DataType& type, bool enclosed,
+                     std::string* out) const {
+    const types::Charset* charset =
+        type.collation == nullptr ? &types::kBinaryCharset : type.collation->charset;
+    if (charset_ != nullptr && charset != &types::kBinaryCharset) charset = charset_;
+    for (size_t bytes = 0; !text.empty(); text.remove_prefix(bytes)) {
+      bytes = InseparableBytes(*charset, text);
+      if (bytes == 1 && !format_.fields_escaped.empty() && NeedsEscape(text[0], enclosed)) {
+        out->append(format_.fields_escaped).push_back(text[0] == '\0' ? '0' : text[0]);
+      } else {
+        out->append(text.substr(0, bytes));
+      }
+    }
+  }
   static bool Begins(std::string_view mark, char c) { return !mark.empty() && mark[0] == c; }
   bool NeedsEscape(char c, bool enclosed) const {
     if (c == '\0' || Begins(format_.fields_escaped, c)) return true;
@@ -54,6 +75,7 @@ class FieldFormatter {
   }
 
   const sql::FileFormat& format_;
+  const types::Charset* charset_;
 };
 
 class SelectIntoFilePlan final : public Plan {
@@ -86,7 +108,7 @@ class SelectIntoFilePlan final : public Plan {
  private:
   void WriteRow(const RowBatch& batch, uint32_t row, Execution& execution,
                 NewServerFile* file) const {
-    const FieldFormatter formatter(format_);
+    const FieldFormatter formatter(format_, charset_);
     std::string line, text;
     if (!dump_) formatter.BeginRow(&line);
     for (uint32_t c = 0; c < query_->columns.size(); c++) {
@@ -97,7 +119,7 @@ class SelectIntoFilePlan final : public Plan {
       if (dump_) {
         line += text;
       } else {
-        formatter.Append(value.is_null() ? nullptr : &text, type.IsString(), c == 0, &line);
+        formatter.Append(value.is_null() ? nullptr : &text, type, c == 0, &line);
       }
     }
     if (!dump_) formatter.EndRow(&line);

@@ -336,6 +336,7 @@ enum class ErrorCode : uint16_t {
   kDataTooLong = 1406,
   kSpBadSqlstate = 1407,
   kStartup = 1408,
+  kLoadFromFixedSizeRowsToVar = 1409,
   kCantCreateUserWithGrant = 1410,
   kWrongValueForType = 1411,
   kTableDefChanged = 1412,

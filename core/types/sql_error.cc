@@ -340,6 +340,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kDataTooLong, "ER_DATA_TOO_LONG", "22001", "Data too long for column '{}' at row {}"},
     {ErrorCode::kSpBadSqlstate, "ER_SP_BAD_SQLSTATE", "42000", "Bad SQLSTATE: '{}'"},
     {ErrorCode::kStartup, "ER_STARTUP", "HY000", "{}: ready for connections. Version: '{}'  socket: '{}'  port: {}  {}"},
+    {ErrorCode::kLoadFromFixedSizeRowsToVar, "ER_LOAD_FROM_FIXED_SIZE_ROWS_TO_VAR", "HY000", "Can't load value from file with fixed size rows to variable"},
     {ErrorCode::kCantCreateUserWithGrant, "ER_CANT_CREATE_USER_WITH_GRANT", "42000", "You are not allowed to create a user with GRANT"},
     {ErrorCode::kWrongValueForType, "ER_WRONG_VALUE_FOR_TYPE", "HY000", "Incorrect {} value: '{}' for function {}"},
     {ErrorCode::kTableDefChanged, "ER_TABLE_DEF_CHANGED", "HY000", "Table definition has changed, please retry transaction"},

@@ -3,6 +3,7 @@
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/load_reader.h"
 #include "core/exec/dml/load_xml_reader.h"
+#include "core/exec/file_format.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/plan.h"
 #include "core/exec/server_files.h"
@@ -78,12 +79,15 @@ class LoadDataPlan final : public Plan {
     Expression* now = nullptr;  // of a TIMESTAMP that cannot be NULL: what it takes instead
   };
   std::vector<Field> fields_;
+  std::vector<size_t> widths_;  // of each, where rows are fixed
   std::vector<std::pair<uint32_t, Expression*>> assignments_;
   types::DataType text_type_;
 
  private:
   std::unique_ptr<LoadReader> NewReader(std::function<std::string()> more) const {
-    if (!is_xml_) return std::make_unique<LoadDataReader>(format_, std::move(more));
+    if (!is_xml_)
+      return std::make_unique<LoadDataReader>(format_, *text_type_.collation->charset, widths_,
+                                              std::move(more));
     std::vector<std::string> names;
     for (const Field& field : fields_) names.push_back(field.name);
     return std::make_unique<LoadXmlReader>(xml_row_tag_, std::move(names), std::move(more));
@@ -102,16 +106,18 @@ class LoadDataPlan final : public Plan {
         session.SetUserVariable(fields_[i].variable, value, text_type_);
         continue;
       }
-      if (missing) session.diagnostics().Warn(ErrorCode::kWarnTooFewRecords, record);
+      if (missing) Object(session, MakeError(ErrorCode::kWarnTooFewRecords, record));
       if (!is_null || run.work().nulls_allowed()) {
         run.work().AssignValue(fields_[i].column, value, text_type_, true);
       } else if (!SetEmpty(run.work(), fields_[i], missing)) {
         not_null.push_back(fields_[i].column);
       }
     }
-    for (const uint32_t c : not_null) TellNotNull(session, target_.table->columns[c].name, record);
+    for (const uint32_t c : not_null)
+      Object(session,
+             MakeError(ErrorCode::kWarnNullToNotnull, target_.table->columns[c].name, record));
     if (fields.size() > fields_.size())
-      session.diagnostics().Warn(static_cast<ErrorCode>(1262), record);
+      Object(session, MakeError(ErrorCode::kWarnTooManyRecords, record));
   }
 
   /// A field that is NULL or, at the end of a line, missing: then a column with a default is empty
@@ -131,12 +137,28 @@ class LoadDataPlan final : public Plan {
     return def.type.nullable;
   }
 
-  void TellNotNull(SessionContext& session, const std::string& column, uint64_t record) const {
+  /// An error in strict mode, unless the statement ignores them; else a warning.
+  void Object(SessionContext& session, const SqlError& flaw) const {
     const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
-    if (strict && !target_.ignore) throw MakeError(ErrorCode::kWarnNullToNotnull, column, record);
-    session.diagnostics().Warn(ErrorCode::kWarnNullToNotnull, column, record);
+    if (strict && !target_.ignore) throw flaw;
+    session.diagnostics().Add(types::Severity::kWarning, flaw.code(), flaw.message());
   }
 };
+
+void FindWidths(LoadDataPlan* plan) {
+  const sql::FileFormat& format = plan->format_;
+  if (format.fields_enclosed.size() > 1 || format.fields_escaped.size() > 1)
+    throw MakeError(ErrorCode::kWrongFieldTerminators);
+  plan->widths_.resize(plan->fields_.size());
+  if (!HasFixedRows(format)) return;
+  size_t row_bytes = 0;
+  for (size_t i = 0; i < plan->fields_.size(); i++) {
+    const uint32_t column = plan->fields_[i].column;
+    if (column == UINT32_MAX) throw MakeError(ErrorCode::kLoadFromFixedSizeRowsToVar);
+    row_bytes += plan->widths_[i] = FixedWidthOf(plan->target_.table->columns[column].type);
+  }
+  if (row_bytes == 0) throw MakeError(ErrorCode::kWrongFieldTerminators);  // it would never end
+}
 
 void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan,
               Binder& binder) {
@@ -155,6 +177,7 @@ void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadD
   plan->target_.table = table;
   if (!load.partitions.empty()) plan->target_.stores = plan::StoresOf(*table, load.partitions);
   plan->target_.replace = load.duplicates == sql::DuplicateHandling::kReplace;
+  if (plan->target_.replace) binder.RequirePrivilege("DELETE", table->schema, table->name);
   // LOCAL cannot stop the client half-way.
   plan->target_.ignore =
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);
@@ -215,6 +238,7 @@ void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadD
                             : binder.BindScalarIn(*assignment.value, plan->target_.program->scope,
                                                   plan::Clause::kSelect)});
   }
+  FindWidths(plan);
   AssignRowSlots(plan->target_.program);
 }
 

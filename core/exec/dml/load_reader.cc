@@ -1,6 +1,19 @@
 #include "core/exec/dml/load_reader.h"
 
+#include "core/exec/file_format.h"
+
 namespace sixfold::exec {
+
+namespace {
+
+char Unescaped(char letter) {
+  constexpr std::string_view kLetters = "0bnrtZ";
+  constexpr char kMeant[] = {'\0', '\b', '\n', '\r', '\t', '\x1a'};
+  const size_t at = kLetters.find(letter);
+  return at == std::string_view::npos ? letter : kMeant[at];
+}
+
+}  // namespace
 
 bool LoadReader::Have(size_t bytes) {
   while (text_.size() - at_ < bytes && !finished_) {
@@ -19,112 +32,100 @@ bool LoadReader::At(std::string_view mark) {
   return !mark.empty() && Have(mark.size()) && text_.compare(at_, mark.size(), mark) == 0;
 }
 
+bool LoadReader::Skip(std::string_view mark) {
+  if (!At(mark)) return false;
+  at_ += mark.size();
+  return true;
+}
+
+LoadDataReader::LoadDataReader(const sql::FileFormat& format, const types::Charset& charset,
+                               std::vector<size_t> widths, std::function<std::string()> more)
+    : LoadReader(std::move(more)), format_(format), charset_(charset), widths_(std::move(widths)) {
+  if (format_.lines_terminated == format_.fields_terminated) format_.lines_terminated = {};
+  // CSV's way: the quote escapes itself alone, which ReadEnclosed sees to.
+  if (format_.fields_escaped == format_.fields_enclosed) format_.fields_escaped = {};
+}
+
 void LoadDataReader::SkipRecord() {
-  while (!AtEnd()) {
-    if (At(format_.lines_terminated)) {
-      at_ += format_.lines_terminated.size();
-      return;
-    }
-    at_++;
-  }
+  std::vector<LoadField> fields;
+  if (format_.lines_terminated.empty()) return (void)NextRecord(&fields);
+  for (std::string skipped; !AtEnd() && !Skip(format_.lines_terminated); skipped.clear())
+    ReadCharacter(&skipped);
 }
 
 bool LoadDataReader::FindLineStart() {
   if (format_.lines_starting.empty()) return !AtEnd();
-  while (!AtEnd()) {
-    if (At(format_.lines_starting)) {
-      at_ += format_.lines_starting.size();
-      return true;
-    }
-    at_++;
+  for (; !AtEnd(); at_++) {
+    if (Skip(format_.lines_starting)) return true;
   }
   return false;
 }
 
-void LoadDataReader::ReadEscape(LoadField* field, bool* was_null) {
-  at_++;
-  if (AtEnd()) return;
-  const char c = text_[at_++];
-  switch (c) {
-    case '0':
-      field->text += '\0';
-      break;
-    case 'b':
-      field->text += '\b';
-      break;
-    case 'n':
-      field->text += '\n';
-      break;
-    case 'r':
-      field->text += '\r';
-      break;
-    case 't':
-      field->text += '\t';
-      break;
-    case 'Z':
-      field->text += '\x1a';
-      break;
-    case 'N':
-      *was_null = field->text.empty();
-      if (!*was_null) field->text += 'N';
-      break;
-    default:
-      field->text += c;
+bool LoadDataReader::ReadCharacter(std::string* to) {
+  if (Have(format_.fields_escaped.size() + 1) && Skip(format_.fields_escaped)) {
+    to->push_back(Unescaped(text_[at_++]));
+    return to->back() == 'N';
   }
+  Have(charset_.mbmaxlen);
+  for (size_t left = InseparableBytes(charset_, std::string_view(text_).substr(at_)); left > 0;
+       --left)
+    to->push_back(text_[at_++]);
+  return false;
+}
+
+bool LoadDataReader::ReadEnclosed(LoadField* field) {
+  while (!AtEnd()) {
+    if (!Skip(format_.fields_enclosed)) {
+      field->is_null = ReadCharacter(&field->text) && field->text.size() == 1;
+      continue;
+    }
+    if (!Skip(format_.fields_enclosed)) {  // else it is doubled, and stands for itself
+      if (AtEnd() || Skip(format_.lines_terminated)) return true;
+      if (Skip(format_.fields_terminated)) return false;
+    }
+    field->text += format_.fields_enclosed;
+    field->is_null = false;
+  }
+  field->text.insert(0, format_.fields_enclosed);  // never closed: it was no quote
+  return true;
 }
 
 bool LoadDataReader::ReadField(LoadField* field) {
-  bool escaped_null = false;
-  const bool enclosed = At(format_.fields_enclosed);
-  if (enclosed) at_ += format_.fields_enclosed.size();
-  while (!AtEnd()) {
-    if (!format_.fields_escaped.empty() && At(format_.fields_escaped)) {
-      ReadEscape(field, &escaped_null);
-      continue;
-    }
-    if (enclosed && At(format_.fields_enclosed)) {
-      at_ += format_.fields_enclosed.size();
-      if (At(format_.fields_enclosed)) {  // doubled: the character itself
-        field->text += format_.fields_enclosed;
-        at_ += format_.fields_enclosed.size();
-        continue;
-      }
-      if (At(format_.fields_terminated)) {
-        at_ += format_.fields_terminated.size();
-        return false;
-      }
-      if (At(format_.lines_terminated) || AtEnd()) {
-        if (!AtEnd()) at_ += format_.lines_terminated.size();
-        return true;
-      }
-      field->text += format_.fields_enclosed;
-      continue;
-    }
-    if (!enclosed && At(format_.fields_terminated)) {
-      at_ += format_.fields_terminated.size();
-      field->is_null = escaped_null && field->text.empty();
-      return false;
-    }
-    if (!enclosed && At(format_.lines_terminated)) {
-      at_ += format_.lines_terminated.size();
-      field->is_null = escaped_null && field->text.empty();
-      return true;
-    }
-    field->text += text_[at_++];
+  if (Skip(format_.fields_enclosed)) return ReadEnclosed(field);
+  bool last = true;
+  while (last && !AtEnd() && !Skip(format_.lines_terminated)) {
+    last = !Skip(format_.fields_terminated);
+    if (last) field->is_null = ReadCharacter(&field->text) && field->text.size() == 1;
   }
-  field->is_null = escaped_null && field->text.empty();
-  return true;
+  field->is_null |= !format_.fields_enclosed.empty() && field->text == "NULL";
+  return last;
+}
+
+void LoadDataReader::ReadFixedRecord(std::vector<LoadField>* fields) {
+  const auto goes_on = [this] { return !AtEnd() && !At(format_.lines_terminated); };
+  while (fields->size() < widths_.size() && goes_on()) {
+    const size_t width = widths_[fields->size()];
+    std::string& text = fields->emplace_back().text;
+    while (text.size() < width && goes_on()) ReadCharacter(&text);
+  }
+  if (format_.lines_terminated.empty()) return;
+  if (goes_on()) fields->emplace_back();  // one too many
+  SkipRecord();
 }
 
 bool LoadDataReader::NextRecord(std::vector<LoadField>* fields) {
   fields->clear();
   if (!FindLineStart()) return false;
-  while (true) {
-    LoadField field;
-    const bool last = ReadField(&field);
-    fields->push_back(std::move(field));
-    if (last) return true;
+  if (HasFixedRows(format_)) {
+    ReadFixedRecord(fields);
+    return true;
   }
+  while (!ReadField(&fields->emplace_back())) {
+    if (fields->size() != widths_.size()) continue;
+    // A separator may follow the last field.
+    if (format_.lines_terminated.empty() || AtEnd() || Skip(format_.lines_terminated)) break;
+  }
+  return true;
 }
 
 }  // namespace sixfold::exec

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/sql/ast_select.h"
+#include "core/types/charset.h"
 
 namespace sixfold::exec {
 
@@ -30,6 +31,8 @@ class LoadReader {
   /// Makes at least `bytes` bytes of text available, if there are so many.
   bool Have(size_t bytes);
   bool At(std::string_view mark);
+  /// Goes past the mark where it is next.
+  bool Skip(std::string_view mark);
   bool AtEnd() { return !Have(1); }
 
   std::string text_;
@@ -42,8 +45,9 @@ class LoadReader {
 
 class LoadDataReader final : public LoadReader {
  public:
-  LoadDataReader(const sql::FileFormat& format, std::function<std::string()> more)
-      : LoadReader(std::move(more)), format_(format) {}
+  /// `widths`: one for each field of a record; their values count where rows are fixed.
+  LoadDataReader(const sql::FileFormat& format, const types::Charset& charset,
+                 std::vector<size_t> widths, std::function<std::string()> more);
 
   bool NextRecord(std::vector<LoadField>* fields) override;
   void SkipRecord() override;
@@ -52,9 +56,14 @@ class LoadDataReader final : public LoadReader {
   bool FindLineStart();
   /// Reads one field; true when the record ends with it.
   bool ReadField(LoadField* field);
-  void ReadEscape(LoadField* field, bool* was_null);
+  bool ReadEnclosed(LoadField* field);
+  void ReadFixedRecord(std::vector<LoadField>* fields);
+  /// Appends a character, or what an escape stands for; true for that of NULL.
+  bool ReadCharacter(std::string* to);
 
-  const sql::FileFormat& format_;
+  sql::FileFormat format_;  // without lines_terminated a record ends with its last field
+  const types::Charset& charset_;
+  const std::vector<size_t> widths_;
 };
 
 }  // namespace sixfold::exec
