@@ -1,5 +1,7 @@
 // LOAD DATA and LOAD XML [LOCAL] INFILE: a file of the server or the client, row by row, into a
 // table.
+#include <utility>
+
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/load_reader.h"
 #include "core/exec/dml/load_xml_reader.h"
@@ -26,19 +28,49 @@ namespace sixfold::exec {
 
 namespace {
 
+/// The file of LOAD DATA LOCAL, piece by piece.
+class ClientFile {
+ public:
+  ClientFile(SessionContext& session, std::string_view name) : session_(session), name_(name) {}
+
+  /// Empty at the end.
+  std::string Next() {
+    sending_ = false;  // where reading fails
+    std::string piece = session_.ReadLocalInfile(name_, !std::exchange(asked_, true));
+    sending_ = !piece.empty();
+    return piece;
+  }
+  /// A client hears no answer, not even an error, until it has sent all.
+  void SkipRest() {
+    while (sending_) Next();
+  }
+
+ private:
+  SessionContext& session_;
+  const std::string_view name_;
+  bool asked_ = false;
+  bool sending_ = false;
+};
+
 class LoadDataPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink&) const override {
+    if (!local_) {
+      ServerFileReader file(ServerFilePath(execution.session(), file_));
+      return Load(execution, [&] { return file.Next(); });
+    }
+    ClientFile file(execution.session(), file_);
+    try {
+      return Load(execution, [&] { return file.Next(); });
+    } catch (...) {
+      file.SkipRest();
+      throw;
+    }
+  }
+
+  StatementResult Load(Execution& execution, std::function<std::string()> more) const {
     SessionContext& session = execution.session();
-    bool first = true;
-    std::unique_ptr<ServerFileReader> file;
-    if (!local_) file = std::make_unique<ServerFileReader>(ServerFilePath(session, file_));
-    const std::unique_ptr<LoadReader> reader = NewReader([&] {
-      if (file != nullptr) return file->Next();
-      std::string piece = session.ReadLocalInfile(file_, first);
-      first = false;
-      return piece;
-    });
+    const std::unique_ptr<LoadReader> reader = NewReader(std::move(more));
     for (uint64_t i = 0; i < ignore_lines_; i++) reader->SkipRecord();
     InsertRun run(target_, execution);
     run.ExpectRows(0);
