@@ -1,5 +1,7 @@
 #include "storage/copy/graves.h"
 
+#include <lmdb.h>
+
 #include "storage/recent/lmdb_val.h"
 #include "storage/recent/version_key.h"
 

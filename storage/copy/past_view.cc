@@ -1,5 +1,7 @@
 #include "storage/copy/past_view.h"
 
+#include <lmdb.h>
+
 #include <algorithm>
 #include <map>
 

@@ -1,7 +1,8 @@
 // A base whose rows change at random while its groups are split and merged. For tests only.
 #pragma once
 
-#include <filesystem>
+#include <unistd.h>
+
 #include <map>
 #include <optional>
 
@@ -43,7 +44,7 @@ class RegroupingTest : public BaseStoreTest {
   }
   void LogMerge(GroupId group) { LogSplit(group, ""); }
   bool HasFolder(GroupId group) const {
-    return std::filesystem::exists(GroupFolder(store_->folder(), group));
+    return ::access(GroupFolder(store_->folder(), group).c_str(), F_OK) == 0;
   }
   void DrainAll(DrainFloors floors = {}) {
     RecordStretch stretch;
