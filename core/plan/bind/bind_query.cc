@@ -1,6 +1,7 @@
 // Query expressions: set operations, VALUES, common table expressions, ORDER BY and LIMIT around.
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/recursive.h"
+#include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/physical/union_nodes.h"
