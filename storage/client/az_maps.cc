@@ -16,6 +16,8 @@ constexpr size_t kSpareSlots = 64;
 bool ReadPlaces::faulted() const { return recent->faulted() || base->faulted(); }
 
 Status ReadState::Renew(Lsn lsn) {
+  if (places->recent->values().faulted()) [[unlikely]]
+    return Corrupt("a value of the recent layer cannot be read");
   RETURN_IF_ERROR(recent->Renew().status());
   base->Renew(lsn, Lsn(az->page().covered_from.load()));
   return recent_cursor->Renew(lsn);
@@ -51,10 +53,7 @@ StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
   if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
   auto places = std::make_shared<ReadPlaces>();
   places->generation = named.generation;
-  LmdbOptions options;
-  options.memory_only = true;
-  ASSIGN_OR_RETURN(places->recent, LmdbEnv::Open(named.recent_folder, options));
-  ASSIGN_OR_RETURN(places->recent_table, places->recent->OpenTable("", KeyOrder::kVersioned));
+  ASSIGN_OR_RETURN(places->recent, RecentEnv::OpenToRead(named.recent_folder));
   ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
   pool_.clear();
   places_ = places;
@@ -72,9 +71,9 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   auto state = std::make_unique<ReadState>();
   state->az = this;
   state->places = std::move(places);
-  ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->places->recent));
+  ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->places->recent->tree()));
   ASSIGN_OR_RETURN(state->recent_cursor,
-                   RecentCursor::Open(*state->recent, state->places->recent_table));
+                   RecentCursor::Open(*state->places->recent, *state->recent));
   state->base = std::make_unique<BaseView>(state->places->base, *this);
   return state;
 }

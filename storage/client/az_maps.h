@@ -16,14 +16,10 @@
 
 namespace sixfold::storage {
 
-class LmdbEnv;
-class LmdbReadTxn;
-
 /// The environments of one generation.
 struct ReadPlaces {
   uint64_t generation = 0;
-  std::shared_ptr<LmdbEnv> recent;
-  unsigned recent_table = 0;
+  std::unique_ptr<RecentEnv> recent;
   std::shared_ptr<BaseReader> base;
 
   /// A page could not be read and shows zeros (map_guard.h): nothing is read here any more.

@@ -218,7 +218,7 @@ void InProcessVolume::Drain() {
 size_t InProcessVolume::StaleReads() const {
   std::lock_guard lock(state_->storing);
   auto envs = state_->base->Envs();
-  envs.push_back(state_->recent->env());
+  envs.push_back(state_->recent->env().tree());
   size_t stale = 0;
   for (const auto& env : envs) {
     const size_t newest = env->last_txn_id();

@@ -90,7 +90,7 @@ Status MergedCursor::Prepare() {
   if (recent_ != nullptr && renewals_ == view_.renewals_) return OkStatus();
   ReadState& state = *view_.state_;
   if (recent_ == nullptr) {
-    ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.recent, state.places->recent_table));
+    ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.places->recent, *state.recent));
     base_ = std::make_unique<BaseCursor>(*state.base);
   }
   RETURN_IF_ERROR(recent_->Renew(view_.lsn_));

@@ -278,16 +278,22 @@ TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
   EXPECT_EQ(row.value, "1");  // the other AZ's
 }
 
+struct CutFile {
+  const char* name;
+  size_t value_bytes;  // of a value that lies in it
+};
+class CutRecentLayerTest : public TwoAzTest, public testing::WithParamInterface<CutFile> {};
+
 /// … and what was handed out before turns to zeros: the statement must not succeed.
-TEST_F(TwoAzTest, RowsOfARecentLayerCutUnderAReaderDoNotLeave) {
+TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
   InstallMapGuard();
-  Put(0, Lsn(10), std::string(100'000, 'v'));
+  Put(0, Lsn(10), std::string(GetParam().value_bytes, 'v'));
   // A reader of another process maps the file for reading only; here the daemon's map is in the
   // way.
-  const std::string folder = azs_[0].recent->env()->folder();
+  const std::string folder = azs_[0].recent->env().tree()->folder();
   azs_[0].recent.reset();
   OpenReader();
   auto view = reader_->OpenView(Lsn(10));
@@ -295,12 +301,17 @@ TEST_F(TwoAzTest, RowsOfARecentLayerCutUnderAReaderDoNotLeave) {
   RowView row;
   ASSERT_TRUE(*(*view)->Get("k", &row));
   EXPECT_TRUE((*view)->Verify().ok());
-  std::filesystem::resize_file(folder + "/data.mdb", 8192);
+  std::filesystem::resize_file(folder + GetParam().name, 8192);
   EXPECT_EQ(row.value[50'000], '\0');
   EXPECT_EQ((*view)->Verify().code(), StatusCode::kDataLoss);
   EXPECT_FALSE((*view)->Get("k", &row).ok());
   EXPECT_FALSE((*view)->Renew(Lsn(10)).ok());
 }
+
+INSTANTIATE_TEST_SUITE_P(Files, CutRecentLayerTest,
+                         testing::Values(CutFile{"/values", 100'000},
+                                         CutFile{"/data.mdb", 2'000'000}),
+                         [](const auto& each) { return each.index == 0 ? "Values" : "Tree"; });
 
 }  // namespace
 }  // namespace sixfold::storage

@@ -5,18 +5,23 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "storage/recent/lmdb_env.h"
-#include "storage/recent/recent_cursor.h"
 #include "storage/recent/recent_layer.h"
+#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
 
 class RecentKeys final : public StretchKeys {
  public:
-  RecentKeys(std::unique_ptr<LmdbReadTxn> txn, MDB_cursor* cursor, Lsn from, Lsn to,
-             std::string_view begin, std::string_view end)
-      : txn_(std::move(txn)), cursor_(cursor), from_(from), to_(to), begin_(begin), end_(end) {}
+  RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, MDB_cursor* cursor, Lsn from,
+             Lsn to, std::string_view begin, std::string_view end)
+      : env_(env),
+        txn_(std::move(txn)),
+        cursor_(cursor),
+        from_(from),
+        to_(to),
+        begin_(begin),
+        end_(end) {}
   ~RecentKeys() override { mdb_cursor_close(cursor_); }
 
   StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) override {
@@ -40,7 +45,9 @@ class RecentKeys final : public StretchKeys {
         continue;
       }
       while (there_ && WithoutVersion(stored_) == plain) {
-        Take(DecodeRecentValue(payload_, VersionOf(stored_)), versions);
+        RecentVersion version;
+        RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), &version));
+        Take(version, versions);
         RETURN_IF_ERROR(Step());
       }
       if (versions->empty()) continue;
@@ -96,6 +103,7 @@ class RecentKeys final : public StretchKeys {
     return OkStatus();
   }
 
+  const RecentEnv& env_;
   std::unique_ptr<LmdbReadTxn> txn_;
   MDB_cursor* cursor_;
   Lsn from_;
@@ -118,11 +126,12 @@ class RecentStretch final : public Stretch {
 
   StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
                                               std::string_view end) override {
-    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(recent_.env()));
+    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(recent_.env().tree()));
     MDB_cursor* cursor = nullptr;
-    if (int code = mdb_cursor_open(txn->get(), recent_.table(), &cursor))
+    if (int code = mdb_cursor_open(txn->get(), recent_.env().table(), &cursor))
       return LmdbStatus(code, "open recent cursor");
-    return std::make_unique<RecentKeys>(std::move(txn), cursor, from_, to_, begin, end);
+    return std::make_unique<RecentKeys>(recent_.env(), std::move(txn), cursor, from_, to_, begin,
+                                        end);
   }
 
  private:

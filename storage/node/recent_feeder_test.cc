@@ -166,8 +166,8 @@ TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
   base_is_there = true;
   for (int i = 0; i < 10 && feeder_->recent().applied() < end(); ++i) Advance();
   EXPECT_EQ(feeder_->recent().applied(), end());
-  auto txn = LmdbReadTxn::Begin(feeder_->recent().env());
-  auto cursor = RecentCursor::Open(**txn, feeder_->recent().table());
+  auto txn = LmdbReadTxn::Begin(feeder_->recent().env().tree());
+  auto cursor = RecentCursor::Open(feeder_->recent().env(), **txn);
   ASSERT_TRUE((*cursor)->Renew(first_end).ok());
   RecentVersion version;
   EXPECT_TRUE(*(*cursor)->Get("key 000 of 001", &version));

@@ -345,7 +345,7 @@ void StorageNode::WatchReaders() {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (now_ms < watched_ms_ + kWatchMs) return;
   watched_ms_ = now_ms;
-  std::vector<std::shared_ptr<LmdbEnv>> envs = {feeder_->recent().env()};
+  std::vector<std::shared_ptr<LmdbEnv>> envs = {feeder_->recent().env().tree()};
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
     const auto groups = slot->base->Envs();

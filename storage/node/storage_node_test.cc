@@ -393,8 +393,8 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
   const auto recent = RecentLayer::Open(options);
   ASSERT_TRUE(recent.ok()) << recent.status();
   EXPECT_LT((*recent)->covered_from(), first);
-  const auto read = LmdbReadTxn::Begin((*recent)->env());
-  const auto cursor = RecentCursor::Open(**read, (*recent)->table());
+  const auto read = LmdbReadTxn::Begin((*recent)->env().tree());
+  const auto cursor = RecentCursor::Open((*recent)->env(), **read);
   RecentVersion version;
   ASSERT_TRUE((*cursor)->Renew(first).ok());
   ASSERT_TRUE((*cursor)->Get("n", &version).value());

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <lmdb.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -241,13 +240,6 @@ int LmdbEnv::file() const {
   return file;
 }
 
-/// Memory that is written for the first time costs a fault a page, half the time of a write; many
-/// pages at once cost a fifth of that. Where the kernel cannot (before 5.14) nothing is lost.
-void LmdbEnv::MapAhead(size_t from, size_t to) {
-  constexpr int kPopulateWrite = 23;  // MADV_POPULATE_WRITE, which older headers lack
-  if (map_ != nullptr && from < to) ::madvise(map_ + from, to - from, kPopulateWrite);
-}
-
 Status LmdbEnv::Reserve(size_t bytes) {
   size_t wanted = used_bytes() + bytes;
   if (wanted <= reserved_bytes_) return OkStatus();
@@ -262,7 +254,8 @@ Status LmdbEnv::Reserve(size_t bytes) {
     if (errno == EOPNOTSUPP) return OkStatus();
     return ErrnoStatus(errno, "reserve space for " + folder_);
   }
-  if (options_.memory_only) MapAhead(std::max(reserved_bytes_, used_bytes()), target);
+  if (options_.memory_only && map_ != nullptr)
+    MapAhead({map_ + std::max(reserved_bytes_, used_bytes()), map_ + target});
   reserved_bytes_ = target;
   return OkStatus();
 }

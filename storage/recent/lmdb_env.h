@@ -110,7 +110,6 @@ class LmdbEnv {
   std::vector<LmdbReader> Readers() const;
 
  private:
-  void MapAhead(size_t from, size_t to);
   int OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, unsigned* table);
   LmdbEnv(std::string folder, LmdbOptions options)
       : folder_(std::move(folder)), options_(options) {}

@@ -122,6 +122,11 @@ std::span<char> MapOf(const std::string& path) {
   return found;
 }
 
+void MapAhead(std::span<char> pages) {
+  constexpr int kPopulateWrite = 23;  // MADV_POPULATE_WRITE, which older headers lack
+  ::madvise(pages.data(), pages.size(), kPopulateWrite);
+}
+
 void GuardedRange::Clear() {
   if (slot_ == SIZE_MAX) return;
   range_slots[slot_].faulted.store(nullptr);

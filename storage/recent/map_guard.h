@@ -31,6 +31,10 @@ void LeaveGuardedMapCall();
 /// Where this process maps the file (LMDB does not tell); empty: it does not.
 std::span<char> MapOf(const std::string& path);
 
+/// Memory that is written for the first time costs a fault a page, half the time of a write; many
+/// pages at once cost a fifth of that. Where the kernel cannot (before 5.14) nothing is lost.
+void MapAhead(std::span<char> pages);
+
 /// A mapped range that is guarded while this object lives.
 class GuardedRange {
  public:

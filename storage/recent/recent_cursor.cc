@@ -3,7 +3,6 @@
 #include <lmdb.h>
 
 #include "core/base/check.h"
-#include "storage/recent/lmdb_env.h"
 #include "storage/recent/lmdb_val.h"
 
 namespace sixfold::storage {
@@ -13,22 +12,9 @@ constexpr int kStepsBeforeSeek = 4;
 
 }  // namespace
 
-RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn) {
-  RecentVersion version;
-  version.lsn = lsn;
-  version.tombstone = !payload.empty() && (payload[0] & kRecentTombstone) != 0;
-  version.value = payload.empty() ? payload : payload.substr(1);
-  return version;
-}
-
-StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload) {
-  if (payload.size() < 9) return Corrupt("recent bucket entry of {} bytes", payload.size());
-  return DecodeRecentValue(payload.substr(8), Lsn(LoadFixed<uint64_t>(payload.data())));
-}
-
-StatusOr<std::unique_ptr<RecentCursor>> RecentCursor::Open(LmdbReadTxn& txn, unsigned table) {
-  std::unique_ptr<RecentCursor> cursor(new RecentCursor(txn));
-  if (int code = GuardedCursorOpen(txn.get(), table, &cursor->cursor_)) {
+StatusOr<std::unique_ptr<RecentCursor>> RecentCursor::Open(const RecentEnv& env, LmdbReadTxn& txn) {
+  std::unique_ptr<RecentCursor> cursor(new RecentCursor(env, txn));
+  if (int code = GuardedCursorOpen(txn.get(), env.table(), &cursor->cursor_)) {
     return LmdbStatus(code, "open recent cursor");
   }
   return cursor;
@@ -79,7 +65,7 @@ StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* versi
     return false;
   }
   if (!IsLongKey(user_key)) [[likely]] {
-    *version = DecodeRecentValue(payload_, VersionOf(stored_));
+    RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), version));
     return true;
   }
   RETURN_IF_ERROR(LoadBucket());
@@ -106,10 +92,11 @@ Status RecentCursor::LoadBucket() {
   return OkStatus();
 }
 
-void RecentCursor::EmitPlain() {
+Status RecentCursor::EmitPlain() {
+  RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), &version_));
   valid_ = true;
   key_ = WithoutVersion(stored_);
-  version_ = DecodeRecentValue(payload_, VersionOf(stored_));
+  return OkStatus();
 }
 
 void RecentCursor::EmitBucket(size_t index) {
@@ -156,8 +143,7 @@ Status RecentCursor::SettleForward(bool found) {
       }
       ASSIGN_OR_RETURN(found, Step(MDB_NEXT));
     } else if (VersionOf(stored_) <= snapshot_) {
-      EmitPlain();
-      return OkStatus();
+      return EmitPlain();
     } else {
       // Newer than S: on to this key's newest version <= S, or to the next key.
       buffer_.SetRawVersioned(key, snapshot_);
@@ -228,8 +214,7 @@ Status RecentCursor::SettleBackward(bool found) {
       buffer_.SetRawVersioned(key, snapshot_);
       ASSIGN_OR_RETURN(bool there, SetRange(buffer_.view()));
       if (!there || WithoutVersion(stored_) != key) return Corrupt("recent layer is out of order");
-      EmitPlain();
-      return OkStatus();
+      return EmitPlain();
     } else {
       buffer_.SetRawVersioned(key, kMaxLsn);
       ASSIGN_OR_RETURN(bool there, SetRange(buffer_.view()));

@@ -10,24 +10,15 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/recent/recent_env.h"
 #include "storage/recent/version_key.h"
-
-struct MDB_cursor;
 
 namespace sixfold::storage {
 
-class LmdbReadTxn;
-
-struct RecentVersion {
-  std::string_view value;
-  Lsn lsn;
-  bool tombstone = false;
-};
-
 class RecentCursor {
  public:
-  /// `txn` must outlive the cursor and be active at each call.
-  static StatusOr<std::unique_ptr<RecentCursor>> Open(LmdbReadTxn& txn, unsigned table);
+  /// `txn`, of `env`, is active at each call; both outlive the cursor.
+  static StatusOr<std::unique_ptr<RecentCursor>> Open(const RecentEnv& env, LmdbReadTxn& txn);
   ~RecentCursor();
   RecentCursor(const RecentCursor&) = delete;
   RecentCursor& operator=(const RecentCursor&) = delete;
@@ -49,7 +40,7 @@ class RecentCursor {
   const RecentVersion& version() const { return version_; }
 
  private:
-  explicit RecentCursor(LmdbReadTxn& txn) : txn_(txn) {}
+  RecentCursor(const RecentEnv& env, LmdbReadTxn& txn) : env_(env), txn_(txn) {}
 
   /// LMDB cursor steps: false when there is no such entry. They set stored_ and payload_.
   StatusOr<bool> Step(int operation);
@@ -57,10 +48,11 @@ class RecentCursor {
   Status SettleForward(bool found);
   Status SettleBackward(bool found);
   Status LoadBucket();
-  void EmitPlain();
+  Status EmitPlain();
   void EmitBucket(size_t index);
   bool in_bucket() const { return !bucket_.empty(); }
 
+  const RecentEnv& env_;
   LmdbReadTxn& txn_;
   MDB_cursor* cursor_ = nullptr;
   Lsn snapshot_;
@@ -79,11 +71,5 @@ class RecentCursor {
   size_t bucket_index_ = 0;
   std::string long_key_;
 };
-
-/// What a version is stored as: u8 flags, bytes. In a bucket u64 LSN stands before it.
-inline constexpr uint8_t kRecentTombstone = 1;
-
-RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn);
-StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 
 }  // namespace sixfold::storage

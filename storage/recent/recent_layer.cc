@@ -13,26 +13,17 @@
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "storage/recent/lmdb_val.h"
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/value_heap.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
 
-constexpr uint32_t kStateVersion = 1;
 constexpr size_t kReserveBytes = size_t{4} << 20;
 constexpr size_t kSliceBytes = size_t{32} << 20;  // of one LMDB transaction
 constexpr size_t kEntryBytes = 48;                // a small entry's share of its page
-constexpr char kStateKey[kVersionBytes] = {};     // the empty user key
-
-// Value of the layer's own entry.
-struct StoredState {
-  uint32_t version;
-  uint32_t flags;
-  uint8_t volume[16];
-  uint64_t covered_from;
-};
-static_assert(sizeof(StoredState) == 32);
+// Up to here a value stays in the tree, where a reader has it without another miss of the cache.
+constexpr size_t kInTreeBytesMax = 256;
 
 size_t TableBytes(MDB_txn* txn, unsigned table) {
   MDB_stat stat;
@@ -42,17 +33,6 @@ size_t TableBytes(MDB_txn* txn, unsigned table) {
 
 /// Versions of the long keys of one bucket: suffix -> newest first -> u8 flags, bytes.
 using LongVersions = std::map<std::string, std::map<Lsn, std::string, std::greater<>>, std::less<>>;
-
-Status RemoveEnvironment(const std::string& folder) {
-  for (const char* name : {"/data.mdb", "/lock.mdb"}) {
-    if (::unlink((folder + name).c_str()) != 0 && errno != ENOENT) {
-      return ErrnoStatus(errno, "remove " + folder + name);
-    }
-  }
-  if (::rmdir(folder.c_str()) != 0 && errno != ENOENT)
-    return ErrnoStatus(errno, "remove " + folder);
-  return OkStatus();
-}
 
 /// To the last entry at or before `position` ("": the last one of all).
 int SeekLastUpTo(MDB_cursor* cursor, const std::string& position, MDB_val* key, MDB_val* value) {
@@ -73,7 +53,7 @@ Status RemoveEnvironments(const std::string& folder) {
     if (entry.path().filename().string().starts_with("recent-"))
       found.push_back(entry.path().string());
   }
-  for (const std::string& environment : found) RETURN_IF_ERROR(RemoveEnvironment(environment));
+  for (const std::string& environment : found) RETURN_IF_ERROR(RecentEnv::Remove(environment));
   return OkStatus();
 }
 
@@ -197,8 +177,9 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
   if (auto places = progress_.ReadPlaces(); places.ok()) old = places->recent_folder;
   uint64_t number = page.generation.load() / 2 + 1;
   std::string folder = fmt::format("{}/recent-{}", options_.folder, number);
+  heap_.reset();
   env_.reset();
-  RETURN_IF_ERROR(RemoveEnvironment(folder));
+  RETURN_IF_ERROR(RecentEnv::Remove(folder));
   RETURN_IF_ERROR(OpenEnvironment(folder));
   applied_ = from.value();
   covered_from_ = from.value();
@@ -207,7 +188,7 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
   trim_target_ = Lsn(0);
   trim_position_.clear();
   bytes_ = 0;
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_->tree()));
   RETURN_IF_ERROR(StoreState(txn.get()));
   RETURN_IF_ERROR(txn.Commit());
   // With the old places nothing above either may be read, with the new ones nothing below `from`.
@@ -217,52 +198,34 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
   page.catalog.store(std::max(page.catalog.load(), from.value()));
   page.applied.store(from.value());
   // Readers may still map the old one; its memory goes when the last of them has moved on.
-  if (!old.empty() && old != folder) return RemoveEnvironment(old);
+  if (!old.empty() && old != folder) return RecentEnv::Remove(old);
   return OkStatus();
 }
 
 Status RecentLayer::OpenEnvironment(const std::string& folder) {
-  LmdbOptions options;
-  options.writable = true;
-  options.memory_only = true;
-  options.map_bytes = options_.map_bytes;
-  ASSIGN_OR_RETURN(env_, LmdbEnv::Open(folder, options));
-  RETURN_IF_ERROR(env_->Reserve(size_t{1} << 20));
-  ASSIGN_OR_RETURN(table_, env_->OpenTable("", KeyOrder::kVersioned));
+  heap_.reset();
+  ASSIGN_OR_RETURN(env_, RecentEnv::OpenToWrite(folder, options_.map_bytes));
+  heap_ = std::make_unique<ValueHeap>(env_->values(), *env_->tree());
   return OkStatus();
 }
 
 Status RecentLayer::LoadState() {
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
-  MDB_val key = ValOf({kStateKey, sizeof(kStateKey)}), value;
-  if (int code = mdb_get(txn.get(), table_, &key, &value)) {
-    return LmdbStatus(code, "read state of recent layer");
-  }
-  StoredState state;
-  if (value.mv_size != sizeof(state)) return Corrupt("state of recent layer is damaged");
-  std::memcpy(&state, value.mv_data, sizeof(state));
-  if (state.version != kStateVersion ||
-      std::memcmp(state.volume, options_.volume.bytes.data(), 16) != 0) {
-    return FailedPrecondition("recent layer is of another volume or version");
-  }
-  covered_from_ = state.covered_from;
-  bytes_ = TableBytes(txn.get(), table_);
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_->tree()));
+  ASSIGN_OR_RETURN(const RecentState state, env_->ReadState(txn.get()));
+  if (state.volume != options_.volume)
+    return FailedPrecondition("recent layer is of another volume");
+  covered_from_ = state.covered_from.value();
+  bytes_ = TableBytes(txn.get(), env_->table()) + heap_->bytes();
   ProgressPage& page = progress_.page();
   applied_ = page.applied.load();
   catalog_ = Lsn(page.catalog.load());
-  page.covered_from.store(state.covered_from);
+  page.covered_from.store(covered_from_);
   if (applied_ < covered_from_) return Corrupt("recent layer is behind its own floor");
   return OkStatus();
 }
 
 Status RecentLayer::StoreState(MDB_txn* txn) {
-  StoredState state{};
-  state.version = kStateVersion;
-  std::memcpy(state.volume, options_.volume.bytes.data(), 16);
-  state.covered_from = covered_from_.load();
-  MDB_val key = ValOf({kStateKey, sizeof(kStateKey)}), value{sizeof(state), &state};
-  if (int code = mdb_put(txn, table_, &key, &value, 0)) return LmdbStatus(code, "put state");
-  return OkStatus();
+  return env_->PutState(txn, {options_.volume, covered_from()});
 }
 
 Status RecentLayer::Apply(std::span<const DurableRecord> records, Lsn applied_to) {
@@ -283,9 +246,9 @@ Status RecentLayer::ApplyRecords(std::span<const DurableRecord> records) {
   size_t bytes = 0;
   for (const DurableRecord& record : records) bytes += record.mutations.rest().size();
   // Keys share pages with others, which are copied before they are written.
-  RETURN_IF_ERROR(env_->Reserve(kReserveBytes + std::min(bytes, kSliceBytes) * 3));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
-  auto batch = std::make_unique<WriteBatch>(std::move(txn), table_);
+  RETURN_IF_ERROR(env_->tree()->Reserve(kReserveBytes + std::min(bytes, kSliceBytes) * 3));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_->tree()));
+  auto batch = std::make_unique<WriteBatch>(std::move(txn), env_->table());
   size_t slice_bytes = 0;
   for (const DurableRecord& record : records) {
     MutationCursor mutations = record.mutations;
@@ -293,13 +256,14 @@ Status RecentLayer::ApplyRecords(std::span<const DurableRecord> records) {
     while (mutations.Next(&mutation)) {
       if (slice_bytes > kSliceBytes) {
         RETURN_IF_ERROR(Flush(*batch));
-        RETURN_IF_ERROR(env_->Reserve(kReserveBytes + kSliceBytes * 3));
-        ASSIGN_OR_RETURN(LmdbWriteTxn next, LmdbWriteTxn::Begin(env_));
-        batch = std::make_unique<WriteBatch>(std::move(next), table_);
+        RETURN_IF_ERROR(env_->tree()->Reserve(kReserveBytes + kSliceBytes * 3));
+        ASSIGN_OR_RETURN(LmdbWriteTxn next, LmdbWriteTxn::Begin(env_->tree()));
+        batch = std::make_unique<WriteBatch>(std::move(next), env_->table());
         slice_bytes = 0;
       }
       if (mutation.value.size() > kReserveBytes) {
-        RETURN_IF_ERROR(env_->Reserve(kReserveBytes + kSliceBytes * 3 + mutation.value.size()));
+        RETURN_IF_ERROR(
+            env_->tree()->Reserve(kReserveBytes + kSliceBytes * 3 + mutation.value.size()));
       }
       slice_bytes += mutation.key.size() + mutation.value.size() + kEntryBytes;
       RETURN_IF_ERROR(ApplyOne(*batch, record.lsn, mutation));
@@ -311,7 +275,8 @@ Status RecentLayer::ApplyRecords(std::span<const DurableRecord> records) {
 
 Status RecentLayer::Flush(WriteBatch& batch) {
   RETURN_IF_ERROR(batch.FlushBuckets());
-  bytes_ = TableBytes(batch.txn.get(), table_);
+  tree_bytes_ = TableBytes(batch.txn.get(), env_->table());
+  bytes_ = tree_bytes_ + heap_->bytes();
   return batch.Commit();
 }
 
@@ -335,7 +300,19 @@ Status RecentLayer::ApplyOne(WriteBatch& batch, Lsn lsn, const Mutation& mutatio
   }
   KeyBuffer key;
   key.SetVersioned(mutation.key, lsn);
-  return batch.Put(key.view(), flags, value);
+  if (value.size() <= kInTreeBytesMax || value.size() > ValueHeap::kValueBytesMax)
+    return batch.Put(key.view(), flags, value);
+  return PutApart(batch, key.view(), lsn, value);
+}
+
+Status RecentLayer::PutApart(WriteBatch& batch, std::string_view stored_key, Lsn lsn,
+                             std::string_view value) {
+  ASSIGN_OR_RETURN(const uint64_t offset, heap_->Allocate(value.size(), lsn));
+  batch.txn.OrderAfterReaders();
+  std::memcpy(env_->values().data() + offset, value.data(), value.size());
+  const ValuePlace place{offset, static_cast<uint32_t>(value.size())};
+  return batch.Put(stored_key, kRecentValueApart,
+                   {reinterpret_cast<const char*>(&place), sizeof(place)});
 }
 
 StatusOr<std::string> RecentLayer::ResolveMax(WriteBatch& batch, const Mutation& mutation,
@@ -351,7 +328,7 @@ StatusOr<std::string> RecentLayer::ResolveMax(WriteBatch& batch, const Mutation&
     }
   } else {
     if (batch.cursor == nullptr) {
-      if (int code = mdb_cursor_open(batch.txn.get(), table_, &batch.cursor)) {
+      if (int code = mdb_cursor_open(batch.txn.get(), env_->table(), &batch.cursor)) {
         return LmdbStatus(code, "open recent cursor");
       }
     }
@@ -361,10 +338,8 @@ StatusOr<std::string> RecentLayer::ResolveMax(WriteBatch& batch, const Mutation&
     int code = mdb_cursor_get(batch.cursor, &stored, &value, MDB_SET_RANGE);
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read recent layer");
     std::string_view found(static_cast<const char*>(stored.mv_data), stored.mv_size);
-    if (code == MDB_SUCCESS && WithoutVersion(found) == mutation.key) {
-      before = DecodeRecentValue({static_cast<const char*>(value.mv_data), value.mv_size},
-                                 VersionOf(found));
-    }
+    if (code == MDB_SUCCESS && WithoutVersion(found) == mutation.key)
+      RETURN_IF_ERROR(env_->Decode(ViewOf(value), VersionOf(found), &before.emplace()));
   }
   std::string result(mutation.value);
   if (before.has_value()) {
@@ -392,18 +367,18 @@ Status RecentLayer::Trim(Lsn up_to) {
 StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
   CHECK_LE(up_to, applied());
   if (up_to < covered_from() || (up_to == covered_from() && trim_target_ != up_to)) return true;
-  RETURN_IF_ERROR(env_->Reserve(kReserveBytes));
-  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_));
-  WriteBatch batch(std::move(txn), table_);
+  RETURN_IF_ERROR(env_->tree()->Reserve(kReserveBytes));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(env_->tree()));
+  WriteBatch batch(std::move(txn), env_->table());
   if (trim_target_ != up_to) {
     trim_target_ = up_to;
     trim_position_.clear();
     covered_from_ = up_to.value();
     progress_.page().covered_from.store(up_to.value());  // before anybody can see a hole
-    env_->ClearDeadReaders();
+    env_->tree()->ClearDeadReaders();
     RETURN_IF_ERROR(StoreState(batch.txn.get()));
   }
-  if (int code = mdb_cursor_open(batch.txn.get(), table_, &batch.cursor)) {
+  if (int code = mdb_cursor_open(batch.txn.get(), env_->table(), &batch.cursor)) {
     return LmdbStatus(code, "open recent cursor");
   }
   MDB_val key, value;
@@ -426,17 +401,18 @@ StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
   bool done = code == MDB_NOTFOUND;
   trim_position_ =
       done ? std::string() : std::string(static_cast<const char*>(key.mv_data), key.mv_size);
-  if (done) trim_target_ = Lsn(0);
   mdb_cursor_close(std::exchange(batch.cursor, nullptr));
-  RETURN_IF_ERROR(batch.FlushBuckets());
-  bytes_ = TableBytes(batch.txn.get(), table_);
-  RETURN_IF_ERROR(batch.Commit());
-  return done;
+  RETURN_IF_ERROR(Flush(batch));
+  if (!done) return false;
+  trim_target_ = Lsn(0);
+  heap_->Retire(up_to);
+  bytes_ = tree_bytes_ + heap_->bytes();
+  return true;
 }
 
 void RecentLayer::ServeBase(std::string_view base_folder) {
   base_folder_ = base_folder;
-  progress_.PublishPlaces(env_->folder(), base_folder_);
+  progress_.PublishPlaces(env_->tree()->folder(), base_folder_);
 }
 
 }  // namespace sixfold::storage

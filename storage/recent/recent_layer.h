@@ -1,7 +1,7 @@
 // The recent layer: the newest versions of rows, in shared memory, for one AZ.
 //
 // Its folder (RecentFolder(), on /dev/shm) holds `progress` (progress_page.h), `snapshots`
-// (snapshot_table.h) and one LMDB environment `recent-<n>`; docs/formats/recent.md has the layout.
+// (snapshot_table.h) and one environment `recent-<n>` (recent_env.h).
 // The AZ's storage daemon alone writes it, from one thread; computes read it through RecentCursor.
 //
 // Invariants:
@@ -27,8 +27,8 @@
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "storage/log/record.h"
-#include "storage/recent/lmdb_env.h"
 #include "storage/recent/progress_page.h"
+#include "storage/recent/recent_env.h"
 #include "storage/recent/snapshot_table.h"
 
 namespace sixfold::storage {
@@ -43,6 +43,8 @@ struct DurableRecord {
   bool changes_catalog = false;
   MutationCursor mutations;
 };
+
+class ValueHeap;
 
 struct RecentOptions {
   std::string folder;
@@ -93,8 +95,8 @@ class RecentLayer {
 
   Progress& progress() { return progress_; }
   SnapshotTable& snapshots() { return snapshots_; }
-  std::shared_ptr<LmdbEnv> env() const { return env_; }
-  unsigned table() const { return table_; }
+  /// Until the next Reset().
+  const RecentEnv& env() const { return *env_; }
 
  private:
   struct WriteBatch;
@@ -104,19 +106,21 @@ class RecentLayer {
   Status StoreState(MDB_txn* txn);
   Status ApplyRecords(std::span<const DurableRecord> records);
   Status ApplyOne(WriteBatch& batch, Lsn lsn, const Mutation& mutation);
+  Status PutApart(WriteBatch& batch, std::string_view stored_key, Lsn lsn, std::string_view value);
   Status Flush(WriteBatch& batch);
   StatusOr<std::string> ResolveMax(WriteBatch& batch, const Mutation& mutation, Lsn lsn);
 
   RecentOptions options_;
   Progress progress_;
   SnapshotTable snapshots_;
-  std::shared_ptr<LmdbEnv> env_;
-  unsigned table_ = 0;
+  std::unique_ptr<RecentEnv> env_;
+  std::unique_ptr<ValueHeap> heap_;
   BaseLookup base_lookup_;
   std::atomic<uint64_t> applied_ = 0;
   Lsn catalog_;
   std::atomic<uint64_t> covered_from_ = 0;
-  std::atomic<size_t> bytes_ = 0;
+  size_t tree_bytes_ = 0;
+  std::atomic<size_t> bytes_ = 0;  // with the values beside the tree
   std::string base_folder_;
   std::string trim_position_;
   Lsn trim_target_;

@@ -9,6 +9,7 @@
 
 #include "core/base/random.h"
 #include "storage/recent/recent_cursor.h"
+#include "storage/recent/value_heap.h"
 
 namespace sixfold::storage {
 namespace {
@@ -49,14 +50,32 @@ class RecentLayerTest : public testing::Test {
     Apply(lsn, {{MutationKind::kPut, key, value}});
   }
   std::string Get(Lsn lsn, std::string_view key) {
-    auto txn = LmdbReadTxn::Begin(layer_->env());
-    auto cursor = RecentCursor::Open(**txn, layer_->table());
+    auto txn = LmdbReadTxn::Begin(layer_->env().tree());
+    auto cursor = RecentCursor::Open(layer_->env(), **txn);
     EXPECT_TRUE((*cursor)->Renew(lsn).ok());
     RecentVersion version;
     auto found = (*cursor)->Get(key, &version);
     EXPECT_TRUE(found.ok()) << found.status();
     if (!*found) return "none";
     return version.tombstone ? "gone" : std::string(version.value);
+  }
+
+  /// Rows "a" to "z" of 100 KB, full of `fill`, in one version.
+  void PutLargeRows(Lsn lsn, char fill) {
+    const std::string value(100'000, fill);
+    const std::string_view letters = "abcdefghijklmnopqrstuvwxyz";
+    std::vector<Mutation> mutations;
+    for (size_t i = 0; i < letters.size(); ++i)
+      mutations.push_back({MutationKind::kPut, letters.substr(i, 1), value});
+    Apply(lsn, mutations);
+  }
+  /// … again and again, each time trimmed. The LSN of the last ones.
+  Lsn ReplaceLargeRows(Lsn lsn, int times, char fill) {
+    for (int i = 0; i < times; ++i) {
+      EXPECT_TRUE(layer_->Trim(lsn).ok());
+      PutLargeRows(lsn += 10, fill);
+    }
+    return lsn;
   }
 
   std::string folder_;
@@ -105,6 +124,62 @@ TEST_F(RecentLayerTest, SurvivesReopeningAndKeepsWhatItCovers) {
   EXPECT_EQ(Get(Lsn(20), "b"), "2");
   Open();
   EXPECT_EQ(layer_->covered_from(), Lsn(10));
+}
+
+TEST_F(RecentLayerTest, KeepsValuesOfEverySizeOverARestart) {
+  const std::vector<size_t> sizes = {
+      0, 256, 257, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
+  const auto value = [&](size_t i) { return std::string(sizes[i], static_cast<char>('a' + i)); };
+  for (size_t i = 0; i < sizes.size(); ++i) Put(Lsn(10 + i), "k", value(i));
+  const size_t bytes = layer_->bytes();
+  EXPECT_GT(bytes, 2 * ValueHeap::kValueBytesMax);
+  Open();
+  EXPECT_EQ(layer_->bytes(), bytes);
+  Put(Lsn(100), "k", std::string(2'000, 'z'));
+  for (size_t i = 0; i < sizes.size(); ++i) EXPECT_TRUE(Get(Lsn(10 + i), "k") == value(i)) << i;
+}
+
+TEST_F(RecentLayerTest, MaxComparesWithAValueBesideTheTree) {
+  const std::string larger(1'000, '7');
+  Apply(Lsn(10), {{MutationKind::kMax, "n", larger}});
+  Apply(Lsn(20), {{MutationKind::kMax, "n", std::string(1'000, '6')}});
+  EXPECT_EQ(Get(Lsn(20), "n"), larger);
+}
+
+TEST_F(RecentLayerTest, UsesTheRoomOfTrimmedValuesAgain) {
+  PutLargeRows(Lsn(10), 'a');
+  Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
+  const size_t file_bytes = layer_->env().values().size();
+  lsn = ReplaceLargeRows(lsn, 5, 'c');
+  Open();
+  lsn = ReplaceLargeRows(lsn, 5, 'd');
+  EXPECT_EQ(layer_->env().values().size(), file_bytes);
+  EXPECT_LT(layer_->env().tree()->used_bytes(), size_t{256} << 10);
+  EXPECT_TRUE(Get(lsn, "q") == std::string(100'000, 'd'));
+  ASSERT_TRUE(layer_->Trim(lsn).ok());
+  EXPECT_LT(layer_->bytes(), size_t{64} << 10);
+}
+
+TEST_F(RecentLayerTest, ATrimmedValueStaysForItsReaderAlsoOverARestart) {
+  PutLargeRows(Lsn(10), 'a');
+  const auto env = *RecentEnv::OpenToRead(layer_->env().tree()->folder());
+  const auto txn = *LmdbReadTxn::Begin(env->tree());
+  const auto cursor = *RecentCursor::Open(*env, *txn);
+  ASSERT_TRUE(cursor->Renew(Lsn(10)).ok());
+  RecentVersion version;
+  ASSERT_TRUE(*cursor->Get("m", &version));
+  const Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
+  Open();
+  ReplaceLargeRows(lsn, 3, 'c');
+  EXPECT_TRUE(version.value == std::string(100'000, 'a'));
+}
+
+TEST_F(RecentLayerTest, ValuesThatATrimCutShortHasLeftStayOverARestart) {
+  PutLargeRows(Lsn(10), 'a');
+  ASSERT_FALSE(*layer_->TrimStep(Lsn(10), 5));
+  Open();
+  for (uint64_t lsn = 20; lsn < 50; ++lsn) Put(Lsn(lsn), "other", std::string(100'000, 'b'));
+  EXPECT_TRUE(Get(Lsn(10), "a") == std::string(100'000, 'a'));
 }
 
 /// Half of a key's versions gone must not show an older row than the base has.
@@ -256,8 +331,8 @@ TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
       if (after == versions.begin()) continue;
       expected.emplace_back(key, std::prev(after)->second);
     }
-    auto txn = LmdbReadTxn::Begin(layer_->env());
-    auto opened = RecentCursor::Open(**txn, layer_->table());
+    auto txn = LmdbReadTxn::Begin(layer_->env().tree());
+    auto opened = RecentCursor::Open(layer_->env(), **txn);
     RecentCursor& cursor = **opened;
     ASSERT_TRUE(cursor.Renew(snapshot).ok());
     std::vector<std::pair<std::string, std::optional<std::string>>> seen;

@@ -1,0 +1,78 @@
+#include "storage/recent/value_heap.h"
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "core/base/sim_hooks.h"
+#include "storage/recent/lmdb_env.h"
+#include "storage/recent/value_file.h"
+
+namespace sixfold::storage {
+
+ValueHeap::ValueHeap(ValueFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {
+  for (uint64_t extent = 0; extent + kExtentBytes <= file.size(); extent += kExtentBytes) {
+    Header& header = HeaderOf(extent);
+    if (header.newest == 0) {
+      retired_.push_back({extent, tree.last_txn_id()});  // readers outlive a daemon
+    } else {
+      header.value_bytes = std::min<uint64_t>(header.value_bytes, kValueBytesMax);
+      bytes_ += header.value_bytes;
+      filled_.push_back(extent);
+    }
+  }
+  std::ranges::sort(filled_, {}, [this](uint64_t extent) { return HeaderOf(extent).newest; });
+}
+
+ValueHeap::Header& ValueHeap::HeaderOf(uint64_t extent) const {
+  return *reinterpret_cast<Header*>(file_.data() + extent);
+}
+
+StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
+  CHECK_LE(bytes, kValueBytesMax);
+  CHECK_GT(lsn, Lsn());
+  if (filled_.empty() || HeaderOf(filled_.back()).value_bytes + bytes > kValueBytesMax) {
+    ASSIGN_OR_RETURN(const uint64_t extent, TakeFree());
+    HeaderOf(extent) = {};
+    filled_.push_back(extent);
+  }
+  Header& header = HeaderOf(filled_.back());
+  const uint64_t offset = filled_.back() + kHeaderBytes + header.value_bytes;
+  header.newest = std::max(header.newest, lsn.value());  // a round may be applied again
+  header.value_bytes += bytes;
+  bytes_ += bytes;
+  return offset;
+}
+
+StatusOr<uint64_t> ValueHeap::TakeFree() {
+  if (free_.empty() && !retired_.empty()) FreeUnseen();
+  if (free_.empty()) {
+    const uint64_t extent = file_.size() / kExtentBytes * kExtentBytes;
+    RETURN_IF_ERROR(file_.Grow(extent + kExtentBytes - file_.size()));
+    return extent;
+  }
+  SIM_MARK("an extent of values is used again");
+  const uint64_t extent = free_.back();
+  free_.pop_back();
+  return extent;
+}
+
+/// As LMDB it leaves one transaction more alone: a reader may be about to show that it has begun.
+void ValueHeap::FreeUnseen() {
+  size_t oldest = tree_.last_txn_id();
+  for (const LmdbReader& reader : tree_.Readers()) oldest = std::min(oldest, reader.txn_id);
+  for (; !retired_.empty() && retired_.front().txn_id < oldest; retired_.pop_front())
+    free_.push_back(retired_.front().extent);
+}
+
+void ValueHeap::Retire(Lsn lsn) {
+  std::erase_if(filled_, [&](uint64_t extent) {
+    Header& header = HeaderOf(extent);
+    if (header.newest > lsn.value()) return false;
+    bytes_ -= header.value_bytes;
+    header.newest = 0;
+    retired_.push_back({extent, tree_.last_txn_id()});
+    return true;
+  });
+}
+
+}  // namespace sixfold::storage
