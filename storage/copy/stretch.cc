@@ -5,34 +5,43 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/recent_layer.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
 
+/// While a read transaction stands, no page that the layer's writer frees is used again, and it
+/// frees about one for each row that it applies: so this one moves on every few entries, and ends
+/// with the last. The versions of the stretch are in each of them, as nothing above `from` is
+/// trimmed.
 class RecentKeys final : public StretchKeys {
  public:
   RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, MDB_cursor* cursor, Lsn from,
-             Lsn to, std::string_view begin, std::string_view end)
+             Lsn to, std::string_view end)
       : env_(env),
         txn_(std::move(txn)),
         cursor_(cursor),
         from_(from),
         to_(to),
-        begin_(begin),
+
         end_(end) {}
   ~RecentKeys() override { mdb_cursor_close(cursor_); }
+
+  Status BeginAt(std::string_view begin) {
+    KeyBuffer first;
+    first.SetRawVersioned(begin, kMaxLsn);
+    return Seek(first);
+  }
 
   StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) override {
     versions->clear();
     while (true) {
       if (NextOfBucket(key, versions)) return true;
-      if (!started_) RETURN_IF_ERROR(Seek());
-      started_ = true;
-      if (!there_) return false;
+      if (steps_ >= kStepsATransaction) RETURN_IF_ERROR(Renew());
+      if (!there_ || (!end_.empty() && WithoutVersion(stored_) >= end_)) return End();
       std::string_view plain = WithoutVersion(stored_);
-      if (!end_.empty() && plain >= end_) return false;
       if (plain.empty()) {
         RETURN_IF_ERROR(Step());
         continue;
@@ -58,6 +67,8 @@ class RecentKeys final : public StretchKeys {
   }
 
  private:
+  static constexpr size_t kStepsATransaction = 256;
+
   void Take(const RecentVersion& version, std::vector<StretchVersion>* versions) {
     if (version.lsn <= from_ || version.lsn > to_) return;
     versions->push_back({version.lsn,
@@ -81,13 +92,28 @@ class RecentKeys final : public StretchKeys {
     return false;
   }
 
-  Status Seek() {
-    KeyBuffer first;
-    first.SetRawVersioned(begin_, kMaxLsn);
-    MDB_val key{first.view().size(), const_cast<char*>(first.view().data())}, value;
+  /// Between two keys.
+  Status Renew() {
+    steps_ = 0;
+    if (!there_) return OkStatus();
+    KeyBuffer next;
+    next.SetRawVersioned(WithoutVersion(stored_), kMaxLsn);
+    RETURN_IF_ERROR(txn_->Renew().status());
+    if (int code = mdb_cursor_renew(txn_->get(), cursor_))
+      return LmdbStatus(code, "renew recent cursor");
+    return Seek(next);
+  }
+  bool End() {
+    there_ = false;
+    txn_->Release();
+    return false;
+  }
+  Status Seek(const KeyBuffer& stored) {
+    MDB_val key = ValOf(stored.view()), value;
     return Arrived(mdb_cursor_get(cursor_, &key, &value, MDB_SET_RANGE), key, value);
   }
   Status Step() {
+    ++steps_;
     MDB_val key, value;
     const int code = mdb_cursor_get(cursor_, &key, &value, MDB_NEXT);
     return Arrived(code, key, value);
@@ -95,8 +121,8 @@ class RecentKeys final : public StretchKeys {
   Status Arrived(int code, const MDB_val& key, const MDB_val& value) {
     there_ = code == MDB_SUCCESS;
     if (there_) {
-      stored_ = {static_cast<const char*>(key.mv_data), key.mv_size};
-      payload_ = {static_cast<const char*>(value.mv_data), value.mv_size};
+      stored_ = ViewOf(key);
+      payload_ = ViewOf(value);
       if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
     }
     if (!there_ && code != MDB_NOTFOUND) return LmdbStatus(code, "read recent layer");
@@ -108,9 +134,8 @@ class RecentKeys final : public StretchKeys {
   MDB_cursor* cursor_;
   Lsn from_;
   Lsn to_;
-  const std::string begin_;
   const std::string end_;
-  bool started_ = false;
+  size_t steps_ = 0;  // since the transaction was renewed
   bool there_ = false;
   std::string_view stored_;
   std::string_view payload_;
@@ -130,8 +155,10 @@ class RecentStretch final : public Stretch {
     MDB_cursor* cursor = nullptr;
     if (int code = mdb_cursor_open(txn->get(), recent_.env().table(), &cursor))
       return LmdbStatus(code, "open recent cursor");
-    return std::make_unique<RecentKeys>(recent_.env(), std::move(txn), cursor, from_, to_, begin,
-                                        end);
+    auto keys =
+        std::make_unique<RecentKeys>(recent_.env(), std::move(txn), cursor, from_, to_, end);
+    RETURN_IF_ERROR(keys->BeginAt(begin));
+    return keys;
   }
 
  private:

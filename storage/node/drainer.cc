@@ -369,7 +369,7 @@ void Drainer::RecycleLogs() {
   }
 }
 
-/// Not beside a drain: while that reads the layer no page that is freed there is used again.
+/// Not beside a drain, which reads the layer in many transactions and must find all in each.
 void Drainer::TrimSome() {
   if (draining_ || drained() == kMaxLsn) return;
   const Lsn up_to =

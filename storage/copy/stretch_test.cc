@@ -1,0 +1,62 @@
+#include "storage/copy/stretch.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/temporary_folder.h"
+#include "storage/recent/recent_layer.h"
+
+namespace sixfold::storage {
+namespace {
+
+class RecentStretchTest : public testing::Test {
+ protected:
+  static constexpr size_t kKeys = 5'000;
+
+  /// Some are long enough to share buckets.
+  static std::string KeyOf(size_t number) {
+    if (number % 100 >= 3) return fmt::format("{:05}", number);
+    return fmt::format("{:05}{:-<600}{}", number - number % 100, "", number % 100);
+  }
+  static std::string ValueOf(size_t number, Lsn lsn) {
+    return fmt::format("{}{:.<{}}", lsn, "", number % 400);
+  }
+
+  void Put(size_t number) {
+    const Lsn lsn = layer_->applied() + 1;
+    const std::string key = KeyOf(number), value = ValueOf(number, lsn);
+    const Mutation mutation{MutationKind::kPut, key, value};
+    std::string bytes;
+    EncodeRecord({}, std::span(&mutation, 1), {}, &bytes);
+    std::string_view input = bytes;
+    const DurableRecord record{lsn, false, RecordView::Parse(&input, Lsn())->mutations()};
+    ASSERT_TRUE(layer_->Apply(std::span(&record, 1), lsn).ok());
+  }
+
+  const TemporaryFolder folder_{"stretch"};
+  const std::unique_ptr<RecentLayer> layer_ =
+      *RecentLayer::Open({.folder = folder_ / "recent", .map_bytes = size_t{1} << 30});
+};
+
+TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFromIt) {
+  for (size_t i = 0; i < 2 * kKeys; ++i) Put(i % kKeys);
+  const size_t bytes_before = layer_->env().tree()->used_bytes();
+  const auto stretch = *StretchFromRecent(*layer_, Lsn(), layer_->applied());
+  const auto keys = *stretch->Keys("", "");
+  std::string_view key;
+  std::vector<StretchVersion> versions;
+  for (size_t number = 0; number < kKeys; ++number) {
+    ASSERT_TRUE(*keys->Next(&key, &versions));
+    Put(number * 7 % kKeys);
+    ASSERT_EQ(key, KeyOf(number));
+    ASSERT_EQ(versions.size(), 2u);
+    EXPECT_EQ(versions[0].value, ValueOf(number, Lsn(number + 1)));
+    EXPECT_EQ(versions[1].value, ValueOf(number, Lsn(kKeys + number + 1)));
+  }
+  EXPECT_FALSE(*keys->Next(&key, &versions));
+  EXPECT_TRUE(layer_->env().tree()->Readers().empty());
+  // Each Put copies three pages or more: one transaction for all would have kept 60 MB.
+  EXPECT_LT(layer_->env().tree()->used_bytes(), bytes_before + (10 << 20));
+}
+
+}  // namespace
+}  // namespace sixfold::storage
