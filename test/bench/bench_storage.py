@@ -3,8 +3,9 @@
 
     bench_storage.py --bin build/release/bin [--seconds 5]
 
-Limits: the same rows written straight to six files (O_DIRECT|O_DSYNC), and LMDB alone (bench_engine). What shares the
-machine slows both; so the ratios are what counts, and each pair is measured back to back."""
+Limits: the same rows written straight to six files (O_DIRECT|O_DSYNC) and through three relays that do nothing else
+(raw_writes.h), and LMDB alone (bench_engine). What shares the machine slows both; so the ratios are what
+counts, and each pair is measured back to back."""
 import argparse
 import json
 import pathlib
@@ -26,13 +27,14 @@ def run(*command):
 
 
 def commits(load, seconds):
-    print("| committers | bytes a row | commits/s | p50 ms | p99 ms | six files alone, rows/s | p50 ms | ratio |")
-    print("| --- | --- | --- | --- | --- | --- | --- | --- |")
+    print("| committers | bytes a row | commits/s | p50 ms | p99 ms | six files alone, rows/s | p50 ms | ratio | ratio of bare relays |")
+    print("| --- | --- | --- | --- | --- | --- | --- | --- | --- |")
     loads = [each for size in (100, 1024, 65536) for clients in (1, 8, 64) for each in (clients, size)]
     for line in run(load, "commits", seconds, *loads).splitlines():
         each = json.loads(line)
         print(f"| {each['clients']} | {each['bytes']:,} | {each['per_s']:,.0f} | {each['p50_ms']:.2f} | {each['p99_ms']:.2f} | "
-              f"{each['raw_per_s']:,.0f} | {each['raw_p50_ms']:.2f} | {each['per_s'] / each['raw_per_s']:.2f} |", flush=True)
+              f"{each['raw_per_s']:,.0f} | {each['raw_p50_ms']:.2f} | {each['per_s'] / each['raw_per_s']:.2f} | "
+              f"{each['relayed_per_s'] / each['raw_per_s']:.2f} |", flush=True)
 
 
 def engine(program):

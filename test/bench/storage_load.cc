@@ -1,7 +1,7 @@
 // Loads the volume over three real daemons, or the disk beneath it alone, and prints one line of
 // JSON; test/bench/bench_storage.py puts them side by side.
 //   bench_storage_load commits SECONDS (CLIENTS BYTES)…  clients that wait for each commit of a
-//                                          row, and as many rows written to six files at once
+//                                          row, and their limits (raw_writes.h)
 //   bench_storage_load reopen MIB          a dead writer's log ends in so much
 //   bench_storage_load rebuild MIB         a disk with so many rows is replaced
 //   bench_storage_load rebuild-beside MIB CLIENTS BYTES TIMES  … while clients commit: a line each
@@ -16,30 +16,11 @@
 #include "core/base/log.h"
 #include "core/base/posix_disk.h"
 #include "storage/copy/free_pages.h"
+#include "test/bench/raw_writes.h"
 #include "test/integration/storage_cluster.h"
 
 namespace sixfold::storage {
 namespace {
-
-using SteadyClock = std::chrono::steady_clock;
-
-double MillisSince(SteadyClock::time_point start) {
-  return std::chrono::duration<double, std::milli>(SteadyClock::now() - start).count();
-}
-
-/// What was measured, in one turn or several.
-struct Pace {
-  std::vector<double> waits_ms;
-  double rows = 0;
-  double seconds = 0;
-
-  double per_s() const { return rows / seconds; }
-  double PercentileMs(size_t percent) {
-    const auto nth = waits_ms.begin() + static_cast<ptrdiff_t>(waits_ms.size() * percent / 100);
-    std::ranges::nth_element(waits_ms, nth);
-    return *nth;
-  }
-};
 
 struct ClientWork {
   size_t bytes = 0;               // of a row
@@ -123,11 +104,6 @@ void DrainAll(const StorageCluster& cluster, Lsn last) {
   for (char az : StorageCluster::kAzs) WaitFor([&] { return drained(az); }, 300);
 }
 
-struct Load {
-  size_t clients;
-  size_t bytes;  // a row
-};
-
 std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientWork& work) {
   std::deque<Client> clients;
   for (size_t i = 0; i < count; ++i) clients.emplace_back(writer, i + 1, work);
@@ -152,55 +128,8 @@ void CommitFor(std::deque<Client>& clients, double seconds, Pace* pace) {
       clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, pace);
 }
 
-/// The limit of the above: the rows of all clients go to six files in one write each, and at four
-/// of six the next ones do.
-class RawWrites {
- public:
-  explicit RawWrites(const Load& load)
-      : clients_(load.clients), block_(RoundUpToBlock(load.clients * (load.bytes + 80))) {
-    block_.Resize(block_.capacity());
-    std::fill_n(block_.data(), block_.size(), 'r');
-    for (int i = 0; i < 6; ++i)
-      files_.push_back(*disk_.CreateZeroed(folder_ / std::to_string(i), kFileBytes));
-  }
-  void Run(double seconds, Pace* pace) {
-    const auto begun = SteadyClock::now();
-    while (MillisSince(begun) < seconds * 1000.0) {
-      const auto start = SteadyClock::now();
-      done_ = 0;
-      ++rounds_;
-      const uint64_t at = offset_;
-      offset_ =
-          (offset_ + block_.size()) % (kFileBytes - block_.size()) / kBlockBytes * kBlockBytes;
-      for (const auto& file : files_) {
-        file->SubmitWrite(at, block_.view(), [this, round = rounds_](const Status&) {
-          if (round == rounds_ && ++done_ == 4) loop_.Stop();
-        });
-      }
-      disk_.Flush();
-      loop_.Run();
-      pace->waits_ms.push_back(MillisSince(start));
-      pace->rows += static_cast<double>(clients_);
-    }
-    pace->seconds += MillisSince(begun) / 1000;
-    while (disk_.pending_writes() > 0) loop_.RunOnce();
-  }
-
- private:
-  static constexpr uint64_t kFileBytes = 128 << 20;
-  const size_t clients_;
-  const TemporaryFolder folder_{"raw"};
-  EventLoop loop_;
-  PosixDisk disk_{loop_};
-  AlignedBuffer block_;
-  std::vector<std::unique_ptr<File>> files_;
-  uint64_t offset_ = 0;
-  int done_ = 0;
-  uint64_t rounds_ = 0;
-};
-
-/// On a volume in service: its log goes to files that were used before, as the limit's does. The
-/// two take turns of a second, because a disk's pace drifts.
+/// On a volume in service: its log goes to files that were used before, as the limits' do. The
+/// three take turns of a second, because a disk's pace drifts.
 void Commits(int seconds, const std::vector<Load>& loads) {
   constexpr uint64_t kUsedMib = 512;  // as many spare files a copy keeps
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
@@ -211,19 +140,22 @@ void Commits(int seconds, const std::vector<Load>& loads) {
     DrainAll(cluster, (*writer)->durable());
     auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
     RawWrites limit(load);
-    Pace ours, raw;
+    RelayedWrites relayed_limit(load);
+    Pace ours, raw, relayed;
     for (int turn = 0; turn < seconds; ++turn) {
       CommitFor(clients, 1, &ours);
       // What the daemons still have to do is not to slow the limit down.
       for (char az : StorageCluster::kAzs) cluster.Signal(az, SIGSTOP);
       limit.Run(1, &raw);
+      relayed_limit.Run(1, &relayed);
       for (char az : StorageCluster::kAzs) cluster.Signal(az, SIGCONT);
     }
     fmt::print(
         "{{\"clients\": {}, \"bytes\": {}, \"per_s\": {:.1f}, \"p50_ms\": {:.3f}, "
-        "\"p99_ms\": {:.3f}, \"raw_per_s\": {:.1f}, \"raw_p50_ms\": {:.3f}}}\n",
+        "\"p99_ms\": {:.3f}, \"raw_per_s\": {:.1f}, \"raw_p50_ms\": {:.3f}, \"relayed_per_s\": "
+        "{:.1f}}}\n",
         load.clients, load.bytes, ours.per_s(), ours.PercentileMs(50), ours.PercentileMs(99),
-        raw.per_s(), raw.PercentileMs(50));
+        raw.per_s(), raw.PercentileMs(50), relayed.per_s());
     std::fflush(stdout);
   }
 }

@@ -1,0 +1,142 @@
+#include "test/bench/raw_writes.h"
+
+#include <sys/socket.h>
+
+#include <array>
+#include <cstring>
+
+#include "core/base/background_thread.h"
+#include "core/base/check.h"
+#include "core/base/posix_connection.h"
+#include "core/base/posix_disk.h"
+#include "core/base/temporary_folder.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr size_t kRelays = 3, kFilesARelay = 2, kFiles = kRelays * kFilesARelay, kQuorum = 4;
+constexpr size_t kRecordHeadBytes = 80;
+
+size_t RoundBytes(const Load& load) { return load.clients * (load.bytes + kRecordHeadBytes); }
+
+/// `begin` has the next round written; `written` counts the rounds that each file has.
+void RunRounds(const Load& load, double seconds, EventLoop& loop,
+               const std::vector<uint64_t>& written, const std::function<void()>& begin,
+               Pace* pace) {
+  const auto begun = SteadyClock::now();
+  uint64_t round = written[0];
+  const auto wait_for = [&](size_t files) {
+    const auto has_it = [&round](uint64_t rounds) { return rounds == round; };
+    while (static_cast<size_t>(std::ranges::count_if(written, has_it)) < files) loop.RunOnce();
+  };
+  while (MillisSince(begun) < seconds * 1000.0) {
+    const auto start = SteadyClock::now();
+    ++round;
+    begin();
+    wait_for(kQuorum);
+    pace->waits_ms.push_back(MillisSince(start));
+    pace->rows += static_cast<double>(load.clients);
+  }
+  pace->seconds += MillisSince(begun) / 1000;
+  wait_for(kFiles);
+}
+
+}  // namespace
+
+/// Zeroed files that are written round and round as logs are.
+class BareFiles {
+ public:
+  BareFiles(EventLoop& loop, size_t files, const Load& load)
+      : disk_(loop), block_(RoundUpToBlock(RoundBytes(load))), written_(files) {
+    block_.Resize(block_.capacity());
+    std::fill_n(block_.data(), block_.size(), 'r');
+    for (size_t i = 0; i < files; ++i)
+      files_.push_back(*disk_.CreateZeroed(folder_ / std::to_string(i), kFileBytes));
+  }
+
+  void WriteRound() {
+    for (size_t i = 0; i < files_.size(); ++i) {
+      files_[i]->SubmitWrite(offset_, block_.view(), [this, i](const Status& status) {
+        CHECK(status.ok(), "{}", ToString(status));
+        ++written_[i];
+      });
+    }
+    disk_.Flush();
+    offset_ = offset_ + 2 * block_.size() <= kFileBytes ? offset_ + block_.size() : 0;
+  }
+  const std::vector<uint64_t>& written() const { return written_; }
+  Disk& disk() { return disk_; }
+
+ private:
+  static constexpr uint64_t kFileBytes = 128 << 20;
+
+  const TemporaryFolder folder_{"raw"};
+  PosixDisk disk_;
+  AlignedBuffer block_;
+  std::vector<std::unique_ptr<File>> files_;
+  std::vector<uint64_t> written_;  // rounds, by file
+  uint64_t offset_ = 0;
+};
+
+RawWrites::RawWrites(const Load& load)
+    : load_(load), files_(std::make_unique<BareFiles>(loop_, kFiles, load)) {}
+
+RawWrites::~RawWrites() = default;
+
+void RawWrites::Run(double seconds, Pace* pace) {
+  RunRounds(
+      load_, seconds, loop_, files_->written(), [this] { files_->WriteRound(); }, pace);
+}
+
+class RelayedWrites::Relay {
+ public:
+  Relay(UniqueFd socket, const Load& load)
+      : files_(loop_, kFilesARelay, load),
+        connection_(MakePosixConnection(loop_, std::move(socket), nullptr)) {
+    connection_->Start([this](uint16_t, std::string_view) { files_.WriteRound(); },
+                       [](const Status&) {});
+    files_.disk().SetAfterCompletions([this] {
+      const auto* counts = reinterpret_cast<const char*>(files_.written().data());
+      connection_->Send(0, {counts, kFilesARelay * sizeof(uint64_t)});
+    });
+    thread_ = BackgroundThread([this] { loop_.Run(); });
+  }
+  ~Relay() {
+    loop_.Stop();
+    thread_.Join();
+  }
+
+ private:
+  EventLoop loop_;
+  BareFiles files_;
+  std::unique_ptr<Connection> connection_;
+  BackgroundThread thread_;
+};
+
+RelayedWrites::RelayedWrites(const Load& load) : load_(load), written_(kFiles) {
+  for (size_t i = 0; i < kRelays; ++i) {
+    std::array<int, 2> ends;
+    CHECK_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()), 0);
+    const int buffer_bytes = 1 << 20;  // as the volume's sockets have
+    ::setsockopt(ends[1], SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof(buffer_bytes));
+    relays_.push_back(std::make_unique<Relay>(UniqueFd(ends[0]), load));
+    connections_.push_back(MakePosixConnection(loop_, UniqueFd(ends[1]), nullptr));
+    connections_.back()->Start(
+        [this, i](uint16_t, std::string_view counts) {
+          std::memcpy(&written_[i * kFilesARelay], counts.data(), counts.size());
+        },
+        [](const Status&) {});
+  }
+}
+
+RelayedWrites::~RelayedWrites() = default;
+
+void RelayedWrites::Run(double seconds, Pace* pace) {
+  const std::string rows(RoundBytes(load_), 'r');
+  const auto send = [&] {
+    for (const auto& connection : connections_) connection->Send(0, rows);
+  };
+  RunRounds(load_, seconds, loop_, written_, send, pace);
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,48 @@
+// The limits of durable commits on this machine: nothing but the writes, and nothing but the writes
+// and the ways to three daemons. In both the rows of all clients go to each of six files in one
+// write, and at four of six the next ones do.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "core/base/event_loop.h"
+#include "core/base/network.h"
+#include "test/bench/pace.h"
+
+namespace sixfold::storage {
+
+class BareFiles;
+
+/// One thread writes all six.
+class RawWrites {
+ public:
+  explicit RawWrites(const Load& load);
+  ~RawWrites();
+  void Run(double seconds, Pace* pace);
+
+ private:
+  const Load load_;
+  EventLoop loop_;
+  std::unique_ptr<BareFiles> files_;
+};
+
+/// Three threads behind sockets write two each and answer. They check, copy and apply nothing: no
+/// volume whose copies belong to daemons is faster.
+class RelayedWrites {
+ public:
+  explicit RelayedWrites(const Load& load);
+  ~RelayedWrites();
+  void Run(double seconds, Pace* pace);
+
+ private:
+  class Relay;
+
+  const Load load_;
+  EventLoop loop_;
+  std::vector<std::unique_ptr<Relay>> relays_;
+  std::vector<std::unique_ptr<Connection>> connections_;
+  std::vector<uint64_t> written_;  // rounds, by file
+};
+
+}  // namespace sixfold::storage
