@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "core/base/bytes.h"
@@ -11,6 +12,8 @@
 namespace sixfold::sim {
 
 namespace {
+
+constexpr std::string_view kLastName = "last";
 
 /// The ancestor of a step with this number.
 const LaneStep* Ancestor(const LaneStep* step, uint64_t number) {
@@ -43,6 +46,13 @@ std::string FirstDifference(const Rows& seen, const Rows& expected) {
 }
 
 }  // namespace
+
+bool ViewRows::Add(std::string_view key, std::string_view value, Lsn lsn) {
+  if (key.ends_with(kLastName)) lsns.emplace(key, lsn);
+  const size_t before = rows.size();
+  rows.emplace_hint(rows.end(), key, value);
+  return rows.size() > before;
+}
 
 Oracle::Oracle(size_t lanes) : acked_(lanes) {
   origins_.steps.resize(lanes);
@@ -125,7 +135,7 @@ void Oracle::CheckFollows(const LaneStep& step, const LaneStep& acked) {
 }
 
 const LaneStep* Oracle::StepOf(const std::string& who, size_t lane, const ViewRows& view) {
-  const std::string key = Prefix(lane) + "last";
+  const std::string key = Prefix(lane).append(kLastName);
   const auto row = view.rows.find(key);
   if (row == view.rows.end()) return origin(lane);
   uint64_t id = 0;
@@ -170,11 +180,11 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
     if (step == nullptr) return {};
     view.rows.erase(view.rows.lower_bound(TablePrefix(lane, 0)),
                     view.rows.lower_bound(std::max(step->table, TablePrefix(lane, 0))));
-    Rows seen(view.rows.lower_bound(Prefix(lane)),
-              view.rows.lower_bound(fmt::format("L{}0", lane)));  // '0' follows '/'
-    if (seen != step->rows) {
+    const auto begin = view.rows.lower_bound(Prefix(lane));
+    const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));  // '0' follows '/'
+    if (!std::equal(begin, end, step->rows.begin(), step->rows.end())) {
       Fail(fmt::format("{}: at {} lane {} at transaction {}: {}", who, at, lane, step->txn->id,
-                       FirstDifference(seen, step->rows)));
+                       FirstDifference(Rows(begin, end), step->rows)));
     }
     CheckHoldsAcked(who, *step, at);
     highest = std::max(highest, step->txn->highest_id);
@@ -193,8 +203,8 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
                             : LoadBigEndian64(stored->second.data());
   if (seen != highest)
     Fail(fmt::format("{}: at {} the highest transaction is {}, not {}", who, at, seen, highest));
-  const auto [known, fresh] = views_at_.emplace(at, HashOf(view));
-  if (!fresh && known->second != HashOf(view))
+  const uint64_t hash = HashOf(view);
+  if (views_at_.emplace(at, hash).first->second != hash)
     Fail(fmt::format("{}: at {} it sees something else than was seen there before", who, at));
   if (failed()) return {};
   return heads;

@@ -50,10 +50,13 @@ struct SimTxn {
   std::vector<LaneStep> steps;
 };
 
-/// All rows of a view, with the LSNs they carry.
+/// All rows of a view.
 struct ViewRows {
   Rows rows;
-  std::map<std::string, Lsn> lsns;
+  std::map<std::string, Lsn> lsns;  // of those that name a lane's last transaction
+
+  /// Fastest in ascending order. False: the key is there already.
+  bool Add(std::string_view key, std::string_view value, Lsn lsn);
 };
 
 class Oracle {

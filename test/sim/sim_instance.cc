@@ -86,8 +86,7 @@ StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
   RETURN_IF_ERROR(cursor->SeekForward(""));
   while (cursor->Valid()) {
     const storage::RowView& row = cursor->row();
-    rows.rows.emplace(row.key, row.value);
-    rows.lsns.emplace(row.key, row.lsn);
+    rows.Add(row.key, row.value, row.lsn);
     RETURN_IF_ERROR(cursor->Next());
   }
   RETURN_IF_ERROR(view->Verify());
@@ -103,7 +102,7 @@ bool SimInstance::LookAt(Lsn at, std::vector<const LaneStep*>* heads) {
   const auto& page = reader_->Progress();
   *heads = cluster_.oracle().CheckView(
       fmt::format("{} (applied {}, durable {})", process_.name(), page.applied, page.durable), at,
-      *rows);
+      std::move(*rows));
   return !heads->empty();
 }
 

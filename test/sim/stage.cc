@@ -383,11 +383,8 @@ void Stage::CheckWindow(const std::string& base_folder) {
     const auto past = storage::PastView::Open(base_folder, moment.wall_us);
     if (!past.ok()) return oracle.Fail(ToString(past.status()));
     ViewRows view;
-    const Status read =
-        (*past)->Visit("", [&](std::string_view key, std::string_view value, Lsn lsn) {
-          view.lsns.emplace(key, lsn);
-          return view.rows.emplace(key, value).second;
-        });
+    const Status read = (*past)->Visit("", [&](std::string_view key, std::string_view value,
+                                               Lsn lsn) { return view.Add(key, value, lsn); });
     // Rows that are mended lose their past.
     if (cluster_->rotten() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read))) continue;
     if (!read.ok()) return oracle.Fail(ToString(read));
