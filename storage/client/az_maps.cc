@@ -16,10 +16,15 @@ constexpr size_t kSpareSlots = 64;
 bool ReadPlaces::faulted() const { return recent->faulted() || base->faulted(); }
 
 Status ReadState::Renew(Lsn lsn) {
-  if (places->recent->values().faulted()) [[unlikely]]
-    return Corrupt("a value of the recent layer cannot be read");
+  if (places->recent->faulted()) [[unlikely]]
+    return Corrupt("a page of the recent layer cannot be read");
+  if (const Lsn covered_from(az->page().covered_from.load()); lsn <= covered_from) {
+    recent->Release();
+    base->Renew(lsn, covered_from);
+    return OkStatus();
+  }
   RETURN_IF_ERROR(recent->Renew().status());
-  base->Renew(lsn, Lsn(az->page().covered_from.load()));
+  base->Renew(lsn, Lsn(az->page().covered_from.load()));  // a trim may have come between
   return recent_cursor->Renew(lsn);
 }
 

@@ -30,7 +30,8 @@ class AzMaps;
 
 /// The LMDB transactions of one view; pooled, because opening them costs a lock and a reader slot.
 /// Recent is renewed first, then the base when it is touched: what a drain took out of recent
-/// meanwhile is in the base by then.
+/// meanwhile is in the base by then. Where the base has all that the view may see (an old snapshot,
+/// a volume that is only read) recent is left alone, and its transaction is not active.
 struct ReadState {
   AzMaps* az = nullptr;
   std::shared_ptr<const ReadPlaces> places;
@@ -40,6 +41,7 @@ struct ReadState {
 
   Status Renew(Lsn lsn);
   void Release();
+  bool reads_recent() const { return recent->active(); }
 };
 
 class AzMaps final : public SnapshotRegistry {

@@ -50,18 +50,20 @@ void MappedReadView::Release() {
 
 StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
   DCHECK(active_);
-  RecentVersion recent;
-  auto found = state_->recent_cursor->Get(key, &recent);
-  if (!found.ok()) return Noted(found.status());
-  if (state_->places->recent->faulted()) [[unlikely]]
-    return Verify();
-  if (*found) {
-    if (recent.tombstone) return false;
-    *row = {key, recent.value, recent.lsn};
-    return true;
+  if (state_->reads_recent()) {
+    RecentVersion recent;
+    const auto found = state_->recent_cursor->Get(key, &recent);
+    if (!found.ok()) return Noted(found.status());
+    if (state_->places->recent->faulted()) [[unlikely]]
+      return Verify();
+    if (*found) {
+      if (recent.tombstone) return false;
+      *row = {key, recent.value, recent.lsn};
+      return true;
+    }
   }
   StoredVersion stored;
-  found = state_->base->Get(key, &stored);
+  auto found = state_->base->Get(key, &stored);
   if (!found.ok()) return Noted(found.status());
   if (*found) *row = {key, stored.value, stored.lsn};
   return found;
@@ -87,20 +89,25 @@ void MergedCursor::Detach() {
 Status MergedCursor::Prepare() {
   CHECK(view_.active_, "a cursor of a view that was released");
   valid_ = false;
-  if (recent_ != nullptr && renewals_ == view_.renewals_) return OkStatus();
+  if (base_ != nullptr && renewals_ == view_.renewals_) return OkStatus();
   ReadState& state = *view_.state_;
-  if (recent_ == nullptr) {
-    ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.places->recent, *state.recent));
-    base_ = std::make_unique<BaseCursor>(*state.base);
+  if (base_ == nullptr) base_ = std::make_unique<BaseCursor>(*state.base);
+  if (!state.reads_recent()) {
+    recent_.reset();
+  } else {
+    if (recent_ == nullptr) {
+      ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.places->recent, *state.recent));
+    }
+    RETURN_IF_ERROR(recent_->Renew(view_.lsn_));
   }
-  RETURN_IF_ERROR(recent_->Renew(view_.lsn_));
   renewals_ = view_.renewals_;
   return OkStatus();
 }
 
 Status MergedCursor::Position(bool forward, std::string_view target) {
   forward_ = forward;
-  RETURN_IF_ERROR(forward ? recent_->SeekForward(target) : recent_->SeekBackward(target));
+  if (recent_ != nullptr)
+    RETURN_IF_ERROR(forward ? recent_->SeekForward(target) : recent_->SeekBackward(target));
   return forward ? base_->SeekForward(target) : base_->SeekBackward(target);
 }
 
@@ -137,7 +144,7 @@ Status MergedCursor::Turn(bool forward) {
   if (!forward) key += '\0';  // the first key behind: seeking backward from it finds the key itself
   RETURN_IF_ERROR(Position(forward, key));
   if (!forward) key.pop_back();
-  bool in_recent = recent_->valid() && recent_->key() == key;
+  bool in_recent = RecentValid() && recent_->key() == key;
   bool in_base = base_->valid() && base_->key() == key;
   if (!in_recent && !in_base) return Corrupt("row {} is gone under a cursor", ToHex(key));
   source_ = in_recent && in_base ? Source::kBoth : in_recent ? Source::kRecent : Source::kBase;
@@ -157,7 +164,7 @@ Status MergedCursor::Advance() {
 Status MergedCursor::Settle() {
   valid_ = false;
   while (true) {
-    bool in_recent = recent_->valid() && InRange(recent_->key());
+    bool in_recent = RecentValid() && InRange(recent_->key());
     bool in_base = base_->valid() && InRange(base_->key());
     if (!in_recent && !in_base) return OkStatus();
     int order = !in_base ? -1 : !in_recent ? 1 : recent_->key().compare(base_->key());

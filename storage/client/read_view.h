@@ -74,6 +74,7 @@ class MergedCursor final : public RowCursor {
   Status Advance();
   /// From the sources' positions on to the next live row in the direction, inside the range.
   Status Settle();
+  bool RecentValid() const { return recent_ != nullptr && recent_->valid(); }
   bool InRange(std::string_view key) const {
     return forward_ ? end_.empty() || key < end_ : key >= begin_;
   }
@@ -81,7 +82,7 @@ class MergedCursor final : public RowCursor {
   MappedReadView& view_;
   std::string begin_;
   std::string end_;
-  std::unique_ptr<RecentCursor> recent_;
+  std::unique_ptr<RecentCursor> recent_;  // null where the view leaves that layer alone
   std::unique_ptr<BaseCursor> base_;
   uint64_t renewals_ = 0;
   bool forward_ = true;

@@ -91,6 +91,26 @@ class TwoAzTest : public testing::Test {
   std::unique_ptr<MappedVolumeReader> reader_;
 };
 
+TEST_F(TwoAzTest, AViewOfWhatTheBaseHasHoldsNothingOfTheRecentLayer) {
+  RecentLayer& recent = *azs_[0].recent;
+  Put(0, Lsn(10), "1");
+  const DrainFloors floors = PrepareDrain(recent, Lsn(10));
+  ASSERT_TRUE(
+      azs_[0].base->Drain(**StretchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors).ok());
+  ASSERT_TRUE(recent.Trim(Lsn(10)).ok());
+  Put(0, Lsn(20), "2");
+  OpenReader();
+  const auto view = *reader_->OpenView(Lsn(10));
+  const auto cursor = view->NewCursor("", "");
+  for (const Lsn lsn : {Lsn(10), Lsn(20), Lsn(10)}) {
+    ASSERT_TRUE(view->Renew(lsn).ok());
+    ASSERT_TRUE(cursor->SeekBackward("").ok() && cursor->Valid());
+    EXPECT_EQ(cursor->row().value, lsn == Lsn(10) ? "1" : "2");
+    EXPECT_EQ(Get(lsn), cursor->row().value);
+    EXPECT_EQ(recent.env().tree()->Readers().empty(), lsn == Lsn(10));
+  }
+}
+
 TEST_F(TwoAzTest, MovesAwayFromASilentAzAndHomeAgain) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "1");
