@@ -38,8 +38,11 @@ def commits(load, seconds):
 
 
 def engine(program):
-    report = json.loads(run(program, "--benchmark_format=json"))
-    times = {each["name"].split("/")[0]: each for each in report["benchmarks"]}
+    # Medians of short runs in random order: the machine's pace drifts between two long ones.
+    report = json.loads(run(program, "--benchmark_format=json", "--benchmark_repetitions=9", "--benchmark_min_time=0.2",
+                            "--benchmark_enable_random_interleaving=true", "--benchmark_filter=-DrainGroups"))
+    times = {each["name"].split("/")[0].removesuffix("_median"): each
+             for each in report["benchmarks"] if each.get("aggregate_name") == "median"}
 
     def per_s(name):
         return times[name]["items_per_second"]
@@ -55,17 +58,21 @@ def engine(program):
           f"{GOALS['apply_us']} µs |", flush=True)
 
 
+def median_round(lines, measured, limit):
+    rounds = sorted(map(json.loads, lines.splitlines()), key=lambda each: each[measured] / each[limit])
+    return rounds[len(rounds) // 2]
+
+
 def healing(load):
     print("\n| | measured | limit | ratio | goal |\n| --- | --- | --- | --- | --- |")
     for mib in (1, 16, 64):
         took = json.loads(run(load, "reopen", mib))["reopen_ms"]
         print(f"| opening for writes, {mib} MiB of log not drained | {took:.0f} ms | | | {GOALS['reopen_ms']} ms |", flush=True)
-    rebuilt = json.loads(run(load, "rebuild", 512))
+    rebuilt = median_round(run(load, "rebuild", 1024, 5), "rebuild_mib_s", "write_mib_s")
     ratio = rebuilt["rebuild_mib_s"] / rebuilt["write_mib_s"]
-    print(f"| rebuilding a copy of 512 MiB | {rebuilt['rebuild_mib_s']:.0f} MiB/s | {rebuilt['write_mib_s']:.0f} MiB/s "
-          f"written to one file | {ratio:.2f} | {GOALS['rebuild']} |")
-    rounds = [json.loads(line) for line in run(load, "rebuild-beside", 512, 8, 1024, 3).splitlines()]
-    beside = sorted(rounds, key=lambda each: each["beside_per_s"] / each["alone_per_s"])[1]
+    print(f"| rebuilding a copy of 1 GiB | {rebuilt['rebuild_mib_s']:.0f} MiB/s | {rebuilt['write_mib_s']:.0f} MiB/s "
+          f"written to one file | {ratio:.2f} | {GOALS['rebuild']} |", flush=True)
+    beside = median_round(run(load, "rebuild-beside", 512, 8, 1024, 3), "beside_per_s", "alone_per_s")
     print(f"| commits of 8 clients meanwhile, {beside['rebuild_s']:.0f} s | {beside['beside_per_s']:,.0f}/s | "
           f"{beside['alone_per_s']:,.0f}/s without it | {beside['beside_per_s'] / beside['alone_per_s']:.2f} | "
           f"{GOALS['beside']} |")

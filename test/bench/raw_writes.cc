@@ -1,6 +1,8 @@
 #include "test/bench/raw_writes.h"
 
+#include <fcntl.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <array>
 #include <cstring>
@@ -9,7 +11,9 @@
 #include "core/base/check.h"
 #include "core/base/posix_connection.h"
 #include "core/base/posix_disk.h"
+#include "core/base/random.h"
 #include "core/base/temporary_folder.h"
+#include "core/base/write_ring.h"
 
 namespace sixfold::storage {
 namespace {
@@ -42,6 +46,23 @@ void RunRounds(const Load& load, double seconds, EventLoop& loop,
 }
 
 }  // namespace
+
+double SequentialWriteMs(uint64_t bytes) {
+  const TemporaryFolder folder("sequential");
+  AlignedBuffer noise;
+  for (SeededRandom random(1); noise.size() < (1 << 20);) {
+    const uint64_t word = random.Next64();
+    noise.Append({reinterpret_cast<const char*>(&word), sizeof(word)});
+  }
+  ::sync();
+  const auto start = SteadyClock::now();
+  const UniqueFd file(::open((folder / "file").c_str(), O_CREAT | O_WRONLY | O_DIRECT, 0600));
+  CHECK_EQ(::posix_fallocate(file.get(), 0, static_cast<off_t>(bytes)), 0);
+  for (uint64_t at = 0; at < bytes; at += noise.size())
+    CHECK(WriteFully(file.get(), at, noise.view()).ok());
+  CHECK_EQ(::fsync(file.get()), 0);
+  return MillisSince(start);
+}
 
 /// Zeroed files that are written round and round as logs are.
 class BareFiles {

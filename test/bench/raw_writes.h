@@ -1,6 +1,6 @@
-// The limits of durable commits on this machine: nothing but the writes, and nothing but the writes
-// and the ways to three daemons. In both the rows of all clients go to each of six files in one
-// write, and at four of six the next ones do.
+// What this machine's disk takes without the volume. Durable commits have two limits: nothing but
+// the writes, and nothing but the writes and the ways to three daemons. In both the rows of all
+// clients go to each of six files in one write, and at four of six the next ones do.
 #pragma once
 
 #include <memory>
@@ -13,6 +13,10 @@
 namespace sixfold::storage {
 
 class BareFiles;
+
+/// How long so many bytes take to a new file, 1 MiB at a time, until they are durable. Not zeros:
+/// virtual disks take those half again as fast.
+double SequentialWriteMs(uint64_t bytes);
 
 /// One thread writes all six.
 class RawWrites {

@@ -3,7 +3,7 @@
 //   bench_storage_load commits SECONDS (CLIENTS BYTES)…  clients that wait for each commit of a
 //                                          row, and their limits (raw_writes.h)
 //   bench_storage_load reopen MIB          a dead writer's log ends in so much
-//   bench_storage_load rebuild MIB         a disk with so many rows is replaced
+//   bench_storage_load rebuild MIB TIMES   a disk with so many rows is replaced: a line each
 //   bench_storage_load rebuild-beside MIB CLIENTS BYTES TIMES  … while clients commit: a line each
 //   bench_storage_load az-away SECONDS     commits with all AZs, one that hangs, one that is dead
 //   bench_storage_load updates MILLIONS    rows are changed again and again: a line each
@@ -12,9 +12,9 @@
 #include <deque>
 #include <semaphore>
 
-#include "core/base/event_loop.h"
+#include "core/base/aligned_buffer.h"
+#include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/base/posix_disk.h"
 #include "storage/copy/free_pages.h"
 #include "test/bench/raw_writes.h"
 #include "test/integration/storage_cluster.h"
@@ -194,28 +194,24 @@ uint64_t LoseDisk(const StorageCluster& cluster) {
   return copy;
 }
 
-void Rebuild(uint64_t mib) {
+void Rebuild(uint64_t mib, uint64_t times) {
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   const Lsn last = Fill(**writer, mib);
   DrainAll(cluster, last);
   const auto bytes = cluster.Status('a')["bytes"].get<uint64_t>();
-  // The limit: as many bytes written to one new file.
-  const TemporaryFolder folder("sequential");
-  EventLoop loop;
-  PosixDisk disk(loop);
-  const auto write_start = SteadyClock::now();
-  (void)disk.CreateZeroed(folder / "file", RoundUpToBlock(bytes));
-  const double write_ms = MillisSince(write_start);
-  const uint64_t copy = LoseDisk(cluster);
-  const auto start = SteadyClock::now();
-  OrderCopy(cluster, "attach", copy);
-  WaitFor([&] { return cluster.CaughtUp('c', last); }, 600);
-  const double took_ms = MillisSince(start);
   const double size_mib = static_cast<double>(bytes) / (1 << 20);
-  fmt::print("{{\"rebuild_mib_s\": {:.1f}, \"write_mib_s\": {:.1f}}}\n", size_mib * 1000 / took_ms,
-             size_mib * 1000 / write_ms);
+  for (uint64_t i = 0; i < times; ++i) {
+    const double write_ms = SequentialWriteMs(bytes);
+    const uint64_t copy = LoseDisk(cluster);
+    ::sync();  // the disk is told of what was removed
+    const auto start = SteadyClock::now();
+    OrderCopy(cluster, "attach", copy);
+    CHECK(WaitFor([&] { return cluster.CaughtUp('c', last); }, 600));
+    fmt::print("{{\"rebuild_mib_s\": {:.1f}, \"write_mib_s\": {:.1f}}}\n",
+               size_mib * 1000 / MillisSince(start), size_mib * 1000 / write_ms);
+  }
 }
 
 /// Both copies have the same base, and all up to `last`. What comes all the time they may lack.
@@ -327,7 +323,7 @@ int main(int argc, char** argv) {
   } else if (what == "reopen") {
     Reopen(number(2));
   } else if (what == "rebuild") {
-    Rebuild(number(2));
+    Rebuild(number(2), number(3));
   } else if (what == "rebuild-beside") {
     RebuildBesideCommits(number(2), {number(3), number(4)}, number(5));
   } else if (what == "az-away") {
