@@ -144,12 +144,16 @@ TEST(Growth, groups_split_though_a_drain_is_always_due) {
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
-  constexpr uint64_t kRowsAtOnce = 400, kMostRows = 60'000;
+  // A few rows at each look, several times a tick. How many come until then is a matter of speed.
+  constexpr uint64_t kRowsAtOnce = 20;
   constexpr size_t kSplitMeanwhile = 10;
-  uint64_t rows = 0;  // written without a pause
-  for (; GroupsOf(cluster).least < kSplitMeanwhile && rows < kMostRows; rows += kRowsAtOnce)
+  uint64_t rows = 0;
+  const auto write_on = [&] {
     WriteGrowth(**writer, rows, rows + kRowsAtOnce);
-  EXPECT_LT(rows, kMostRows) << cluster.Status('a').dump(1);
+    rows += kRowsAtOnce;
+    return GroupsOf(cluster).least >= kSplitMeanwhile;
+  };
+  EXPECT_TRUE(WaitFor(write_on, 40)) << cluster.Status('a').dump(1);
 }
 
 TEST(Growth, a_copy_killed_amid_splits_and_a_rebuilt_one_have_the_same_groups) {
