@@ -61,10 +61,10 @@ sanitize: deps-test ## ASan+UBSan (Clang, file by file) over unit and integratio
 	@$(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 	@ninja -C $(ASAN) -j$(JOBS)
 	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize
+	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(ASAN) --jobs $(JOBS) --seconds 4
 	@$(CMAKE) -B $(TSAN) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=thread --log-level=WARNING >/dev/null
 	@ninja -C $(TSAN) -j$(JOBS) tsan_tests
 	@$(PYTHON) test/run_tests.py --build $(TSAN) --tier sanitize --only unit
-	@$(MAKE) --no-print-directory fuzz SECONDS=4
 
 fuzz: deps-test ## run the fuzzers, SECONDS= each (60); KEEP=1 keeps inputs that reach new code
 	@$(CMAKE) -B $(FUZZ) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_FUZZ=ON --log-level=WARNING >/dev/null

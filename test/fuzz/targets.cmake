@@ -1,17 +1,18 @@
 # Fuzzers, one program a *_fuzz.cc, and the program that writes their first inputs. Built by clang
-# (-DSIXFOLD_FUZZ=ON), run by run_fuzzers.py. Every other build has all of them in one test.
+# with ASan, run by run_fuzzers.py. Every other build has all of them in one test.
 file(GLOB fuzz_sources RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS test/fuzz/*_fuzz.cc)
 set(fuzzed storage_node core_topology core_protocol core_sql core_control)
-if(SIXFOLD_FUZZ)
+if(with_fuzzers)
   foreach(source ${fuzz_sources})
     get_filename_component(name ${source} NAME_WE)
     add_executable(${name} ${source})
     set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
     target_link_libraries(${name} PRIVATE ${fuzzed})
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+    sixfold_precompile(${name})
     list(APPEND fuzzers ${name})
   endforeach()
-  add_executable(fuzz_first_inputs test/fuzz/first_inputs.cc)
+  add_executable(fuzz_first_inputs EXCLUDE_FROM_ALL test/fuzz/first_inputs.cc)
   target_link_libraries(fuzz_first_inputs PRIVATE storage_copy core_topology core_protocol core_sql)
   add_custom_target(fuzzers DEPENDS ${fuzzers} fuzz_first_inputs)
 else()
