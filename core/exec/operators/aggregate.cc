@@ -1,10 +1,12 @@
 // Grouping by hashing: all groups in one table while it fits into memory. Rows of groups that come
 // after that are parted on disk, and each part is grouped by itself once the table was given out.
+// Where groups come in order (ROLLUP), each part becomes a sorted run, and the runs are merged.
 #include <numeric>
 
 #include "core/exec/operators/accumulator.h"
 #include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/run_merger.h"
 #include "core/exec/operators/spill_file.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
@@ -22,6 +24,7 @@ class HashAggregateCursor final : public Cursor {
         keys_(static_cast<uint32_t>(block_.group_by.size()) + 1, &execution.memory()),
         index_(&keys_, Ordinals(), KeyTypes()),
         key_(keys_.width()),
+        merger_(OutputWidth() + KeyCount(), run_order_),
         batch_(OutputWidth()) {
     size_t inputs = 0;
     for (const Aggregate& aggregate : block_.aggregates) inputs += AccumulatorInputs(aggregate);
@@ -35,12 +38,14 @@ class HashAggregateCursor final : public Cursor {
     depth_ = 0;
     spilled_ = nullptr;
     pending_.clear();
+    merger_.Clear();
     Forget();
     child_->Open(outer);
   }
 
   RowBatch* Next() override {
     if (!loaded_) Load();
+    if (!merger_.empty()) return NextMerged();
     while (next_ >= groups_.size()) {
       if (pending_.empty()) return nullptr;
       LoadPart();
@@ -109,6 +114,45 @@ class HashAggregateCursor final : public Cursor {
       NewGroup(nullptr, nullptr);
     }
     Finish();
+    if (IsOrdered() && !pending_.empty()) MergeParts();
+  }
+
+  bool IsOrdered() const { return (block_.rollup || block_.sorted_groups) && KeyCount() > 0; }
+
+  /// A row of a run is a row of the result, then for each key whether it is summed over.
+  void MergeParts() {
+    run_order_.clear();
+    for (uint32_t k = 0; k < KeyCount(); k++) {
+      run_order_.push_back({OutputWidth() + k, false, {.id = types::TypeId::kBigInt}});
+      run_order_.push_back({k, block_.group_descending[k], block_.group_by[k]->type()});
+    }
+    for (WriteRun(); !pending_.empty(); WriteRun()) LoadPart();
+    Forget();
+    merger_.Start();
+  }
+
+  void WriteRun() {
+    std::vector<Value> row(OutputWidth() + KeyCount());
+    auto run = std::make_unique<SpillFile>(execution_, static_cast<uint32_t>(row.size()));
+    for (const size_t group : order_) {
+      batch_.Reset();
+      Emit(group, 0);
+      for (uint32_t c = 0; c < OutputWidth(); c++) row[c] = batch_.at(c, 0);
+      const int64_t level = keys_.row(group)[KeyCount()].int_value();
+      for (uint32_t k = 0; k < KeyCount(); k++)
+        row[OutputWidth() + k] = Value::Int(k >= level ? 1 : 0);
+      run->Append(row.data());
+    }
+    merger_.AddRun(std::move(run));
+  }
+
+  RowBatch* NextMerged() {
+    batch_.Reset();
+    GrowBatch(&batch_);
+    uint32_t rows = 0;
+    while (rows < batch_.capacity() && merger_.Next(&batch_, rows, OutputWidth())) rows++;
+    batch_.set_rows(rows);
+    return rows == 0 ? nullptr : &batch_;
   }
 
   /// The next part of what did not fit.
@@ -136,7 +180,7 @@ class HashAggregateCursor final : public Cursor {
   void Finish() {
     if (spilled_ != nullptr) AddPending(spilled_, &pending_);
     spilled_ = nullptr;
-    if ((block_.rollup || block_.sorted_groups) && KeyCount() > 0) SortGroups();
+    if (IsOrdered()) SortGroups();
   }
 
   void AddRow(EvalContext& context) {
@@ -186,10 +230,8 @@ class HashAggregateCursor final : public Cursor {
     }
   }
 
-  /// Totals have to stand behind their groups, which parts could not keep: ROLLUP stays in memory.
   bool IsFull() {
-    return spilled_ != nullptr ||
-           (!block_.rollup && keys_.bytes() + charged_ > execution_.SpillBytes());
+    return spilled_ != nullptr || keys_.bytes() + charged_ > execution_.SpillBytes();
   }
 
   void Spill(uint64_t hash, EvalContext* context, const Value* firsts) {
@@ -287,6 +329,8 @@ class HashAggregateCursor final : public Cursor {
   uint64_t charged_ = 0;  // for the groups, beside their keys
   std::vector<Group> groups_;
   std::vector<size_t> order_;
+  std::vector<SortColumn> run_order_;
+  RunMerger merger_;
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
   Arena scratch_;

@@ -1,3 +1,5 @@
+#include <optional>
+
 #include "core/exec/operators/derived_rows.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/scan_cursor.h"
@@ -6,6 +8,24 @@
 
 namespace sixfold::exec {
 
+namespace {
+
+/// Fills the emptied batch with the scan's columns of the next rows; false at the end.
+bool ReadKeptRows(DerivedRows::Reader* reader, const plan::ScanOutput& output, RowBatch* batch) {
+  if (reader->is_amid()) GrowBatch(batch);
+  uint32_t rows = 0;
+  for (; rows < batch->capacity(); rows++) {
+    const Value* values = reader->Next(batch->arena());
+    if (values == nullptr) break;
+    for (uint32_t c = 0; c < output.columns.size(); c++)
+      batch->at(output.slot_begin + c, rows) = values[output.columns[c]];
+  }
+  batch->set_rows(rows);
+  return rows > 0;
+}
+
+}  // namespace
+
 class DerivedScanCursor final : public ScanCursor {
  public:
   DerivedScanCursor(const plan::DerivedScan& op, Execution& execution)
@@ -13,34 +33,31 @@ class DerivedScanCursor final : public ScanCursor {
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    next_ = 0;
-    kept_ = op_.state_id == UINT32_MAX ? nullptr : execution_.state<DerivedRows>(op_.state_id);
-    if (op_.state_id == UINT32_MAX) {
-      plan_->Open(outer);
-    } else if (kept_ == nullptr) {
-      Fill();
-    }
+    if (op_.state_id == UINT32_MAX) return plan_->Open(outer);
+    auto* rows = execution_.state<DerivedRows>(op_.state_id);
+    kept_.emplace(rows != nullptr ? *rows : Fill());
   }
 
   RowBatch* Next() override {
     while (true) {
       batch_.Reset();
-      if (!(kept_ != nullptr ? FromKept() : FromPlan())) return nullptr;
+      if (!(kept_ ? ReadKeptRows(&*kept_, output_, &batch_) : FromPlan())) return nullptr;
       if (FilterRows()) return &batch_;
     }
   }
 
  private:
-  void Fill() {
+  DerivedRows& Fill() {
     ++execution_.work().internal_tables;
-    auto rows = std::make_unique<DerivedRows>(op_.plan_width, &execution_.memory());
+    auto rows = std::make_unique<DerivedRows>(op_.plan_width, execution_);
     plan_->Open(outer_);
     while (RowBatch* batch = plan_->Next()) {
       execution_.session().CheckInterrupted();
-      for (uint32_t row = 0; row < batch->rows(); row++) rows->rows.Append(*batch, row);
+      rows->Append(*batch);
     }
-    kept_ = rows.get();
+    DerivedRows& filled = *rows;
     execution_.set_state(op_.state_id, std::move(rows));
+    return filled;
   }
 
   bool FromPlan() {
@@ -56,24 +73,9 @@ class DerivedScanCursor final : public ScanCursor {
     return true;
   }
 
-  bool FromKept() {
-    if (next_ >= kept_->rows.size()) return false;
-    if (next_ > 0) GrowBatch(&batch_);
-    uint32_t rows = 0;
-    while (rows < batch_.capacity() && next_ < kept_->rows.size()) {
-      const Value* values = kept_->rows.row(next_++);
-      for (uint32_t c = 0; c < output_.columns.size(); c++)
-        batch_.at(output_.slot_begin + c, rows) = values[output_.columns[c]];
-      rows++;
-    }
-    batch_.set_rows(rows);
-    return true;
-  }
-
   const plan::DerivedScan& op_;
   std::unique_ptr<Cursor> plan_;
-  DerivedRows* kept_ = nullptr;
-  size_t next_ = 0;
+  std::optional<DerivedRows::Reader> kept_;
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::DerivedScan& node, Execution& execution) {
@@ -87,23 +89,15 @@ class WorkingScanCursor final : public ScanCursor {
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    working_ = execution_.state<WorkingRows>(op_.state_id);
-    next_ = working_ == nullptr ? 0 : working_->round_begin;
+    reader_.reset();
+    const auto* working = execution_.state<WorkingRows>(op_.state_id);
+    if (working != nullptr) reader_.emplace(*working->last_round);
   }
 
   RowBatch* Next() override {
-    while (working_ != nullptr && next_ < working_->round_end) {
+    while (reader_) {
       batch_.Reset();
-      if (next_ > working_->round_begin) GrowBatch(&batch_);
-      uint32_t rows = 0;
-      while (rows < batch_.capacity() && next_ < working_->round_end) {
-        const Value* values = working_->rows.row(next_++);
-        for (uint32_t c = 0; c < output_.columns.size(); c++) {
-          batch_.at(output_.slot_begin + c, rows) = values[output_.columns[c]];
-        }
-        rows++;
-      }
-      batch_.set_rows(rows);
+      if (!ReadKeptRows(&*reader_, output_, &batch_)) break;
       if (FilterRows()) return &batch_;
     }
     return nullptr;
@@ -111,8 +105,7 @@ class WorkingScanCursor final : public ScanCursor {
 
  private:
   const plan::WorkingScan& op_;
-  WorkingRows* working_ = nullptr;
-  size_t next_ = 0;
+  std::optional<DerivedRows::Reader> reader_;
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::WorkingScan& node, Execution& execution) {

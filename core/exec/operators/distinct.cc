@@ -19,7 +19,6 @@ class DistinctCursor final : public Cursor {
         seen_(static_cast<uint32_t>(op.types.size()), &execution.memory()),
         index_(&seen_, Ordinals(), op.types),
         key_(op.types.size()),
-        row_(op.width),
         batch_(op.width) {}
 
   void Open(const EvalContext* outer) override {
@@ -76,16 +75,7 @@ class DistinctCursor final : public Cursor {
   }
 
   RowBatch* NextOfPart() {
-    batch_.Reset();
-    GrowBatch(&batch_);
-    uint32_t rows = 0;
-    while (rows < batch_.capacity() &&
-           source_.of->part(source_.part).Next(row_.data(), batch_.arena())) {
-      for (uint32_t c = 0; c < op_.width; c++) batch_.at(c, rows) = row_[c];
-      rows++;
-    }
-    batch_.set_rows(rows);
-    return rows == 0 ? nullptr : &batch_;
+    return source_.of->part(source_.part).Next(&batch_) ? &batch_ : nullptr;
   }
 
   bool IsNew(RowBatch* batch, uint32_t row) {
@@ -98,8 +88,7 @@ class DistinctCursor final : public Cursor {
       spilled_ = std::make_shared<SpillPartitions>(execution_, op_.width, depth_);
     }
     if (spilled_ != nullptr) {
-      for (uint32_t c = 0; c < op_.width; c++) row_[c] = batch->at(c, row);
-      spilled_->Append(hash, row_.data());
+      spilled_->Append(hash, *batch, row);
       return false;
     }
     seen_.Append(key_.data());
@@ -113,7 +102,6 @@ class DistinctCursor final : public Cursor {
   RowStore seen_;
   HashIndex index_;
   std::vector<Value> key_;
-  std::vector<Value> row_;
   RowBatch batch_;
   std::shared_ptr<SpillPartitions> spilled_;  // null: all that was met is in memory
   std::vector<PendingPart> pending_;

@@ -1,10 +1,14 @@
+// A recursive table: rows go on as they are made, so that a LIMIT ends the recursion. Of them the
+// last round's are kept, and under UNION DISTINCT all, in memory.
 #include <numeric>
+#include <utility>
 
 #include "core/exec/operators/derived_rows.h"
 #include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
+#include "core/types/error_codes.h"
 #include "core/types/result_type.h"
 #include "core/types/sql_error.h"
 
@@ -13,85 +17,113 @@ namespace sixfold::exec {
 class RecursiveUnionCursor final : public Cursor {
  public:
   RecursiveUnionCursor(const plan::RecursiveUnion& op, Execution& execution)
-      : op_(op), execution_(execution), seed_(NewCursor(*op.seed, execution)), batch_(Width()) {
+      : op_(op),
+        execution_(execution),
+        seed_(NewCursor(*op.seed, execution)),
+        seen_(Width(), &execution.memory()),
+        index_(&seen_, Ordinals(), op.types),
+        row_(Width()),
+        batch_(Width()) {
     for (const PlanNode* part : op.parts) parts_.push_back(NewCursor(*part, execution));
   }
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
     ++execution_.work().internal_tables;
-    auto state = std::make_unique<WorkingRows>(Width(), &execution_.memory());
+    auto state = std::make_unique<WorkingRows>();
+    state->last_round = std::make_unique<DerivedRows>(Width(), execution_);
     working_ = state.get();
     execution_.set_state(op_.state_id, std::move(state));
-    std::vector<uint32_t> ordinals(Width());
-    std::iota(ordinals.begin(), ordinals.end(), 0);
-    index_ = std::make_unique<HashIndex>(&working_->rows, ordinals, op_.types);
-    next_ = 0;
-    Compute();
+    round_ = std::make_unique<DerivedRows>(Width(), execution_);
+    seen_.Clear();
+    index_.Clear();
+    rounds_ = 0;
+    rounds_max_ = execution_.session().UnsignedVariable("cte_max_recursion_depth");
+    next_part_ = parts_.size();
+    Begin(seed_.get(), &op_.types);
   }
 
   RowBatch* Next() override {
-    if (next_ >= working_->rows.size()) return nullptr;
-    batch_.Reset();
-    if (next_ > 0) GrowBatch(&batch_);
-    uint32_t rows = 0;
-    while (rows < batch_.capacity() && next_ < working_->rows.size())
-      working_->rows.CopyTo(next_++, &batch_, rows++);
-    batch_.set_rows(rows);
-    return &batch_;
+    while (source_ != nullptr) {
+      execution_.session().CheckInterrupted();
+      const RowBatch* from = source_->Next();
+      if (from == nullptr) {
+        BeginNextPart();
+        continue;
+      }
+      TakeNew(*from);
+      round_->Append(batch_);
+      if (batch_.rows() > 0) return &batch_;
+    }
+    return nullptr;
   }
 
  private:
   uint32_t Width() const { return static_cast<uint32_t>(op_.types.size()); }
-
-  void Compute() {
-    seed_->Open(outer_);
-    Take(*seed_, op_.types);
-    const uint64_t depth_max = execution_.session().UnsignedVariable("cte_max_recursion_depth");
-    uint64_t rounds = 0;
-    working_->round_begin = 0;
-    working_->round_end = working_->rows.size();
-    while (working_->round_begin < working_->round_end) {
-      if (++rounds > depth_max) throw MakeError(static_cast<ErrorCode>(3636), rounds);
-      for (size_t p = 0; p < parts_.size(); p++) {
-        parts_[p]->Open(outer_);
-        Take(*parts_[p], op_.part_types[p]);
-      }
-      working_->round_begin = working_->round_end;
-      working_->round_end = working_->rows.size();
-    }
+  std::vector<uint32_t> Ordinals() const {
+    std::vector<uint32_t> ordinals(Width());
+    std::iota(ordinals.begin(), ordinals.end(), 0);
+    return ordinals;
   }
 
-  void Take(Cursor& cursor, const std::vector<types::DataType>& types) {
-    std::vector<Value> row(Width());
-    while (RowBatch* batch = cursor.Next()) {
-      execution_.session().CheckInterrupted();
-      Arena scratch;
-      for (uint32_t r = 0; r < batch->rows(); r++) {
-        for (uint32_t c = 0; c < Width(); c++)
-          row[c] = ConvertToType(batch->at(c, r), types[c], op_.types[c],
-                                 execution_.Conversion(&scratch));
-        if (op_.distinct) {
-          const uint64_t hash = index_->Hash(row.data());
-          if (index_->Find(row.data(), hash) != HashIndex::kNone) continue;
-          working_->rows.Append(row.data());
-          index_->Add(row.data(), hash);
-        } else {
-          working_->rows.Append(row.data());
-        }
-      }
+  void Begin(Cursor* source, const std::vector<types::DataType>* types) {
+    source_ = source;
+    source_types_ = types;
+    source_->Open(outer_);
+  }
+
+  /// Of this round or the next; there is none after a round without rows.
+  void BeginNextPart() {
+    source_ = nullptr;
+    if (next_part_ == parts_.size()) {
+      if (round_->empty()) return;
+      if (++rounds_ > rounds_max_) throw MakeError(ErrorCode::kCteMaxRecursionDepth, rounds_);
+      std::swap(round_, working_->last_round);
+      round_->Clear();
+      next_part_ = 0;
     }
+    Begin(parts_[next_part_].get(), &op_.part_types[next_part_]);
+    next_part_++;
+  }
+
+  void TakeNew(const RowBatch& from) {
+    batch_.Reset();
+    if (batch_.capacity() < from.rows()) batch_.Reserve(from.rows());
+    uint32_t rows = 0;
+    for (uint32_t r = 0; r < from.rows(); r++) {
+      for (uint32_t c = 0; c < Width(); c++) {
+        row_[c] = ConvertToType(from.at(c, r), (*source_types_)[c], op_.types[c],
+                                execution_.Conversion(batch_.arena()));
+        batch_.at(c, rows) = row_[c];
+      }
+      if (!op_.distinct || IsNew()) rows++;
+    }
+    batch_.set_rows(rows);
+  }
+
+  bool IsNew() {
+    const uint64_t hash = index_.Hash(row_.data());
+    if (index_.Find(row_.data(), hash) != HashIndex::kNone) return false;
+    seen_.Append(row_.data());
+    index_.Add(row_.data(), hash);
+    return true;
   }
 
   const plan::RecursiveUnion& op_;
   Execution& execution_;
   std::unique_ptr<Cursor> seed_;
   std::vector<std::unique_ptr<Cursor>> parts_;
-  std::unique_ptr<HashIndex> index_;
+  Cursor* source_ = nullptr;  // the seed or a part; null at the end
+  const std::vector<types::DataType>* source_types_ = nullptr;
+  size_t next_part_ = 0;
+  uint64_t rounds_ = 0, rounds_max_ = 0;
   WorkingRows* working_ = nullptr;
+  std::unique_ptr<DerivedRows> round_;  // what this one has made so far
+  RowStore seen_;
+  HashIndex index_;
+  std::vector<Value> row_;
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
-  size_t next_ = 0;
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::RecursiveUnion& node, Execution& execution) {

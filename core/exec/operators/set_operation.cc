@@ -1,14 +1,19 @@
 #include <numeric>
+#include <utility>
 
 #include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/spill_file.h"
 #include "core/plan/session_context.h"
+#include "core/txn/transaction.h"
 #include "core/types/result_type.h"
 
 namespace sixfold::exec {
 
 // DISTINCT forms keep what was met in a hash table. INTERSECT and EXCEPT first count the right
-// rows; a left row then takes one of its equals (ALL), or needs any (DISTINCT).
+// rows; a left row then takes one of its equals (ALL), or needs any (DISTINCT). Rows that are new
+// when the table is full are parted on disk, those of both sides alike, and each part is worked on
+// by itself. Of a UNION all rows are left ones.
 class SetOperationCursor final : public Cursor {
  public:
   SetOperationCursor(const plan::SetOperation& op, Execution& execution)
@@ -18,36 +23,40 @@ class SetOperationCursor final : public Cursor {
         right_(NewCursor(*op.right, execution)),
         rows_(Width(), &execution.memory()),
         index_(&rows_, Ordinals(), op.types),
+        key_(Width()),
         batch_(Width()) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    rows_.Clear();
-    index_.Clear();
-    counts_.clear();
-    emitted_.clear();
+    Forget();
+    pending_.clear();
+    source_ = {};
     on_right_ = false;
     left_->Open(outer);
-    if (op_.operation != plan::SetOperationKind::kUnion) CountRight();
+    if (IsUnion()) return;
+    right_->Open(outer_);
+    while (Convert(right_->Next(), op_.right_types)) CountRight();
   }
 
   RowBatch* Next() override {
-    while (true) {
-      execution_.session().CheckInterrupted();
-      RowBatch* from = on_right_ ? right_->Next() : left_->Next();
-      if (from == nullptr) {
-        if (on_right_ || op_.operation != plan::SetOperationKind::kUnion) return nullptr;
-        on_right_ = true;
-        right_->Open(outer_);
-        continue;
+    do {
+      while (NextLeft()) {
+        execution_.session().CheckInterrupted();
+        if (!IsUnion() || !op_.all) Select();
+        if (batch_.rows() > 0) return &batch_;
       }
-      Convert(*from, on_right_ ? op_.right_types : op_.left_types);
-      if (op_.operation != plan::SetOperationKind::kUnion || !op_.all) Select();
-      if (batch_.rows() > 0) return &batch_;
-    }
+    } while (BeginNextPart());
+    return nullptr;
   }
 
  private:
+  /// Rows on disk; as a source, one part of them.
+  struct Parted {
+    std::shared_ptr<SpillPartitions> left, right;  // right null: it has none
+    uint32_t part = 0;
+  };
+
+  bool IsUnion() const { return op_.operation == plan::SetOperationKind::kUnion; }
   uint32_t Width() const { return static_cast<uint32_t>(op_.types.size()); }
   std::vector<uint32_t> Ordinals() const {
     std::vector<uint32_t> ordinals(op_.types.size());
@@ -55,7 +64,52 @@ class SetOperationCursor final : public Cursor {
     return ordinals;
   }
 
-  void Convert(const RowBatch& from, const std::vector<types::DataType>& types) {
+  void Forget() {
+    rows_.Clear();
+    index_.Clear();
+    counts_.clear();
+    emitted_.clear();
+    spilled_ = {};
+  }
+
+  /// Into batch_; false at the end.
+  bool NextLeft() {
+    if (source_.left != nullptr) return source_.left->part(source_.part).Next(&batch_);
+    if (!on_right_ && Convert(left_->Next(), op_.left_types)) return true;
+    if (!IsUnion()) return false;
+    if (!std::exchange(on_right_, true)) right_->Open(outer_);
+    return Convert(right_->Next(), op_.right_types);
+  }
+
+  bool BeginNextPart() {
+    for (uint32_t i = 0; spilled_.left != nullptr && i < SpillPartitions::kCount; i++) {
+      if (spilled_.left->part(i).rows() > 0) pending_.push_back({spilled_.left, spilled_.right, i});
+    }
+    spilled_ = {};
+    if (pending_.empty()) return false;
+    Forget();
+    source_ = std::move(pending_.back());
+    pending_.pop_back();
+    source_.left->part(source_.part).Rewind();
+    if (source_.right == nullptr) return true;
+    SpillFile::Reader right(source_.right->part(source_.part));
+    while (right.Next(&batch_)) CountRight();
+    return true;
+  }
+
+  /// The side's rows on disk, which begin when the table is full; null: there is room.
+  SpillPartitions* Overflow(std::shared_ptr<SpillPartitions>* side) {
+    if (*side != nullptr || rows_.bytes() <= execution_.SpillBytes()) return side->get();
+    ++execution_.work().internal_tables_on_disk;
+    const uint32_t depth = source_.left == nullptr ? 0 : source_.left->depth() + 1;
+    *side = std::make_shared<SpillPartitions>(execution_, Width(), depth);
+    return side->get();
+  }
+
+  /// Into batch_; false where there are no rows.
+  bool Convert(const RowBatch* rows, const std::vector<types::DataType>& types) {
+    if (rows == nullptr) return false;
+    const RowBatch& from = *rows;
     batch_.Reset();
     if (batch_.capacity() < from.rows())
       batch_.Reserve(std::max(from.rows(), NextBatchCapacity(batch_.capacity())));
@@ -68,57 +122,65 @@ class SetOperationCursor final : public Cursor {
       }
     }
     batch_.set_rows(from.rows());
+    return true;
+  }
+
+  /// Sets key_ to the row of batch_; its hash.
+  uint64_t TakeKey(uint32_t row) {
+    for (uint32_t c = 0; c < Width(); c++)
+      key_[c] = AsKey(batch_.at(c, row), op_.types[c], batch_.arena());
+    return index_.Hash(key_.data());
+  }
+
+  void AddKey(uint64_t hash, bool of_right) {
+    rows_.Append(key_.data());
+    index_.Add(key_.data(), hash);
+    counts_.push_back(of_right ? 1 : 0);
+    emitted_.push_back(!of_right);
   }
 
   void CountRight() {
-    right_->Open(outer_);
-    while (RowBatch* from = right_->Next()) {
-      Convert(*from, op_.right_types);
-      std::vector<Value> key(Width());
-      for (uint32_t row = 0; row < batch_.rows(); row++) {
-        for (uint32_t c = 0; c < Width(); c++)
-          key[c] = AsKey(batch_.at(c, row), op_.types[c], batch_.arena());
-        const uint64_t hash = index_.Hash(key.data());
-        const uint32_t at = index_.Find(key.data(), hash);
-        if (at != HashIndex::kNone) {
-          counts_[at]++;
-          continue;
-        }
-        rows_.Append(key.data());
-        index_.Add(key.data(), hash);
-        counts_.push_back(1);
-        emitted_.push_back(false);
+    execution_.session().CheckInterrupted();
+    for (uint32_t row = 0; row < batch_.rows(); row++) {
+      const uint64_t hash = TakeKey(row);
+      if (const uint32_t at = index_.Find(key_.data(), hash); at != HashIndex::kNone) {
+        counts_[at]++;
+      } else if (SpillPartitions* on_disk = Overflow(&spilled_.right)) {
+        on_disk->Append(hash, batch_, row);
+      } else {
+        AddKey(hash, /*of_right=*/true);
       }
     }
   }
 
   void Select() {
     uint32_t kept = 0;
-    std::vector<Value> key(Width());
     for (uint32_t row = 0; row < batch_.rows(); row++) {
-      for (uint32_t c = 0; c < Width(); c++)
-        key[c] = AsKey(batch_.at(c, row), op_.types[c], batch_.arena());
-      if (!Wanted(key.data())) continue;
+      const uint64_t hash = TakeKey(row);
+      const uint32_t at = index_.Find(key_.data(), hash);
+      if (!(at == HashIndex::kNone ? WantsNew(hash, row) : WantsKnown(at))) continue;
       if (kept != row) CopySlots(batch_, row, &batch_, kept, 0, Width());
       kept++;
     }
     batch_.set_rows(kept);
   }
 
-  bool Wanted(const Value* key) {
-    const uint64_t hash = index_.Hash(key);
-    uint32_t at = index_.Find(key, hash);
-    const bool known = at != HashIndex::kNone;
-    if (!known && op_.operation == plan::SetOperationKind::kIntersect) return false;
-    if (!known) {
+  /// False also where its part will decide.
+  bool WantsNew(uint64_t hash, uint32_t row) {
+    if (spilled_.right == nullptr) {  // the right side has no such row
+      if (op_.operation == plan::SetOperationKind::kIntersect) return false;
       if (op_.all) return true;
-      rows_.Append(key);
-      index_.Add(key, hash);
-      counts_.push_back(0);
-      emitted_.push_back(true);
-      return true;
     }
-    if (op_.operation == plan::SetOperationKind::kUnion) return false;
+    if (SpillPartitions* on_disk = Overflow(&spilled_.left)) {
+      on_disk->Append(hash, batch_, row);
+      return false;
+    }
+    AddKey(hash, /*of_right=*/false);
+    return true;
+  }
+
+  bool WantsKnown(uint32_t at) {
+    if (IsUnion()) return false;
     const bool in_right = counts_[at] > 0;
     if (op_.all) {
       if (in_right) counts_[at]--;
@@ -136,6 +198,10 @@ class SetOperationCursor final : public Cursor {
   HashIndex index_;
   std::vector<int64_t> counts_;
   std::vector<bool> emitted_;
+  std::vector<Value> key_;
+  Parted spilled_;
+  std::vector<Parted> pending_;
+  Parted source_;  // left null: the children
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
   bool on_right_ = false;

@@ -2,82 +2,12 @@
 #include "core/exec/operators/compare_rows.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/row_store.h"
+#include "core/exec/operators/run_merger.h"
 #include "core/exec/operators/spill_file.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::exec {
-
-namespace {
-
-/// Sorted runs as one sorted sequence. Rows that tie come in the order of the runs.
-class RunMerger {
- public:
-  RunMerger(uint32_t width, const std::vector<SortColumn>& columns)
-      : width_(width), columns_(columns) {}
-
-  void AddRun(std::unique_ptr<SpillFile> file) {
-    runs_.push_back(std::make_unique<Run>());
-    runs_.back()->file = std::move(file);
-  }
-  bool empty() const { return runs_.empty(); }
-  void Clear() {
-    runs_.clear();
-    heap_.clear();
-  }
-
-  void Start() {
-    for (uint32_t r = 0; r < runs_.size(); r++) {
-      runs_[r]->file->Rewind();
-      runs_[r]->row.resize(width_);
-      if (Advance(r)) heap_.push_back(r);
-    }
-    std::make_heap(heap_.begin(), heap_.end(), Later{this});
-  }
-
-  bool Next(RowBatch* batch, uint32_t row) {
-    if (heap_.empty()) return false;
-    std::pop_heap(heap_.begin(), heap_.end(), Later{this});
-    const uint32_t run = heap_.back();
-    for (uint32_t c = 0; c < width_; c++)
-      batch->at(c, row) = Keep(runs_[run]->row[c], batch->arena());
-    if (Advance(run)) {
-      std::push_heap(heap_.begin(), heap_.end(), Later{this});
-    } else {
-      heap_.pop_back();
-    }
-    return true;
-  }
-
- private:
-  struct Run {
-    std::unique_ptr<SpillFile> file;
-    std::vector<Value> row;
-    Arena arena;
-  };
-
-  bool Advance(uint32_t run) {
-    runs_[run]->arena.Reset();
-    return runs_[run]->file->Next(runs_[run]->row.data(), &runs_[run]->arena);
-  }
-
-  /// Of two runs, the one whose row comes later.
-  struct Later {
-    const RunMerger* merger;
-    bool operator()(uint32_t a, uint32_t b) const {
-      const int c =
-          CompareRows(merger->runs_[a]->row.data(), merger->runs_[b]->row.data(), merger->columns_);
-      return c != 0 ? c > 0 : a > b;
-    }
-  };
-
-  uint32_t width_;
-  const std::vector<SortColumn>& columns_;
-  std::vector<std::unique_ptr<Run>> runs_;
-  std::vector<uint32_t> heap_;
-};
-
-}  // namespace
 
 class SortCursor final : public Cursor {
  public:
@@ -124,7 +54,7 @@ class SortCursor final : public Cursor {
 
   bool TakeRow(uint32_t row) {
     next_++;
-    if (!merger_.empty()) return merger_.Next(&batch_, row);
+    if (!merger_.empty()) return merger_.Next(&batch_, row, op_.width);
     if (next_ > store_.size()) return false;
     store_.CopyTo(next_ - 1, &batch_, row);
     return true;

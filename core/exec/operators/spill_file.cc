@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "core/base/arena.h"
+#include "core/exec/operators/cursor.h"
 #include "core/plan/execution.h"
 #include "core/plan/session_context.h"
 #include "core/types/decimal.h"
@@ -16,7 +17,6 @@ namespace sixfold::exec {
 
 namespace {
 
-using types::Value;
 using types::ValueKind;
 
 constexpr size_t kSpillBufferBytes = 64 * 1024;
@@ -113,59 +113,78 @@ SpillFile::~SpillFile() {
   if (file_ >= 0) ::close(file_);
 }
 
-void SpillFile::Append(const Value* row) {
-  const size_t begin = buffer_.size();
-  AppendRaw(&buffer_, uint32_t{0});
-  for (uint32_t c = 0; c < width_; c++) AppendValue(&buffer_, row[c]);
-  const auto length = static_cast<uint32_t>(buffer_.size() - begin - sizeof(uint32_t));
-  std::memcpy(buffer_.data() + begin, &length, sizeof length);
+template <typename ValueAt>
+void SpillFile::AppendRow(const ValueAt& value_at) {
+  const size_t begin = unwritten_.size();
+  AppendRaw(&unwritten_, uint32_t{0});
+  for (uint32_t c = 0; c < width_; c++) AppendValue(&unwritten_, value_at(c));
+  const auto length = static_cast<uint32_t>(unwritten_.size() - begin - sizeof(uint32_t));
+  std::memcpy(unwritten_.data() + begin, &length, sizeof length);
   rows_++;
-  if (buffer_.size() >= kSpillBufferBytes) Flush();
+  if (unwritten_.size() >= kSpillBufferBytes) Flush();
+}
+
+void SpillFile::Append(const Value* row) {
+  AppendRow([row](uint32_t c) { return row[c]; });
+}
+
+void SpillFile::Append(const RowBatch& batch, uint32_t row) {
+  AppendRow([&](uint32_t c) { return batch.at(c, row); });
 }
 
 void SpillFile::Flush() {
-  for (size_t done = 0; done < buffer_.size();) {
-    const ssize_t bytes =
-        ::pwrite(file_, buffer_.data() + done, buffer_.size() - done, static_cast<off_t>(written_));
+  for (size_t done = 0; done < unwritten_.size();) {
+    const ssize_t bytes = ::pwrite(file_, unwritten_.data() + done, unwritten_.size() - done,
+                                   static_cast<off_t>(written_));
     if (bytes <= 0) FailSpill(ErrorCode::kErrorOnWrite, folder_);
     done += static_cast<size_t>(bytes);
     written_ += static_cast<uint64_t>(bytes);
   }
-  buffer_.clear();
+  unwritten_.clear();
 }
 
-void SpillFile::Rewind() {
-  if (position_ == 0 && at_ == 0) Flush();
-  buffer_.clear();
-  position_ = 0;
-  at_ = 0;
+SpillFile::Reader::Reader(SpillFile& file) : file_(&file) {
+  file.Flush();
+  file.unwritten_.shrink_to_fit();
 }
 
-bool SpillFile::Fill(size_t bytes) {
+bool SpillFile::Reader::Fill(size_t bytes) {
   if (buffer_.size() - at_ >= bytes) return true;
   buffer_.erase(0, at_);
   at_ = 0;
-  while (buffer_.size() < bytes && position_ < written_) {
+  while (buffer_.size() < bytes && position_ < file_->written_) {
     const size_t have = buffer_.size();
     buffer_.resize(have + std::max(kSpillBufferBytes, bytes - have));
-    const ssize_t read =
-        ::pread(file_, buffer_.data() + have, buffer_.size() - have, static_cast<off_t>(position_));
-    if (read <= 0) FailSpill(ErrorCode::kErrorOnRead, folder_);
+    const ssize_t read = ::pread(file_->file_, buffer_.data() + have, buffer_.size() - have,
+                                 static_cast<off_t>(position_));
+    if (read <= 0) FailSpill(ErrorCode::kErrorOnRead, file_->folder_);
     buffer_.resize(have + static_cast<size_t>(read));
     position_ += static_cast<uint64_t>(read);
   }
   return buffer_.size() >= bytes;
 }
 
-bool SpillFile::Next(Value* row, Arena* arena) {
+bool SpillFile::Reader::Next(Value* row, Arena* arena) {
   if (!Fill(sizeof(uint32_t))) return false;
   uint32_t length = 0;
   std::memcpy(&length, buffer_.data() + at_, sizeof length);
   CHECK(Fill(sizeof length + length), "row of {} bytes is cut off", length);
   const char* at = buffer_.data() + at_ + sizeof length;
-  for (uint32_t c = 0; c < width_; c++) row[c] = TakeValue(&at, arena);
+  for (uint32_t c = 0; c < file_->width_; c++) row[c] = TakeValue(&at, arena);
   at_ += sizeof length + length;
   return true;
+}
+
+bool SpillFile::Reader::Next(RowBatch* batch) {
+  batch->Reset();
+  GrowBatch(batch);
+  std::vector<Value> row(file_->width_);
+  uint32_t rows = 0;
+  for (; rows < batch->capacity() && Next(row.data(), batch->arena()); rows++) {
+    for (uint32_t c = 0; c < row.size(); c++) batch->at(c, rows) = row[c];
+  }
+  batch->set_rows(rows);
+  return rows > 0;
 }
 
 SpillPartitions::SpillPartitions(Execution& execution, uint32_t width, uint32_t depth)

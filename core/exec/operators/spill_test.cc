@@ -43,6 +43,37 @@ TEST_F(SpillTest, DropsDuplicatesInParts) {
   ExpectSame("SELECT DISTINCT t FROM n ORDER BY t");
 }
 
+TEST_F(SpillTest, TotalsStandBehindTheirGroups) {
+  ExpectSame("SELECT t, k, COUNT(*), SUM(id), GROUPING(k) FROM n GROUP BY t, k WITH ROLLUP");
+  ExpectSame("SELECT NULLIF(k, 7) x, MAX(t) FROM n GROUP BY x WITH ROLLUP");
+}
+
+TEST_F(SpillTest, SetOperationsWorkInParts) {
+  for (const char* operation : {"UNION", "INTERSECT", "INTERSECT ALL", "EXCEPT", "EXCEPT ALL"}) {
+    for (const char* right : {"id % 3 = 0 AND k > 200", "id < 3"}) {
+      ExpectSame(fmt::format("SELECT k, t FROM n {} SELECT k, t FROM n WHERE {} ORDER BY 1, 2",
+                             operation, right));
+    }
+  }
+}
+
+TEST_F(SpillTest, WindowsKeepTheirPartitionsWhole) {
+  ExpectSame(
+      "SELECT id, RANK() OVER (PARTITION BY t ORDER BY k), SUM(id) OVER (PARTITION BY k, t), "
+      "LAG(t) OVER (PARTITION BY t ORDER BY id) FROM n ORDER BY id");
+  ExpectSame("SELECT id, COUNT(*) OVER (PARTITION BY id % 2) FROM n ORDER BY id");
+  ExpectSame("SELECT id, COUNT(*) OVER (PARTITION BY k), COUNT(*) OVER () FROM n ORDER BY id");
+}
+
+TEST_F(SpillTest, KeptTablesAreReadInSeveralPlaces) {
+  ExpectSame(
+      "WITH x AS (SELECT DISTINCT id, k, t FROM n) "
+      "SELECT a.id, b.t FROM x a JOIN x b ON a.k = b.id ORDER BY a.id");
+  ExpectSame(
+      "WITH RECURSIVE r AS (SELECT id, t, 0 d FROM n UNION ALL SELECT id, t, d + 1 FROM r "
+      "WHERE d < id % 3) SELECT * FROM r");
+}
+
 TEST_F(SpillTest, JoinsInParts) {
   ExpectSame("SELECT COUNT(*), SUM(b.id) FROM n a JOIN n b ON a.k = b.k");
   ExpectSame("SELECT COUNT(*), COUNT(b.id) FROM n a LEFT JOIN n b ON a.k = b.id + 500");

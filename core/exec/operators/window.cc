@@ -3,6 +3,7 @@
 #include "core/exec/operators/accumulator.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/row_store.h"
+#include "core/exec/operators/window_input.h"
 #include "core/plan/session_context.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
@@ -11,39 +12,21 @@
 
 namespace sixfold::exec {
 
-namespace {
-
-/// Where a call's inputs stand in the stored rows.
-struct WindowInputs {
-  uint32_t partition = 0, order = 0, args = 0;
-};
-
-}  // namespace
-
-// A stored row: the input row, then for each call its partition keys, order keys and arguments.
+// Each call sorts the rows of a part by its keys and goes through its partitions.
 class WindowCursor final : public Cursor {
  public:
   WindowCursor(const plan::Window& op, Execution& execution)
       : op_(op),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
-        batch_(op.width + static_cast<uint32_t>(op.block->windows.size())) {
-    uint32_t width = op.width;
-    for (const WindowCall& call : op.block->windows) {
-      WindowInputs in;
-      in.partition = width;
-      in.order = in.partition + static_cast<uint32_t>(call.partition_by.size());
-      in.args = in.order + static_cast<uint32_t>(call.order_by.size());
-      width = in.args + static_cast<uint32_t>(call.args.size());
-      inputs_.push_back(in);
-    }
-    rows_ = std::make_unique<RowStore>(width, &execution.memory());
-  }
+        input_(*op.block, op.width, execution),
+        rows_(&input_.rows()),
+        batch_(op.width + static_cast<uint32_t>(op.block->windows.size())) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    rows_->Clear();
-    results_.clear();
+    input_.Clear();
+    output_.clear();
     next_ = 0;
     loaded_ = false;
     child_->Open(outer);
@@ -51,7 +34,7 @@ class WindowCursor final : public Cursor {
 
   RowBatch* Next() override {
     if (!loaded_) Load();
-    if (next_ >= output_.size()) return nullptr;
+    if (next_ >= output_.size() && !ComputeNextPart()) return nullptr;
     batch_.Reset();
     if (next_ > 0) GrowBatch(&batch_);
     uint32_t at = 0;
@@ -70,30 +53,26 @@ class WindowCursor final : public Cursor {
 
   void Load() {
     loaded_ = true;
-    std::vector<Value> row(rows_->width() + 1);
     while (RowBatch* batch = child_->Next()) {
       execution_.session().CheckInterrupted();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = batch;
-      for (uint32_t r = 0; r < batch->rows(); r++) {
-        context.row = r;
-        uint32_t at = 0;
-        for (; at < op_.width; at++) row[at] = batch->at(at, r);
-        for (const WindowCall& call : op_.block->windows) {
-          for (Expression* e : call.partition_by) row[at++] = e->Eval(context);
-          for (const SortKey& key : call.order_by) row[at++] = key.expression->Eval(context);
-          for (Expression* e : call.args) row[at++] = e->Eval(context);
-        }
-        rows_->Append(row.data());
-      }
+      for (context.row = 0; context.row < batch->rows(); context.row++) input_.Add(context);
     }
-    output_.resize(rows_->size());
-    std::iota(output_.begin(), output_.end(), 0);
-    for (size_t w = 0; w < inputs_.size(); w++) Compute(w);
   }
 
-  int ComparePartition(const WindowCall& call, const WindowInputs& in, uint32_t a,
+  bool ComputeNextPart() {
+    if (!input_.NextPart()) return false;
+    next_ = 0;
+    results_.clear();
+    output_.resize(rows_->size());
+    std::iota(output_.begin(), output_.end(), 0);
+    for (size_t w = 0; w < op_.block->windows.size(); w++) Compute(w);
+    return true;
+  }
+
+  int ComparePartition(const WindowCall& call, const WindowSlots& in, uint32_t a,
                        uint32_t b) const {
     for (uint32_t i = 0; i < call.partition_by.size(); i++) {
       const int c = CompareValues(rows_->row(a)[in.partition + i], rows_->row(b)[in.partition + i],
@@ -102,7 +81,7 @@ class WindowCursor final : public Cursor {
     }
     return 0;
   }
-  int CompareOrder(const WindowCall& call, const WindowInputs& in, uint32_t a, uint32_t b) const {
+  int CompareOrder(const WindowCall& call, const WindowSlots& in, uint32_t a, uint32_t b) const {
     for (uint32_t i = 0; i < call.order_by.size(); i++) {
       const int c = CompareValues(rows_->row(a)[in.order + i], rows_->row(b)[in.order + i],
                                   call.order_by[i].expression->type());
@@ -113,7 +92,7 @@ class WindowCursor final : public Cursor {
 
   void Compute(size_t w) {
     const WindowCall& call = op_.block->windows[w];
-    const WindowInputs& in = inputs_[w];
+    const WindowSlots& in = input_.slots(w);
     results_.emplace_back(rows_->size());
     std::stable_sort(output_.begin(), output_.end(), [&](uint32_t a, uint32_t b) {
       const int c = ComparePartition(call, in, a, b);
@@ -130,7 +109,7 @@ class WindowCursor final : public Cursor {
   }
 
   /// First and one past the last peer of each row.
-  void FindPeers(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows) {
+  void FindPeers(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows) {
     peer_begin_.resize(rows.size());
     peer_end_.resize(rows.size());
     for (size_t begin = 0; begin < rows.size();) {
@@ -144,7 +123,7 @@ class WindowCursor final : public Cursor {
     }
   }
 
-  void Partition(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  void Partition(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                  std::vector<Value>* results) {
     FindPeers(call, in, rows);
     range_start_ = range_end_ = 0;
@@ -188,7 +167,7 @@ class WindowCursor final : public Cursor {
     }
   }
 
-  const Value& Argument(const WindowInputs& in, uint32_t row, uint32_t i) const {
+  const Value& Argument(const WindowSlots& in, uint32_t row, uint32_t i) const {
     return rows_->row(row)[in.args + i];
   }
 
@@ -226,7 +205,7 @@ class WindowCursor final : public Cursor {
                                : larger + (size == 0 ? 0 : (i - edge) / size) + 1);
   }
 
-  Value Shifted(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  Value Shifted(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                 size_t i) {
     const Value offset = call.args.size() > 1 ? Argument(in, rows[i], 1) : Value::Int(1);
     const bool leads = call.function == sql::AggregateFunction::kLead;
@@ -242,7 +221,7 @@ class WindowCursor final : public Cursor {
                          execution_.Conversion(rows_->arena()));
   }
 
-  Value FromFrame(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  Value FromFrame(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                   size_t i) {
     size_t begin = 0, end = 0;
     Frame(call, in, rows, i, &begin, &end);
@@ -257,7 +236,7 @@ class WindowCursor final : public Cursor {
     return Argument(in, rows[begin + n - 1], 0);
   }
 
-  void Aggregates(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  void Aggregates(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                   std::vector<Value>* results) {
     Aggregate aggregate;
     aggregate.kind = call.aggregate;
@@ -296,7 +275,7 @@ class WindowCursor final : public Cursor {
   }
 
   /// The frame of row i: rows [begin, end) of the partition.
-  void Frame(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  void Frame(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
              size_t i, size_t* begin, size_t* end) {
     if (call.frame_source == nullptr) {
       *begin = 0;
@@ -309,7 +288,7 @@ class WindowCursor final : public Cursor {
     *end = Bound(call, in, rows, i, frame.frame_end, call.frame_end_offset, by_rows, false);
   }
 
-  size_t Bound(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  size_t Bound(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                size_t i, const sql::FrameBound& bound, Expression* offset, bool by_rows,
                bool start) {
     using Kind = sql::FrameBoundKind;
@@ -336,7 +315,7 @@ class WindowCursor final : public Cursor {
     return RangeBound(call, in, rows, i, start);
   }
 
-  size_t RangeBound(const WindowCall& call, const WindowInputs& in, std::span<const uint32_t> rows,
+  size_t RangeBound(const WindowCall& call, const WindowSlots& in, std::span<const uint32_t> rows,
                     size_t i, bool start) {
     const Value& key = rows_->row(rows[i])[in.order];
     if (key.is_null()) return start ? peer_begin_[i] : peer_end_[i];
@@ -369,8 +348,8 @@ class WindowCursor final : public Cursor {
   const plan::Window& op_;
   Execution& execution_;
   std::unique_ptr<Cursor> child_;
-  std::unique_ptr<RowStore> rows_;
-  std::vector<WindowInputs> inputs_;
+  WindowInput input_;
+  RowStore* const rows_;  // of its current part
   std::vector<std::vector<Value>> results_;
   Order output_;
   std::vector<size_t> peer_begin_, peer_end_;
