@@ -1,6 +1,9 @@
 #include "core/txn/build_index.h"
 
+#include <algorithm>
 #include <condition_variable>
+#include <deque>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -8,10 +11,12 @@
 #include "core/base/arena.h"
 #include "core/base/blocking.h"
 #include "core/base/check.h"
+#include "core/txn/build_log.h"
+#include "core/txn/catalog_writer.h"
 #include "core/txn/duplicate_text.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merged_cursor.h"
-#include "core/txn/row_values.h"
+#include "core/txn/new_entries.h"
 #include "core/txn/secondary_entry.h"
 #include "core/txn/several_entries.h"
 #include "core/txn/table_store.h"
@@ -53,72 +58,66 @@ Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
   return wait->lsn;
 }
 
+/// Entries on their way to the volume; those of a temporary table are its transaction's.
 class Chunk {
  public:
-  explicit Chunk(TransactionManager& manager) : manager_(manager) {}
+  Chunk(VolumeTransaction& transaction, const catalog::TableDef& table)
+      : transaction_(transaction), table_(table) {}
 
-  void Add(std::string key, std::string value) {
+  void Put(std::string key, std::string_view clustered_key) {
+    std::string value = SecondaryValue(ClusteredSuffix(clustered_key).size());
+    if (table_.temporary) return TableStore(transaction_, table_).Put(key, value);
     bytes_ += key.size() + value.size();
     entries_.emplace_back(std::move(key), std::move(value));
   }
-  bool full() const { return bytes_ >= kChunkBytes; }
+  void Delete(std::string key) {
+    CHECK(!table_.temporary);
+    bytes_ += key.size();
+    entries_.emplace_back(std::move(key), "");
+  }
+  /// These two let go of the transaction's views.
+  void FlushIfFull() {
+    if (bytes_ >= kChunkBytes) Flush();
+  }
   void Flush() {
     if (entries_.empty()) return;
+    transaction_.ReleaseViews();
     storage::CommitRequest request;
     request.mutations.reserve(entries_.size());
     for (const auto& [key, value] : entries_) {
-      request.mutations.push_back({storage::MutationKind::kPut, key, value});
+      const auto kind =
+          value.empty() ? storage::MutationKind::kDelete : storage::MutationKind::kPut;
+      request.mutations.push_back({kind, key, value});
     }
-    last_ = CommitAndWait(manager_, std::move(request));
+    TransactionManager& manager = transaction_.manager();
+    last_ = CommitAndWait(manager, std::move(request));
     entries_.clear();
     bytes_ = 0;
   }
-  Lsn last() const { return last_; }
+  /// The transaction's newest view shows all from here on.
+  void Finish() {
+    Flush();
+    if (last_ == Lsn()) return;
+    transaction_.manager().freshness().NoteAll(last_);
+    transaction_.manager().NoteCommit(last_);
+  }
 
  private:
-  TransactionManager& manager_;
-  std::vector<std::pair<std::string, std::string>> entries_;
+  VolumeTransaction& transaction_;
+  const catalog::TableDef& table_;
+  std::vector<std::pair<std::string, std::string>> entries_;  // without a value: to be deleted
   size_t bytes_ = 0;
   Lsn last_;
 };
 
-/// All columns of a row; those no index needs are left NULL.
-class RowOfKeys {
- public:
-  RowOfKeys(const catalog::TableDef& table, std::span<const uint32_t> indexes) : table_(table) {
-    row_.resize(table.columns.size());
-    wanted_.resize(table.columns.size());
-    for (const uint32_t i : indexes) {
-      for (const catalog::KeyPart& part : table.indexes[i].parts) wanted_[part.column] = true;
-    }
-  }
-  std::span<const types::Value> Decode(storage::ReadView& view, const WriteSet& changes,
-                                       std::string_view stored) {
-    arena_.Reset();
-    const RowDecoder decoder(stored);
-    for (size_t i = 0; i < row_.size(); ++i) {
-      if (!wanted_[i]) continue;
-      row_[i] = DecodeColumn(view, changes, table_, table_.columns[i], decoder, &arena_);
-    }
-    return row_;
-  }
-
- private:
-  const catalog::TableDef& table_;
-  std::vector<types::Value> row_;
-  std::vector<bool> wanted_;
-  Arena arena_;
-};
-
-/// Walks one index of the table from end to end, over rows not older than anything committed. Lets
-/// go of the map now and then.
+/// Walks the keys of the table that begin with a prefix, over rows not older than anything
+/// committed. Lets go of the map now and then.
 class IndexWalk {
  public:
-  IndexWalk(VolumeTransaction& transaction, const catalog::TableDef& table,
-            const catalog::IndexDef& index)
+  IndexWalk(VolumeTransaction& transaction, const catalog::TableDef& table, std::string prefix)
       : transaction_(transaction),
         table_(table),
-        prefix_(IndexPrefix(table.id, index.id)),
+        prefix_(std::move(prefix)),
         changes_(TableStore(transaction, table).changes()),
         view_(&Open()),
         cursor_(*view_, &changes_, kSeeAllStatements, prefix_, PrefixEnd(prefix_)) {}
@@ -174,88 +173,159 @@ class IndexWalk {
   std::string key_;
 };
 
-void AddEntries(VolumeTransaction& transaction, const catalog::TableDef& table,
-                std::span<const uint32_t> indexes) {
-  Chunk chunk(transaction.manager());
-  const TableStore store(transaction, table);
-  RowOfKeys keys(table, indexes);
-  IndexWalk walk(transaction, table, table.indexes[0]);
-  while (walk.Next()) {
-    const std::string_view suffix = ClusteredSuffix(walk.key());
-    const auto row = keys.Decode(walk.view(), walk.changes(), walk.value());
-    for (const uint32_t i : indexes) {
-      const auto add = [&](std::string key) {
-        key.append(suffix);
-        if (table.temporary) {
-          store.Put(key, SecondaryValue(suffix.size()));
-        } else {
-          chunk.Add(std::move(key), SecondaryValue(suffix.size()));
-        }
-      };
-      if (HasSeveralEntries(table, table.indexes[i])) {
-        for (std::string& entry : EntriesOf(table, table.indexes[i], row)) add(std::move(entry));
-        continue;
-      }
-      std::string key;
-      AppendIndexColumns(&key, table, table.indexes[i], row);
-      add(std::move(key));
-    }
-    if (!chunk.full()) continue;
-    transaction.ReleaseViews();
-    chunk.Flush();
+/// The build in one table, or in one store of a partitioned table. Its log is open while it lives.
+class StoreBuild {
+ public:
+  StoreBuild(VolumeTransaction& transaction, NewEntries entries, uint64_t log_bytes_max)
+      : transaction_(transaction),
+        log_(std::make_shared<BuildLog>(std::move(entries), log_bytes_max)),
+        entries_(log_->entries()),
+        table_(entries_.table()) {
+    if (!table_.temporary) transaction_.manager().build_logs().Open(table_.id, log_);
   }
-  if (table.temporary) return;
-  chunk.Flush();
-  transaction.manager().freshness().NoteAll(chunk.last());
-  transaction.manager().NoteCommit(chunk.last());
-}
+  ~StoreBuild() {
+    if (!table_.temporary) transaction_.manager().build_logs().Close(table_.id);
+  }
+  StoreBuild(const StoreBuild&) = delete;
+  StoreBuild& operator=(const StoreBuild&) = delete;
 
-void CheckUnique(VolumeTransaction& transaction, const catalog::TableDef& table, uint32_t ordinal) {
-  const catalog::IndexDef& index = table.indexes[ordinal];
-  RowOfKeys keys(table, std::span(&ordinal, 1));
-  IndexWalk walk(transaction, table, index);
-  std::string previous;
-  while (walk.Next()) {
-    const std::string clustered = ClusteredKeyOf(table, walk.key(), walk.value());
-    const size_t own = walk.key().size() - ClusteredSuffix(clustered).size();
-    const std::string_view value = std::string_view(walk.key()).substr(0, own);
-    const bool repeated = value == previous;
-    previous = value;
-    if (!repeated) continue;
-    std::string_view stored;
-    CHECK(MergedGet(walk.view(), &walk.changes(), kSeeAllStatements, clustered, &stored));
-    const auto row = keys.Decode(walk.view(), walk.changes(), stored);
-    if (HasNullIn(table, index, row)) continue;
-    throw MakeError(ErrorCode::kDupEntry, DuplicateText(table, index, row),
-                    table.name + "." + index.name);
+  void Fill() {
+    Chunk chunk(transaction_, table_);
+    IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, table_.indexes[0].id));
+    while (walk.Next()) {
+      log_->RequireWhole();
+      for (std::string& key :
+           entries_.KeysOf(walk.view(), walk.changes(), walk.key(), walk.value()))
+        chunk.Put(std::move(key), walk.key());
+      chunk.FlushIfFull();
+    }
+    chunk.Finish();
+    for (const uint32_t i : entries_.indexes()) {
+      if (table_.indexes[i].unique()) CheckUnique(table_.indexes[i]);
+    }
   }
+
+  /// When nobody changes rows any more.
+  void CatchUp() {
+    Chunk chunk(transaction_, table_);
+    std::map<std::string, const catalog::IndexDef*> unique_values;
+    for (auto& [clustered_key, outdated] : log_->Take()) {
+      for (std::string& key : CurrentKeys(clustered_key)) {
+        outdated.erase(key);
+        if (const catalog::IndexDef& index = IndexOf(key); index.unique())
+          unique_values.emplace(ValuesOf(key, clustered_key), &index);
+        chunk.Put(std::move(key), clustered_key);
+      }
+      for (const std::string& key : outdated) chunk.Delete(key);
+      chunk.FlushIfFull();
+    }
+    chunk.Finish();
+    for (const auto& [values, index] : unique_values) CheckValues(*index, values);
+  }
+
+  void AddPrefixes(std::vector<std::string>* prefixes) const {
+    for (const uint32_t i : entries_.indexes())
+      prefixes->push_back(IndexPrefix(table_.id, table_.indexes[i].id));
+  }
+
+ private:
+  static std::string_view ValuesOf(std::string_view key, std::string_view clustered_key) {
+    return key.substr(0, key.size() - ClusteredSuffix(clustered_key).size());
+  }
+
+  const catalog::IndexDef& IndexOf(std::string_view key) const {
+    const auto index = std::ranges::find_if(table_.indexes, [&](const catalog::IndexDef& one) {
+      return key.starts_with(IndexPrefix(table_.id, one.id));
+    });
+    CHECK(index != table_.indexes.end());
+    return *index;
+  }
+
+  /// Empty where the row is gone.
+  std::vector<std::string> CurrentKeys(std::string_view clustered_key) {
+    transaction_.CheckInterrupted();
+    transaction_.EndOldReads();
+    storage::ReadView& view = transaction_.NewestView();
+    const WriteSet& changes = transaction_.changes();
+    std::string_view stored;
+    if (!MergedGet(view, &changes, kSeeAllStatements, clustered_key, &stored)) return {};
+    return entries_.KeysOf(view, changes, clustered_key, stored);
+  }
+
+  /// No second entry has these values.
+  void CheckValues(const catalog::IndexDef& index, const std::string& values) {
+    IndexWalk walk(transaction_, table_, values);
+    CHECK(walk.Next());
+    if (walk.Next()) RefuseDuplicate(index, walk, ClusteredKeyOf(table_, walk.key(), walk.value()));
+  }
+
+  /// All entries but those of rows that are in the log.
+  void CheckUnique(const catalog::IndexDef& index) {
+    IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, index.id));
+    std::string previous, previous_row;
+    while (walk.Next()) {
+      std::string row = ClusteredKeyOf(table_, walk.key(), walk.value());
+      const std::string_view values = ValuesOf(walk.key(), row);
+      if (values == previous) {
+        if (log_->Has(row)) continue;
+        if (!log_->Has(previous_row)) RefuseDuplicate(index, walk, row);
+      }
+      previous = values;
+      previous_row = std::move(row);
+    }
+  }
+
+  /// Returns where the row has a NULL in the index.
+  void RefuseDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
+                       std::string_view clustered_key) const {
+    log_->RequireWhole();
+    std::string_view stored;
+    CHECK(MergedGet(walk.view(), &walk.changes(), kSeeAllStatements, clustered_key, &stored));
+    Arena arena;
+    const auto row = entries_.Decode(walk.view(), walk.changes(), stored, &arena);
+    if (HasNullIn(table_, index, row)) return;
+    throw MakeError(ErrorCode::kDupEntry, DuplicateText(table_, index, row),
+                    table_.name + "." + index.name);
+  }
+
+  VolumeTransaction& transaction_;
+  const std::shared_ptr<BuildLog> log_;
+  const NewEntries& entries_;
+  const catalog::TableDef& table_;
+};
+
+/// What a build that failed has committed.
+void DropEntries(TransactionManager& manager, const std::deque<StoreBuild>& builds) {
+  storage::VolumeWriter* writer = manager.writer();
+  if (writer == nullptr) return;
+  std::vector<std::string> prefixes;
+  for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);
+  storage::CommitRequest request;
+  request.dropped_prefixes.assign(prefixes.begin(), prefixes.end());
+  request.txn = manager.NewTransactionId();
+  writer->Commit(request, [](storage::CommitOutcome, Lsn) {});
 }
 
 }  // namespace
 
-void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TableDef& table,
-                       std::span<const uint32_t> indexes) {
+void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+                       std::span<const uint32_t> indexes, const BuildOptions& options) {
   std::vector<uint32_t> stored;
   for (const uint32_t i : indexes) {
-    CHECK(i > 0 && i < table.indexes.size());
-    if (table.indexes[i].has_entries()) stored.push_back(i);
+    if (table->indexes.at(i).has_entries()) stored.push_back(i);
   }
   if (stored.empty()) return;
+  std::deque<StoreBuild> builds;
+  for (const catalog::TablePtr& store : table->stores.empty() ? std::vector{table} : table->stores)
+    builds.emplace_back(transaction, NewEntries(store, stored), options.log_bytes_max);
+  if (table->temporary) return builds.front().Fill();
   try {
-    AddEntries(transaction, table, stored);
-    for (const uint32_t i : stored) {
-      if (table.indexes[i].unique()) CheckUnique(transaction, table, i);
-    }
+    transaction.LetOthersIn(*table, options.lock);
+    for (StoreBuild& build : builds) build.Fill();
+    transaction.ShutOthersOut(*table);
+    for (StoreBuild& build : builds) build.CatchUp();
   } catch (...) {
-    if (table.temporary) throw;
-    storage::CommitRequest request;
-    for (const uint32_t i : stored) {
-      request.dropped_prefixes.push_back(IndexPrefix(table.id, table.indexes[i].id));
-    }
-    if (storage::VolumeWriter* writer = transaction.manager().writer(); writer != nullptr) {
-      request.txn = transaction.manager().NewTransactionId();
-      writer->Commit(request, [](storage::CommitOutcome, Lsn) {});
-    }
+    DropEntries(transaction.manager(), builds);
     throw;
   }
 }

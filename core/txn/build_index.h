@@ -1,24 +1,28 @@
-// Fills new indexes of a table from its rows.
+// Fills new indexes of a table from its rows, while others may read and change them.
 //
-// The caller holds the table's metadata lock exclusively, so no row changes meanwhile. Entries are
-// committed in chunks of their own, ahead of the definition that publishes the index: until then
-// nobody looks under its id, and a build that fails leaves only unreachable keys, which are dropped
-// with a commit of their own. When all entries are there, a unique index is read in order for
-// duplicates (1062).
+//   1. alone    the caller has the table's metadata lock exclusively; a BuildLog is opened
+//   2. beside   the lock is weakened and the rows are walked; others use the old definition
+//   3. alone    the lock is exclusive again; entries of the rows in the log are put right
+//
+// Entries are committed in chunks of their own, ahead of the definition that publishes the index:
+// until then nobody looks under its id, and a build that fails leaves only unreachable keys, which
+// are dropped with a commit of their own.
+//
+// A unique index is read in order at the end of step 2: equal values of two rows that nobody
+// changed are duplicates (1062). The values of the other rows are looked up in step 3.
 #pragma once
 
 #include <cstdint>
 #include <span>
 
-namespace sixfold::catalog {
-struct TableDef;
-}
+#include "core/catalog/definitions.h"
 
 namespace sixfold::txn {
 
 class VolumeTransaction;
+struct BuildOptions;
 
-void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TableDef& table,
-                       std::span<const uint32_t> indexes);
+void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+                       std::span<const uint32_t> indexes, const BuildOptions& options);
 
 }  // namespace sixfold::txn

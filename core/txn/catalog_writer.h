@@ -10,12 +10,22 @@
 
 #include "core/catalog/accounts.h"
 #include "core/catalog/definitions.h"
+#include "core/txn/transaction.h"
 
 namespace sixfold::geometry {
 struct ReferenceSystem;
 }
 
 namespace sixfold::txn {
+
+/// What others may do while indexes are built.
+struct BuildOptions {
+  /// The table's metadata lock meanwhile. kIntendExclusive: they read and change rows; kShared:
+  /// they read.
+  LockMode lock = LockMode::kExclusive;
+  /// For the keys of the rows they change; beyond it the build fails (1799).
+  uint64_t log_bytes_max = 0;
+};
 
 class CatalogWriter {
  public:
@@ -25,7 +35,9 @@ class CatalogWriter {
   /// 1205 after lock_wait_timeout. Taken before the definition is read for a change. With an empty
   /// `table` it is the schema that is locked.
   virtual void LockTable(std::string_view schema, std::string_view table) = 0;
-  /// The same for a routine.
+  /// Keeps others from changing the table's definition, not its rows; 1205 as above.
+  virtual void KeepTable(std::string_view schema, std::string_view table) = 0;
+  /// As LockTable(), for a routine.
   virtual void LockRoutine(std::string_view schema, catalog::RoutineType type,
                            std::string_view name) = 0;
 
@@ -44,8 +56,9 @@ class CatalogWriter {
   /// rows can be written to them first.
   virtual catalog::TablePtr PrepareStores(catalog::TableDef table) = 0;
   /// Fills indexes of `table` (ordinals) from its stored rows; 1062 where a unique one has
-  /// duplicates.
-  virtual void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes) = 0;
+  /// duplicates. The table is this transaction's alone before and, unless it throws, afterwards.
+  virtual void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
+                            const BuildOptions& options) = 0;
   /// Definition and rows; AUTO_INCREMENT state too.
   virtual void DropTable(const catalog::TableDef& table) = 0;
   /// AUTO_INCREMENT continues at `next` (never below what rows hold). Nothing without such a

@@ -295,6 +295,7 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
   }
   if (!request.WantsRecord() || holds_record) return false;
   const bool passes = !IsOfDefinitions(request.prefix);
+  if (!passes && held != LockMode::kNone && request.mode == LockMode::kExclusive) return false;
   for (const Request* ahead : index.waiters) {
     if (ahead == &request) break;
     if (ahead->owner == request.owner || !ahead->WantsRecord()) continue;
@@ -467,13 +468,13 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
   });
 }
 
-void LockTable::ShareRecord(LockOwner& owner, std::string_view key) {
+void LockTable::WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode) {
   std::lock_guard<std::mutex> lock(mutex_);
   IndexLocks& index = IndexOf(IndexPrefixOf(key));
   const auto queue = index.queues.find(key);
   if (queue == index.queues.end()) return;
   for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-    if (l->owner == &owner) l->mode = LockMode::kShared;
+    if (l->owner == &owner) l->mode = mode;
   }
   if (!index.waiters.empty()) GrantWaiters(index);
 }

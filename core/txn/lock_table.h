@@ -13,7 +13,8 @@
 // A next-key request waits for the record locks other owners hold inside its interval: those are
 // rows inserted or deleted and not yet committed. Requests for one record are granted in the order
 // they came, except that an owner passes those who wait for what it has of the record itself: one
-// that has it shared and wants it exclusive goes first, as in InnoDB. Not so for metadata locks.
+// that has it shared and wants it exclusive goes first, as in InnoDB. Of metadata locks only
+// who has one and wants it exclusive passes, and passes all, as in MySQL.
 // Whenever a request starts to wait the graph of who waits for whom is searched; of a cycle the
 // owner with the least weight loses.
 //
@@ -140,8 +141,8 @@ class LockTable {
   LockOutcome LockGap(LockOwner& owner, std::string_view index_prefix, std::string_view low,
                       std::string_view high, LockMode mode, const LockPatience& patience);
 
-  /// What is held exclusively of the record is shared from here on.
-  void ShareRecord(LockOwner& owner, std::string_view key);
+  /// What is held exclusively of the record is held in `mode` from here on.
+  void WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode);
   /// Gives one record lock back (a row that did not match, under READ COMMITTED).
   void UnlockRecord(LockOwner& owner, std::string_view key);
   void ReleaseAll(LockOwner& owner);

@@ -230,7 +230,7 @@ TEST_F(LockTableTest, AnUpgradePassesWhoWaitsForItsOwner) {
 TEST_F(LockTableTest, AnUpgradeOfAMetadataLockBehindAnExclusiveRequestIsADeadlock) {
   const std::string key = IndexPrefix(TableId(0), IndexId(2)) + "k";
   const LockPatience patience{LockWait::kWait, 10'000, nullptr};
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kShared, patience), kGranted);
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendShared, patience), kGranted);
   LockOutcome other = kGranted;
   std::thread waiter([&] {
     other = locks_.LockRecord(b_, key, LockMode::kExclusive, patience);
@@ -238,9 +238,26 @@ TEST_F(LockTableTest, AnUpgradeOfAMetadataLockBehindAnExclusiveRequestIsADeadloc
   });
   WaitUntilWaiting(1);
   a_.set_weight(1);
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, patience), kWaited);
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendExclusive, patience), kWaited);
   waiter.join();
   EXPECT_EQ(other, kDeadlock);
+}
+
+TEST_F(LockTableTest, AWeakenedMetadataLockBecomesExclusiveAheadOfWhoWaits) {
+  const std::string key = IndexPrefix(TableId(0), IndexId(2)) + "k";
+  const LockPatience patience{LockWait::kWait, 10'000, nullptr};
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, patience), kGranted);
+  locks_.WeakenRecord(a_, key, LockMode::kShared);
+  LockOutcome other = kGranted;
+  std::thread waiter([&] {
+    other = locks_.LockRecord(b_, key, LockMode::kIntendExclusive, patience);
+    locks_.ReleaseAll(b_);
+  });
+  WaitUntilWaiting(1);
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, patience), kGranted);
+  locks_.ReleaseAll(a_);
+  waiter.join();
+  EXPECT_EQ(other, kWaited);
 }
 
 TEST_F(LockTableTest, AnInsertOverTheOwnersRecordWaitsForNobodyBehindIt) {

@@ -313,7 +313,7 @@ TEST_F(LongReadTest, AnIndexIsBuiltThoughEveryReadIsOld) {
   def.indexes.push_back(Index("c", catalog::IndexKind::kUnique, {2}));
   table_ = t->catalog_writer().ReplaceTable(*table_, def);
   const uint32_t ordinal = 2;
-  t->catalog_writer().BuildIndexes(table_, std::span(&ordinal, 1));
+  t->catalog_writer().BuildIndexes(table_, std::span(&ordinal, 1), {});
   EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
   t = Begin();
   auto reader = t->NewReader(table_);

@@ -62,9 +62,9 @@ void VolumeTransaction::RequireWritableSchema(std::string_view schema) {
   if (now != nullptr && now->read_only) throw MakeError(ErrorCode::kSchemaReadOnly, schema);
 }
 
-LockOutcome VolumeTransaction::LockMetadata(std::string_view lock_key, LockMode mode,
-                                            WaitFor what) {
-  core_->owner.set_weight(changes_.changes());
+LockOutcome VolumeTransaction::LockMetadata(std::string_view lock_key, LockMode mode, WaitFor what,
+                                            uint64_t extra_weight) {
+  core_->owner.set_weight(changes_.changes() + extra_weight);
   const LockPatience patience{LockWait::kWait,
                               options_.metadata_wait_timeout_ms,
                               options_.killed,
@@ -135,6 +135,17 @@ bool VolumeTransaction::HasForItself(const catalog::TableDef& table) const {
   if (locks != nullptr && locks->HasForItself(table.schema, table.name)) return true;
   return manager_.locks().HoldsRecord(core_->owner, TableLockKey(table.schema, table.name),
                                       LockMode::kExclusive);
+}
+
+void VolumeTransaction::LetOthersIn(const catalog::TableDef& table, LockMode mode) {
+  manager_.locks().WeakenRecord(core_->owner, TableLockKey(table.schema, table.name), mode);
+}
+
+void VolumeTransaction::ShutOthersOut(const catalog::TableDef& table) {
+  constexpr uint64_t kAboveAnyChanges = uint64_t{1} << 62;
+  if (HasForItself(table)) return;
+  LockMetadata(TableLockKey(table.schema, table.name), LockMode::kExclusive,
+               WaitFor::kTableMetadata, kAboveAnyChanges);
 }
 
 bool VolumeTransaction::AsksForTables() const {

@@ -5,6 +5,7 @@
 #include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/txn/build_log.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/prepared_transactions.h"
@@ -33,7 +34,8 @@ TransactionManager::TransactionManager(storage::VolumeReader& reader, Clock& clo
                           WaitApplied(newest, nullptr);
                           return newest;
                         }),
-      prepared_(std::make_unique<PreparedTransactions>(*this)) {}
+      prepared_(std::make_unique<PreparedTransactions>(*this)),
+      build_logs_(std::make_unique<BuildLogs>()) {}
 
 TransactionManager::~TransactionManager() {
   for (const Undecided& commit : undecided_) locks_.ReleaseAll(commit.core->owner);

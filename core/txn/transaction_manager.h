@@ -35,6 +35,7 @@ class Clock;
 
 namespace sixfold::txn {
 
+class BuildLogs;
 class PreparedTransactions;
 class VolumeTransaction;
 struct TransactionCore;
@@ -73,6 +74,7 @@ class TransactionManager {
 
   LockTable& locks() { return locks_; }
   PreparedTransactions& prepared() { return *prepared_; }
+  BuildLogs& build_logs() { return *build_logs_; }
   /// Sessions that hold or await table locks (core/txn/table_locks.h).
   std::atomic<uint32_t>& table_lockers() { return table_lockers_; }
   CatalogCache& catalog() { return catalog_; }
@@ -150,6 +152,7 @@ class TransactionManager {
   };
   std::vector<Undecided> undecided_;  // outcome unknown: locks stay until it is decided
   const std::unique_ptr<PreparedTransactions> prepared_;
+  const std::unique_ptr<BuildLogs> build_logs_;
 };
 
 }  // namespace sixfold::txn

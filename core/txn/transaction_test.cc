@@ -472,7 +472,7 @@ TEST_F(TxnTest, BuildsIndexesFromRows) {
   changed.indexes.push_back(Index("k2", catalog::IndexKind::kUnique, {1}));
   const auto indexed = ddl->catalog_writer().ReplaceTable(*table, changed);
   const uint32_t ordinal = 2;
-  ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1));
+  ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1), {});
   ASSERT_EQ(CommitNow(*ddl), CommitResult::kOk);
   auto t = Begin();
   ScanRequest request;
@@ -497,8 +497,9 @@ TEST_F(TxnTest, AUniqueIndexIsNotBuiltOverDuplicates) {
   changed.indexes.push_back(Index("u", catalog::IndexKind::kUnique, {1}));
   const auto indexed = ddl->catalog_writer().ReplaceTable(*table, changed);
   const uint32_t ordinal = 2;
-  EXPECT_EQ(ErrorOf([&] { ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1)); }),
-            1062);
+  EXPECT_EQ(
+      ErrorOf([&] { ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1), {}); }),
+      1062);
 }
 
 TEST_F(TxnTest, ACoveringIndexAnswersByItself) {

@@ -50,6 +50,10 @@ void VolumeCatalogWriter::LockTable(std::string_view schema, std::string_view ta
   transaction_.LockTableName(schema, table, LockMode::kExclusive);
 }
 
+void VolumeCatalogWriter::KeepTable(std::string_view schema, std::string_view table) {
+  transaction_.LockTableName(schema, table, LockMode::kIntendShared);
+}
+
 void VolumeCatalogWriter::LockRoutine(std::string_view schema, catalog::RoutineType type,
                                       std::string_view name) {
   transaction_.LockSchemaName(schema, LockMode::kIntendExclusive);
@@ -214,12 +218,10 @@ catalog::TablePtr VolumeCatalogWriter::PrepareStores(catalog::TableDef table) {
 }
 
 void VolumeCatalogWriter::BuildIndexes(const catalog::TablePtr& table,
-                                       std::span<const uint32_t> indexes) {
+                                       std::span<const uint32_t> indexes,
+                                       const BuildOptions& options) {
   if (!table->temporary) LockTable(table->schema, table->name);
-  for (const catalog::TablePtr& store : table->stores) {
-    BuildIndexEntries(transaction_, *store, indexes);
-  }
-  if (table->stores.empty()) BuildIndexEntries(transaction_, *table, indexes);
+  BuildIndexEntries(transaction_, table, indexes, options);
 }
 
 void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {

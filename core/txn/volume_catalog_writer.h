@@ -18,6 +18,7 @@ class VolumeCatalogWriter final : public CatalogWriter {
   explicit VolumeCatalogWriter(VolumeTransaction& transaction) : transaction_(transaction) {}
 
   void LockTable(std::string_view schema, std::string_view table) override;
+  void KeepTable(std::string_view schema, std::string_view table) override;
   void LockRoutine(std::string_view schema, catalog::RoutineType type,
                    std::string_view name) override;
   catalog::SchemaPtr CreateSchema(catalog::SchemaDef schema) override;
@@ -27,7 +28,8 @@ class VolumeCatalogWriter final : public CatalogWriter {
   catalog::TablePtr ReplaceTable(const catalog::TableDef& old_table,
                                  catalog::TableDef new_table) override;
   catalog::TablePtr PrepareStores(catalog::TableDef table) override;
-  void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes) override;
+  void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
+                    const BuildOptions& options) override;
   void DropTable(const catalog::TableDef& table) override;
   void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) override;
   uint64_t PeekAutoIncrement(const catalog::TableDef& table) override;

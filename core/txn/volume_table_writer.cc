@@ -4,6 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/base/check.h"
+#include "core/txn/build_log.h"
 #include "core/txn/external_values.h"
 #include "core/txn/foreign_keys.h"
 #include "core/txn/freshness.h"
@@ -24,7 +25,8 @@ VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::Ta
       table_(std::move(table)),
       store_(transaction, *table_),
       cascade_depth_(cascade_depth),
-      row_locks_(!table_->temporary && !transaction.HasForItself(*table_)) {
+      row_locks_(!table_->temporary && !transaction.HasForItself(*table_)),
+      build_log_(row_locks_ ? transaction.manager().build_logs().Find(table_->id) : nullptr) {
   for (const catalog::ColumnDef& column : table_->columns) {
     may_be_external_ |= CanBeExternal(column.type);
     has_arrays_ |= column.elements.has_value();
@@ -84,7 +86,8 @@ bool VolumeTableWriter::LockAndFind(std::string_view key, Lock lock, Find find) 
   }
   note(outcome);
   if (!find()) return false;
-  if (!changes_duplicates_ && outcome == LockOutcome::kGranted) locks.ShareRecord(owner, key);
+  if (!changes_duplicates_ && outcome == LockOutcome::kGranted)
+    locks.WeakenRecord(owner, key, LockMode::kShared);
   return true;
 }
 
@@ -189,6 +192,11 @@ bool VolumeTableWriter::HasDuplicate(std::span<const types::Value> row,
 }
 
 // ---- writing ----
+
+void VolumeTableWriter::NoteForBuild(std::string_view clustered_key) {
+  if (build_log_ != nullptr)
+    build_log_->BeforeChange(store_.LatestView(), store_.changes(), clustered_key);
+}
 
 std::string VolumeTableWriter::EntryKey(const catalog::IndexDef& index,
                                         std::span<const types::Value> row,
@@ -302,6 +310,7 @@ WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* 
   }
   if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {});
 
+  NoteForBuild(key_);
   PutRow(row, key_, {}, {});
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (HasOneEntry(table_->indexes[i])) PutEntry(table_->indexes[i], row, key_);
@@ -337,6 +346,10 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     foreign_keys_->ParentChanges(old_row, new_row, arena);
   }
 
+  if (build_log_ != nullptr && (moved || build_log_->ChangesKeys(*table_, old_row, new_row))) {
+    NoteForBuild(old_key_);
+    if (moved) NoteForBuild(key_);
+  }
   std::string_view old_stored;
   std::string old_copy;
   if (may_be_external_ && StoredRow(old_key_, &old_stored)) {
@@ -367,6 +380,7 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
   old_key_.clear();
   AppendClusteredKey(&old_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
   if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->ParentGoes(row, arena);
+  NoteForBuild(old_key_);
   if (may_be_external_) {
     std::string_view stored;
     if (StoredRow(old_key_, &stored)) DropExternal(std::string(stored), row, {});

@@ -14,6 +14,7 @@
 
 namespace sixfold::txn {
 
+class BuildLog;
 class ForeignKeys;
 class VolumeTransaction;
 
@@ -54,6 +55,8 @@ class VolumeTableWriter final : public TableWriter {
   void LockInsert(std::string_view key);
   /// Its entries in the index, before they are written.
   void LockEntries(const catalog::IndexDef& index, std::span<const types::Value> row);
+  /// The row is about to change, come or go.
+  void NoteForBuild(std::string_view clustered_key);
   void PutRow(std::span<const types::Value> row, std::string_view clustered_key,
               std::string_view old_stored, std::span<const types::Value> old_row);
   void PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
@@ -80,8 +83,9 @@ class VolumeTableWriter final : public TableWriter {
   bool foreign_key_checks_ = true;
   bool parent_checks_ = true;
   bool may_be_external_ = false;
-  bool has_arrays_ = false;  // it has multi-valued keys
-  const bool row_locks_;     // not where the whole table is this transaction's
+  bool has_arrays_ = false;                    // it has multi-valued keys
+  const bool row_locks_;                       // not where the whole table is this transaction's
+  const std::shared_ptr<BuildLog> build_log_;  // null: no index of the table is being built
   std::unique_ptr<ForeignKeys> foreign_keys_;
   std::string key_, old_key_, unique_key_, found_key_, value_;
 };

@@ -228,6 +228,10 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
                               std::string_view name, LockMode mode);
   /// This session holds the table's metadata lock exclusively: its rows need no locks.
   bool HasForItself(const catalog::TableDef& table) const;
+  /// For a long change of a definition: the exclusive lock is one of `mode` in between. Who is in a
+  /// deadlock with the second call loses, however much it has changed. Nothing under LOCK TABLES.
+  void LetOthersIn(const catalog::TableDef& table, LockMode mode);
+  void ShutOthersOut(const catalog::TableDef& table);
   /// Remembers that the statement resolved to this definition.
   void NoteDefinition(const catalog::TablePtr& table);
   /// Gives up every version of definitions it knows: after DDL changed them in this transaction.
@@ -274,7 +278,8 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
 
   void BeforeWait() override { ReleaseViews(); }
   Lsn NewestApplied(Lsn waited) const;
-  LockOutcome LockMetadata(std::string_view lock_key, LockMode mode, WaitFor what);
+  LockOutcome LockMetadata(std::string_view lock_key, LockMode mode, WaitFor what,
+                           uint64_t extra_weight = 0);
   std::unique_ptr<DefinitionHold> Hold(std::string_view lock_key, LockMode mode);
   /// The session's; null where there are none.
   const TableLocks* table_locks() const {

@@ -96,7 +96,7 @@ TEST_F(WordIndexTest, IsBuiltFromRows) {
   changed.indexes.push_back(WordKey());
   const auto indexed = ddl->catalog_writer().ReplaceTable(*table, changed);
   const uint32_t ordinal = 2;
-  ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1));
+  ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1), {});
   Commit(std::move(ddl));
   auto t = Begin();
   EXPECT_EQ(With(*t, indexed, "row"), (Ids{1, 2, 3}));

@@ -542,6 +542,7 @@ enum class ErrorCode : uint16_t {
   kInnodbFtLimit = 1795,
   kInnodbFtWrongDocidColumn = 1797,
   kInnodbFtWrongDocidIndex = 1798,
+  kInnodbOnlineLogTooBig = 1799,
   kUnknownAlterAlgorithm = 1800,
   kUnknownAlterLock = 1801,
   kTableSchemaMismatch = 1808,

@@ -548,6 +548,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kInnodbFtLimit, "ER_INNODB_FT_LIMIT", "HY000", "InnoDB presently supports one FULLTEXT index creation at a time"},
     {ErrorCode::kInnodbFtWrongDocidColumn, "ER_INNODB_FT_WRONG_DOCID_COLUMN", "HY000", "Column '{}' is of wrong type for an InnoDB FULLTEXT index"},
     {ErrorCode::kInnodbFtWrongDocidIndex, "ER_INNODB_FT_WRONG_DOCID_INDEX", "HY000", "Index '{}' is of wrong type for an InnoDB FULLTEXT index"},
+    {ErrorCode::kInnodbOnlineLogTooBig, "ER_INNODB_ONLINE_LOG_TOO_BIG", "HY000", "Creating index '{}' required more than 'innodb_online_alter_log_max_size' bytes of modification log. Please try again."},
     {ErrorCode::kUnknownAlterAlgorithm, "ER_UNKNOWN_ALTER_ALGORITHM", "HY000", "Unknown ALGORITHM '{}'"},
     {ErrorCode::kUnknownAlterLock, "ER_UNKNOWN_ALTER_LOCK", "HY000", "Unknown LOCK type '{}'"},
     {ErrorCode::kTableSchemaMismatch, "ER_TABLE_SCHEMA_MISMATCH", "HY000", "Schema mismatch ({})"},

@@ -159,6 +159,7 @@ class AlterWork {
   bool ChangeColumn(const sql::AlterItem& item);
   void SetInstantDefaults(TableDef* next);
   void CheckAsked(const TableDef& next, AlterWay way) const;
+  txn::BuildOptions AskedOfBuild() const;
   /// Where `work` fails, the transaction takes the change back, but not one of a temporary table.
   template <typename Work, typename Undo>
   void Guarded(const Work& work, const Undo& undo) {
@@ -509,6 +510,14 @@ void AlterWork::CheckAsked(const TableDef& next, AlterWay way) const {
   }
 }
 
+txn::BuildOptions AlterWork::AskedOfBuild() const {
+  if (lock_ == sql::DdlLock::kExclusive) return {txn::LockMode::kExclusive};
+  if (lock_ == sql::DdlLock::kShared || algorithm_ == sql::DdlAlgorithm::kCopy)
+    return {txn::LockMode::kShared};
+  return {txn::LockMode::kIntendExclusive,
+          session_.UnsignedVariable("innodb_online_alter_log_max_size")};
+}
+
 StatementResult AlterWork::Run() {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   TableDef next = draft_.Finish();
@@ -531,7 +540,7 @@ StatementResult AlterWork::Run() {
     const uint64_t requested = next.initial_auto_increment;
     const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
     if (!to_build.empty()) {
-      Guarded([&] { writer.BuildIndexes(replaced, to_build); },
+      Guarded([&] { writer.BuildIndexes(replaced, to_build, AskedOfBuild()); },
               [&] { writer.ReplaceTable(*replaced, *table_); });
     }
     if (sets_counter_) writer.SetAutoIncrement(*replaced, requested);
@@ -577,6 +586,7 @@ StatementResult CreateIndex(SessionContext& session, const sql::CreateIndexState
   RequireTablePrivilege(session, "INDEX", name);
   LockToChange(session, name);
   AlterWork work(session, RequireTable(session, name));
+  work.Ask(tree.algorithm, tree.lock);
   sql::AlterItem item;
   item.action = AlterAction::kAddKey;
   item.key = tree.key;
@@ -590,6 +600,7 @@ StatementResult DropIndex(SessionContext& session, const sql::DropIndexStatement
   RequireTablePrivilege(session, "INDEX", name);
   LockToChange(session, name);
   AlterWork work(session, RequireTable(session, name));
+  work.Ask(tree.algorithm, tree.lock);
   sql::AlterItem item;
   item.action = AlterAction::kDropKey;
   item.old_name = tree.name;

@@ -133,7 +133,13 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
         old_table != nullptr && NamesParent(*old_table, key.parent_schema, key.parent_table);
     if (!known) session.RequirePrivilege("REFERENCES", key.parent_schema, key.parent_table, "");
     if (checks) CheckAgainstParent(new_table, key, *parent);
-    SetReference(session, new_table, key.parent_schema, key.parent_table, true);
+    const std::pair child{new_table.schema, new_table.name};
+    if (known && std::ranges::count(parent->referenced_by, child) > 0) {
+      // Nothing of the parent changes: its rows stay open to others.
+      session.transaction().catalog_writer().KeepTable(key.parent_schema, key.parent_table);
+    } else {
+      SetReference(session, new_table, key.parent_schema, key.parent_table, true);
+    }
   }
   if (old_table == nullptr) return;
   for (const ForeignKeyDef& key : old_table->foreign_keys) {
