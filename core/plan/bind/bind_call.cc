@@ -114,7 +114,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   if (call.names_arguments) {
     Raise(kErNamedStoredArguments, function->schema + "." + function->name);
   }
-  function->called_as = view_depth_ == 0 && call.span.end <= text_.size()
+  function->called_as = !InView() && call.span.end <= text_.size()
                             ? text_.substr(call.span.begin, call.span.end - call.span.begin)
                             : call.written_name;
   if (function->parameters.size() != call.arguments.size()) {
@@ -311,7 +311,7 @@ Expression* Binder::BindCast(const sql::Cast& cast) {
   }
   Expression* bound = CallDef(def, {operand}, &type);
   auto* call = dynamic_cast<FunctionCall*>(bound);
-  const bool is_written = view_depth_ == 0 && cast.span.end <= text_.size();
+  const bool is_written = !InView() && cast.span.end <= text_.size();
   if (call != nullptr && is_written && type.id == types::TypeId::kDecimal) {
     call->set_state(std::make_unique<WrittenCall>(
         text_.substr(cast.span.begin, cast.span.end - cast.span.begin)));

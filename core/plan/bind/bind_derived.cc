@@ -97,11 +97,11 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
 void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope,
                       JoinNest* nest) {
   RequireColumns("SELECT", view->schema, view->name);
-  UseView(*view, view_depth_ > 0 ? "" : alias);
+  UseView(*view, InView() ? "" : alias);
   const std::string_view text = arena()->Copy(view->select_text);
   sql::QueryExpression* query = sql::ParseQuery(text, {}, arena());
   const uint32_t with_definer = view->security_invoker ? 0 : 1;
-  if (view_depth_ == 0) {
+  if (!InView()) {
     named_view_ = view.get();
     named_view_alias_ = arena()->Copy(alias);
   }
@@ -109,7 +109,6 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   if (std::ranges::count(open_views_, name) > 0)
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
-  view_depth_++;
   definer_depth_ += with_definer;
   try {
     const bool merged =
@@ -141,10 +140,9 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     }
     throw;
   }
-  view_depth_--;
   open_views_.pop_back();
   definer_depth_ -= with_definer;
-  if (view_depth_ == 0) named_view_ = nullptr;
+  if (!InView()) named_view_ = nullptr;
 }
 
 bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,

@@ -82,8 +82,7 @@ catalog::TablePtr Binder::FindTable(std::string_view schema, std::string_view ta
   txn::Transaction& transaction = session_.transaction();
   txn::CatalogView& catalog = transaction.catalog();
   auto find = [&] {
-    return view_depth_ > 0 ? catalog.FindPermanentTable(schema, table)
-                           : catalog.FindTable(schema, table);
+    return InView() ? catalog.FindPermanentTable(schema, table) : catalog.FindTable(schema, table);
   };
   if (!transaction.AsksForTables()) return find();
   const bool is_table =
@@ -108,7 +107,7 @@ TableRef* Binder::AddBaseTable(QueryBlock* block, Scope* scope, const sql::Table
   std::string schema(name.schema.empty() ? std::string_view(session_.current_schema())
                                          : name.schema);
   if (schema.empty()) Raise(kErNoDatabase);
-  const std::string_view called = view_depth_ > 0 ? "" : alias.empty() ? name.table : alias;
+  const std::string_view called = InView() ? "" : alias.empty() ? name.table : alias;
   catalog::TablePtr table = FindTable(schema, name.table, called);
   const VirtualTable* virtual_table = nullptr;
   if (table == nullptr) {
@@ -163,11 +162,10 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   const std::string schema(base.name.schema.empty() ? std::string_view(session_.current_schema())
                                                     : base.name.schema);
   if (schema.empty()) Raise(kErNoDatabase);
-  if (resolved != nullptr && view_depth_ == 0) resolved->AddTable(base, arena()->Copy(schema));
+  if (resolved != nullptr && !InView()) resolved->AddTable(base, arena()->Copy(schema));
   txn::CatalogView& catalog = session_.transaction().catalog();
-  const catalog::TablePtr known = view_depth_ > 0
-                                      ? catalog.FindPermanentTable(schema, base.name.table)
-                                      : catalog.FindTable(schema, base.name.table);
+  const catalog::TablePtr known = InView() ? catalog.FindPermanentTable(schema, base.name.table)
+                                           : catalog.FindTable(schema, base.name.table);
   if (known == nullptr) {
     catalog::ViewPtr view = catalog.FindView(schema, base.name.table);
     if (view == nullptr) view = session_.virtual_tables().FindView(schema, base.name.table);

@@ -10,7 +10,7 @@ namespace sixfold::plan {
 std::vector<FromColumn> Binder::ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope) {
   std::vector<FromColumn> columns =
       wildcard.table.empty() ? scope.columns : ColumnsOfTable(wildcard, scope);
-  if (resolved != nullptr && view_depth_ == 0) resolved->AddWildcard(wildcard, columns);
+  if (resolved != nullptr && !InView()) resolved->AddWildcard(wildcard, columns);
   for (const FromColumn& column : columns) ReadColumn(column, true);
   return columns;
 }
@@ -124,7 +124,7 @@ void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<Fro
     merged.push_back(keep_right ? right[r] : left[l]);
   }
   scope_ = saved;
-  if (resolved != nullptr && view_depth_ == 0) resolved->AddJoin(join, equal);
+  if (resolved != nullptr && !InView()) resolved->AddJoin(join, equal);
   // The order of a RIGHT JOIN's columns is that of the LEFT JOIN it stands for only in the common
   // ones.
   if (join.natural) {

@@ -200,7 +200,7 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
 /// Within an expression of ORDER BY a view's text has the column of the item that is meant.
 void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name,
                             const SelectAlias& alias) {
-  if (resolved == nullptr || view_depth_ != 0 || alias.is_explicit) return;
+  if (resolved == nullptr || InView() || alias.is_explicit) return;
   FromColumn storage;
   const FromColumn* column = &alias.column;
   if (alias.expression != nullptr) {
@@ -240,7 +240,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     const bool groups_only = here && clause_ == Clause::kHaving && !inside_aggregate_ &&
                              !trusted_ && binding_alias_ == 0;
     if (column != nullptr && (!groups_only || HavingSees(*scope, *column))) {
-      if (resolved != nullptr && view_depth_ == 0) resolved->AddColumn(name, *column);
+      if (resolved != nullptr && !InView()) resolved->AddColumn(name, *column);
       return BindFromColumn(*column);
     }
     if (aliases && !alias_first &&

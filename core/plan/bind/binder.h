@@ -165,6 +165,7 @@ class Binder {
                   Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query);
 
  private:
+  bool InView() const { return !open_views_.empty(); }
   /// Of a table's definition: neither the session's sql_mode nor its privileges count.
   Expression* BindDefined(const sql::Expression& tree, Scope* scope, Clause clause);
 
@@ -356,7 +357,6 @@ class Binder {
   bool within_and_ = false;
   bool aliases_visible_ = false;
   uint32_t binding_alias_ = 0;
-  uint32_t view_depth_ = 0;
   std::vector<std::pair<std::string, std::string>> open_views_;  // whose bodies are being bound
   const catalog::ViewDef* named_view_ = nullptr;                 // the outermost one
   std::string_view named_view_alias_;

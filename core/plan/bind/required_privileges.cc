@@ -7,7 +7,7 @@ namespace sixfold::plan {
 
 bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) const {
   if (definer_depth_ > 0) return false;
-  if (view_depth_ > 0) return true;
+  if (InView()) return true;
   // A temporary table is its session's own.
   const catalog::TablePtr found = session_.transaction().catalog().FindTable(schema, table);
   return found == nullptr || !found->temporary;
