@@ -5,6 +5,7 @@
 #include "core/base/arena.h"
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/catalog/type_builder.h"
 #include "core/exec/ddl.h"
 #include "core/exec/handler.h"
 #include "core/exec/statement.h"
@@ -36,6 +37,18 @@ namespace sixfold::server {
 namespace {
 
 using sql::Statement;
+
+/// After a statement that may have dropped it, or changed its collation.
+void FollowCurrentSchema(Session& session, const sql::Statement* done) {
+  const std::string& current = session.current_schema();
+  const auto* drop = sql::TryAs<sql::DropDatabaseStatement>(done);
+  if (drop != nullptr && drop->name == current) return session.set_schema("", nullptr);
+  const auto* alter = sql::TryAs<sql::AlterDatabaseStatement>(done);
+  if (alter == nullptr || (!alter->name.empty() && alter->name != current)) return;
+  const sql::DatabaseOptions& options = alter->options;
+  session.set_schema(current,
+                     catalog::ResolveCollation(options.charset, options.collation, nullptr));
+}
 
 }  // namespace
 
@@ -423,8 +436,7 @@ exec::StatementResult StatementRunner::RunDdl(const Request& request, exec::Resu
     locked.Committed();
     change_lock_.reset();
   }
-  const auto* drop = sql::TryAs<sql::DropDatabaseStatement>(request.tree);
-  if (drop != nullptr && drop->name == session_.current_schema()) session_.set_schema("", nullptr);
+  FollowCurrentSchema(session_, request.tree);
   return result;
 }
 

@@ -524,8 +524,7 @@ Statement* Parser::ParseAlter() {
 Statement* Parser::ParseAlterDatabase() {
   AlterDatabaseStatement* alter = New<AlterDatabaseStatement>();
   Advance();
-  const bool option_word = Is(K::kCharset) || Is(K::kEncryption);
-  if (IsIdentifier() && !(option_word && !PeekIs(1, K::kCharset))) alter->name = Identifier();
+  if (IsIdentifier()) alter->name = Identifier();
   if (AtEnd()) SyntaxError();
   alter->options = ParseDatabaseOptions();
   return Finish(alter);

@@ -38,6 +38,7 @@ Expression* Parser::ParameterOr(Literal* literal) {
 
 // 'a' 'b' is one string.
 Literal* Parser::ParseStringLiteral() {
+  if (!Is(T::kString) && !Is(T::kNationalString)) SyntaxError();
   Literal* literal = New<Literal>();
   literal->type = LiteralType::kString;
   if (Is(T::kNationalString)) {
