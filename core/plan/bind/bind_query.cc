@@ -73,6 +73,17 @@ bool RefersTo(const sql::TableReference& from, std::string_view name) {
   return false;
 }
 
+/// The coercibility of texts whose collations are equally strong.
+constexpr uint8_t kNoCollationWins = 1;
+
+/// Asked of a whole chain of set operations: a COLLATE in a later query may still decide.
+void RequireCollations(const BoundQuery& query) {
+  for (const OutputColumn& column : query.columns) {
+    if (column.coercibility == kNoCollationWins)
+      throw MakeError(ErrorCode::kCantAggregateNcollations, "UNION");
+  }
+}
+
 }  // namespace
 
 void SetRole(BoundQuery* query, std::string_view role) {
@@ -111,6 +122,7 @@ std::shared_ptr<BoundQuery> Binder::BindQuery(const sql::QueryExpression& query,
     open_queries_.pop_back();
     WrapQuery(std::move(inner), query, parent, level, bound.get());
   }
+  if (query.body->kind == sql::QueryBody::Kind::kSetOperation) RequireCollations(*bound);
   open_queries_.pop_back();
   return bound;
 }
@@ -146,8 +158,9 @@ void Binder::BindBody(const sql::QueryBody& body, const sql::QueryExpression* ow
 }
 
 /// Texts agree on a collation as those of COALESCE do; 1267 where one would lose characters.
-types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColumn& right) {
-  constexpr uint8_t kNoneIsStronger = 1;
+types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColumn& right,
+                                      uint8_t* coercibility) {
+  *coercibility = std::min(left.coercibility, right.coercibility);
   types::DataType type = UnionType(left.type, right.type);
   const bool alike = left.type.collation != nullptr && left.type.collation == right.type.collation;
   if (alike || !type.IsString() || type.collation->IsBinary()) return type;
@@ -164,8 +177,8 @@ types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColu
   context.memory = &memory_;
   either.bind(call, context);
   const types::Collation* agreed = call.type().collation;
-  if (agreed != nullptr && !agreed->IsBinary() && call.coercibility() != kNoneIsStronger)
-    type.collation = agreed;
+  if (agreed != nullptr && !agreed->IsBinary()) type.collation = agreed;
+  if (call.coercibility() == kNoCollationWins) *coercibility = kNoCollationWins;
   return type;
 }
 
@@ -185,8 +198,8 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   query->columns = sides[0].columns;
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
-    types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c]));
     OutputColumn& column = query->columns[c];
+    types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c], &column.coercibility));
     ResultColumn info;
     info.name = info.original_name = column.info.name;
     info.type = types.back();
@@ -194,7 +207,6 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
     column.type = types.back();
     column.info = info;
     column.constant = nullptr;
-    column.coercibility = std::min(column.coercibility, sides[1].columns[c].coercibility);
   }
   auto types_of = [](const BoundQuery& side) {
     std::vector<types::DataType> result;

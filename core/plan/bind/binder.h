@@ -310,7 +310,8 @@ class Binder {
   void ApplyLocks(const sql::List<sql::LockingClause>& locking, const Scope& scope);
   void BindBody(const sql::QueryBody& body, const sql::QueryExpression* owner, Scope* parent,
                 uint32_t level, const CteEntry* ctes, BoundQuery* query);
-  types::DataType SetColumnType(const OutputColumn& left, const OutputColumn& right);
+  types::DataType SetColumnType(const OutputColumn& left, const OutputColumn& right,
+                                uint8_t* coercibility);
   void BindSetOperation(const sql::SetOperation& operation, Scope* parent, uint32_t level,
                         const CteEntry* ctes, BoundQuery* query);
   void BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t level,
