@@ -80,7 +80,7 @@ struct Store {
                                   Text().substr(0, kShownValueBytes), column, diagnostics().row()));
   }
   void ReportTooLong() const {
-    if (!context.IsStrict() && !context.bends) return ReportTruncated();
+    if (context.ignore || (!context.IsStrict() && !context.bends)) return ReportTruncated();
     Report(ErrorCode::kDataTooLong,
            FormatError(ErrorCode::kDataTooLong, column, diagnostics().row()));
   }

@@ -97,7 +97,8 @@ void BindWeightString(FunctionCall& call, BindContext&) {
   if (bytes >= 0) return BindBinary(call, static_cast<uint64_t>(bytes));
   if (as_binary && length >= 0) return BindBinary(call, static_cast<uint64_t>(length));
   // MySQL's estimate: each byte may be a character, and CHAR(n) shortens nothing.
-  BindBinary(call, std::max(ArgBytes(call, 0) * WeightCollation(call).WeightBytes(), kShortest));
+  const uint64_t chars = std::max<uint64_t>(ArgBytes(call, 0), std::max<int64_t>(length, 0));
+  BindBinary(call, std::max(chars * WeightCollation(call).WeightBytes(), kShortest));
 }
 
 // Dates and times by the number their order is that of.

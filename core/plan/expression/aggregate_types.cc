@@ -120,6 +120,8 @@ types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> a
     case AggregateKind::kFirst: {
       DataType type = args[0]->type();
       type.nullable = true;
+      if (type.zerofill && type.IsInteger()) type.length = 0;
+      type.zerofill = false;
       return type;
     }
     case AggregateKind::kStdPop:
