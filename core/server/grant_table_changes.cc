@@ -79,7 +79,7 @@ bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
     query.append(" WHERE ").append(request.text.substr(span.begin, span.end - span.begin));
   }
   CollectingSink rows;
-  runner.RunInternal(std::move(query), rows);
+  runner.RunInternal(query, rows);
   for (const std::vector<types::Value>& row : rows.rows()) {
     const std::string_view account = row[0].bytes(), object = row[1].bytes();
     if (object.empty()) {

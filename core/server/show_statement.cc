@@ -59,19 +59,13 @@ class ShowQuery {
   exec::StatementResult Run(const std::string& body, std::string_view like_column,
                             std::string_view order = {}) {
     std::string sql = fmt::format("SELECT * FROM ({}) AS `SHOW`", body);
-    std::span<const plan::Parameter> parameters;
     if (show_.like != nullptr) {
       const ConstantValue pattern = EvaluateConstant(context_.runner, *show_.like, context_.text);
       sql +=
           fmt::format(" WHERE {} LIKE {}", QuotedName(like_column), QuotedText(pattern.AsText()));
-    } else if (show_.where != nullptr) {
-      const auto& span = show_.where->span;
-      parameters = context_.runner.parameters();
-      sql += " WHERE ";
-      sql += context_.text.substr(span.begin, span.end - span.begin);
     }
     if (!order.empty()) sql += fmt::format(" ORDER BY {}", order);
-    return context_.runner.RunInternal(std::move(sql), context_.sink, parameters);
+    return context_.runner.RunInternal(sql, context_.sink, show_.where);
   }
 
  private:

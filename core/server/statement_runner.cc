@@ -447,16 +447,24 @@ void StatementRunner::LockForChange() {
   change_lock_->ForChange(session_.MetadataPatience());
 }
 
-exec::StatementResult StatementRunner::RunInternal(std::string sql, exec::ResultSink& sink,
-                                                   std::span<const plan::Parameter> parameters) {
+exec::StatementResult StatementRunner::RunInternal(const std::string& sql, exec::ResultSink& sink,
+                                                   sql::Expression* where) {
   Arena arena;
-  const sql::ParseResult parsed =
-      sql::Parse(sql, {.allow_parameters = !parameters.empty()}, &arena);
+  const sql::ParseResult parsed = sql::Parse(sql, {}, &arena);
   CHECK(parsed.statement != nullptr && parsed.is_last);
+  std::span<const plan::Parameter> parameters;
+  std::string_view text = sql;
+  if (where != nullptr) {
+    sql::QueryBody* body = static_cast<sql::SelectStatement*>(parsed.statement)->query->body;
+    CHECK(body->kind == sql::QueryBody::Kind::kSpecification);
+    static_cast<sql::QuerySpecification*>(body)->where = where;
+    parameters = parameters_;
+    text = {};  // the tree is of two texts: messages quote neither
+  }
   bool commit = false;
   exec::StatementResult result = InTransaction(
       [&] {
-        const auto prepared = exec::Prepare(session_, *parsed.statement, sql);
+        const auto prepared = exec::Prepare(session_, *parsed.statement, text);
         return prepared->Execute(session_, parameters, sink);
       },
       &commit);

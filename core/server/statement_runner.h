@@ -32,6 +32,7 @@ class InstanceLock;
 }
 namespace sixfold::sql {
 struct ExecuteStatement;
+struct Expression;
 struct QueryExpression;
 struct Statement;
 }  // namespace sixfold::sql
@@ -114,9 +115,11 @@ class StatementRunner {
   void ReplyError(const SqlError& error);
   /// An OK without rows, with what the session has changed.
   void ReplyOk(uint64_t affected = 0, uint64_t insert_id = 0, std::string_view info = {});
-  /// Parses and runs one query of the server's own (SHOW), its rows to the sink.
-  exec::StatementResult RunInternal(std::string sql, exec::ResultSink& sink,
-                                    std::span<const plan::Parameter> parameters = {});
+  /// Parses and runs one query of the server's own (SHOW), its rows to the sink. `where`: a
+  /// condition of the running statement, with its parameters and variables, that becomes the WHERE
+  /// of the query.
+  exec::StatementResult RunInternal(const std::string& sql, exec::ResultSink& sink,
+                                    sql::Expression* where = nullptr);
 
   Server& server() { return server_; }
   Connection& connection() { return connection_; }

@@ -9,15 +9,8 @@ void Parser::ParseShowFilter(ShowStatement* show) {
     if (!Is(T::kString)) SyntaxError();
     show->like = ParseStringLiteral();
   } else if (Accept(K::kWhere)) {
-    ParseShowCondition(show);
+    show->where = ParseExpr();
   }
-}
-
-// Its text becomes part of a query, so its span has the parentheses around it.
-void Parser::ParseShowCondition(ShowStatement* show) {
-  const uint32_t begin = token_.begin;
-  show->where = ParseExpr();
-  show->where->span = {begin, previous_end_};
 }
 
 // [FROM | IN db]
@@ -137,7 +130,7 @@ bool Parser::ParseShowPlain(ShowStatement* show) {
       show->show = S::kIndex;
       Advance();
       ParseShowTable(show);
-      if (Accept(K::kWhere)) ParseShowCondition(show);
+      if (Accept(K::kWhere)) show->where = ParseExpr();
       return true;
     case K::kVolume:
       Advance();

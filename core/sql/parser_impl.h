@@ -403,7 +403,6 @@ class Parser {
   bool ParseShowNamed(ShowStatement* show);
   void ParseShowCreate(ShowStatement* show);
   void ParseShowFilter(ShowStatement* show);
-  void ParseShowCondition(ShowStatement* show);
   void ParseShowTable(ShowStatement* show);
   void ParseShowSchema(ShowStatement* show);
   Statement* ParseDescribe();
