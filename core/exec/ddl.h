@@ -48,16 +48,23 @@ StatementResult ExecuteAccountStatement(SessionContext& session, const sql::Stat
 /// The global variable mandatory_roles, taken apart: "`r1`@`%`, r2".
 std::vector<std::pair<std::string, std::string>> ParseRoleNames(std::string_view text);
 
-/// Text as SHOW CREATE … prints it. Names that can stand bare do unless `always_quoted`.
+/// What of a session decides how SHOW CREATE … prints.
+struct ShowStyle {
+  uint64_t sql_mode = 0;
+  bool always_quoted = true;  // else names that can stand bare do
+};
+
+/// Text as SHOW CREATE … prints it.
 std::string ShowCreateTable(const catalog::TableDef& table, uint64_t next_auto_increment,
-                            uint64_t sql_mode, bool always_quoted);
+                            ShowStyle style);
 /// As MySQL shows it to a session whose current database is `current_schema`: without the names of
 /// that database where the view and all it reads are in it.
-std::string ShowCreateView(const catalog::ViewDef& view, std::string_view current_schema);
+std::string ShowCreateView(const catalog::ViewDef& view, std::string_view current_schema,
+                           ShowStyle style);
 std::string ShowCreateTrigger(const catalog::TableDef& table, const catalog::TriggerDef& trigger);
 std::string ShowCreateEvent(const catalog::EventDef& event);
 /// As information_schema.VIEWS says it.
 bool IsUpdatableView(const catalog::ViewDef& view, txn::CatalogView& catalog);
-std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exists);
+std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exists, ShowStyle style);
 
 }  // namespace sixfold::exec

@@ -20,6 +20,7 @@
 #include "core/server/variable_ids.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/server/with_catalog.h"
+#include "core/sql/printer.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
 #include "core/txn/missing_table.h"
@@ -41,13 +42,8 @@ using sql::ShowStatement;
 /// By its bytes: names may have letters that the client's character sets have not.
 std::string QuotedText(std::string_view text) { return "_utf8mb4 x'" + ToHex(text) + "'"; }
 
-std::string QuotedName(std::string_view name) {
-  std::string out = "`";
-  for (char c : name) {
-    if (c == '`') out += '`';
-    out += c;
-  }
-  return out + "`";
+exec::ShowStyle StyleOf(Session& session) {
+  return {session.sql_mode(), session.UnsignedVariable("sql_quote_show_create") != 0};
 }
 
 /// SHOW as a query: `body` gives the columns; LIKE compares its first column, WHERE may name any.
@@ -61,8 +57,8 @@ class ShowQuery {
     std::string sql = fmt::format("SELECT * FROM ({}) AS `SHOW`", body);
     if (show_.like != nullptr) {
       const ConstantValue pattern = EvaluateConstant(context_.runner, *show_.like, context_.text);
-      sql +=
-          fmt::format(" WHERE {} LIKE {}", QuotedName(like_column), QuotedText(pattern.AsText()));
+      sql += fmt::format(" WHERE {} LIKE {}", sql::PrintIdentifier(like_column),
+                         QuotedText(pattern.AsText()));
     }
     if (!order.empty()) sql += fmt::format(" ORDER BY {}", order);
     return context_.runner.RunInternal(sql, context_.sink, show_.where);
@@ -136,8 +132,8 @@ exec::StatementResult ShowTables(StatementContext& context, const ShowStatement&
   return ShowQuery(context, show)
       .Run(fmt::format("SELECT TABLE_NAME AS {}{} FROM information_schema.TABLES WHERE "
                        "TABLE_SCHEMA = {}",
-                       QuotedName(column), type, QuotedText(schema)),
-           column, QuotedName(column));
+                       sql::PrintIdentifier(column), type, QuotedText(schema)),
+           column, sql::PrintIdentifier(column));
 }
 
 exec::StatementResult ShowTableStatus(StatementContext& context, const ShowStatement& show) {
@@ -281,14 +277,12 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context, const Sho
         definition->AutoIncrementColumn() < 0 || IsVirtualSchema(schema)
             ? 0
             : context.server.instance().transactions()->NextAutoIncrement(*definition);
-    const std::string text =
-        exec::ShowCreateTable(*definition, next, session.sql_mode(),
-                              session.UnsignedVariable("sql_quote_show_create") != 0);
+    const std::string text = exec::ShowCreateTable(*definition, next, StyleOf(session));
     ResultRows rows(context.sink, {{"Table", 64}, DefinitionColumn("Create Table", text)});
     rows.Add({table, text});
     return rows.Finish();
   }
-  const std::string text = exec::ShowCreateView(*view, session.current_schema());
+  const std::string text = exec::ShowCreateView(*view, session.current_schema(), StyleOf(session));
   ResultRows rows(context.sink, {{"View", 64},
                                  DefinitionColumn("Create View", text),
                                  {"character_set_client", 32},
@@ -311,7 +305,7 @@ exec::StatementResult ShowCreateDatabase(StatementContext& context, const ShowSt
   if (!context.server.accounts().SeesSchema(session, name))
     throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), name);
   if (schema == nullptr) throw MakeError(ErrorCode::kBadDbError, name);
-  rows.Add({name, exec::ShowCreateSchema(*schema, show.if_not_exists)});
+  rows.Add({name, exec::ShowCreateSchema(*schema, show.if_not_exists, StyleOf(session))});
   return rows.Finish();
 }
 
@@ -438,8 +432,8 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
     case ShowKind::kDatabases: {
       const std::string column = HeadingWithPattern(context, show, "Database");
       return query.Run(fmt::format("SELECT SCHEMA_NAME AS {} FROM information_schema.SCHEMATA",
-                                   QuotedName(column)),
-                       column, QuotedName(column));
+                                   sql::PrintIdentifier(column)),
+                       column, sql::PrintIdentifier(column));
     }
     case ShowKind::kTables:
       return ShowTables(context, show);

@@ -93,13 +93,23 @@ std::string_view IntervalUnitName(IntervalUnit unit) {
   return kUnitNames[static_cast<size_t>(unit)];
 }
 
-void AppendIdentifier(std::string* out, std::string_view name) {
-  out->push_back('`');
+void AppendIdentifier(std::string* out, std::string_view name, NameQuoting quoting) {
+  if (!quoting.always && !NeedsQuotes(name)) {
+    out->append(name);
+    return;
+  }
+  out->push_back(quoting.mark);
   for (const char c : name) {
-    if (c == '`') out->push_back('`');
+    if (c == quoting.mark) out->push_back(c);
     out->push_back(c);
   }
-  out->push_back('`');
+  out->push_back(quoting.mark);
+}
+
+std::string PrintIdentifier(std::string_view name, NameQuoting quoting) {
+  std::string text;
+  AppendIdentifier(&text, name, quoting);
+  return text;
 }
 
 bool NeedsQuotes(std::string_view name) {

@@ -49,6 +49,14 @@ class PrintNames {
   virtual std::string_view Item(const SelectItem& item) const { return item.name; }
 };
 
+/// How names are written.
+struct NameQuoting {
+  char mark = '`';
+  bool always = true;  // else only where NeedsQuotes()
+
+  bool operator==(const NameQuoting&) const = default;
+};
+
 struct PrintOptions {
   const PrintNames* names = nullptr;
   /// Printed before every plain string: _utf8mb4'x', as in DEFAULT (…), CHECK and generated
@@ -57,6 +65,7 @@ struct PrintOptions {
   /// Of CAST(… AS CHAR) that names none: what it was when the text was stored, whoever runs it.
   /// Empty: printed as written.
   std::string_view cast_charset;
+  NameQuoting quoting;
 };
 
 std::string PrintExpression(const Expression& expression, const PrintOptions& options = {});
@@ -69,7 +78,8 @@ std::string PrintKeyDefinition(const KeyDefinition& key, const PrintOptions& opt
 std::string PrintPartitioning(const PartitionClause& clause, const PrintOptions& options = {});
 
 /// `name`
-void AppendIdentifier(std::string* out, std::string_view name);
+void AppendIdentifier(std::string* out, std::string_view name, NameQuoting quoting = {});
+std::string PrintIdentifier(std::string_view name, NameQuoting quoting = {});
 /// Whether a name would not be read as one without backticks: a keyword, digits alone, other signs.
 bool NeedsQuotes(std::string_view name);
 /// 'text', with what needs it escaped.

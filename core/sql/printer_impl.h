@@ -40,7 +40,7 @@ class Printer {
 
  private:
   void Text(std::string_view text) { out_.append(text); }
-  void Name(std::string_view name) { AppendIdentifier(&out_, name); }
+  void Name(std::string_view name) { AppendIdentifier(&out_, name, options_.quoting); }
   void Quoted(std::string_view text) { AppendString(&out_, text); }
   void Number(int64_t number) { out_.append(std::to_string(number)); }
   void Name(const TableName& name);

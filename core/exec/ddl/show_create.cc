@@ -21,15 +21,17 @@ using catalog::ReferentialAction;
 using catalog::TableDef;
 using types::TypeId;
 
+sql::NameQuoting QuotingOf(ShowStyle style) {
+  return {(style.sql_mode & types::kSqlModeAnsiQuotes) != 0 ? '"' : '`', style.always_quoted};
+}
+
+/// Other databases know nothing of MySQL's options.
+bool IsForOthers(ShowStyle style) { return (style.sql_mode & types::kSqlModeAnsi) != 0; }
+
 class TableText {
  public:
-  TableText(const TableDef& table, uint64_t next_auto_increment, uint64_t sql_mode,
-            bool always_quoted)
-      : table_(table),
-        next_auto_increment_(next_auto_increment),
-        always_quoted_(always_quoted),
-        is_ansi_((sql_mode & types::kSqlModeAnsi) != 0),
-        quote_(sql_mode & types::kSqlModeAnsiQuotes ? '"' : '`') {}
+  TableText(const TableDef& table, uint64_t next_auto_increment, ShowStyle style)
+      : table_(table), next_auto_increment_(next_auto_increment), style_(style) {}
 
   std::string Print() {
     out_ = table_.temporary ? "CREATE TEMPORARY TABLE " : "CREATE TABLE ";
@@ -45,7 +47,7 @@ class TableText {
     for (const auto& foreign_key : table_.foreign_keys) Item([&] { ForeignKey(foreign_key); });
     for (const auto& check : table_.checks) Item([&] { Check(check); });
     out_ += "\n)";
-    if (!is_ansi_) Options();
+    if (!IsForOthers(style_)) Options();
     if (table_.partitioning.active()) {
       out_ += "\n" + PartitioningText(table_);
     } else if (!table_.partition_text.empty()) {
@@ -63,17 +65,14 @@ class TableText {
     body();
   }
 
-  void Name(std::string_view name) {
-    if (!always_quoted_ && !sql::NeedsQuotes(name)) {
-      out_ += name;
-      return;
-    }
-    out_ += quote_;
-    for (const char c : name) {
-      if (c == quote_) out_ += c;
-      out_ += c;
-    }
-    out_ += quote_;
+  void Name(std::string_view name) { sql::AppendIdentifier(&out_, name, QuotingOf(style_)); }
+
+  /// An expression of the definition, which keeps its names in backticks.
+  std::string Requoted(const std::string& kept) const {
+    if (QuotingOf(style_) == sql::NameQuoting()) return kept;
+    Arena arena;
+    return sql::PrintExpression(*sql::ParseExpression(kept, {}, &arena),
+                                {.quoting = QuotingOf(style_)});
   }
 
   void Text(std::string_view text) { out_ += types::QuotedText(text); }
@@ -98,7 +97,7 @@ class TableText {
     if (column.default_expression) {
       const bool now = column.default_expression->starts_with("CURRENT_TIMESTAMP");
       out_ += now ? fmt::format(" DEFAULT {}", *column.default_expression)
-                  : fmt::format(" DEFAULT ({})", *column.default_expression);
+                  : fmt::format(" DEFAULT ({})", Requoted(*column.default_expression));
     } else if (column.default_literal) {
       out_ += " DEFAULT ";
       if (column.type.id == TypeId::kBit) {
@@ -123,7 +122,7 @@ class TableText {
     out_ += types::ColumnTypeText(column.type);
     Charset(column);
     if (column.generated) {
-      out_ += fmt::format(" GENERATED ALWAYS AS ({}) {}", *column.generated,
+      out_ += fmt::format(" GENERATED ALWAYS AS ({}) {}", Requoted(*column.generated),
                           column.generated_stored ? "STORED" : "VIRTUAL");
     }
     if (!column.type.nullable)
@@ -170,7 +169,7 @@ class TableText {
       const catalog::KeyPart& part = index.parts[i];
       const ColumnDef& column = table_.columns[part.column];
       if (column.hidden) {
-        out_ += fmt::format("({})", *column.generated);
+        out_ += fmt::format("({})", Requoted(*column.generated));
       } else {
         Name(column.name);
       }
@@ -233,7 +232,7 @@ class TableText {
   void Check(const catalog::CheckDef& check) {
     out_ += "CONSTRAINT ";
     Name(check.name);
-    out_ += fmt::format(" CHECK ({})", check.expression);
+    out_ += fmt::format(" CHECK ({})", Requoted(check.expression));
     if (!check.enforced) out_ += " /*!80016 NOT ENFORCED */";
   }
 
@@ -284,21 +283,10 @@ class TableText {
 
   const TableDef& table_;
   uint64_t next_auto_increment_;
-  bool always_quoted_;
-  bool is_ansi_;  // other databases know no such options
-  char quote_;
+  ShowStyle style_;
   std::string out_;
   bool first_ = true;
 };
-
-std::string Backquoted(std::string_view name) {
-  std::string quoted = "`";
-  for (const char c : name) {
-    if (c == '`') quoted += c;
-    quoted += c;
-  }
-  return quoted + '`';
-}
 
 /// Leaves the names of one schema out, and notices others.
 class NamesWithin final : public sql::PrintNames {
@@ -321,14 +309,30 @@ class NamesWithin final : public sql::PrintNames {
   mutable bool others_ = false;
 };
 
-std::string BodyWithin(const catalog::ViewDef& view, const sql::QueryExpression& query) {
-  const NamesWithin names(view.schema);
-  std::string text = sql::PrintQuery(query, {.names = &names});
-  return names.others() ? view.select_text : text;
+std::string ViewBody(const catalog::ViewDef& view, const sql::QueryExpression& query, bool within,
+                     sql::NameQuoting quoting) {
+  if (within) {
+    const NamesWithin names(view.schema);
+    std::string text = sql::PrintQuery(query, {.names = &names, .quoting = quoting});
+    if (!names.others()) return text;
+  }
+  return quoting == sql::NameQuoting() ? view.select_text
+                                       : sql::PrintQuery(query, {.quoting = quoting});
+}
+
+/// What stands between CREATE and VIEW. An account is quoted in any case.
+std::string ViewOptions(const catalog::ViewDef& view, char mark) {
+  const size_t at = view.definer.rfind('@');
+  const std::string host = at == std::string::npos ? "%" : view.definer.substr(at + 1);
+  return fmt::format("ALGORITHM={} DEFINER={}@{} SQL SECURITY {} ", view.algorithm,
+                     sql::PrintIdentifier(view.definer.substr(0, at), {mark}),
+                     sql::PrintIdentifier(host, {mark}),
+                     view.security_invoker ? "INVOKER" : "DEFINER");
 }
 
 /// " (`a`,`b`)" where the view's columns are not called as its body's.
-std::string ViewColumnList(const catalog::ViewDef& view, const sql::QueryExpression& query) {
+std::string ViewColumnList(const catalog::ViewDef& view, const sql::QueryExpression& query,
+                           sql::NameQuoting quoting) {
   const sql::QueryBody* body = query.body;
   while (const auto* operation = sql::TryAs<sql::SetOperation>(body)) body = operation->left;
   std::vector<std::string> of_body;
@@ -338,39 +342,39 @@ std::string ViewColumnList(const catalog::ViewDef& view, const sql::QueryExpress
   if (of_body == view.column_names) return "";
   std::string columns;
   for (const std::string& name : view.column_names) {
-    columns += (columns.empty() ? "" : ",") + Backquoted(name);
+    columns += (columns.empty() ? "" : ",") + sql::PrintIdentifier(name, quoting);
   }
   return fmt::format(" ({})", columns);
 }
 
 }  // namespace
 
-std::string ShowCreateTable(const TableDef& table, uint64_t next_auto_increment, uint64_t sql_mode,
-                            bool always_quoted) {
-  return TableText(table, next_auto_increment, sql_mode, always_quoted).Print();
+std::string ShowCreateTable(const TableDef& table, uint64_t next_auto_increment, ShowStyle style) {
+  return TableText(table, next_auto_increment, style).Print();
 }
 
-std::string ShowCreateView(const catalog::ViewDef& view, std::string_view current_schema) {
+std::string ShowCreateView(const catalog::ViewDef& view, std::string_view current_schema,
+                           ShowStyle style) {
   Arena arena;
   const sql::QueryExpression& query = *sql::ParseQuery(view.select_text, {}, &arena);
-  const size_t at = view.definer.rfind('@');
+  const sql::NameQuoting quoting = QuotingOf(style);
   const bool here = current_schema == view.schema;
-  std::string text =
-      fmt::format("CREATE ALGORITHM={} DEFINER={}@{} SQL SECURITY {} VIEW {}{}{} AS {}",
-                  view.algorithm, Backquoted(view.definer.substr(0, at)),
-                  Backquoted(at == std::string::npos ? "%" : view.definer.substr(at + 1)),
-                  view.security_invoker ? "INVOKER" : "DEFINER",
-                  here ? "" : Backquoted(view.schema) + ".", Backquoted(view.name),
-                  ViewColumnList(view, query), here ? BodyWithin(view, query) : view.select_text);
+  std::string text = fmt::format(
+      "CREATE {}VIEW {}{}{} AS {}", IsForOthers(style) ? "" : ViewOptions(view, quoting.mark),
+      here ? "" : sql::PrintIdentifier(view.schema, quoting) + ".",
+      sql::PrintIdentifier(view.name, quoting), ViewColumnList(view, query, quoting),
+      ViewBody(view, query, here, quoting));
   if (!view.check_option.empty()) text += fmt::format(" WITH {} CHECK OPTION", view.check_option);
   return text;
 }
 
-std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exists) {
+std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exists,
+                             ShowStyle style) {
   const types::Collation& collation = *schema.collation;
-  std::string text = fmt::format("CREATE DATABASE {}{} /*!40100 DEFAULT CHARACTER SET {}",
-                                 if_not_exists ? "/*!32312 IF NOT EXISTS*/ " : "",
-                                 Backquoted(schema.name), collation.charset->name);
+  std::string text =
+      fmt::format("CREATE DATABASE {}{} /*!40100 DEFAULT CHARACTER SET {}",
+                  if_not_exists ? "/*!32312 IF NOT EXISTS*/ " : "",
+                  sql::PrintIdentifier(schema.name, QuotingOf(style)), collation.charset->name);
   if (!collation.is_default || std::string_view(collation.charset->name) == "utf8mb4") {
     text += fmt::format(" COLLATE {}", collation.name);
   }
