@@ -1,10 +1,12 @@
 // LOAD DATA and LOAD XML [LOCAL] INFILE: a file of the server or the client, row by row, into a
 // table.
+#include <algorithm>
 #include <utility>
 
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/load_reader.h"
 #include "core/exec/dml/load_xml_reader.h"
+#include "core/exec/dml/view_target.h"
 #include "core/exec/file_format.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/plan.h"
@@ -192,30 +194,66 @@ void FindWidths(LoadDataPlan* plan) {
   if (row_bytes == 0) throw MakeError(ErrorCode::kWrongFieldTerminators);  // it would never end
 }
 
-void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan,
-              Binder& binder) {
-  if (load.from_s3) Raise(kErNotSupported, "LOAD DATA FROM S3");
-  const std::string schema(load.table.schema.empty() ? std::string_view(session.current_schema())
-                                                     : load.table.schema);
+/// The table that takes the rows, with the columns that the statement has of it.
+ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, Binder& binder,
+                          catalog::ViewPtr* view) {
+  const std::string schema(name.schema.empty() ? std::string_view(session.current_schema())
+                                               : name.schema);
   if (schema.empty()) Raise(kErNoDatabase);
-  const catalog::TablePtr table =
-      binder.FindTable(schema, load.table.table, load.table.table, /*writes=*/true);
-  if (table == nullptr) {
-    session.RequirePrivilege("INSERT", schema, load.table.table, "");
-    txn::ThrowMissingTable(session.transaction().catalog(), schema, load.table.table);
+  ViewTarget target;
+  target.table = binder.FindTable(schema, name.table, name.table, /*writes=*/true);
+  if (target.table != nullptr) {
+    binder.memory().UseTable(schema, name.table, *target.table, name.table, /*writes=*/true);
+    target.alias = target.table->name;
+    return target;
   }
-  binder.memory().UseTable(schema, load.table.table, *table, load.table.table, /*writes=*/true);
-  binder.RequirePrivilege("INSERT", table->schema, table->name);
+  *view = session.transaction().catalog().FindView(schema, name.table);
+  if (*view == nullptr) {
+    session.RequirePrivilege("INSERT", schema, name.table, "");
+    txn::ThrowMissingTable(session.transaction().catalog(), schema, name.table);
+  }
+  binder.UseView(**view, name.table);
+  target = FindViewTarget(binder, *view, /*outer_check=*/false, /*depth=*/0);
+  if (target.table == nullptr) throw MakeError(ErrorCode::kNonUpdatableTable, name.table, "LOAD");
+  const catalog::TableDef& table = *target.table;
+  binder.memory().UseTable(table.schema, table.name, table, "", /*writes=*/true);
+  return target;
+}
+
+/// From here on the program's scope has the view's columns instead of the table's.
+void LoadThrough(const catalog::ViewPtr& view, const ViewTarget& behind, Binder& binder,
+                 RowProgram* program) {
+  program->through = view;
+  AddViewChecks(binder, *view, behind, program);
+  auto* scope = binder.arena()->New<Scope>();
+  scope->block = program->block;
+  for (const ViewTarget::Column& column : behind.columns)
+    scope->columns.push_back({column.name, &program->scope->tables.front(), column.ordinal});
+  program->scope = scope;
+}
+
+void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan,
+                    Binder& binder) {
+  catalog::ViewPtr view;
+  const ViewTarget found = FindLoadTarget(session, load.table, binder, &view);
+  const catalog::TablePtr& table = found.table;
+  const std::string& schema = view != nullptr ? view->schema : table->schema;
+  binder.RequirePrivilege("INSERT", schema, load.table.table);
   plan->target_.table = table;
+  plan->target_.stores = found.stores;
   if (!load.partitions.empty()) plan->target_.stores = plan::StoresOf(*table, load.partitions);
   plan->target_.replace = load.duplicates == sql::DuplicateHandling::kReplace;
-  if (plan->target_.replace) binder.RequirePrivilege("DELETE", table->schema, table->name);
+  if (plan->target_.replace) binder.RequirePrivilege("DELETE", schema, load.table.table);
   // LOCAL cannot stop the client half-way.
   plan->target_.ignore =
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);
-  plan->local_ = load.local;
-  plan->target_.program = NewRowProgram(binder, table, table->name);
+  plan->target_.program = NewRowProgram(binder, table, found.alias);
   plan->target_.assigned.assign(table->columns.size(), false);
+  if (view != nullptr) LoadThrough(view, found, binder, plan->target_.program);
+}
+
+void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan) {
+  plan->local_ = load.local;
   plan->format_ = load.format;
   plan->is_xml_ = load.xml;
   if (!load.xml_row_tag.empty()) plan->xml_row_tag_ = std::string(load.xml_row_tag);
@@ -234,11 +272,18 @@ void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadD
     if (charset == nullptr) Raise(kErUnknownCharset, std::string(load.charset));
     plan->text_type_.collation = &types::DefaultCollation(*charset);
   }
+}
+
+void BindLoadFields(const sql::LoadDataStatement& load, LoadDataPlan* plan, Binder& binder) {
+  const catalog::TablePtr& table = plan->target_.table;
+  const RowProgram& program = *plan->target_.program;
+  const std::vector<FromColumn>& columns = program.scope->columns;
   auto column_of = [&](std::string_view name) {
-    const int ordinal = table->ColumnOrdinal(name);
-    if (ordinal < 0) Raise(kErBadField, std::string(name), "field list");
-    plan->target_.assigned[static_cast<size_t>(ordinal)] = true;
-    return static_cast<uint32_t>(ordinal);
+    const auto found = std::ranges::find_if(
+        columns, [name](const FromColumn& column) { return EqualNames(column.name, name); });
+    if (found == columns.end()) Raise(kErBadField, std::string(name), "field list");
+    plan->target_.assigned[found->ordinal] = true;
+    return found->ordinal;
   };
   for (const sql::Expression* target : load.targets) {
     if (const auto* variable = sql::TryAs<sql::UserVariable>(target)) {
@@ -250,9 +295,10 @@ void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadD
     }
   }
   if (load.targets.empty()) {
-    for (uint32_t c = 0; c < table->columns.size(); c++) {
-      if (!table->columns[c].generated && !table->columns[c].invisible)
-        plan->fields_.push_back({column_of(table->columns[c].name), "", table->columns[c].name});
+    for (const FromColumn& column : columns) {
+      const catalog::ColumnDef& def = table->columns[column.ordinal];
+      if (!def.generated && (!def.invisible || program.through != nullptr))
+        plan->fields_.push_back({column_of(column.name), "", column.name});
     }
   }
   for (LoadDataPlan::Field& field : plan->fields_) {
@@ -270,8 +316,6 @@ void BindLoad(SessionContext& session, const sql::LoadDataStatement& load, LoadD
                             : binder.BindScalarIn(*assignment.value, plan->target_.program->scope,
                                                   plan::Clause::kSelect)});
   }
-  FindWidths(plan);
-  AssignRowSlots(plan->target_.program);
 }
 
 }  // namespace
@@ -280,7 +324,13 @@ std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement
                                    std::string_view text, std::span<const types::DataType> types) {
   auto plan = std::make_unique<LoadDataPlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
-  BindLoad(session, sql::As<sql::LoadDataStatement>(tree), plan.get(), binder);
+  const auto& load = sql::As<sql::LoadDataStatement>(tree);
+  if (load.from_s3) Raise(kErNotSupported, "LOAD DATA FROM S3");
+  BindLoadTarget(session, load, plan.get(), binder);
+  BindLoadFile(session, load, plan.get());
+  BindLoadFields(load, plan.get(), binder);
+  FindWidths(plan.get());
+  AssignRowSlots(plan->target_.program);
   return plan;
 }
 
