@@ -37,6 +37,11 @@ void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& 
                  const VariableValue& value) {
   types::Diagnostics& diagnostics = session.diagnostics();
   if (def.name == "sql_mode") return WarnOfMode(diagnostics, static_cast<uint64_t>(value.integer));
+  if (def.name == "explicit_defaults_for_timestamp" && value.integer == 0) {
+    return diagnostics.Add(
+        types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
+        FormatError(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, fmt::format("'{}'", def.name)));
+  }
   types::CharsetWarning warning;
   if (def.name.starts_with("character_set_")) {
     const bool named = given.value.is_string();  // as utf8 or as utf8mb3

@@ -7,6 +7,7 @@
 #include "core/exec/ddl/default_value.h"
 #include "core/exec/ddl/kept_options.h"
 #include "core/exec/ddl/table_draft.h"
+#include "core/exec/ddl/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
 #include "core/txn/catalog_view.h"
@@ -34,7 +35,7 @@ bool IsNow(const sql::Expression* expression) {
   return call != nullptr && call->name == "now";
 }
 
-/// "CURRENT_TIMESTAMP" or "CURRENT_TIMESTAMP(3)"; its digits have to be the column's.
+/// Of a call of NOW(), whose digits have to be the column's.
 std::string NowText(const sql::Expression& expression, const ColumnDef& column,
                     ErrorCode mismatch) {
   const auto& call = sql::As<sql::FunctionCall>(expression);
@@ -43,7 +44,7 @@ std::string NowText(const sql::Expression& expression, const ColumnDef& column,
   const bool timestamp =
       column.type.id == TypeId::kTimestamp || column.type.id == TypeId::kDatetime;
   if (!timestamp || digits != column.type.scale) throw MakeError(mismatch, column.name);
-  return digits == 0 ? "CURRENT_TIMESTAMP" : fmt::format("CURRENT_TIMESTAMP({})", digits);
+  return CurrentTimestampText(digits);
 }
 
 bool IsNullLiteral(const sql::Expression* expression) {
@@ -160,8 +161,9 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   const bool primary = syntax.key == sql::ColumnKey::kPrimary || syntax.key == sql::ColumnKey::kKey;
   if (primary && syntax.nullable == sql::YesNo::kYes)
     throw MakeError(ErrorCode::kPrimaryCantHaveNull);
-  const bool takes_nulls = syntax.auto_increment ? syntax.nullable == sql::YesNo::kYes
-                                                 : syntax.nullable != sql::YesNo::kNo;
+  const bool takes_nulls = syntax.auto_increment || HasImplicitAttributes(session, column)
+                               ? syntax.nullable == sql::YesNo::kYes
+                               : syntax.nullable != sql::YesNo::kNo;
   column.type.nullable = takes_nulls && !primary;
   column.auto_increment = syntax.auto_increment || serial;
   if (column.auto_increment && syntax.generated == sql::GeneratedKind::kNone)

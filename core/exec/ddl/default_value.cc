@@ -165,6 +165,10 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
       types::ToTextIn(stored, column.type, types::kUtf8mb4Charset, store.conversion));
 }
 
+std::string CurrentTimestampText(uint64_t digits) {
+  return digits == 0 ? "CURRENT_TIMESTAMP" : fmt::format("CURRENT_TIMESTAMP({})", digits);
+}
+
 Value ValueForExistingRows(SessionContext& session, const ColumnDef& column, Arena* arena) {
   types::Diagnostics ignored;
   types::StoreContext store = StoreForDefinition(session, &ignored, arena);

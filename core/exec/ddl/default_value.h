@@ -23,6 +23,9 @@ types::StoreContext StoreForDefinition(SessionContext& session, types::Diagnosti
 std::string CanonicalDefault(SessionContext& session, const sql::Expression& literal,
                              const catalog::ColumnDef& column);
 
+/// "CURRENT_TIMESTAMP" or "CURRENT_TIMESTAMP(3)", as definitions keep it.
+std::string CurrentTimestampText(uint64_t digits);
+
 /// What a row gets that says nothing of the column: its default, NULL, or for a NOT NULL column
 /// without default the type's zero value (as ALTER TABLE … ADD COLUMN fills rows).
 types::Value ValueForExistingRows(SessionContext& session, const catalog::ColumnDef& column,

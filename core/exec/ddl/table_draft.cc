@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
 #include "core/types/charset.h"
@@ -115,7 +116,7 @@ void TableDraft::AddColumn(const sql::ColumnDefinition& syntax, int position) {
   if (FindColumn(syntax.name) >= 0) throw MakeError(ErrorCode::kDupFieldname, syntax.name);
   ColumnDef column = BuildColumn(session_, syntax, table_.collation);
   const auto at = position < 0 ? table_.columns.end() : table_.columns.begin() + position;
-  table_.columns.insert(at, std::move(column));
+  AddImplicitDefault(session_, table_, &*table_.columns.insert(at, std::move(column)));
   AddColumnExtras(syntax, syntax.name);
 }
 
@@ -154,6 +155,7 @@ void TableDraft::ChangeColumn(std::string_view old_name, const sql::ColumnDefini
   changed.instant_default = column.instant_default;
   changed.name = column.name;
   column = std::move(changed);
+  AddImplicitDefault(session_, table_, &column);
   if (!SameName(old_name, syntax.name)) {
     RenameColumn(old_name, syntax.name);
   } else {

@@ -13,6 +13,7 @@
 #include "core/types/raise.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
+#include "core/types/temporal.h"
 #include "core/types/time_zone.h"
 
 namespace sixfold::exec {
@@ -72,6 +73,14 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
     result.expression = binder.StringLiteral8(types::LabelTexts(column.type)[0]);
   }
   return result;
+}
+
+/// NOW(), as a TIMESTAMP column keeps it.
+Value StatementTimestamp(const SessionContext& session, const types::DataType& type) {
+  int64_t step_us = 1;
+  for (int digits = type.scale; digits < 6; digits++) step_us *= 10;
+  const int64_t now_us = session.statement_time_us();
+  return Value::Datetime(types::DatetimeFromUnixMicros(now_us - now_us % step_us));
 }
 
 }  // namespace
@@ -217,6 +226,9 @@ Value RowWork::NullFor(uint32_t c, bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
   if (def.type.nullable || def.generated || nulls_allowed_) return Value::Null();
   if (def.auto_increment && !numbered_) return Value::Null();
+  if (def.type.id == types::TypeId::kTimestamp &&
+      execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
+    return StatementTimestamp(execution_.session(), def.type);
   const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.bends;
   if (!ignore_ && (strict || !several_rows)) Raise(kErBadNull, def.name);
   if (nulls_told_.empty() || !nulls_told_[c])
