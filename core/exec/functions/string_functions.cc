@@ -227,6 +227,23 @@ Value EvalPad(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, left ? fill + std::string(text) : std::string(text) + fill);
 }
 
+/// "full length" (value of a CHAR column): as the sql_mode PAD_CHAR_TO_FULL_LENGTH gives it.
+void BindFullLength(FunctionCall& call, BindContext&) {
+  call.set_type(call.arg(0).type());
+  call.set_coercibility(call.arg(0).coercibility());
+}
+
+Value EvalFullLength(const FunctionCall& call, EvalContext& context) {
+  const Value value = call.EvalArg(0, context);
+  if (value.is_null()) return value;
+  const Charset& charset = CharsetOf(call);
+  const string_view blank = AsciiIn(charset, " ", context);
+  std::string text(value.bytes());
+  for (size_t chars = types::CharLength(charset, text); chars < call.type().length; chars++)
+    text += blank;
+  return TextResult(context, text);
+}
+
 Value EvalInsert(const FunctionCall& call, EvalContext& context) {
   string_view text, with;
   int64_t position, count;
@@ -403,6 +420,7 @@ constexpr FunctionDef kStringTable[] = {
     {"repeat", 2, 2, BindRepeat, EvalRepeat},
     {"reverse", 1, 1, BindSame, EvalReverse},
     {"right", 2, 2, BindLeading, EvalRight},
+    {"full length", 1, 1, BindFullLength, EvalFullLength},
     {"rpad", 3, 3, BindPad, EvalPad<false>},
     {"rtrim", 1, 1, BindSame, EvalTrimSpaces<false, true>},
     {"soundex", 1, 1, BindSoundex, EvalSoundex},

@@ -371,13 +371,13 @@ Expression* Binder::BindWeightString(const sql::WeightString& node) {
 Expression* Binder::BindMatch(const sql::MatchAgainst& match) {
   std::vector<Expression*> args{IntLiteral(static_cast<int64_t>(match.mode)),
                                 IntLiteral(NewState()), BindScalar(*match.against)};
-  for (const sql::Expression* column : match.columns) args.push_back(BindScalar(*column));
+  for (const sql::Expression* column : match.columns) args.push_back(Unpadded(BindScalar(*column)));
   return Call("match", std::move(args));
 }
 
 Expression* Binder::BindDefault(const sql::Default& node) {
   if (node.column == nullptr) Raise(kErSyntax, "DEFAULT");
-  Expression* bound = BindColumn(*node.column);
+  Expression* bound = Unpadded(BindColumn(*node.column));
   auto* column = dynamic_cast<ColumnExpr*>(bound);
   catalog::TablePtr table =
       column != nullptr && column->table() != nullptr ? column->table()->table : nullptr;

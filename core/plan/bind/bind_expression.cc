@@ -32,7 +32,7 @@ Expression* Binder::Bind(const sql::Expression& e) {
       if (type.IsNumeric()) parameter->set_coercibility(5);
       if (syntax.literal != nullptr)
         parameter->set_example(dynamic_cast<LiteralExpr*>(BindLiteral(*syntax.literal)));
-      return parameter;
+      return syntax.variable.empty() ? parameter : PadIfAsked(parameter);
     }
     case Kind::kColumnReference:
       return BindColumn(sql::As<sql::ColumnReference>(e));

@@ -1,9 +1,12 @@
 // Columns: which of the names in reach is meant.
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
+#include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
+#include "core/types/sql_mode.h"
 
 namespace sixfold::plan {
 
@@ -141,7 +144,7 @@ bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name)
   const FromColumn* column = FindColumn(scope, name, &storage);
   if (column == nullptr || column->table->ref == nullptr) return false;
   for (const Expression* key : scope.block->group_by) {
-    const auto* bound = dynamic_cast<const ColumnExpr*>(key);
+    const auto* bound = dynamic_cast<const ColumnExpr*>(Unpadded(key));
     if (bound != nullptr && bound->table() == column->table->ref &&
         bound->ordinal() == column->ordinal)
       return true;
@@ -290,7 +293,10 @@ Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression
 Expression* Binder::BindFromColumn(const FromColumn& column) {
   const FromTable& table = *column.table;
   ReadColumn(column, false);
-  if (table.merged == nullptr) return NewColumn(table.ref, column.ordinal);
+  if (table.merged == nullptr) {
+    Expression* bound = NewColumn(table.ref, column.ordinal);
+    return table.ref->kind == TableKind::kBase ? PadIfAsked(bound) : bound;
+  }
   const MergedView::Item& item = table.merged->items[column.ordinal];
   // What is behind a view its definer reads.
   const bool definer = table.merged->view != nullptr && !table.merged->view->security_invoker;
@@ -312,6 +318,22 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
   aliases_visible_ = saved_aliases;
   clause_ = saved_clause;
   return bound;
+}
+
+const Expression* Unpadded(const Expression* expression) {
+  const auto* call = dynamic_cast<const FunctionCall*>(expression);
+  return call != nullptr && call->def().name == "full length" ? call->args()[0] : expression;
+}
+
+Expression* Unpadded(Expression* expression) {
+  return const_cast<Expression*>(Unpadded(static_cast<const Expression*>(expression)));
+}
+
+// Rows and keys have no trailing blanks, whatever the mode: they are added to what is read.
+Expression* Binder::PadIfAsked(Expression* stored) {
+  const bool pads = stored->type().id == types::TypeId::kChar && definition_depth_ == 0 &&
+                    (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0;
+  return pads ? Call("full length", {stored}) : stored;
 }
 
 Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {

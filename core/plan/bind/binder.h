@@ -244,6 +244,8 @@ class Binder {
 
   // bind_name.cc
   Expression* BindColumn(const sql::ColumnReference& name);
+  /// A CHAR column or variable as the sql_mode PAD_CHAR_TO_FULL_LENGTH has it; others as they are.
+  Expression* PadIfAsked(Expression* stored);
   Expression* BindAlias(const Scope& scope, const SelectAlias& alias);
   bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
   bool HavingSees(const Scope& scope, const FromColumn& column);
@@ -396,6 +398,9 @@ void RewriteGrouped(Binder& binder, QueryBlock* block);
 
 /// 1582 where the function takes another number of arguments.
 void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view written_name);
+/// The column itself where the sql_mode pads it; else the expression.
+Expression* Unpadded(Expression* expression);
+const Expression* Unpadded(const Expression* expression);
 /// A result column named as MySQL names it.
 ResultColumn ColumnInfo(const Expression& expression);
 /// Of ANY_VALUE (column), which is bound as the column, but told of as a function.

@@ -18,7 +18,7 @@ class DependencyChecker {
  public:
   explicit DependencyChecker(const QueryBlock& block) : block_(block) {
     for (const Expression* key : block.group_by) {
-      if (const auto* column = dynamic_cast<const ColumnExpr*>(key))
+      if (const auto* column = dynamic_cast<const ColumnExpr*>(Unpadded(key)))
         known_.insert({column->table(), column->ordinal()});
     }
     Close();

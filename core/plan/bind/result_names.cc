@@ -81,7 +81,7 @@ types::DataType KeptType(types::DataType type) {
 ResultColumn ColumnInfo(const Expression& expression) {
   ResultColumn info;
   info.source = ColumnSource::kFunction;
-  if (const auto* column = dynamic_cast<const ColumnExpr*>(&expression);
+  if (const auto* column = dynamic_cast<const ColumnExpr*>(Unpadded(&expression));
       column != nullptr && column->table() != nullptr) {
     info = column->table()->columns[column->ordinal()].info;
   } else if (IsCallOf(&expression, "ifnull")) {
