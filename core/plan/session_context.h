@@ -10,6 +10,8 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/types/value.h"
@@ -49,8 +51,8 @@ class SessionContext {
   /// RENAME USER gave the session's own account this name.
   virtual void RenameAccount(std::string_view user, std::string_view host) {}
   virtual const std::string& current_schema() const = 0;  // "" none
-  /// CURRENT_ROLE(): `role`@`host`, …; "NONE" where no role is active.
-  virtual std::string active_roles() const { return "NONE"; }
+  /// The user and host of each.
+  virtual std::vector<std::pair<std::string, std::string>> active_roles() const { return {}; }
   virtual uint64_t sql_mode() const = 0;  // core/types/sql_mode.h bits
   virtual const types::Collation* connection_collation() const = 0;
   virtual const types::Collation* results_collation() const = 0;  // null: as is

@@ -60,15 +60,9 @@ plan::VirtualTables& Session::virtual_tables() { return server_.virtual_tables()
 
 // ---- identity ----
 
-std::string Session::active_roles() const {
-  std::string text;
-  if (bound_account != nullptr) {
-    for (const auto& [user, host] : bound_account->active_roles) {
-      if (!text.empty()) text += ',';
-      text += fmt::format("`{}`@`{}`", user, host);
-    }
-  }
-  return text.empty() ? "NONE" : text;
+std::vector<catalog::AccountName> Session::active_roles() const {
+  if (bound_account == nullptr) return {};
+  return bound_account->active_roles;
 }
 
 /// What it has waited for so far stays with the account it had.

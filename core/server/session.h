@@ -88,7 +88,7 @@ class Session final : public plan::SessionContext {
   const std::string& account() const override { return account_; }
   void RenameAccount(std::string_view user, std::string_view host) override;
   const std::string& current_schema() const override { return schema_; }
-  std::string active_roles() const override;
+  std::vector<std::pair<std::string, std::string>> active_roles() const override;
   uint64_t sql_mode() const override { return sql_mode_; }
   const types::Collation* connection_collation() const override { return connection_collation_; }
   const types::Collation* results_collation() const override { return results_collation_; }

@@ -358,6 +358,8 @@ struct GrantStatement : Statement {
   bool with_admin_option = false;
   bool has_as = false;
   AccountName as_user;
+  RoleChoice as_choice = RoleChoice::kNone;  // WITH ROLE
+  List<AccountName> as_roles;
 };
 
 struct RevokeStatement : Statement {

@@ -223,21 +223,18 @@ Statement* Parser::ParseSetPassword() {
 Statement* Parser::ParseSetRole() {
   SetRoleStatement* set = New<SetRoleStatement>();
   Expect(K::kRole);
-  if (Accept(K::kDefault)) {
-    set->choice = RoleChoice::kDefault;
-  } else if (Accept(K::kNone)) {
-    set->choice = RoleChoice::kNone;
-  } else if (Accept(K::kAll)) {
-    set->choice = RoleChoice::kAll;
-    if (Accept(K::kExcept)) {
-      set->choice = RoleChoice::kAllExcept;
-      set->roles = AccountList();
-    }
-  } else {
-    set->choice = RoleChoice::kList;
-    set->roles = AccountList();
-  }
+  set->choice = ParseRoleChoice(&set->roles);
   return Finish(set);
+}
+
+// DEFAULT | NONE | ALL [EXCEPT roles] | roles
+RoleChoice Parser::ParseRoleChoice(List<AccountName>* roles) {
+  if (Accept(K::kDefault)) return RoleChoice::kDefault;
+  if (Accept(K::kNone)) return RoleChoice::kNone;
+  const bool all = Accept(K::kAll);
+  if (all && !Accept(K::kExcept)) return RoleChoice::kAll;
+  *roles = AccountList();
+  return all ? RoleChoice::kAllExcept : RoleChoice::kList;
 }
 
 }  // namespace sixfold::sql

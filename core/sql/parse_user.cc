@@ -396,11 +396,7 @@ Statement* Parser::ParseGrant() {
     grant->as_user = Account();
     if (Accept(K::kWith)) {
       Expect(K::kRole);
-      if (Accept(K::kAll)) {
-        if (Accept(K::kExcept)) AccountList();
-      } else if (!Accept(K::kNone) && !Accept(K::kDefault)) {
-        AccountList();
-      }
+      grant->as_choice = ParseRoleChoice(&grant->as_roles);
     }
   }
   return Finish(grant);

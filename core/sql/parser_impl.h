@@ -398,6 +398,7 @@ class Parser {
   void ParseSetVariableName(SetItem* item);
   Statement* ParseSetPassword();
   Statement* ParseSetRole();
+  RoleChoice ParseRoleChoice(List<AccountName>* roles);
   Statement* ParseShow();
   bool ParseShowPlain(ShowStatement* show);
   bool ParseShowNamed(ShowStatement* show);

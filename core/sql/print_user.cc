@@ -272,6 +272,10 @@ bool Printer::PrintUserStatement(const Statement& statement) {
       if (grant.has_as) {
         Text(" as ");
         Account(grant.as_user);
+        if (grant.as_choice != RoleChoice::kNone) {
+          Text(" with role ");
+          role_choice(grant.as_choice, grant.as_roles);
+        }
       }
       return true;
     }

@@ -810,6 +810,8 @@ enum class ErrorCode : uint16_t {
   kCheckConstraintNotFound = 3821,
   kCheckConstraintDupName = 3822,
   kCheckConstraintClauseUsingFkReferActionColumn = 3823,
+  kUnsupportedUseOfGrantAs = 3835,
+  kUnknownAuthIdOrAccessDeniedForGrantAs = 3836,
   kDependentByFunctionalIndex = 3837,
   kInvalidJsonType = 3853,
   kCannotConvertString = 3854,

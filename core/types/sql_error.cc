@@ -816,6 +816,8 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kCheckConstraintNotFound, "ER_CHECK_CONSTRAINT_NOT_FOUND", "HY000", "Check constraint '{}' is not found in the table."},
     {ErrorCode::kCheckConstraintDupName, "ER_CHECK_CONSTRAINT_DUP_NAME", "HY000", "Duplicate check constraint name '{}'."},
     {ErrorCode::kCheckConstraintClauseUsingFkReferActionColumn, "ER_CHECK_CONSTRAINT_CLAUSE_USING_FK_REFER_ACTION_COLUMN", "HY000", "Column '{}' cannot be used in a check constraint '{}': needed in a foreign key constraint '{}' referential action."},
+    {ErrorCode::kUnsupportedUseOfGrantAs, "ER_UNSUPPORTED_USE_OF_GRANT_AS", "HY000", "GRANT ... AS is currently supported only for global privileges."},
+    {ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs, "ER_UKNOWN_AUTH_ID_OR_ACCESS_DENIED_FOR_GRANT_AS", "HY000", "Either some of the authorization IDs in the AS clause are invalid or the current user lacks privileges to execute the statement."},
     {ErrorCode::kDependentByFunctionalIndex, "ER_DEPENDENT_BY_FUNCTIONAL_INDEX", "HY000", "Column '{}' has a functional index dependency and cannot be dropped or renamed."},
     {ErrorCode::kInvalidJsonType, "ER_INVALID_JSON_TYPE", "22032", "Invalid JSON type in argument {} to function {}; an {} is required."},
     {ErrorCode::kCannotConvertString, "ER_CANNOT_CONVERT_STRING", "HY000", "Cannot convert string '{}' from {} to {}"},

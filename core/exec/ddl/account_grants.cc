@@ -132,12 +132,22 @@ Wanted WantedBy(const Place& place, const Statement& tree) {
   return wanted;
 }
 
+void RequireOnRoutine(const Account& grantor, const Place& place, std::string_view name) {
+  const Privilege privilege = catalog::FindPrivilege(name).value_or(Privilege::kGrantOption);
+  if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, place.routine())) return;
+  throw MakeError(ErrorCode::kProcaccessDeniedError,
+                  privilege == Privilege::kGrantOption ? "grant" : LowerCase(name), grantor.user,
+                  grantor.host, place.schema + "." + place.name);
+}
+
 /// Nobody gives what he does not have, or may not pass on.
-void RequireMayGrant(SessionContext& session, const Place& place, const Wanted& wanted) {
+void RequireMayGrant(SessionContext& session, const Account& grantor, const Place& place,
+                     const Wanted& wanted) {
   const std::string table = place.kind == Place::Kind::kTable ? place.name : std::string();
   const auto require = [&](std::string_view privilege) {
     if (place.kind == Place::Kind::kSchema)
       return session.RequireOnSchemas(privilege, place.schema);
+    if (place.kind == Place::Kind::kRoutine) return RequireOnRoutine(grantor, place, privilege);
     session.RequirePrivilege(privilege, place.schema, table, "");
   };
   require("GRANT OPTION");
@@ -192,6 +202,33 @@ void ChangeDynamic(const Wanted& wanted, bool grant, bool grant_option, Account*
       account->dynamic.erase(name);
       account->dynamic_with_grant.erase(name);
     }
+  }
+}
+
+PrivilegeSet RestrictedIn(const Account& account, const std::string& schema) {
+  const auto found = account.restrictions.find(schema);
+  return found == account.restrictions.end() ? PrivilegeSet() : found->second;
+}
+
+/// Before `granted` is given globally. It is not given in the schemas where the grantor lacks it
+/// (partial_revokes), and in all others restrictions of it end.
+void PassOnRestrictions(const Account& grantor, PrivilegeSet granted, Account* account) {
+  for (auto& [schema, restricted] : account->restrictions)
+    restricted.RemoveAll(PrivilegeSet(granted.bits() & ~RestrictedIn(grantor, schema).bits()));
+  for (const auto& [schema, restricted] : grantor.restrictions) {
+    PrivilegeSet lacking(restricted.bits() & granted.bits() & ~account->global.bits());
+    if (const auto own = account->databases.find(schema); own != account->databases.end())
+      lacking.RemoveAll(own->second);
+    account->restrictions[schema].AddAll(lacking);
+  }
+  std::erase_if(account->restrictions, [](const auto& entry) { return entry.second.empty(); });
+}
+
+/// GRANT … AS may add restrictions to the session's own, never leave one out.
+void RequireAsRestricted(const Account& own, const Account& other, PrivilegeSet granted) {
+  for (const auto& [schema, restricted] : own.restrictions) {
+    if ((restricted.bits() & granted.bits() & ~RestrictedIn(other, schema).bits()) != 0)
+      throw MakeError(ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs);
   }
 }
 
@@ -292,15 +329,34 @@ void RevokeEverything(Account* account) {
 
 }  // namespace
 
+Account AccountWork::Grantor() const {
+  sql::AccountName current;
+  current.is_current = true;
+  const Account* own = Find(current);
+  return own == nullptr ? Account() : accounts_->WithRoles(*own, session_.active_roles());
+}
+
+Account AccountWork::GrantorNamed(const sql::GrantStatement& tree) const {
+  if (const Account* named = Find(tree.as_user)) {
+    if (const auto roles = ChosenRoles(*named, tree.as_choice, tree.as_roles))
+      return accounts_->WithRoles(*named, *roles);
+  }
+  throw MakeError(ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs);
+}
+
 void AccountWork::Grant(const sql::GrantStatement& tree) {
   if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "GRANT PROXY");
-  if (tree.has_as) throw MakeError(ErrorCode::kNotSupportedYet, "GRANT AS");
   if (tree.roles) return GrantRoles(tree);
   const Place place = PlaceOf(session_, tree);
   Wanted wanted = WantedBy(place, tree);
   if (tree.with_grant_option) wanted.whole.Add(Privilege::kGrantOption);
-  RequireMayGrant(session_, place, wanted);
+  const bool is_global = place.kind == Place::Kind::kGlobal;
+  if (tree.has_as && !is_global) throw MakeError(ErrorCode::kUnsupportedUseOfGrantAs);
+  const Account own = Grantor();
+  RequireMayGrant(session_, own, place, wanted);
   RequireObject(session_, place, wanted);
+  const Account grantor = tree.has_as ? GrantorNamed(tree) : own;
+  RequireAsRestricted(own, grantor, wanted.whole);
   auto auth = tree.grantee_auths.begin();
   for (const sql::AccountName& grantee : tree.grantees) {
     const sql::AuthOption* identified = auth == tree.grantee_auths.end() ? nullptr : *auth++;
@@ -317,6 +373,7 @@ void AccountWork::Grant(const sql::GrantStatement& tree) {
       account.host = grantee.host;
     }
     if (identified != nullptr) ApplyAuth(*identified, found == nullptr, &account);
+    if (is_global) PassOnRestrictions(grantor, wanted.whole, &account);
     GrantAt(place, wanted, &account);
     ChangeDynamic(wanted, true, tree.with_grant_option, &account);
     Put(account);
@@ -333,7 +390,7 @@ void AccountWork::Revoke(const sql::RevokeStatement& tree) {
   } else {
     place = PlaceOf(session_, tree);
     wanted = WantedBy(place, tree);
-    RequireMayGrant(session_, place, wanted);
+    RequireMayGrant(session_, Grantor(), place, wanted);
   }
   const bool partial = session_.UnsignedVariable("partial_revokes") != 0;
   for (const sql::AccountName& grantee : tree.grantees) {

@@ -155,6 +155,23 @@ void AccountWork::GrantDefaultRoles(const NameList& roles, Account* account) {
   }
 }
 
+std::optional<std::vector<AccountName>> AccountWork::ChosenRoles(const Account& account,
+                                                                 sql::RoleChoice choice,
+                                                                 const NameList& listed) const {
+  using sql::RoleChoice;
+  if (choice == RoleChoice::kDefault && !account.all_roles_default) return account.default_roles;
+  std::vector<AccountName> named, others;
+  for (const sql::AccountName& role : listed) {
+    named.push_back(NameOf(Named(role)));
+    if (!account.roles.contains(named.back()) && !IsMandatory(named.back())) return std::nullopt;
+  }
+  if (choice == RoleChoice::kNone || choice == RoleChoice::kList) return named;
+  for (const auto& [role, is_admin] : account.roles) {
+    if (std::ranges::count(named, role) == 0) others.push_back(role);
+  }
+  return others;
+}
+
 void AccountWork::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles, Account* account) {
   account->all_roles_default = choice == sql::RoleChoice::kAll;
   account->default_roles.clear();

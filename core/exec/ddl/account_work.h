@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -74,7 +75,17 @@ class AccountWork {
   // account_users.cc
   void ApplyOptions(const sql::UserOptions& options, catalog::Account* account);
 
+  // account_grants.cc
+  /// The session's account with what its active roles give; empty where it was dropped.
+  catalog::Account Grantor() const;
+  /// The same of the account behind GRANT … AS. Throws 3836.
+  catalog::Account GrantorNamed(const sql::GrantStatement& tree) const;
+
   // account_roles.cc
+  /// Nullopt where a listed one is not the account's.
+  std::optional<std::vector<catalog::AccountName>> ChosenRoles(const catalog::Account& account,
+                                                               sql::RoleChoice choice,
+                                                               const NameList& listed) const;
   void GrantRoles(const sql::GrantStatement& tree);
   void RevokeRoles(const sql::RevokeStatement& tree);
   void RequireMayGrantRole(const catalog::AccountName& role) const;

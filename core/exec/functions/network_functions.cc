@@ -207,7 +207,10 @@ Value EvalIcuVersion(const FunctionCall&, EvalContext& context) {
   return TextResult(context, U_ICU_VERSION);
 }
 Value EvalCurrentRole(const FunctionCall&, EvalContext& context) {
-  return TextResult(context, context.session->active_roles());
+  std::string text;
+  for (const auto& [user, host] : context.session->active_roles())
+    text += fmt::format("{}`{}`@`{}`", text.empty() ? "" : ",", user, host);
+  return TextResult(context, text.empty() ? "NONE" : text);
 }
 
 constexpr FunctionDef kNetworkTable[] = {

@@ -298,8 +298,12 @@ constexpr Column kDefaultRoles[] = {{"HOST", Type::kText, 255, false},
 
 void FillDefaultRoles(Session& session, const VirtualHints&, VirtualRow& row) {
   ForEachAccount(session, [&](const Account& account) {
-    for (const auto& [user, host] : account.default_roles)
-      row.Text(account.host).Text(account.user).Text(host).Text(user).Send();
+    const auto send = [&](const catalog::AccountName& role) {
+      row.Text(account.host).Text(account.user).Text(role.second).Text(role.first).Send();
+    };
+    for (const catalog::AccountName& role : account.default_roles) send(role);
+    if (!account.all_roles_default) return;
+    for (const auto& [role, is_admin] : account.roles) send(role);
   });
 }
 
