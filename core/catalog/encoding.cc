@@ -274,6 +274,8 @@ void VisitTable(F& f, T& table) {
   f.Field(table.tablespace);
   if (f.AtEnd()) return;  // written before this was
   for (auto& column : table.columns) Elements(f, column);
+  if (f.AtEnd()) return;  // written before this was
+  for (auto& index : table.indexes) f.Field(index.words.ngrams);
 }
 
 template <typename F, typename T>

@@ -37,7 +37,7 @@ std::vector<std::string> IndexedWords(const catalog::TableDef& table,
   std::vector<std::string> words;
   for (const catalog::KeyPart& part : index.parts) {
     if (row[part.column].is_null()) continue;
-    types::WordReader reader(*rules.collation->charset, row[part.column].bytes());
+    types::WordReader reader(rules, row[part.column].bytes());
     types::Word word;
     while (reader.Next(&word)) {
       if (!rules.Indexed(word)) continue;

@@ -2,6 +2,8 @@
 
 #include <unicode/uchar.h>
 
+#include <algorithm>
+
 #include "core/types/letter_case.h"
 
 namespace sixfold::types {
@@ -34,9 +36,28 @@ bool Spells(const Charset& charset, std::string_view text, std::string_view asci
   return at == end;
 }
 
+bool IsStopword(const Charset& charset, const Word& word) {
+  constexpr uint32_t kLongest = 5;
+  return word.chars <= kLongest && std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
+           return stopword.size() == word.chars && Spells(charset, word.text, stopword);
+         });
+}
+
+/// Anywhere in it.
+bool HasStopword(const Charset& charset, Word word) {
+  for (; word.chars > 0; --word.chars) {
+    for (uint32_t chars = 1; chars <= word.chars; ++chars) {
+      if (IsStopword(charset, {word.text.substr(0, PrefixBytes(charset, word.text, chars)), chars}))
+        return true;
+    }
+    word.text.remove_prefix(PrefixBytes(charset, word.text, 1));
+  }
+  return false;
+}
+
 }  // namespace
 
-bool WordReader::Next(Word* word) {
+bool WordReader::NextRun(Word* word) {
   const char* begin = nullptr;
   uint32_t chars = 0;
   while (at_ < end_) {
@@ -54,15 +75,21 @@ bool WordReader::Next(Word* word) {
   return true;
 }
 
+bool WordReader::NextGram(Word* word) {
+  while (rest_.chars < gram_chars_) {
+    if (!NextRun(&rest_)) return false;
+  }
+  *word = {rest_.text.substr(0, PrefixBytes(charset_, rest_.text, gram_chars_)), gram_chars_};
+  rest_.text.remove_prefix(PrefixBytes(charset_, rest_.text, 1));
+  --rest_.chars;
+  return true;
+}
+
 bool WordRules::Indexed(const Word& word) const {
   if (word.chars < limits.chars_min || word.chars > limits.chars_max) return false;
-  if (!limits.stopwords || word.chars > 5) return true;
-  for (const std::string_view stopword : kStopwords) {
-    if (stopword.size() == word.chars && Spells(*collation->charset, word.text, stopword)) {
-      return false;
-    }
-  }
-  return true;
+  if (!limits.stopwords) return true;
+  const Charset& charset = *collation->charset;
+  return !(limits.ngrams ? HasStopword(charset, word) : IsStopword(charset, word));
 }
 
 std::string WordRules::KeyOf(std::string_view text) const {

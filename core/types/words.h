@@ -1,5 +1,6 @@
 // Words of a text, as InnoDB's built-in full-text parser finds them: runs of letters, marks, digits
-// and underscores. Which of them an index would hold (not too short, no stopword), and the key by
+// and underscores; or as its ngram parser does: all stretches of so many characters in those runs.
+// Which of them an index would hold (not too short, no stopword), and the key by
 // which two words are the same word in a collation.
 #pragma once
 
@@ -16,24 +17,12 @@ struct Word {
   uint32_t chars = 0;
 };
 
-class WordReader {
- public:
-  WordReader(const Charset& charset, std::string_view text)
-      : charset_(charset), at_(text.data()), end_(text.data() + text.size()) {}
-  /// The next word; false at the end of the text.
-  bool Next(Word* word);
-
- private:
-  const Charset& charset_;
-  const char* at_;
-  const char* end_;
-};
-
 /// innodb_ft_min_token_size, innodb_ft_max_token_size, innodb_ft_enable_stopword.
 struct WordLimits {
   uint32_t chars_min = 3;
   uint32_t chars_max = 84;
   bool stopwords = true;
+  bool ngrams = false;  // of chars_min characters, which is chars_max
 };
 
 struct WordRules {
@@ -46,6 +35,27 @@ struct WordRules {
   std::string KeyOf(std::string_view text) const;
   /// The key of a word begins with those of its beginnings.
   bool KeysShareBeginnings() const;
+};
+
+class WordReader {
+ public:
+  WordReader(const WordRules& rules, std::string_view text)
+      : charset_(*rules.collation->charset),
+        gram_chars_(rules.limits.ngrams ? rules.limits.chars_min : 0),
+        at_(text.data()),
+        end_(text.data() + text.size()) {}
+  /// The next word; false at the end of the text.
+  bool Next(Word* word) { return gram_chars_ == 0 ? NextRun(word) : NextGram(word); }
+
+ private:
+  bool NextRun(Word* word);
+  bool NextGram(Word* word);
+
+  const Charset& charset_;
+  const uint32_t gram_chars_;  // 0: words are whole runs
+  const char* at_;
+  const char* end_;
+  Word rest_;  // of the run that grams are taken from
 };
 
 }  // namespace sixfold::types

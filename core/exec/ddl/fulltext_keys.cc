@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/catalog/definitions.h"
+#include "core/plan/session_context.h"
 #include "core/types/charset.h"
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
@@ -21,6 +22,18 @@ bool HasWordsOf(const types::DataType& type, const types::Collation* collation) 
 void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDef& first) {
   if (!HasWordsOf(column.type, first.type.collation))
     throw MakeError(ErrorCode::kBadFtColumn, column.name);
+}
+
+types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser) {
+  const auto number = [&](std::string_view variable) {
+    return static_cast<uint32_t>(session.UnsignedVariable(variable));
+  };
+  const bool stopwords = number("innodb_ft_enable_stopword") != 0;
+  if (parser.empty())
+    return {number("innodb_ft_min_token_size"), number("innodb_ft_max_token_size"), stopwords};
+  if (!types::EqualsIgnoreAsciiCase(parser, "ngram"))
+    throw MakeError(ErrorCode::kFunctionNotDefined, parser);
+  return {number("ngram_token_size"), number("ngram_token_size"), stopwords, /*ngrams=*/true};
 }
 
 void CheckDocumentIds(const catalog::TableDef& table) {

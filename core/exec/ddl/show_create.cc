@@ -67,14 +67,6 @@ class TableText {
 
   void Name(std::string_view name) { sql::AppendIdentifier(&out_, name, QuotingOf(style_)); }
 
-  /// An expression of the definition, which keeps its names in backticks.
-  std::string Requoted(const std::string& kept) const {
-    if (QuotingOf(style_) == sql::NameQuoting()) return kept;
-    Arena arena;
-    return sql::PrintExpression(*sql::ParseExpression(kept, {}, &arena),
-                                {.quoting = QuotingOf(style_)});
-  }
-
   void Text(std::string_view text) { out_ += types::QuotedText(text); }
 
   void Charset(const ColumnDef& column) {
@@ -97,7 +89,7 @@ class TableText {
     if (column.default_expression) {
       const bool now = column.default_expression->starts_with("CURRENT_TIMESTAMP");
       out_ += now ? fmt::format(" DEFAULT {}", *column.default_expression)
-                  : fmt::format(" DEFAULT ({})", Requoted(*column.default_expression));
+                  : fmt::format(" DEFAULT ({})", *column.default_expression);
     } else if (column.default_literal) {
       out_ += " DEFAULT ";
       if (column.type.id == TypeId::kBit) {
@@ -122,7 +114,7 @@ class TableText {
     out_ += types::ColumnTypeText(column.type);
     Charset(column);
     if (column.generated) {
-      out_ += fmt::format(" GENERATED ALWAYS AS ({}) {}", Requoted(*column.generated),
+      out_ += fmt::format(" GENERATED ALWAYS AS ({}) {}", *column.generated,
                           column.generated_stored ? "STORED" : "VIRTUAL");
     }
     if (!column.type.nullable)
@@ -169,7 +161,7 @@ class TableText {
       const catalog::KeyPart& part = index.parts[i];
       const ColumnDef& column = table_.columns[part.column];
       if (column.hidden) {
-        out_ += fmt::format("({})", Requoted(*column.generated));
+        out_ += fmt::format("({})", *column.generated);
       } else {
         Name(column.name);
       }
@@ -178,6 +170,11 @@ class TableText {
       if (part.descending) out_ += " DESC";
     }
     out_ += ')';
+    if (index.words.ngrams) {
+      out_ += " /*!50100 WITH PARSER ";
+      Name("ngram");
+      out_ += " */ ";
+    }
     if (index.btree_written) out_ += " USING BTREE";
     if (!index.comment.empty()) {
       out_ += " COMMENT ";
@@ -232,7 +229,7 @@ class TableText {
   void Check(const catalog::CheckDef& check) {
     out_ += "CONSTRAINT ";
     Name(check.name);
-    out_ += fmt::format(" CHECK ({})", Requoted(check.expression));
+    out_ += fmt::format(" CHECK ({})", check.expression);
     if (!check.enforced) out_ += " /*!80016 NOT ENFORCED */";
   }
 
@@ -320,13 +317,13 @@ std::string ViewBody(const catalog::ViewDef& view, const sql::QueryExpression& q
                                        : sql::PrintQuery(query, {.quoting = quoting});
 }
 
-/// What stands between CREATE and VIEW. An account is quoted in any case.
-std::string ViewOptions(const catalog::ViewDef& view, char mark) {
+/// What stands between CREATE and VIEW.
+std::string ViewOptions(const catalog::ViewDef& view, sql::NameQuoting quoting) {
   const size_t at = view.definer.rfind('@');
   const std::string host = at == std::string::npos ? "%" : view.definer.substr(at + 1);
   return fmt::format("ALGORITHM={} DEFINER={}@{} SQL SECURITY {} ", view.algorithm,
-                     sql::PrintIdentifier(view.definer.substr(0, at), {mark}),
-                     sql::PrintIdentifier(host, {mark}),
+                     sql::PrintIdentifier(view.definer.substr(0, at), quoting),
+                     sql::PrintIdentifier(host, quoting),
                      view.security_invoker ? "INVOKER" : "DEFINER");
 }
 
@@ -360,7 +357,7 @@ std::string ShowCreateView(const catalog::ViewDef& view, std::string_view curren
   const sql::NameQuoting quoting = QuotingOf(style);
   const bool here = current_schema == view.schema;
   std::string text = fmt::format(
-      "CREATE {}VIEW {}{}{} AS {}", IsForOthers(style) ? "" : ViewOptions(view, quoting.mark),
+      "CREATE {}VIEW {}{}{} AS {}", IsForOthers(style) ? "" : ViewOptions(view, quoting),
       here ? "" : sql::PrintIdentifier(view.schema, quoting) + ".",
       sql::PrintIdentifier(view.name, quoting), ViewColumnList(view, query, quoting),
       ViewBody(view, query, here, quoting));

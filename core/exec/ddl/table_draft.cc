@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/fulltext_keys.h"
 #include "core/exec/ddl/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
@@ -248,11 +249,7 @@ void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
   CheckNameLength(key.index.name);
   key.index.visible = !syntax.invisible;
   key.index.comment = FittingComment(session_, syntax.comment, CommentOf::kIndex, key.index.name);
-  if (key.index.is_fulltext()) {
-    key.index.words = {static_cast<uint32_t>(session_.UnsignedVariable("innodb_ft_min_token_size")),
-                       static_cast<uint32_t>(session_.UnsignedVariable("innodb_ft_max_token_size")),
-                       session_.UnsignedVariable("innodb_ft_enable_stopword") != 0};
-  }
+  if (key.index.is_fulltext()) key.index.words = WordLimitsOf(session_, syntax.parser);
   key.index.btree_written = syntax.algorithm == sql::KeyAlgorithm::kBtree && key.index.stored() &&
                             !key.index.is_spatial();
   if (key.index.kind == IndexKind::kPrimary) {

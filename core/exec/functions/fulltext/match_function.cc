@@ -167,7 +167,7 @@ void Expand(const MatchedColumns& matched, EvalContext& context, SearchRun* run)
              [&](const std::vector<std::string_view>& texts) {
                if (RankOf(run->query, SearchDocument(run->query, texts), run->idf) == 0) return;
                for (const std::string_view text : texts) {
-                 WordReader reader(*rules.collation->charset, text);
+                 WordReader reader(rules, text);
                  Word word;
                  while (reader.Next(&word)) {
                    if (rules.Indexed(word)) wider.AddWord(rules.KeyOf(word.text), word.chars);
@@ -179,7 +179,8 @@ void Expand(const MatchedColumns& matched, EvalContext& context, SearchRun* run)
 }
 
 WordRules RulesOf(const MatchedColumns& matched, EvalContext& context) {
-  if (matched.has_entries()) return {matched.index->words, matched.collation};
+  if (matched.has_entries() || (matched.index != nullptr && matched.index->words.ngrams))
+    return {matched.index->words, matched.collation};
   return {{.chars_min =
                static_cast<uint32_t>(context.session->UnsignedVariable("innodb_ft_min_token_size")),
            .chars_max =

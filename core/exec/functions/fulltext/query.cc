@@ -102,7 +102,7 @@ std::vector<uint32_t> SearchQuery::DecidingWords(std::span<const uint64_t> docum
 /// Each word of the text is a term with that role.
 void SearchQuery::AddWords(std::string_view text, bool last_is_prefix, TermRole role,
                            std::vector<SearchTerm>* out) {
-  WordReader reader(*rules_.collation->charset, text);
+  WordReader reader(rules_, text);
   Word word;
   while (reader.Next(&word)) {
     const bool is_last = word.text.data() + word.text.size() == text.data() + text.size();
@@ -118,7 +118,7 @@ void SearchQuery::AddWords(std::string_view text, bool last_is_prefix, TermRole 
 SearchTerm SearchQuery::Phrase(std::string_view text) {
   SearchTerm phrase;
   phrase.kind = SearchTerm::Kind::kPhrase;
-  WordReader reader(*rules_.collation->charset, text);
+  WordReader reader(rules_, text);
   Word word;
   while (reader.Next(&word)) {
     const bool indexed = rules_.Indexed(word);
@@ -130,8 +130,22 @@ SearchTerm SearchQuery::Phrase(std::string_view text) {
   return phrase;
 }
 
+/// A word is the phrase of its grams. Only what is shorter than one can be the beginning of others.
+SearchTerm SearchQuery::Grams(std::string_view text, bool is_prefix) {
+  const auto chars = static_cast<uint32_t>(types::CharLength(*rules_.collation->charset, text));
+  if (!is_prefix || chars >= rules_.limits.chars_min) return Phrase(text);
+  SearchTerm term;
+  term.words.push_back(Intern(rules_.KeyOf(text), chars, is_prefix));
+  ++words_[term.words[0]].mentions;
+  return term;
+}
+
 SearchQuery SearchQuery::Natural(std::string_view text, const WordRules& rules) {
   SearchQuery query(rules);
+  if (rules.limits.ngrams) {
+    query.AddWords(text, false, TermRole::kPlain, &query.root_.terms);
+    return query;
+  }
   while (!text.empty()) {
     const size_t open = text.find('"');
     const size_t close = open == text.npos ? text.npos : text.find('"', open + 1);
@@ -191,7 +205,10 @@ class BooleanParser {
     if (rest_[0] == '@') RaiseSyntax("'@', expecting $end");
     const std::string_view text = rest_.substr(0, rest_.find_first_of(kSpecial));
     rest_.remove_prefix(text.size());
-    query_.AddWords(text, Take('*'), role, terms);
+    const bool is_prefix = Take('*');
+    if (!query_.rules_.limits.ngrams) return query_.AddWords(text, is_prefix, role, terms);
+    terms->push_back(query_.Grams(text, is_prefix));
+    terms->back().role = role;
   }
 
   void ParseGroup(TermRole role, std::vector<SearchTerm>* terms) {

@@ -9,7 +9,8 @@
 //   pass 3  - removes those that have it
 //
 // So "a +b" finds what has b, "+b (a)" what has b, and what has a. Natural-language mode: every
-// word adds documents, operators are blanks; "…" is a phrase in both.
+// word adds documents, operators are blanks; "…" is a phrase in both, but for the natural
+// language of ngrams.
 #pragma once
 
 #include <cstdint>
@@ -75,6 +76,7 @@ class SearchQuery {
   void AddWords(std::string_view text, bool last_is_prefix, TermRole role,
                 std::vector<SearchTerm>* out);
   SearchTerm Phrase(std::string_view text);
+  SearchTerm Grams(std::string_view text, bool is_prefix);
 
   WordRules rules_;
   SearchTerm root_;

@@ -100,7 +100,7 @@ SearchDocument::SearchDocument(const SearchQuery& query, std::span<const std::st
 void SearchDocument::AddText(const SearchQuery& query, std::string_view text) {
   const WordRules& rules = query.rules();
   const types::Charset& charset = *rules.collation->charset;
-  WordReader reader(charset, text);
+  WordReader reader(rules, text);
   Word word;
   while (reader.Next(&word)) {
     const std::string key = rules.KeyOf(word.text);
