@@ -204,6 +204,7 @@ bool TextToDatetime(std::string_view text, const DateRules& rules, const Convers
     return false;
   }
   if (parsed.warnings.any()) WarnTruncated(context, "datetime", text);
+  WarnOfDelimiter(parsed, text, context.diagnostics);
   ApplyOffset(parsed, context, out);
   if (parsed.nanoseconds > 0)
     RoundDatetime(out, parsed.nanoseconds, 6, TruncatesFractions(context));
@@ -315,6 +316,19 @@ DateRules DateRulesOf(uint64_t sql_mode) {
 }
 
 bool OnlySpaces(std::string_view text) { return SkipSpaceBytes(text) == text.size(); }
+
+void WarnOfDelimiter(const ParsedTemporal& parsed, std::string_view text,
+                     Diagnostics* diagnostics) {
+  const auto [position, standard] = parsed.odd_delimiter;
+  if (position < 0 || diagnostics == nullptr || parsed.warnings.any()) return;
+  const std::string_view odd = text.substr(static_cast<size_t>(position), 1);
+  if (standard == 0) {
+    return diagnostics->Warn(ErrorCode::kWarnDeprecatedSuperfluousDelimiter, odd, position,
+                             WarningText(text), diagnostics->row());
+  }
+  diagnostics->Warn(ErrorCode::kWarnDeprecatedDatetimeDelimiter, odd, position, WarningText(text),
+                    diagnostics->row(), std::string(1, standard));
+}
 
 void WarnTruncated(const ConversionContext& context, std::string_view kind, std::string_view text) {
   if (context.diagnostics == nullptr) return;
@@ -565,6 +579,7 @@ bool TextToTime(std::string_view text, const ConversionContext& context, int64_t
   if (!ok || parsed.warnings.any()) WarnTruncated(context, KindName(TemporalKind::kTime), text);
   if (!ok) return false;
   if (parsed.value.kind != TemporalKind::kTime) {
+    WarnOfDelimiter(parsed, text, context.diagnostics);
     ApplyOffset(parsed, context, &parsed.value);
     return TimeOfDayOnly(parsed.value, micros);
   }

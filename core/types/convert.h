@@ -28,6 +28,9 @@ struct ConversionContext {
 
 DateRules DateRulesOf(uint64_t sql_mode);
 
+/// 4095 or 4096, where the text has such a delimiter. `diagnostics` may be null.
+void WarnOfDelimiter(const ParsedTemporal& parsed, std::string_view text, Diagnostics* diagnostics);
+
 /// An integer of either sign in 64 bits.
 struct Integer {
   int64_t bits = 0;

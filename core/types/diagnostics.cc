@@ -1,8 +1,18 @@
 #include "core/types/diagnostics.h"
 
+#include <algorithm>
+
 #include "core/types/error_codes.h"
 
 namespace sixfold::types {
+
+bool Diagnostics::HasFlaw(Severity least) const {
+  return std::ranges::any_of(conditions_, [least](const Condition& condition) {
+    return condition.severity >= least &&
+           condition.code != ErrorCode::kWarnDeprecatedDatetimeDelimiter &&
+           condition.code != ErrorCode::kWarnDeprecatedSuperfluousDelimiter;
+  });
+}
 
 bool Diagnostics::IsStrictError(ErrorCode code) {
   switch (code) {

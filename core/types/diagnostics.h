@@ -78,6 +78,9 @@ class Diagnostics {
   /// Of every severity, as @@warning_count and OK packets count.
   uint32_t total() const { return total_; }
   uint32_t errors() const { return errors_; }
+  /// Of conversions: one of this severity or a graver one says that a value was not taken as it is,
+  /// rather than that its spelling is out of date.
+  bool HasFlaw(Severity least) const;
 
   /// The row of a data change being worked on, from 1: "… for column 'a' at row 3".
   uint64_t row() const { return row_; }

@@ -856,6 +856,8 @@ enum class ErrorCode : uint16_t {
   kInvalidCastPolygonRingDirection = 4033,
   kWarnDeprecatedCollation = 4079,
   kXaTempTable = 4091,
+  kWarnDeprecatedDatetimeDelimiter = 4095,
+  kWarnDeprecatedSuperfluousDelimiter = 4096,
   kWarnTriggerExists = 4099,
   kTriggerExistsOnOtherTable = 4100,
   kSrsUnusedProjParameterPresent = 4107,

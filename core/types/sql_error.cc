@@ -862,6 +862,8 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kInvalidCastPolygonRingDirection, "ER_INVALID_CAST_POLYGON_RING_DIRECTION", "22S04", "Invalid cast from {} to {}. A polygon ring is in the wrong direction."},
     {ErrorCode::kWarnDeprecatedCollation, "ER_WARN_DEPRECATED_COLLATION", "HY000", "'{}' is a collation of the deprecated character set {}. Please consider using {} with an appropriate collation instead."},
     {ErrorCode::kXaTempTable, "ER_XA_TEMP_TABLE", "HY000", "XA: Temporary tables cannot be accessed inside XA transactions when xa_detach_on_prepare=ON"},
+    {ErrorCode::kWarnDeprecatedDatetimeDelimiter, "ER_WARN_DEPRECATED_DATETIME_DELIMITER", "HY000", "Delimiter '{}' in position {} in datetime value '{}' at row {} is deprecated. Prefer the standard '{}'."},
+    {ErrorCode::kWarnDeprecatedSuperfluousDelimiter, "ER_WARN_DEPRECATED_SUPERFLUOUS_DELIMITER", "HY000", "Delimiter '{}' in position {} in datetime value '{}' at row {} is superfluous and is deprecated. Please remove."},
     {ErrorCode::kWarnTriggerExists, "ER_WARN_TRIGGER_EXISTS", "HY000", "Trigger '{}' already exists on the table '{}'.'{}'."},
     {ErrorCode::kTriggerExistsOnOtherTable, "ER_TRIGGER_EXISTS_ON_OTHER_TABLE", "HY000", "Trigger '{}'.'{}' already exists on a different table. The 'IF NOT EXISTS' clause is only supported for triggers associated with the same table."},
     {ErrorCode::kSrsUnusedProjParameterPresent, "ER_SRS_UNUSED_PROJ_PARAMETER_PRESENT", "SR002", "The spatial reference system definition for SRID {} contains unused projection parameter \"{}\"."},

@@ -321,11 +321,13 @@ void ReportTemporal(const Store& s, std::string_view kind, bool truncated) {
 bool ReadDatetime(const Store& s, std::string_view kind, DateTime* out) {
   const DateRules rules = DateRulesOf(s.conversion().sql_mode);
   Diagnostics conditions;
+  conditions.set_row(s.diagnostics().row());
   ConversionContext conversion = s.conversion();
   conversion.diagnostics = &conditions;
   const bool truncates = s.conversion().sql_mode & kSqlModeTimeTruncateFractional;
   const bool ok = ToDatetime(s.value, s.from, rules, conversion, out);
-  if (ok && conditions.total() == 0) {
+  if (ok && !conditions.HasFlaw(Severity::kNote)) {
+    s.diagnostics().Append(conditions, 0);
     const int fsp = s.to.id == TypeId::kDate ? 6 : s.to.scale;
     if (RoundDatetime(out, 0, fsp, truncates)) return true;
     ReportTemporal(s, kind, false);
@@ -393,11 +395,14 @@ bool HasDate(const Store& s) {
 
 Value StoreTime(const Store& s) {
   Diagnostics conditions;
+  conditions.set_row(s.diagnostics().row());
   ConversionContext conversion = s.conversion();
   conversion.diagnostics = &conditions;
   int64_t micros;
   const bool ok = ToTime(s.value, s.from, conversion, &micros);
-  if (!ok || conditions.total() > 0) {
+  if (ok && !conditions.HasFlaw(Severity::kNote)) {
+    s.diagnostics().Append(conditions, 0);
+  } else {
     const bool clamped = std::abs(micros) == kMaxTimeMicros;
     ReportTemporal(s, "time", ok && !clamped);
   }

@@ -98,6 +98,12 @@ bool CheckDate(const DateTime& date, const DateRules& rules, TemporalWarnings* w
 
 // Reading. False: no value (out is zero). A true result may carry warnings.
 
+/// A sign between the fields of a date that is read as any other, but is not the standard's.
+struct OddDelimiter {
+  int position = -1;  // in the text; -1: there is none
+  char standard = 0;  // 0: it is one too many
+};
+
 struct ParsedTemporal {
   DateTime value;
   int nanoseconds = 0;      // the seventh decimal, times 100: for rounding
@@ -105,6 +111,7 @@ struct ParsedTemporal {
   bool has_offset = false;  // '…+02:00'
   int offset_seconds = 0;
   TemporalWarnings warnings;
+  OddDelimiter odd_delimiter;  // the first
 };
 
 /// Date or datetime text in all of MySQL's spellings.

@@ -51,7 +51,10 @@ class DatetimeReader {
     return false;
   }
   void SkipSpaces() {
-    while (!AtEnd() && IsSpaceChar(Peek())) ++at_;
+    for (; !AtEnd() && IsSpaceChar(Peek()); ++at_) NoteOdd(0);
+  }
+  void NoteOdd(char standard) {
+    if (out_->odd_delimiter.position < 0) out_->odd_delimiter = {static_cast<int>(at_), standard};
   }
 
   // Digits alone (a 'T' between them allowed) up to the end or a '.': fields of fixed width.
@@ -116,9 +119,12 @@ class DatetimeReader {
 
   // Spaces may stand behind the day (and behind the fraction) only.
   bool SkipDelimiters(int part) {
-    while (!AtEnd() && (IsPunctChar(Peek()) || IsSpaceChar(Peek()))) {
+    char standard = part < kDayPart ? '-' : part == kDayPart ? ' ' : ':';
+    for (; !AtEnd() && (IsPunctChar(Peek()) || IsSpaceChar(Peek())); ++at_) {
       if (IsSpaceChar(Peek()) && part != kDayPart) return false;
-      ++at_;
+      if (at_ + 1 == text_.size() && IsSpaceChar(Peek())) standard = 0;
+      if (Peek() != standard) NoteOdd(standard);
+      standard = 0;
     }
     return true;
   }
@@ -370,6 +376,7 @@ bool ParseTime(std::string_view text, ParsedTemporal* out) {
                               std::min(digits, trimmed.size()) >= kShortestDatetime;
     if (parsed && has_date_end) {
       *out = datetime;
+      if (out->odd_delimiter.position >= 0) out->odd_delimiter.position += static_cast<int>(start);
       return true;
     }
   }

@@ -155,9 +155,11 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   }
   // Rounding a number is fine; anything worse is not a default, whatever the SQL mode.
+  if (warnings.HasFlaw(types::Severity::kWarning))
+    throw MakeError(ErrorCode::kInvalidDefault, column.name);
   for (const types::Condition& condition : warnings.conditions()) {
-    if (condition.severity != types::Severity::kNote)
-      throw MakeError(ErrorCode::kInvalidDefault, column.name);
+    if (condition.severity == types::Severity::kWarning)
+      session.diagnostics().Add(condition.severity, condition.AsError());
   }
   if (column.type.id == TypeId::kBit) return BitText(stored.uint_value());
   // The catalog's texts are utf8mb4; the bytes of a binary default stay as they are.

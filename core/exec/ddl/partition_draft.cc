@@ -408,7 +408,7 @@ class ValueKeys {
     store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
     try {
       const Value stored = types::StoreValue(constant, type, column.type, column.name, store);
-      if (warnings.total() == 0) return types::CopyValue(stored, arena);
+      if (!warnings.HasFlaw(types::Severity::kNote)) return types::CopyValue(stored, arena);
     } catch (const SqlError&) {
     }
     throw MakeError(ErrorCode::kWrongTypeColumnValueError);

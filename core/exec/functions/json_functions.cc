@@ -215,7 +215,8 @@ Value EvalJsonValue(const FunctionCall& call, EvalContext& context) {
   const types::DataType as_text{.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
   const Value value = types::ConvertToType(Value::String(context.arena->Copy(text)), as_text,
                                            call.type(), conversion);
-  const bool fits = conditions.total() == 0 && (found.IsScalar() || call.type().IsString());
+  const bool fits =
+      !conditions.HasFlaw(types::Severity::kNote) && (found.IsScalar() || call.type().IsString());
   return fits ? value : Instead(call, kOnError, ErrorCode::kInvalidJsonValueForCast, context);
 }
 

@@ -117,17 +117,10 @@ class JsonTableCursor final : public Cursor {
       DataType type;
       const Value value = SqlValueOf(json, column.type.IsNumeric(), &scratch_, &type);
       const Value stored = types::StoreValue(value, type, column.type, column.name, store);
-      if (!HasWarning(conditions)) return stored;
+      if (!conditions.HasFlaw(types::Severity::kWarning)) return stored;
       error = ErrorCode::kJtValueOutOfRange;
     }
     return on_error != nullptr ? Instead(column, *on_error, error) : Value::Null();
-  }
-
-  static bool HasWarning(const types::Diagnostics& conditions) {
-    for (const types::Condition& condition : conditions.conditions()) {
-      if (condition.severity != types::Severity::kNote) return true;
-    }
-    return false;
   }
 
   const plan::JsonTableRows& op_;

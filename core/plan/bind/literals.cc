@@ -257,6 +257,7 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
                     (parsed.value.kind == types::TemporalKind::kDate) == date;
     if (!ok && literal.is_odbc) return StringLiteral(literal.text);
     if (!ok) Raise(1525, date ? "DATE" : "DATETIME", std::string(literal.text));
+    types::WarnOfDelimiter(parsed, literal.text, &session_.diagnostics());
     type.id = date ? TypeId::kDate : TypeId::kDatetime;
     type.scale = date ? uint8_t{0} : static_cast<uint8_t>(FractionDigits(parsed));
     if (parsed.has_offset) {  // to the session's zone
