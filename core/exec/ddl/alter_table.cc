@@ -8,6 +8,7 @@
 
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/alter_partitions.h"
+#include "core/exec/ddl/complete_row.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
 #include "core/exec/ddl/table_draft.h"
@@ -109,12 +110,11 @@ void RebuildKeysOfNullables(const TableDef& from, TableDef* to) {
 
 AlterWay ChooseWay(const TableDef& from, const TableDef& to, bool force) {
   if (from.merge.active != to.merge.active) return AlterWay::kCopy;
-  if (force || from.checks.size() < to.checks.size() || !SameForeignKeys(from, to))
-    return AlterWay::kCopy;
+  if (force || from.checks.size() < to.checks.size()) return AlterWay::kCopy;
   for (const ColumnDef& column : to.columns) {
     const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
     if (old == nullptr) {
-      if (column.default_expression || column.auto_increment || column.generated)
+      if (HasComputedDefault(column) || column.auto_increment || column.generated)
         return AlterWay::kCopy;
     } else if (!SameStoredBytes(old->type, column.type) || old->generated != column.generated) {
       return AlterWay::kCopy;
@@ -504,7 +504,8 @@ void AlterWork::CheckAsked(const TableDef& next, AlterWay way) const {
     throw MakeError(ErrorCode::kAlterOperationNotSupportedReason, "ALGORITHM=INPLACE",
                     "Cannot change column type INPLACE", "ALGORITHM=COPY");
   }
-  if (lock_ == sql::DdlLock::kNone && (types || algorithm_ == sql::DdlAlgorithm::kCopy)) {
+  if (lock_ == sql::DdlLock::kNone && (way == AlterWay::kCopy || !partitions_.moved.empty() ||
+                                       algorithm_ == sql::DdlAlgorithm::kCopy)) {
     throw MakeError(ErrorCode::kAlterOperationNotSupportedReason, "LOCK=NONE",
                     "COPY algorithm requires a lock", "LOCK=SHARED");
   }
@@ -525,7 +526,9 @@ StatementResult AlterWork::Run() {
   FollowRenamedColumns(session_, *table_, next);
   RebuildKeysOfNullables(*table_, &next);
   StatementResult result{.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
-  const AlterWay way = ChooseWay(*table_, next, force_copy_ || partitions_.rebuild);
+  const bool checks_rows =
+      !SameForeignKeys(*table_, next) && session_.UnsignedVariable("foreign_key_checks") != 0;
+  const AlterWay way = ChooseWay(*table_, next, force_copy_ || partitions_.rebuild || checks_rows);
   CheckAsked(next, way);
   if (way == AlterWay::kCopy) {
     result = Copy(next);
