@@ -165,10 +165,33 @@ std::string ColumnsQuery(std::string_view schema, std::string_view table, bool f
       collation, extra_columns, QuotedText(schema), QuotedText(table), more);
 }
 
+/// Whether it is a view that names what is not there; then warning 1356 was given.
+bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::string_view name) {
+  Session& session = context.session;
+  const bool is_view =
+      !IsVirtualSchema(schema) && WithCatalog(session, [&](txn::CatalogView& catalog) {
+        return catalog.FindTable(schema, name) == nullptr;
+      });
+  if (!is_view) return false;
+  const uint32_t known = session.diagnostics().total();
+  CollectingSink columns;
+  context.runner.RunInternal(ColumnsQuery(schema, name, /*full=*/false, ""), columns);
+  return columns.rows().empty() && session.diagnostics().total() > known;
+}
+
+/// ExistingTable(), which has columns: 1356.
+std::string DescribedTable(StatementContext& context, std::string_view schema,
+                           std::string_view name) {
+  std::string table = ExistingTable(context, schema, name);
+  if (WarnIfBrokenView(context, schema, table))
+    throw MakeError(ErrorCode::kViewInvalid, schema, table);
+  return table;
+}
+
 exec::StatementResult ShowColumns(StatementContext& context, const ShowStatement& show) {
   const std::string schema =
       SchemaOf(context, show.name.schema.empty() ? show.schema : show.name.schema);
-  const std::string table = ExistingTable(context, schema, show.name.table);
+  const std::string table = DescribedTable(context, schema, show.name.table);
   return ShowQuery(context, show).Run(ColumnsQuery(schema, table, show.full, ""), "Field");
 }
 
@@ -282,6 +305,7 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context, const Sho
     rows.Add({table, text});
     return rows.Finish();
   }
+  WarnIfBrokenView(context, schema, table);
   const std::string text = exec::ShowCreateView(*view, session.current_schema(), StyleOf(session));
   ResultRows rows(context.sink, {{"View", 64},
                                  DefinitionColumn("Create View", text),
@@ -588,7 +612,7 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
 
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement) {
   const std::string schema = SchemaOf(context, statement.table.schema);
-  const std::string table = ExistingTable(context, schema, statement.table.table);
+  const std::string table = DescribedTable(context, schema, statement.table.table);
   const std::string more = statement.column.empty() ? std::string()
                                                     : fmt::format(" AND COLUMN_NAME LIKE {}",
                                                                   QuotedText(statement.column));

@@ -292,7 +292,7 @@ void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
   row.Send();
 }
 
-/// What SELECT * FROM the view gives; nothing for a view that is broken.
+/// What SELECT * FROM the view gives; nothing, and a warning, for a view that is broken.
 std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view) {
   const std::string query = fmt::format("SELECT * FROM `{}`.`{}`", view.schema, view.name);
   try {
@@ -300,7 +300,9 @@ std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::Vie
     const sql::ParseResult parsed = sql::Parse(query, {}, &arena);
     const auto prepared = exec::Prepare(session, *parsed.statement, query);
     return {prepared->columns().begin(), prepared->columns().end()};
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (error.code() == ErrorCode::kViewInvalid)
+      session.diagnostics().Add(types::Severity::kWarning, error);
     return {};
   }
 }
