@@ -1,6 +1,7 @@
 """Small applications on the drivers and frameworks that people use (test/integration/applications), and the tools
 that come with MySQL. What is not installed is skipped, with the package that is missing."""
 import contextlib
+import lzma
 import os
 import pathlib
 import shutil
@@ -110,6 +111,19 @@ class Applications(Story):
             again = self.run_program("mysqldump", *base, *what, "shop_again")
             self.assertEqual(again.replace("shop_again", "shop"), first)
             self.assertEqual(cluster.query("SELECT shop_again.twice(4), (SELECT COUNT(*) FROM shop_again.pairs)"), ((8, 2),))
+
+    def test_sakila_restores_to_the_same_dump(self):
+        """MySQL's sample database, under the BSD licence at the top of its files."""
+        with self.cluster() as cluster:
+            base = [*self.options(cluster), "--default-character-set=utf8mb4"]
+            subprocess.run(["mysql", *base], check=True, input=(APPLICATIONS / "sakila/sakila-schema.sql").read_bytes()
+                           + lzma.decompress((APPLICATIONS / "sakila/sakila-data.sql.xz").read_bytes()))
+            dump = ["mysqldump", *base, "--routines", "--triggers", "--hex-blob", "--skip-dump-date", "--databases", "sakila"]
+            first = self.run_program(*dump)
+            cluster.query("DROP DATABASE sakila", timeout_s=60)
+            self.run_program("mysql", *base, stdin=first)
+            self.assertEqual(self.run_program(*dump), first)
+            self.assertEqual(cluster.query("SELECT COUNT(*), sakila.inventory_in_stock(1) FROM sakila.film_list", timeout_s=60), ((997, 1),))
 
     def test_mydumper_and_myloader(self):
         self.need(shutil.which("mydumper") and shutil.which("myloader"), "mydumper")
