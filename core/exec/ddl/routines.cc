@@ -67,7 +67,8 @@ std::string CheckTypes(const sql::Program& program, const types::Collation* data
   if (program.kind != sql::RoutineKind::kFunction) return {};
   const types::DataType type = catalog::BuildType(program.returns, {"", database});
   std::string text = types::ColumnTypeText(type);
-  if (type.collation == nullptr || type.collation->IsBinary()) return text;
+  if (type.collation == nullptr || type.collation->IsBinary() || type.id == types::TypeId::kJson)
+    return text;
   text.append(" CHARSET ").append(type.collation->charset->name);
   if (!type.collation->is_default) text.append(" COLLATE ").append(type.collation->name);
   return text;
