@@ -361,15 +361,6 @@ std::string_view JsonTypeName(const Json& json) {
   return "NULL";
 }
 
-Json JsonOfCanonical(std::string_view canonical) {
-  Json json;
-  std::string error;
-  size_t error_at;
-  // Stored text was canonical once; damage shows as JSON null rather than as an end of the server.
-  if (!ParseJson(canonical, &json, &error, &error_at)) return Json();
-  return json;
-}
-
 Json ToJson(const Value& value, const DataType& type, const ConversionContext& context) {
   switch (value.kind()) {
     case ValueKind::kNull:

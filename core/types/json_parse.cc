@@ -13,9 +13,17 @@ namespace {
 
 bool IsJsonDigit(char c) { return c >= '0' && c <= '9'; }
 
+/// Of a number in canonical text: no DOUBLE is written so, with a zero at its end or with more
+/// digits. (Other DECIMALs read as the DOUBLE that is spelled alike.)
+bool IsSpelledAsDecimal(std::string_view number, const Json& as_double) {
+  constexpr size_t kDigitsOfAnyDouble = 15;
+  if (number.size() <= kDigitsOfAnyDouble && number.back() != '0') return false;
+  return number.find_first_of("eE") == std::string_view::npos && PrintJson(as_double) != number;
+}
+
 class JsonReader {
  public:
-  explicit JsonReader(std::string_view text) : text_(text) {}
+  JsonReader(std::string_view text, bool is_canonical) : text_(text), is_canonical_(is_canonical) {}
 
   bool ReadDocument(Json* out) {
     if (!ReadValue(out, 1)) return false;
@@ -206,7 +214,13 @@ class JsonReader {
       while (at_ < text_.size() && IsJsonDigit(text_[at_])) ++at_;
       if (at_ == exponent) return Fail("Miss exponent in number.");
     }
-    return StoreNumber(text_.substr(start, at_ - start), real, out);
+    const std::string_view number = text_.substr(start, at_ - start);
+    if (!StoreNumber(number, real, out)) return false;
+    if (is_canonical_ && out->type == Json::Type::kDouble && IsSpelledAsDecimal(number, *out)) {
+      out->type = Json::Type::kDecimal;
+      out->text = number;
+    }
+    return true;
   }
 
   bool StoreNumber(std::string_view number, bool real, Json* out) {
@@ -227,6 +241,7 @@ class JsonReader {
   }
 
   std::string_view text_;
+  bool is_canonical_;
   size_t at_ = 0;
   std::string error_;
 };
@@ -234,12 +249,19 @@ class JsonReader {
 }  // namespace
 
 bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* error_at) {
-  JsonReader reader(text);
+  JsonReader reader(text, /*is_canonical=*/false);
   *out = Json();
   if (reader.ReadDocument(out)) return true;
   *error = reader.error();
   *error_at = reader.at();
   return false;
+}
+
+Json JsonOfCanonical(std::string_view canonical) {
+  Json json;
+  // Stored text was canonical once; damage shows as JSON null rather than as an end of the server.
+  if (!JsonReader(canonical, /*is_canonical=*/true).ReadDocument(&json)) return Json();
+  return json;
 }
 
 }  // namespace sixfold::types
