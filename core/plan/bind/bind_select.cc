@@ -224,7 +224,8 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
     block->order_by.clear();
     block->output.resize(block->visible);
   }
-  if ((session_.sql_mode() & types::kSqlModeOnlyFullGroupBy) != 0) {
+  const bool defines_view = resolved != nullptr;  // the mode of who reads it will count
+  if ((session_.sql_mode() & types::kSqlModeOnlyFullGroupBy) != 0 && !defines_view) {
     if (block->grouped) CheckOnlyFullGroupBy(*block);
     if (block->distinct) CheckDistinctOrder(*block);
   }
