@@ -152,6 +152,13 @@ BitOperator BitOperatorOf(const Token& token) {
   }
 }
 
+/// Of a column, or in a stored program of a variable or of a column of NEW or OLD.
+bool IsNameOfValue(const Expression& operand) {
+  const auto* parameter = TryAs<Parameter>(&operand);
+  return parameter != nullptr ? !parameter->variable.empty()
+                              : operand.kind == Expression::Kind::kColumnReference;
+}
+
 }  // namespace
 
 Expression* Parser::ParseComparison() {
@@ -362,7 +369,7 @@ Expression* Parser::ParseUnary() {
 
 Expression* Parser::ParsePostfix() {
   Expression* operand = ParsePrimary();
-  if ((Is(T::kArrow) || Is(T::kArrowText)) && operand->kind == Expression::Kind::kColumnReference) {
+  if ((Is(T::kArrow) || Is(T::kArrowText)) && IsNameOfValue(*operand)) {
     const bool unquote = Is(T::kArrowText);
     const uint32_t begin = operand->span.begin;
     Advance();
