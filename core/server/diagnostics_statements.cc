@@ -174,7 +174,9 @@ exec::StatementResult Signal(StatementContext& context, const sql::SignalStateme
   if (statement.resignal) {
     const ProgramRun::Handled* handled = context.runner.programs().handled();
     if (handled == nullptr) throw MakeError(ErrorCode::kResignalWithoutActiveHandler);
-    if (!statement.has_sqlstate) raised = handled->error;
+    raised = statement.has_sqlstate
+                 ? SqlError(raised.code(), raised.sqlstate(), handled->error.message())
+                 : handled->error;
     RestoreConditions(session, *handled, statement.has_sqlstate);
   }
   raised = WithItems(context, statement, raised);
