@@ -180,8 +180,13 @@ Value KnownValue(const Expression& expression, Arena* arena) {
   none.arena = arena;
   if (dynamic_cast<const LiteralExpr*>(&expression) != nullptr) return expression.Eval(none);
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  if (call == nullptr || call->def().name != "unary minus") return Value::Null();
-  return KnownValue(call->arg(0), arena).is_null() ? Value::Null() : expression.Eval(none);
+  // These ask nothing of a session.
+  if (call == nullptr || (call->def().name != "unary minus" && call->def().name != "get_format"))
+    return Value::Null();
+  for (const Expression* arg : call->args()) {
+    if (KnownValue(*arg, arena).is_null()) return Value::Null();
+  }
+  return expression.Eval(none);
 }
 
 Value TextResult(EvalContext& context, std::string_view text) {

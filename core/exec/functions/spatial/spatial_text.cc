@@ -72,7 +72,10 @@ Value EvalImport(const FunctionCall& call, EvalContext& context) {
   if (!(kIsText ? geometry::ParseWkt(source.bytes(), &geometry)
                 : geometry::ParseWkb(source.bytes(), &geometry)))
     InvalidSpatialData(call);
-  if (kKind != GeometryKind::kGeometry && geometry.kind != kKind) {
+  const bool fits = kKind == GeometryKind::kGeometryCollection
+                        ? geometry::IsCollection(geometry.kind)
+                        : kKind == GeometryKind::kGeometry || geometry.kind == kKind;
+  if (!fits) {
     throw MakeError(ErrorCode::kUnexpectedGeometryType, kIsText ? "WKT" : "WKB",
                     geometry::KindName(geometry.kind), call.def().name);
   }
