@@ -15,6 +15,7 @@
 #include "core/server/result_rows.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
+#include "core/server/show_privileges.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
 #include "core/server/variable_ids.h"
@@ -440,14 +441,6 @@ exec::StatementResult EmptyResult(StatementContext& context,
   return rows.Finish();
 }
 
-exec::StatementResult ShowPrivileges(StatementContext& context) {
-  ResultRows rows(context.sink, {{"Privilege", 10}, {"Context", 15}, {"Comment", 64}});
-  for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
-    rows.Add({catalog::PrivilegeName(static_cast<catalog::Privilege>(i)), "Server Admin", ""});
-  }
-  return rows.Finish();
-}
-
 }  // namespace
 
 exec::StatementResult Show(StatementContext& context, const ShowStatement& show) {
@@ -527,7 +520,7 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
       return rows.Finish();
     }
     case ShowKind::kPrivileges:
-      return ShowPrivileges(context);
+      return ShowPrivileges(context.sink);
     case ShowKind::kEngine:
       return ShowEngineStatus(context, show);
     case ShowKind::kTriggers:
@@ -601,6 +594,12 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
       return ShowCreateEvent(context, SchemaOf(context, show.name.schema), show.name.table);
     case ShowKind::kBinlogEvents:
     case ShowKind::kRelaylogEvents:
+      return EmptyResult(context, {{"Log_name", 20},
+                                   {"Pos", 12, ResultType::kBigInt},
+                                   {"Event_type", 20},
+                                   {"Server_id", 11, ResultType::kInt},
+                                   {"End_log_pos", 12, ResultType::kBigInt},
+                                   {"Info", 20}});
     case ShowKind::kFunctionCode:
     case ShowKind::kProcedureCode:
       break;

@@ -291,6 +291,12 @@ class Clients(Story):
             self.assertTrue(cursor.nextset())
             self.assertEqual(cursor.fetchall(), ((2,),))
 
+    def test_privileges_are_listed_with_where_they_hold(self):
+        with self.cluster() as cluster:
+            contexts = {name: context for name, context, _ in cluster.query("SHOW PRIVILEGES")}
+            self.assertEqual([contexts[name] for name in ("Select", "Execute", "BACKUP_ADMIN")],
+                             ["Tables", "Functions,Procedures", "Server Admin"])
+
     @check
     def test_mysql_client(self):
         with self.cluster() as cluster:
