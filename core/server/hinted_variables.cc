@@ -1,6 +1,7 @@
 #include "core/server/hinted_variables.h"
 
 #include <algorithm>
+#include <charconv>
 #include <string>
 
 #include "core/base/arena.h"
@@ -172,6 +173,9 @@ void HintedVariables::Read(StatementRunner& runner, std::string_view hints, std:
     if (!sets) {
       for (token = lexer.Next(); token.type != TokenType::kRightParen; token = lexer.Next()) {
         if (token.type == TokenType::kEnd || token.type == TokenType::kInvalid) return;
+        if (!is_it("max_execution_time")) continue;
+        const std::string_view digits = lexer.TextOf(token);
+        std::from_chars(digits.data(), digits.data() + digits.size(), time_limit_ms_);
       }
       continue;
     }

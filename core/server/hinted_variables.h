@@ -6,6 +6,7 @@
 // an unknown name; the statement runs.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -30,12 +31,16 @@ class HintedVariables {
   HintedVariables(const HintedVariables&) = delete;
   HintedVariables& operator=(const HintedVariables&) = delete;
 
+  /// Of a hint MAX_EXECUTION_TIME; 0: there is none.
+  uint32_t time_limit_ms() const { return time_limit_ms_; }
+
  private:
   /// `hints` is a part of the statement's text.
   void Read(StatementRunner& runner, std::string_view hints, std::string_view text);
   void Set(StatementRunner& runner, std::string_view name, std::string_view value);
 
   Session& session_;
+  uint32_t time_limit_ms_ = 0;
   std::vector<std::pair<VariableIndex, VariableValue>> before_;
 };
 

@@ -214,8 +214,12 @@ void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
   waits_.BeginStatement();
   changes_refused_ = server_.refuses_changes(*this);
   statement_insert_id_ = 0;
-  statement_deadline_ms_ =
-      execution_limit_ms_ == 0 ? 0 : server_.clock().MonotonicMillis() + execution_limit_ms_;
+  statement_deadline_ms_ = 0;
+}
+
+void Session::LimitTime(uint64_t hinted_ms) {
+  const uint64_t limit_ms = hinted_ms != 0 ? hinted_ms : execution_limit_ms_;
+  if (limit_ms != 0) statement_deadline_ms_ = server_.clock().MonotonicMillis() + limit_ms;
 }
 
 void Session::ClearDiagnostics() {

@@ -200,6 +200,8 @@ class Session final : public plan::SessionContext {
 
   // Statement bracket.
   void BeginStatement(std::string_view text, bool keep_diagnostics);
+  /// The statement fails (3024) after `hinted_ms` from now; if that is 0, after max_execution_time.
+  void LimitTime(uint64_t hinted_ms);
   /// Before a step of a stored program: @@warning_count still tells how many there were.
   void ClearDiagnostics();
   /// The next statement of a stored procedure: has a time of its own.

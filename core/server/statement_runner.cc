@@ -322,6 +322,9 @@ exec::StatementResult StatementRunner::InTransaction(
 exec::StatementResult StatementRunner::RunExec(const Request& request, exec::ResultSink& sink,
                                                bool* commit) {
   const HintedVariables hinted(*this, session_, *request.tree, request.text);
+  const bool in_program = programs_ != nullptr && programs_->running() != nullptr;
+  if (request.tree->kind == Statement::Kind::kSelect && !in_program)
+    session_.LimitTime(hinted.time_limit_ms());
   exec::StatementResult result = RunPlanned(request, sink, commit);
   // SET insert_id is for one statement.
   if (request.tree->kind == Statement::Kind::kInsert &&
