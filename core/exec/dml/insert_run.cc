@@ -90,7 +90,10 @@ void InsertRun::ReserveNumbers() {
     forced_ = true;
     return;
   }
-  const uint64_t known = expected_rows_ >= rows_ ? expected_rows_ - rows_ + 1 : 0;
+  // InnoDB takes as many as the statement has rows, be some of them written already.
+  if (first_reserving_row_ == 0) first_reserving_row_ = rows_;
+  const uint64_t known =
+      expected_rows_ >= rows_ ? expected_rows_ - (rows_ - first_reserving_row_) : 0;
   const uint64_t count = std::max(known, reserve_size_);
   reserved_next_ =
       session_.transaction().ReserveAutoIncrement(*target_.table, count, increment_, offset_);
@@ -119,9 +122,10 @@ void InsertRun::GiveNumberBack() {
   reserved_left_++;
 }
 
-/// What MyISAM does: InnoDB's tables keep gaps there.
+/// What MyISAM and partitioned tables do: InnoDB's others keep gaps there.
 void InsertRun::ReturnNumbers() {
-  if (target_.table->engine == "InnoDB" || reserved_left_ == 0 || forced_) return;
+  if (reserved_left_ == 0 || forced_) return;
+  if (target_.table->engine == "InnoDB" && !target_.table->partitioning.active()) return;
   session_.transaction().ReturnAutoIncrement(*target_.table, reserved_next_,
                                              reserved_next_ + (reserved_left_ - 1) * increment_);
   reserved_left_ = 0;
@@ -136,7 +140,7 @@ void InsertRun::SkipNumbersTo(uint64_t value) {
 }
 
 void InsertRun::AssignAutoIncrement() {
-  generated_ = 0;
+  generated_ = brought_ = 0;
   const int ordinal = target_.program->auto_increment;
   if (ordinal < 0) return;
   const auto column = static_cast<uint32_t>(ordinal);
@@ -168,9 +172,16 @@ void InsertRun::AssignAutoIncrement() {
   }
   const bool negative = value.kind() == types::ValueKind::kInt && value.int_value() < 0;
   if (negative) return;
-  explicit_value_ = ToCount(value);
-  SkipNumbersTo(explicit_value_);
-  session_.transaction().NoteAutoIncrement(*target_.table, explicit_value_);
+  explicit_value_ = brought_ = ToCount(value);
+}
+
+/// The counter passes a row's own number only now: one that was refused has used up nothing.
+void InsertRun::CountInserted() {
+  inserted_++;
+  if (first_generated_ == 0 && target_.shows_auto_increment) first_generated_ = generated_;
+  if (brought_ == 0) return;
+  SkipNumbersTo(brought_);
+  session_.transaction().NoteAutoIncrement(*target_.table, brought_);
 }
 
 void InsertRun::WriteRow() {
@@ -185,8 +196,7 @@ void InsertRun::WriteRow() {
     if (!TryChange(target_.ignore, session_, [&] { result = writer_->Insert(row, work_.arena()); }))
       return GiveNumberBack();
     if (result.ok) {
-      inserted_++;
-      if (first_generated_ == 0 && target_.shows_auto_increment) first_generated_ = generated_;
+      CountInserted();
       triggers_.After(catalog::TriggerEvent::kInsert, {}, row, work_.arena());
       return;
     }

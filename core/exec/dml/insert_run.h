@@ -55,6 +55,7 @@ class InsertRun {
   void GiveNumberBack();
   void ReturnNumbers();
   void SkipNumbersTo(uint64_t value);
+  void CountInserted();
   void Replace(const txn::WriteResult& conflict);
   void UpdateExisting(const txn::WriteResult& conflict);
   void Skip(int index);
@@ -70,8 +71,10 @@ class InsertRun {
   uint64_t rows_ = 0, inserted_ = 0, replaced_ = 0, updated_ = 0, unchanged_ = 0;
   uint64_t expected_rows_ = 1;
   uint64_t reserved_next_ = 0, reserved_left_ = 0, reserve_size_ = 1;
+  uint64_t first_reserving_row_ = 0;
   uint64_t first_generated_ = 0, explicit_value_ = 0, updated_value_ = 0;
   uint64_t generated_ = 0;  // this row's number; 0: it brought one
+  uint64_t brought_ = 0;    // that one; 0: none, or none that the counter goes by
   bool forced_ = false;     // numbers begin at SET insert_id
   const bool in_groups_;    // TableDef::GroupsOfNumbers
   uint64_t last_insert_id_before_ = 0;
