@@ -239,7 +239,7 @@ void InsertRun::UpdateExisting(const txn::WriteResult& conflict) {
     if (update.value == nullptr) {
       work_.column(update.column) = work_.DefaultValue(update.column);
     } else {
-      work_.Assign(update.column, update.value, rows_ > 1 || expected_rows_ != 1);
+      work_.Assign(update.column, update.value, expected_rows_ > 1);
     }
   }
   const int ai = program.auto_increment;

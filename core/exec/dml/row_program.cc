@@ -201,7 +201,7 @@ void RowWork::SetDefaults(const std::vector<bool>& assigned, bool fill) {
       column(c) = Value::Null();
     } else if (!assigned[c]) {
       column(c) = program_.defaults[c].reads_row ? Value::Null() : OmittedValue(c);
-    } else if (!fill || def.type.nullable) {
+    } else if (!fill || (def.type.nullable && !def.default_literal)) {
       column(c) = Value::Null();
     } else {
       column(c) = program_.defaults[c].expression != nullptr && !def.auto_increment
