@@ -87,14 +87,6 @@ bool SameParts(const TableDef& a, const IndexDef& in_a, const TableDef& b, const
   return true;
 }
 
-bool SameForeignKeys(const TableDef& a, const TableDef& b) {
-  return std::all_of(b.foreign_keys.begin(), b.foreign_keys.end(),
-                     [&](const catalog::ForeignKeyDef& key) {
-                       return std::any_of(a.foreign_keys.begin(), a.foreign_keys.end(),
-                                          [&](const auto& old) { return old.name == key.name; });
-                     });
-}
-
 /// A column that may be NULL from now on has a marker for that in front of its keys: they are built
 /// anew, while the rows read the same.
 void RebuildKeysOfNullables(const TableDef& from, TableDef* to) {
@@ -109,8 +101,7 @@ void RebuildKeysOfNullables(const TableDef& from, TableDef* to) {
 }
 
 AlterWay ChooseWay(const TableDef& from, const TableDef& to, bool force) {
-  if (from.merge.active != to.merge.active) return AlterWay::kCopy;
-  if (force || from.checks.size() < to.checks.size()) return AlterWay::kCopy;
+  if (force || from.merge.active != to.merge.active) return AlterWay::kCopy;
   for (const ColumnDef& column : to.columns) {
     const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
     if (old == nullptr) {
@@ -151,13 +142,14 @@ class AlterWork {
   int Position(const sql::AlterItem& item) const;
   bool IsAdded(std::string_view column) const;
   void RenameKeys(const sql::List<sql::AlterItem*>& items);
-  void DropConstraint(std::string_view name);
   void ConvertCharset(const sql::AlterItem& item);
   /// Throws 1054 for a second change of one column.
   void ChangeOnce(std::string_view column);
   /// False: not a change of a column that is there.
   bool ChangeColumn(const sql::AlterItem& item);
   void SetInstantDefaults(TableDef* next);
+  /// Whether the rows have to be held to a new constraint, which is done while they are copied.
+  bool ChecksRows(const TableDef& next) const;
   void CheckAsked(const TableDef& next, AlterWay way) const;
   txn::BuildOptions AskedOfBuild() const;
   /// Where `work` fails, the transaction takes the change back, but not one of a temporary table.
@@ -170,8 +162,9 @@ class AlterWork {
       throw;
     }
   }
-  StatementResult Move(const TableDef& next);
-  StatementResult Copy(const TableDef& next);
+  /// Both give the number of rows that the client is told of.
+  uint64_t Move(const TableDef& next);
+  uint64_t Copy(const TableDef& next);
 
   SessionContext& session_;
   TablePtr table_;
@@ -209,18 +202,6 @@ void AlterWork::RenameKeys(const sql::List<sql::AlterItem*>& items) {
     renamed.emplace_back(&*key, item->new_name);
   }
   for (const auto& [key, name] : renamed) key->index.name = name;
-}
-
-void AlterWork::DropConstraint(std::string_view name) {
-  if (std::erase_if(draft_.table().checks,
-                    [&](const auto& check) { return SameName(check.name, name); }) > 0)
-    return;
-  const auto& keys = draft_.foreign_keys();
-  if (std::any_of(keys.begin(), keys.end(),
-                  [&](const auto& k) { return SameName(k.definition.name, name); })) {
-    return draft_.DropForeignKey(name);
-  }
-  draft_.DropKey(name);
 }
 
 void AlterWork::ConvertCharset(const sql::AlterItem& item) {
@@ -341,20 +322,11 @@ void AlterWork::Apply(const sql::AlterItem& item) {
     case AlterAction::kDropForeignKey:
       return draft_.DropForeignKey(item.old_name);
     case AlterAction::kDropCheck:
-      if (std::erase_if(draft_.table().checks,
-                        [&](const auto& c) { return SameName(c.name, item.old_name); }) == 0) {
-        throw MakeError(ErrorCode::kCheckConstraintNotFound, item.old_name);
-      }
-      return;
+      return draft_.DropCheck(item.old_name);
     case AlterAction::kDropConstraint:
-      return DropConstraint(item.old_name);
+      return draft_.DropConstraint(item.old_name);
     case AlterAction::kAlterCheck:
-      for (auto& check : draft_.table().checks) {
-        if (!SameName(check.name, item.old_name)) continue;
-        check.enforced = item.flag;
-        return;
-      }
-      throw MakeError(ErrorCode::kCheckConstraintNotFound, item.old_name);
+      return draft_.EnforceCheck(item.old_name, item.flag);
     case AlterAction::kAlterIndexVisibility:
       for (DraftKey& key : draft_.keys()) {
         if (!SameName(key.index.name, item.old_name)) continue;
@@ -446,13 +418,32 @@ bool NeedsCopyInMySql(const TableDef& from, const TableDef& to) {
   });
 }
 
-StatementResult AlterWork::Copy(const TableDef& next) {
+/// Values that a foreign key goes by may come out of the copy changed.
+bool ConvertsForeignKeys(const TableDef& from, const TableDef& to) {
+  const auto converted = [&](uint32_t ordinal) {
+    const ColumnDef* old = ColumnWithStorage(from, to.columns[ordinal].storage_id);
+    return old == nullptr || !SameStoredBytes(old->type, to.columns[ordinal].type);
+  };
+  return std::ranges::any_of(to.foreign_keys, [&](const catalog::ForeignKeyDef& key) {
+    return std::ranges::any_of(key.columns, converted);
+  });
+}
+
+bool AlterWork::ChecksRows(const TableDef& next) const {
+  if (HasNewChecks(*table_, next)) return true;
+  return session_.UnsignedVariable("foreign_key_checks") != 0 &&
+         !NewForeignKeys(*table_, next).empty();
+}
+
+uint64_t AlterWork::Copy(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   // The copy lives under a name no statement can reach until the old table is gone.
   TableDef copy = next;
   ResetIds(&copy);
   copy.name = fmt::format("#sql-{}", session_.connection_id().value());
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
+  // Rows that were let in without a parent, while nobody checked, stay.
+  if (!ConvertsForeignKeys(*table_, next)) copy.foreign_keys = NewForeignKeys(*table_, next);
   const uint64_t next_value = writer.PeekAutoIncrement(*table_);
   const TablePtr made = writer.CreateTable(std::move(copy));
   // A MERGE table has no rows of its own to begin with.
@@ -460,26 +451,27 @@ StatementResult AlterWork::Copy(const TableDef& next) {
   Guarded([&] { copied = made->merge.active ? 0 : CopyRows(session_, table_, made); },
           [&] { writer.DropTable(*made); });
   const bool strict = (session_.sql_mode() & types::kSqlModeStrict) != 0;
-  const bool told = ChangesTypes(*table_, *made) || algorithm_ == sql::DdlAlgorithm::kCopy ||
+  const bool told = ChangesTypes(*table_, *made) || ChecksRows(next) ||
+                    algorithm_ == sql::DdlAlgorithm::kCopy ||
                     (!strict && ForbidsNulls(*table_, *made));
-  const uint64_t rows = told ? copied : 0;
   writer.DropTable(*table_);
   TableDef named = *made;
   named.name = next.name;
+  named.foreign_keys = next.foreign_keys;
   const TablePtr final_table = writer.ReplaceTable(*made, std::move(named));
   if (next_value > 1 && final_table->AutoIncrementColumn() >= 0) {
     const uint64_t wanted = next.initial_auto_increment;
     writer.SetAutoIncrement(*final_table, sets_counter_ ? wanted : std::max(next_value, wanted));
   }
-  return {.affected_rows = rows, .info = FormatError(ErrorCode::kInsertInfo, rows, 0, 0)};
+  return told ? copied : 0;
 }
 
-StatementResult AlterWork::Move(const TableDef& next) {
+uint64_t AlterWork::Move(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   const TablePtr prepared = writer.PrepareStores(next);
   const uint64_t rows = CopyRows(session_, table_, prepared, {.from_stores = partitions_.moved});
   writer.ReplaceTable(*table_, *prepared);
-  return {.affected_rows = rows, .info = FormatError(ErrorCode::kInsertInfo, rows, 0, 0)};
+  return rows;
 }
 
 void AlterWork::CheckAsked(const TableDef& next, AlterWay way) const {
@@ -525,15 +517,14 @@ StatementResult AlterWork::Run() {
   LinkForeignKeys(session_, table_.get(), next);
   FollowRenamedColumns(session_, *table_, next);
   RebuildKeysOfNullables(*table_, &next);
-  StatementResult result{.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
-  const bool checks_rows =
-      !SameForeignKeys(*table_, next) && session_.UnsignedVariable("foreign_key_checks") != 0;
-  const AlterWay way = ChooseWay(*table_, next, force_copy_ || partitions_.rebuild || checks_rows);
+  uint64_t rows = 0;
+  const AlterWay way =
+      ChooseWay(*table_, next, force_copy_ || partitions_.rebuild || ChecksRows(next));
   CheckAsked(next, way);
   if (way == AlterWay::kCopy) {
-    result = Copy(next);
+    rows = Copy(next);
   } else if (!partitions_.moved.empty()) {
-    result = Move(next);
+    rows = Move(next);
   } else {
     std::vector<uint32_t> to_build;
     for (uint32_t i = 0; i < next.indexes.size(); ++i) {
@@ -558,7 +549,8 @@ StatementResult AlterWork::Run() {
     }
     RenameDefinition(session_, catalog.FindTable(table_->schema, table_->name), new_name_);
   }
-  return result;
+  return {.affected_rows = rows,
+          .info = FormatError(ErrorCode::kInsertInfo, rows, 0, session_.diagnostics().total())};
 }
 
 }  // namespace

@@ -47,6 +47,7 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
   table.foreign_keys.clear();
   table.referenced_by.clear();
   table.triggers.clear();
+  NameChecksAnew(&table);
   table.initial_auto_increment = 1;
   for (catalog::ColumnDef& column : table.columns) column.instant_default.reset();
   CheckTablespace(session, table);

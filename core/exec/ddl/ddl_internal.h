@@ -90,6 +90,9 @@ StatementResult ChangeHistograms(SessionContext& session, const sql::MaintainTab
 /// foreign_key_checks is off) and keeps TableDef::referenced_by of the parents right.
 void LinkForeignKeys(SessionContext& session, const catalog::TableDef* old_table,
                      const catalog::TableDef& new_table);
+/// The foreign keys that an ALTER TABLE adds: those that the rows have to be checked against.
+std::vector<catalog::ForeignKeyDef> NewForeignKeys(const catalog::TableDef& old_table,
+                                                   const catalog::TableDef& new_table);
 /// Foreign keys of other tables that name a renamed column follow it.
 void FollowRenamedColumns(SessionContext& session, const catalog::TableDef& old_table,
                           const catalog::TableDef& new_table);

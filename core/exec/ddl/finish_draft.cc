@@ -241,23 +241,6 @@ void TableDraft::WarnAboutRepeatedKeys() {
   }
 }
 
-void TableDraft::NameChecks() {
-  int next = 1;
-  for (catalog::CheckDef& check : table_.checks) {
-    while (check.name.empty()) {
-      const std::string name = fmt::format("{}_chk_{}", table_.name, next++);
-      const bool taken =
-          std::any_of(table_.checks.begin(), table_.checks.end(),
-                      [&](const catalog::CheckDef& c) { return SameName(c.name, name); });
-      if (!taken) check.name = name;
-    }
-    for (const catalog::CheckDef& other : table_.checks) {
-      if (&other != &check && SameName(other.name, check.name))
-        throw MakeError(ErrorCode::kCheckConstraintDupName, check.name);
-    }
-  }
-}
-
 void TableDraft::CheckAutoIncrement() {
   const ColumnDef* found = nullptr;
   for (const ColumnDef& column : table_.columns) {
@@ -276,8 +259,7 @@ void TableDraft::CheckAutoIncrement() {
 }
 
 void TableDraft::AddForeignKeyIndexes() {
-  int next = 1;
-  for (DraftForeignKey& foreign_key : foreign_keys_) {
+  for (const DraftForeignKey& foreign_key : foreign_keys_) {
     for (const std::string& name : foreign_key.columns) {
       const int ordinal = FindColumn(name);
       if (ordinal < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
@@ -288,20 +270,12 @@ void TableDraft::AddForeignKeyIndexes() {
         throw MakeError(ErrorCode::kFkColumnNotNull, name, foreign_key.definition.name);
       }
     }
-    const std::string written = foreign_key.definition.name;
-    while (foreign_key.definition.name.empty()) {
-      const std::string name = fmt::format("{}_ibfk_{}", table_.name, next++);
-      const bool taken =
-          std::any_of(foreign_keys_.begin(), foreign_keys_.end(),
-                      [&](const DraftForeignKey& k) { return SameName(k.definition.name, name); });
-      if (!taken) foreign_key.definition.name = name;
-    }
     const bool covered = std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
       return Covers(k, foreign_key.columns);
     });
     if (covered) continue;
     DraftKey key;
-    key.index.name = written;
+    key.index.name = foreign_key.definition.name;
     key.for_foreign_key = true;
     for (const std::string& name : foreign_key.columns) key.parts.push_back({name, 0, false});
     keys_.push_back(std::move(key));
@@ -383,6 +357,7 @@ TableDef TableDraft::Finish() {
   CheckConditions();
   for (DraftKey& key : keys_) CheckKey(key);
   AddForeignKeyIndexes();
+  NameForeignKeys();
   // Who creates a table of an engine without foreign keys counts on their being ignored.
   if (!HasForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
   NameKeys();

@@ -86,16 +86,17 @@ void SetReference(SessionContext& session, const TableDef& child, std::string_vi
   transaction.catalog_writer().ReplaceTable(*parent, std::move(changed));
 }
 
+bool HasKeyCalledAs(const TableDef& table, const ForeignKeyDef& wanted) {
+  return std::any_of(table.foreign_keys.begin(), table.foreign_keys.end(),
+                     [&](const auto& key) { return SameName(key.name, wanted.name); });
+}
+
 /// A schema has each name of a foreign key once.
 void RequireFreeNames(SessionContext& session, const TableDef* old_table,
                       const TableDef& new_table) {
-  const auto has = [](const TableDef& table, const ForeignKeyDef& wanted) {
-    return std::any_of(table.foreign_keys.begin(), table.foreign_keys.end(),
-                       [&](const auto& key) { return SameName(key.name, wanted.name); });
-  };
   std::vector<const ForeignKeyDef*> added;
   for (const ForeignKeyDef& key : new_table.foreign_keys) {
-    if (old_table == nullptr || !has(*old_table, key)) added.push_back(&key);
+    if (old_table == nullptr || !HasKeyCalledAs(*old_table, key)) added.push_back(&key);
   }
   if (added.empty()) return;
   for (const catalog::TablePtr& table :
@@ -105,11 +106,17 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
       continue;
     }
     for (const ForeignKeyDef* key : added)
-      if (has(*table, *key)) throw MakeError(ErrorCode::kFkDupName, key->name);
+      if (HasKeyCalledAs(*table, *key)) throw MakeError(ErrorCode::kFkDupName, key->name);
   }
 }
 
 }  // namespace
+
+std::vector<ForeignKeyDef> NewForeignKeys(const TableDef& old_table, const TableDef& new_table) {
+  std::vector<ForeignKeyDef> keys = new_table.foreign_keys;
+  std::erase_if(keys, [&](const ForeignKeyDef& key) { return HasKeyCalledAs(old_table, key); });
+  return keys;
+}
 
 void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
                      const TableDef& new_table) {
@@ -119,6 +126,8 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
   }
   RequireFreeNames(session, old_table, new_table);
   const bool checks = session.UnsignedVariable("foreign_key_checks") != 0;
+  const bool renamed = old_table != nullptr &&
+                       (old_table->name != new_table.name || old_table->schema != new_table.schema);
   for (const ForeignKeyDef& key : new_table.foreign_keys) {
     const bool to_itself =
         key.parent_schema == new_table.schema && key.parent_table == new_table.name;
@@ -126,7 +135,9 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
         session.transaction().catalog().FindPermanentTable(key.parent_schema, key.parent_table);
     const TableDef* parent = to_itself ? &new_table : found.get();
     if (parent == nullptr) {
-      if (checks) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
+      // A table whose parent was dropped, while nobody checked, can still be changed.
+      const bool kept = renamed || (old_table != nullptr && HasKeyCalledAs(*old_table, key));
+      if (checks && !kept) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
       continue;
     }
     const bool known =
@@ -143,7 +154,6 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
   }
   if (old_table == nullptr) return;
   for (const ForeignKeyDef& key : old_table->foreign_keys) {
-    const bool renamed = old_table->name != new_table.name || old_table->schema != new_table.schema;
     if (renamed || !NamesParent(new_table, key.parent_schema, key.parent_table)) {
       SetReference(session, *old_table, key.parent_schema, key.parent_table, false);
     }

@@ -122,7 +122,7 @@ void TableDraft::AddColumn(const sql::ColumnDefinition& syntax, int position) {
 }
 
 void TableDraft::AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name) {
-  for (const sql::CheckConstraint* check : syntax.checks) AddCheck(*check);
+  for (const sql::CheckConstraint* check : syntax.checks) AddColumnCheck(*check, syntax.name);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
   if (syntax.key == sql::ColumnKey::kNone && !serial) return;
   DraftKey key;
@@ -305,6 +305,11 @@ void TableDraft::AddForeignKey(const sql::KeyDefinition& syntax) {
   const sql::ForeignKeyReference& reference = *syntax.references;
   draft.definition.name = !syntax.constraint_name.empty() ? syntax.constraint_name : syntax.name;
   CheckNameLength(draft.definition.name);
+  // Even of one that the statement drops: rows are checked against the keys whose names are new.
+  const auto same = [&](const auto& old) { return SameName(old.name, draft.definition.name); };
+  if (session_.UnsignedVariable("foreign_key_checks") != 0 &&
+      std::ranges::any_of(table_.foreign_keys, same))
+    throw MakeError(ErrorCode::kFkDupName, draft.definition.name);
   draft.definition.parent_schema =
       reference.table.schema.empty() ? table_.schema : std::string(reference.table.schema);
   draft.definition.parent_table = reference.table.table;
@@ -320,26 +325,6 @@ void TableDraft::AddForeignKey(const sql::KeyDefinition& syntax) {
         "Key reference and table reference don't match");
   }
   foreign_keys_.push_back(std::move(draft));
-}
-
-void TableDraft::AddCheck(const sql::CheckConstraint& syntax) {
-  catalog::CheckDef check;
-  check.name = syntax.name;
-  CheckNameLength(check.name);
-  check.expression = StoredText(session_, *syntax.expression);
-  check.enforced = syntax.enforced;
-  table_.checks.push_back(std::move(check));
-}
-
-void TableDraft::AddColumnsAndChecks(const sql::CreateTableStatement& syntax) {
-  auto check = syntax.checks.begin();
-  for (const sql::ColumnDefinition* column : syntax.columns) {
-    for (; check != syntax.checks.end() && (*check)->expression->span.begin < column->span.begin;
-         ++check)
-      AddCheck(**check);
-    AddColumn(*column, -1);
-  }
-  for (; check != syntax.checks.end(); ++check) AddCheck(**check);
 }
 
 void TableDraft::DropKey(std::string_view name) {

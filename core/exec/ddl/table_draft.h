@@ -68,6 +68,11 @@ class TableDraft {
   void AddColumnsAndChecks(const sql::CreateTableStatement& syntax);
   void DropKey(std::string_view name);
   void DropForeignKey(std::string_view name);
+  /// 3821 where there is none of this name.
+  void DropCheck(std::string_view name);
+  void EnforceCheck(std::string_view name, bool enforced);
+  /// The CHECK, foreign key, PRIMARY or UNIQUE key of this name; 3940: none, 3939: several.
+  void DropConstraint(std::string_view name);
   void ApplyOption(const sql::TableOption& option);
   /// The session's default_storage_engine, or the one for temporary tables.
   void UseDefaultEngine();
@@ -83,6 +88,7 @@ class TableDraft {
   void AddForeignKey(const sql::KeyDefinition& syntax);
   /// The column's own key and checks; `name`: what the draft calls it now.
   void AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name);
+  void AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column);
   void ReplaceName(std::string_view from, std::string_view to);
   std::string FreeKeyName(const std::string& wanted) const;
   /// Adds the hidden column that holds the key part's value; its name.
@@ -96,6 +102,7 @@ class TableDraft {
   void NameKeys();
   void WarnAboutRepeatedKeys();
   void NameChecks();
+  void NameForeignKeys();
   void CheckSpatialKeysOf(const catalog::ColumnDef& old, const catalog::ColumnDef& changed) const;
   void CheckKey(DraftKey& key);
   /// That a multi-valued key's part may stand there.
@@ -120,7 +127,14 @@ class TableDraft {
     bool dropped = false;  // else renamed
   };
   std::vector<GoneColumn> gone_;
+  /// A column's CHECK that reads another column; refused once it has a name to be refused by.
+  std::string misplaced_check_;
 };
+
+/// Gives the CHECK constraints of a copied definition the names that they would get in it.
+void NameChecksAnew(catalog::TableDef* table);
+/// Whether `to` enforces a CHECK that the rows of `from` were not held to.
+bool HasNewChecks(const catalog::TableDef& from, const catalog::TableDef& to);
 
 /// A column's definition from its syntax: type, default, attributes. Throws 1067, 1101, 1166 …
 catalog::ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& syntax,
