@@ -76,7 +76,7 @@ StatementResult ChangeTablespace(SessionContext& session, const sql::TablespaceS
 /// Of a trigger or event; 1059.
 void CheckProgramName(std::string_view name);
 /// DEFINER = … of a program, as user@host; the session's account where none is written. Another
-/// one takes SUPER.
+/// one takes SUPER or SET_USER_ID.
 std::string DefinerOf(SessionContext& session, bool written, const sql::AccountName& account);
 /// The character_set_client under which dumps define `text` again: the session's where the text
 /// reads the same in it, else utf8mb4, in which texts are kept.

@@ -92,10 +92,13 @@ std::string DefinerOf(SessionContext& session, bool written, const sql::AccountN
   if (!written || account.is_current) return session.account();
   std::string definer = fmt::format("{}@{}", account.user, account.host);
   if (definer == session.account()) return definer;
-  session.RequirePrivilege("SUPER", "", "", "");
+  session.RequirePrivilege("SET_USER_ID", "", "", "");
   const catalog::AccountSetPtr accounts = session.transaction().catalog().Accounts();
-  if (accounts->Find(account.user, account.host) == nullptr) {
+  const catalog::Account* found = accounts->Find(account.user, account.host);
+  if (found == nullptr) {
     session.diagnostics().Note(ErrorCode::kNoSuchUser, account.user, account.host);
+  } else if (found->dynamic.contains("SYSTEM_USER")) {
+    session.RequirePrivilege("SYSTEM_USER", "", "", "");
   }
   return definer;
 }

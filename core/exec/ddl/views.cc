@@ -70,8 +70,11 @@ void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std
 std::string ViewDefiner(SessionContext& session, const sql::CreateViewStatement& tree,
                         const catalog::ViewPtr& existing) {
   if (!tree.alter || tree.has_definer) return DefinerOf(session, tree.has_definer, tree.definer);
-  if (existing->definer != session.account()) session.RequirePrivilege("SUPER", "", "", "");
-  return existing->definer;
+  const size_t at = existing->definer.rfind('@');
+  sql::AccountName kept;
+  kept.user = std::string_view(existing->definer).substr(0, at);
+  kept.host = std::string_view(existing->definer).substr(at + 1);
+  return DefinerOf(session, /*written=*/true, kept);
 }
 
 }  // namespace
