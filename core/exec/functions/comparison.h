@@ -40,6 +40,8 @@ class Comparison {
     same_below_ = 0;
     same_charset_ = false;
   }
+  /// A constant text that is no date is warned of and before all dates, where it was an error.
+  void TakeAnyText() { strict_dates_ = false; }
   void CompareNumbers() {
     kind_ = types::CompareKind::kDouble;
     same_below_ = 0;

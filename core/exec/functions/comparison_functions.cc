@@ -27,12 +27,28 @@ const Comparison& ComparisonOf(const FunctionCall& call, size_t i = 0) {
 }
 
 // Compares the first argument with each of the others.
-void BindCompareFirst(FunctionCall& call, BindContext& context) {
+std::unique_ptr<ComparisonState> CompareFirst(const FunctionCall& call, BindContext& context) {
   auto state = std::make_unique<ComparisonState>();
   const Collation* shared = nullptr;
   for (size_t i = 1; i < call.args().size(); ++i)
     state->comparisons.emplace_back(call, 0, i, context, &shared);
-  call.set_state(std::move(state));
+  return state;
+}
+
+void BindCompareFirst(FunctionCall& call, BindContext& context) {
+  call.set_state(CompareFirst(call, context));
+  BindBool(call);
+}
+
+// Only the operators of two operands fail for a text that is no date: IN and BETWEEN warn of it.
+std::unique_ptr<ComparisonState> CompareWithList(const FunctionCall& call, BindContext& context) {
+  auto state = CompareFirst(call, context);
+  for (Comparison& comparison : state->comparisons) comparison.TakeAnyText();
+  return state;
+}
+
+void BindList(FunctionCall& call, BindContext& context) {
+  call.set_state(CompareWithList(call, context));
   BindBool(call);
 }
 
@@ -88,7 +104,6 @@ Value EvalNullSafeEqual(const FunctionCall& call, EvalContext& context) {
 
 // Beside a date all three are dates; texts beside a number are numbers.
 void BindBetween(FunctionCall& call, BindContext& context) {
-  BindCompareFirst(call, context);
   bool has_date = false;
   bool all_dates = true;
   bool has_number = false;
@@ -100,17 +115,17 @@ void BindBetween(FunctionCall& call, BindContext& context) {
     has_number |= type.IsNumeric();
   }
   const bool as_dates = has_date && all_dates;
-  if (!as_dates && (has_date || !has_number)) return;
-  auto state =
-      std::make_unique<ComparisonState>(static_cast<const ComparisonState&>(*call.state()));
+  const bool as_numbers = has_number && !has_date;
+  auto state = CompareWithList(call, context);
   for (Comparison& comparison : state->comparisons) {
     if (as_dates) {
       comparison.CompareDates();
-    } else if (comparison.kind() == types::CompareKind::kString) {
+    } else if (as_numbers && comparison.kind() == types::CompareKind::kString) {
       comparison.CompareNumbers();
     }
   }
   call.set_state(std::move(state));
+  BindBool(call);
 }
 
 // BETWEEN: false as soon as one bound excludes the value, even where the other is NULL.
@@ -394,7 +409,7 @@ constexpr FunctionDef kComparisonTable[] = {
     {">=", 2, 2, BindCompareFirst, EvalRelation<IsGreaterOrEqual>},
     {"between", 3, 3, BindBetween, EvalBetween},
     {"field", 2, -1, BindField, EvalField},
-    {"in", 2, -1, BindCompareFirst, EvalIn},
+    {"in", 2, -1, BindList, EvalIn},
     {"is null", 1, 1, BindNotNullBool, EvalIsNull<true>},
     {"is not null", 1, 1, BindNotNullBool, EvalIsNull<false>},
     {"isnull", 1, 1, BindNotNullBool, EvalIsNull<true>},
