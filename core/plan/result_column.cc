@@ -25,8 +25,8 @@ void FitText(DataType* type) {
     type->id = TypeId::kVarchar;
     type->labels = nullptr;
   }
-  const bool is_text = type->id == TypeId::kChar || type->id == TypeId::kVarchar;
-  if (!is_text && type->id != TypeId::kBinary && type->id != TypeId::kVarbinary) return;
+  if (!type->IsString() || types::IsLargeObject(type->id)) return;
+  const bool is_text = !type->collation->IsBinary();
   if (type->length > kLongestText) {
     type->id = is_text ? TypeId::kLongText : TypeId::kLongBlob;
   } else if (type->length > kLongestVarchar) {

@@ -6,6 +6,7 @@
 #include "core/exec/functions/spatial/spatial_cast.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal_arguments.h"
+#include "core/exec/functions/text_of_bytes.h"
 #include "core/types/charset.h"
 #include "core/types/convert.h"
 #include "core/types/diagnostics.h"
@@ -91,8 +92,11 @@ std::string_view CutText(const FunctionCall& call, std::string_view text, EvalCo
 }
 
 Value CastToText(const FunctionCall& call, const Value& value, EvalContext& context) {
-  const std::string_view text =
-      types::ToTextIn(value, call.arg(0).type(), CharsetOf(call), ConversionOf(context));
+  const DataType& from = call.arg(0).type();
+  const types::Charset& charset = CharsetOf(call);
+  std::string_view text = types::ToTextIn(value, from, charset, ConversionOf(context));
+  const bool of_bytes = from.collation != nullptr && from.collation->IsBinary();
+  if (of_bytes && !CutToWellFormed(charset, context, &text)) return Value::Null();
   return Value::String(CutText(call, text, context));
 }
 

@@ -1,10 +1,8 @@
 // Characters as numbers: ASCII, ORD, CHAR.
-#include "core/base/bytes.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
+#include "core/exec/functions/text_of_bytes.h"
 #include "core/types/charset.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
 
 namespace sixfold::exec {
 namespace {
@@ -62,13 +60,8 @@ Value EvalChar(const FunctionCall& call, EvalContext& context) {
     int64_t code;
     if (IntArg(call, i, context, &code)) AppendCode(static_cast<uint32_t>(code), charset, &bytes);
   }
-  if (const size_t good = types::WellFormedBytes(charset, bytes); good != bytes.size()) {
-    constexpr size_t kTold = 3;
-    context.diagnostics->Warn(ErrorCode::kInvalidCharacterString, charset.name,
-                              ToUpperHex(bytes.substr(good, kTold)));
-    return Value::Null();
-  }
-  return TextResult(context, bytes);
+  string_view text = bytes;
+  return CutToWellFormed(charset, context, &text) ? TextResult(context, text) : Value::Null();
 }
 
 constexpr FunctionDef kCharacterCodeTable[] = {
