@@ -274,7 +274,8 @@ class InsertBinder {
   Expression* BindValue(const sql::Expression& item, const catalog::ColumnDef& column) {
     Expression* value =
         binder_.BindScalarIn(item, plan_->target_.program->scope, plan::Clause::kSelect);
-    return column.type.IsNumeric() ? binder_.HexToNumber(value) : value;
+    const bool is_number = column.type.IsNumeric() && value->type().IsHexLiteral();
+    return is_number ? binder_.HexToNumber(value) : value;
   }
 
   /// Names in ON DUPLICATE KEY UPDATE that are not the target's: columns of the SELECT's tables.

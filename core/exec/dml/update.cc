@@ -412,7 +412,8 @@ class UpdateBinder {
       if (!is_default && plan_->single_) {
         bound.value =
             binder_.BindScalarIn(*assignment.value, target.program->scope, plan::Clause::kSelect);
-        if (def.type.IsNumeric()) bound.value = binder_.HexToNumber(bound.value);
+        if (def.type.IsNumeric() && bound.value->type().IsHexLiteral())
+          bound.value = binder_.HexToNumber(bound.value);
       } else if (!is_default) {
         Expression* value = binder_.BindScalarIn(*assignment.value, scope, plan::Clause::kSelect);
         bound.output = static_cast<uint32_t>(block->output.size());

@@ -175,7 +175,7 @@ void Binder::BindConjuncts(const sql::Expression& expression, Scope* scope, Clau
       where_test_, clause == Clause::kWhere ? sql::TryAs<sql::IsTest>(&expression) : nullptr);
   const bool outer_alone = std::exchange(where_test_alone_, alone);
   join_candidate_ = semi_joins_ == nullptr ? nullptr : JoinCandidate(expression);
-  Expression* bound = Scalar(BindIn(expression, scope, clause));
+  Expression* bound = HexToNumber(Scalar(BindIn(expression, scope, clause)));
   where_test_ = outer_test;
   where_test_alone_ = outer_alone;
   within_and_ = !alone;

@@ -84,7 +84,7 @@ class Binder {
   Expression* IntLiteral(int64_t value);
   Expression* BoolLiteral(bool value);
   Expression* NullLiteral();
-  /// x'…' where a number is wanted: the number.
+  /// x'…' where a number is wanted, also as a result of IF or CASE: the number.
   Expression* HexToNumber(Expression* expression);
   /// What date arithmetic makes of a text is a text, and where a number is wanted the date's;
   /// DAYNAME is WEEKDAY there.

@@ -1,4 +1,5 @@
 // Literals become values and types as MySQL gives them.
+#include <algorithm>
 #include <cmath>
 #include <cstdlib>
 
@@ -184,7 +185,26 @@ Expression* Binder::BindLiteral(const sql::Literal& literal) {
   return NullLiteral();
 }
 
+namespace {
+
+/// Whether the call is one of those that hand this argument on as it is.
+bool PassesOn(const FunctionCall& call, size_t argument) {
+  const std::string_view name = call.def().name;
+  if (name == "if") return argument > 0;
+  return name == "case" && (argument % 2 == 1 || argument + 1 == call.args().size());
+}
+
+}  // namespace
+
 Expression* Binder::HexToNumber(Expression* expression) {
+  if (const auto* call = dynamic_cast<FunctionCall*>(expression)) {
+    if (!call->type().IsString()) return expression;
+    std::vector<Expression*> args(call->args().begin(), call->args().end());
+    for (size_t i = 0; i < args.size(); ++i) {
+      if (PassesOn(*call, i)) args[i] = HexToNumber(args[i]);
+    }
+    return std::ranges::equal(args, call->args()) ? expression : CallDef(&call->def(), args);
+  }
   const auto* literal = dynamic_cast<LiteralExpr*>(expression);
   if (literal == nullptr || !literal->is_hex()) return expression;
   uint64_t number = 0;
