@@ -22,11 +22,14 @@ enum class ColumnSource : uint8_t {
 struct ResultColumn {
   std::string schema, table, original_table;  // table: the alias
   std::string name, original_name;            // name: the alias or the expression's source text
+  // Where it is read through a view or a derived table, clients are told these as the originals.
+  std::string view, name_in_from;
   types::DataType type;
   ColumnSource source = ColumnSource::kFunction;
   bool was_kept = false;  // in a temporary table of the query, whose column describes the values
   bool primary_key = false, unique_key = false, multiple_key = false, auto_increment = false,
        no_default = false, set_to_now = false;  // a TIMESTAMP with DEFAULT or ON UPDATE
+  bool now_on_update = false;                   // one with ON UPDATE
 
   /// A table's column, be the table a temporary one of the query.
   bool IsOfTable() const { return source == ColumnSource::kStored || was_kept; }

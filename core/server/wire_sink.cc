@@ -38,9 +38,11 @@ void WriteColumnMetadata(protocol::OutputBuffer* out, const plan::ResultColumn& 
   std::string names[5];
   definition.schema = NameForClient(column.schema, results, &names[0]);
   definition.table = NameForClient(column.table, results, &names[1]);
-  definition.original_table = NameForClient(column.original_table, results, &names[2]);
+  definition.original_table =
+      NameForClient(column.view.empty() ? column.original_table : column.view, results, &names[2]);
   definition.name = NameForClient(column.name, results, &names[3]);
-  definition.original_name = NameForClient(column.original_name, results, &names[4]);
+  definition.original_name = NameForClient(
+      column.name_in_from.empty() ? column.original_name : column.name_in_from, results, &names[4]);
   definition.type = static_cast<FieldType>(metadata.type);
   definition.decimals = metadata.decimals;
   definition.collation = metadata.collation;
@@ -52,6 +54,7 @@ void WriteColumnMetadata(protocol::OutputBuffer* out, const plan::ResultColumn& 
   if (column.auto_increment) flags |= flag::kAutoIncrement;
   if (column.no_default) flags |= flag::kNoDefault;
   if (column.set_to_now) flags |= flag::kTimestamp;
+  if (column.now_on_update) flags |= flag::kOnUpdateNow;
   definition.flags = flags;
   if (with_default) {
     protocol::WriteFieldListDefinition(out, definition);

@@ -131,6 +131,14 @@ void NameWritten(const SelectAlias& alias, Expression* bound) {
   call->set_state(std::make_unique<WrittenCall>(alias.name));
 }
 
+/// Null: the item is no column of this query's FROM.
+const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const SelectAlias& item,
+                                FromColumn* storage) {
+  if (item.expression == nullptr) return &item.column;
+  const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
+  return name == nullptr ? nullptr : binder.FindColumn(scope, *name, storage);
+}
+
 bool IsAnyValue(const sql::Expression* written) {
   const auto* call = written == nullptr ? nullptr : sql::TryAs<sql::AggregateCall>(written);
   return call != nullptr && call->function == sql::AggregateFunction::kAnyValue;
@@ -189,13 +197,9 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
       column.info = ColumnInfo(*BindColumn(*written->column));
     if (IsWindowCall(alias.expression)) column.info.source = ColumnSource::kWindow;
     if (IsAnyValue(alias.expression)) ForgetOrigin(&column.info);
-    if (alias.expression == nullptr) column.info.table = alias.column.table->alias;
-    if (alias.expression != nullptr) {
-      if (const auto* reference = sql::TryAs<sql::ColumnReference>(alias.expression);
-          reference != nullptr && !reference->table.empty()) {
-        column.info.table = std::string(reference->table);
-      }
-    }
+    FromColumn storage;
+    if (const FromColumn* named = ColumnNamedBy(*this, *scope, alias, &storage))
+      DescribeAs(*named, &column.info);
     column.info.name = alias.name;
     column.type = bound->type();
     column.coercibility = bound->coercibility();

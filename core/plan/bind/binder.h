@@ -403,6 +403,8 @@ Expression* Unpadded(Expression* expression);
 const Expression* Unpadded(const Expression* expression);
 /// A result column named as MySQL names it.
 ResultColumn ColumnInfo(const Expression& expression);
+/// Says of a result's column that it is this one of FROM: of a table, a view or a derived table.
+void DescribeAs(const FromColumn& column, ResultColumn* info);
 /// Of ANY_VALUE (column), which is bound as the column, but told of as a function.
 void ForgetOrigin(ResultColumn* info);
 /// f (…) OVER (…), not an expression with one in it; null: false.

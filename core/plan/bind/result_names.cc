@@ -104,6 +104,19 @@ ResultColumn ColumnInfo(const Expression& expression) {
   return info;
 }
 
+void DescribeAs(const FromColumn& column, ResultColumn* info) {
+  const FromTable& table = *column.table;
+  info->table = table.alias;
+  if (table.merged == nullptr && table.ref->kind != TableKind::kDerived) return;
+  info->name_in_from = table.column_names[column.ordinal];
+  if (const catalog::ViewDef* merged = ViewOf(table)) {
+    info->view = merged->name;
+    if (!info->schema.empty()) info->schema = merged->schema;
+  } else if (table.view != nullptr && info->original_table.empty()) {
+    info->view = table.view->name;
+  }
+}
+
 void ForgetOrigin(ResultColumn* info) {
   types::DataType type = std::move(info->type);
   if (type.IsTemporal()) type.collation = &types::kUtf8mb4Collation;
