@@ -64,8 +64,8 @@ void BuildFloat(const TypeSyntax& syntax, const TypeContext& context, DataType* 
 }
 
 void BuildDecimal(const TypeSyntax& syntax, const TypeContext& context, DataType* type) {
-  const int64_t precision = syntax.length <= 0 ? 10 : syntax.length;
   const int64_t scale = std::max(syntax.decimals, 0);
+  const int64_t precision = syntax.length <= 0 && scale == 0 ? 10 : syntax.length;
   if (scale > 30) throw MakeError(ErrorCode::kTooBigScale, scale, context.column, 30);
   if (precision > 65) throw MakeError(ErrorCode::kTooBigPrecision, precision, context.column, 65);
   if (scale > precision) throw MakeError(ErrorCode::kMBiggerThanD, context.column);

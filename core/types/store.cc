@@ -249,19 +249,19 @@ double RealOfText(const Store& s, std::string_view text) {
 Value StoreReal(const Store& s) {
   double number =
       IsPlainText(s) ? RealOfText(s, s.Text()) : ToDouble(s.value, s.from, s.conversion());
+  if (s.to.is_unsigned && number < 0) {  // however little: it is not rounded first
+    s.ReportOutOfRange();
+    return Value::Double(0);
+  }
   double limit = s.to.id == TypeId::kFloat ? FLT_MAX : DBL_MAX;
   if (s.to.scale < 31) {
     const double step = std::pow(10.0, s.to.scale);
     if (s.to.length > 0)
       limit = std::pow(10.0, static_cast<int>(s.to.length) - s.to.scale) - 1 / step;
     const double scaled = std::rint(number * step) / step;
-    if (std::isfinite(scaled)) number = scaled;
+    if (std::isfinite(scaled)) number = scaled == 0 ? 0 : scaled;  // never -0
   }
   if (std::isnan(number)) number = 0;
-  if (s.to.is_unsigned && number < 0) {
-    s.ReportOutOfRange();
-    return Value::Double(0);
-  }
   if (std::abs(number) > limit) {
     s.ReportOutOfRange();
     number = std::copysign(limit, number);
@@ -290,7 +290,7 @@ Decimal ReadDecimal(const Store& s) {
 Value StoreDecimal(const Store& s) {
   const Decimal exact = ReadDecimal(s);
   Decimal rounded = exact.Rounded(s.to.scale);
-  if (s.to.is_unsigned && rounded.is_negative()) {
+  if (s.to.is_unsigned && exact.is_negative()) {
     s.ReportOutOfRange();
     rounded = Decimal();
     rounded.set_scale(s.to.scale);
