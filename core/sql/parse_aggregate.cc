@@ -4,6 +4,15 @@
 #include "core/types/sql_error.h"
 
 namespace sixfold::sql {
+namespace {
+
+bool TakesDistinct(AggregateFunction function) {
+  using A = AggregateFunction;
+  return function == A::kCount || function == A::kSum || function == A::kAvg ||
+         function == A::kMin || function == A::kMax || function == A::kStCollect;
+}
+
+}  // namespace
 
 Expression* Parser::ParseAggregate(AggregateFunction function) {
   AggregateCall* call = New<AggregateCall>();
@@ -13,7 +22,7 @@ Expression* Parser::ParseAggregate(AggregateFunction function) {
   if (function == AggregateFunction::kCount && Accept(T::kStar)) {
     call->star = true;
   } else {
-    if (Accept(K::kDistinct)) {
+    if (TakesDistinct(function) && Accept(K::kDistinct)) {
       call->distinct = true;
     } else if (Accept(K::kAll) && function == AggregateFunction::kCount && Accept(T::kStar)) {
       call->star = true;

@@ -153,6 +153,8 @@ Statement* Parser::ParseCreateView(CreateViewStatement* view) {
   allows_variables_ = false;
   view->query = ParseQuery();
   allows_variables_ = true;
+  if (view->query->into.behind_items) throw MakeError(ErrorCode::kViewSelectClause, "INTO");
+  RefuseInto(*view->query);
   view->query_text = TextBetween(begin, previous_end_);
   if (Accept(K::kWith)) {
     view->check_option = Accept(K::kLocal) ? ViewCheckOption::kLocal : ViewCheckOption::kCascaded;

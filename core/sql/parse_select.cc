@@ -297,6 +297,12 @@ SelectItem Parser::ParseSelectItem() {
   // What cannot be seen before the first letter is no part of the name.
   while (!item.name.empty() && static_cast<unsigned char>(item.name[0]) <= ' ')
     item.name.remove_prefix(1);
+  if (item.has_alias && item.name.size() != item.alias.size()) {
+    const ErrorCode code =
+        item.name.empty() ? ErrorCode::kNameBecomesEmpty : ErrorCode::kRemovedSpaces;
+    Warn(code, FormatError(code, item.alias));
+    item.alias = item.name;
+  }
   return item;
 }
 

@@ -8,6 +8,7 @@
 #include "core/plan/session_context.h"
 #include "core/types/collation.h"
 #include "core/types/compare_values.h"
+#include "core/types/error_codes.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
 #include "core/types/require_stack.h"
@@ -266,6 +267,26 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
   query->root = arena()->New<ValuesRows>(std::move(rows), std::move(types));
 }
 
+namespace {
+
+/// An ORDER BY outside of a query sees the result's columns, not its tables or groups. In a
+/// subquery an aggregate may be that of a query around it.
+void CheckOuterOrder(const sql::QueryExpression& query, bool outermost) {
+  const ErrorCode of_aggregate = sql::TryAs<sql::SetOperation>(query.body) != nullptr
+                                     ? ErrorCode::kAggregateOrderForUnion
+                                     : ErrorCode::kAggregateOrderNonAggQuery;
+  int position = 0;
+  for (const sql::OrderItem& item : query.order_by) {
+    ++position;
+    const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
+    if (name != nullptr && !name->table.empty())
+      Raise(1250, std::string(name->table), "global ORDER clause");
+    if (outermost && ContainsAggregate(*item.expression)) throw MakeError(of_aggregate, position);
+  }
+}
+
+}  // namespace
+
 void Binder::WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpression& owner,
                        Scope* parent, uint32_t level, BoundQuery* query) {
   QueryBlock* block = &query->blocks.emplace_back();
@@ -291,11 +312,7 @@ void Binder::WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpres
   }
   block->visible = static_cast<uint32_t>(block->output.size());
   scope->aliases = aliases;
-  for (const sql::OrderItem& item : owner.order_by) {
-    const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
-    if (name != nullptr && !name->table.empty())
-      Raise(1250, std::string(name->table), "global ORDER clause");
-  }
+  CheckOuterOrder(owner, /*outermost=*/level == 0);
   BindOrderBy(owner.order_by, scope, block);
   if (owner.has_limit) BindLimit(owner.limit, scope, block);
   block->calc_found_rows = CountsFoundRows(*owner.body);
