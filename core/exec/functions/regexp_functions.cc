@@ -45,6 +45,20 @@ void BindPattern(FunctionCall& call, BindContext& context) {
       throw MakeError(ErrorCode::kRegexpMismatchedParen);
     case U_REGEX_MISSING_CLOSE_BRACKET:
       throw MakeError(ErrorCode::kRegexpMissingCloseBracket);
+    case U_REGEX_PROPERTY_SYNTAX:
+      throw MakeError(ErrorCode::kRegexpIllegalArgument);
+    case U_REGEX_UNIMPLEMENTED:
+      throw MakeError(ErrorCode::kRegexpUnimplemented);
+    case U_REGEX_BAD_INTERVAL:
+      throw MakeError(ErrorCode::kRegexpBadInterval);
+    case U_REGEX_MAX_LT_MIN:
+      throw MakeError(ErrorCode::kRegexpMaxLtMin);
+    case U_REGEX_INVALID_BACK_REF:
+      throw MakeError(ErrorCode::kRegexpInvalidBackRef);
+    case U_REGEX_LOOK_BEHIND_LIMIT:
+      throw MakeError(ErrorCode::kRegexpLookBehindLimit);
+    case U_REGEX_INVALID_RANGE:
+      throw MakeError(ErrorCode::kRegexpInvalidRange);
     case U_REGEX_TIME_OUT:
       throw MakeError(ErrorCode::kRegexpTimeOut);
     case U_REGEX_STACK_OVERFLOW:
