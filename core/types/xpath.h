@@ -42,6 +42,9 @@ struct XPathExpression {
     kSelf,
   };
 
+  /// Frees the tree without recursion: a path is as deep as it has steps.
+  ~XPathExpression();
+
   bool IsNodes() const { return kind <= Kind::kUnion; }
 
   Kind kind = Kind::kRoot;

@@ -345,6 +345,15 @@ class XPathParser {
 
 }  // namespace
 
+XPathExpression::~XPathExpression() {
+  while (!args.empty()) {
+    const ExpressionPtr last = std::move(args.back());
+    args.pop_back();
+    for (ExpressionPtr& below : last->args) args.push_back(std::move(below));
+    last->args.clear();
+  }
+}
+
 ExpressionPtr ParseXPath(string_view text, std::span<const string_view> variables) {
   return XPathParser(text, variables).Parse();
 }
