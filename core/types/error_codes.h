@@ -841,6 +841,7 @@ enum class ErrorCode : uint16_t {
   kMultipleJsonValues = 3967,
   kSubqueryTransformRejected = 3973,
   kInvalidJsonAttribute = 3980,
+  kEngineAttributeNotSupported = 3981,
   kInvalidUserAttributeJson = 3982,
   kImpossibleStringConversion = 3988,
   kSchemaReadOnly = 3989,

@@ -847,6 +847,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kMultipleJsonValues, "ER_MULTIPLE_JSON_VALUES", "22034", "More than one value was found by '{}' on the specified path."},
     {ErrorCode::kSubqueryTransformRejected, "ER_SUBQUERY_TRANSFORM_REJECTED", "HY000", "Statement requires a transform of a subquery to a non-SET operation (like IN2EXISTS, or subquery-to-LATERAL-derived-table). This is not allowed with optimizer switch 'subquery_to_derived' on."},
     {ErrorCode::kInvalidJsonAttribute, "ER_INVALID_JSON_ATTRIBUTE", "HY000", "Invalid json attribute, error: \"{}\" at pos {}: '{}'"},
+    {ErrorCode::kEngineAttributeNotSupported, "ER_ENGINE_ATTRIBUTE_NOT_SUPPORTED", "HY000", "Storage engine 'InnoDB' does not support ENGINE_ATTRIBUTE."},
     {ErrorCode::kInvalidUserAttributeJson, "ER_INVALID_USER_ATTRIBUTE_JSON", "HY000", "The user attribute must be a valid JSON object"},
     {ErrorCode::kImpossibleStringConversion, "ER_IMPOSSIBLE_STRING_CONVERSION", "HY000", "Conversion from collation {} into {} impossible for {}"},
     {ErrorCode::kSchemaReadOnly, "ER_SCHEMA_READ_ONLY", "HY000", "Schema '{}' is in read only mode."},

@@ -145,6 +145,8 @@ void SetColumnDefault(SessionContext& session, const sql::Expression* value, boo
 ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& syntax,
                       const types::Collation* table_collation) {
   CheckColumnName(syntax.name);
+  if (syntax.engine_attribute.data() != nullptr)
+    throw MakeError(ErrorCode::kEngineAttributeNotSupported);
   // InnoDB's own: no table that has them could move to a MySQL.
   for (const std::string_view reserved : {"DB_ROW_ID", "DB_TRX_ID", "DB_ROLL_PTR"})
     if (SameName(syntax.name, reserved)) throw MakeError(ErrorCode::kWrongColumnName, syntax.name);
@@ -245,6 +247,10 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
                             : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast
                                                             : catalog::MergeInsert::kRefused;
       return;
+    case Kind::kEngineAttribute:
+      throw MakeError(ErrorCode::kEngineAttributeNotSupported);
+    case Kind::kStartTransaction:  // the table would stay after a ROLLBACK
+      throw MakeError(ErrorCode::kNotSupportedYet, "CREATE TABLE ... START TRANSACTION");
     default:  // placement and CONNECTION are ignored as InnoDB ignores them
       return KeepOption(option, &table_.create_options);
   }

@@ -241,6 +241,8 @@ void TableDraft::FinishRenames() {
 
 void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
   if (syntax.type == sql::KeyType::kForeign) return AddForeignKey(syntax);
+  if (syntax.engine_attribute.data() != nullptr)
+    throw MakeError(ErrorCode::kEngineAttributeNotSupported);
   DraftKey key;
   key.index.kind = DraftKind(syntax.type);
   const bool is_named = syntax.name.data() != nullptr;
