@@ -1,6 +1,6 @@
 # The face of the project: `make help` lists the habits. CMake and Ninja do the work underneath.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test build programs build-single run check test model sim soak fuzz fuzz-sql sanitize lint format bench bench-insights bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+.PHONY: help deps deps-test build programs build-single run check test model sim soak fuzz fuzz-short fuzz-sql sanitize lint format bench bench-insights bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -11,6 +11,7 @@ TSAN := build/tsan
 FUZZ := build/fuzz
 PYTHON := /usr/bin/python3
 CMAKE := cmake -S . -G Ninja
+CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 
 help: ## list what there is
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -39,7 +40,7 @@ run: programs ## start the cluster of conf/sixfold.yaml here; Ctrl-C stops it
 check: deps-test build ## the fast tests (under 3 minutes)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier check
 
-test: deps-test build ## build and run every test
+test: deps-test build fuzz-short ## build and run every test
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier all
 
 model: deps-test ## search the models of the quorum with SPIN (SOAK=1: larger ones too, many minutes)
@@ -57,11 +58,10 @@ soak: deps-test ## larger models, a volume of 200 groups of 64 MiB, then new sim
 	@SIXFOLD_GROUP_MIB=64 $(RELEASE)/bin/integration_growth_test --gtest_filter='SlowGrowth.*' --gtest_brief=1
 	@$(PYTHON) test/sim/soak.py --sim $(RELEASE)/bin/sim --jobs $(JOBS)
 
-sanitize: deps-test ## ASan+UBSan (Clang, file by file) over unit and integration tests, a short run of the fuzzers, TSan over storage and transactions
-	@$(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
+sanitize: deps-test ## ASan+UBSan (Clang, file by file) over unit and integration tests, TSan over storage and transactions
+	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS)
 	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize
-	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(ASAN) --jobs $(JOBS) --seconds 4
 	@$(CMAKE) -B $(TSAN) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=thread --log-level=WARNING >/dev/null
 	@ninja -C $(TSAN) -j$(JOBS) tsan_tests
 	@$(PYTHON) test/run_tests.py --build $(TSAN) --tier sanitize --only unit
@@ -71,8 +71,13 @@ fuzz: deps-test ## run the fuzzers, SECONDS= each (60); KEEP=1 keeps inputs that
 	@ninja -C $(FUZZ) -j$(JOBS) fuzzers
 	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(FUZZ) --jobs $(JOBS) --seconds $(or $(SECONDS),60) $(if $(KEEP),--keep)
 
+fuzz-short: deps-test
+	@$(CONFIGURE_ASAN)
+	@ninja -C $(ASAN) -j$(JOBS) fuzzers
+	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(ASAN) --jobs $(JOBS) --seconds 4
+
 fuzz-sql: deps-test ## random statements against a cluster built with ASan+UBSan: SECONDS=n (60) SEED=n (1)
-	@$(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
+	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS) programs
 	@$(PYTHON) test/fuzz/random_statements.py --build $(ASAN) --seconds $(or $(SECONDS),60) --seed $(or $(SEED),1)
 
