@@ -20,13 +20,7 @@ class RecentKeys final : public StretchKeys {
  public:
   RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, MDB_cursor* cursor, Lsn from,
              Lsn to, std::string_view end)
-      : env_(env),
-        txn_(std::move(txn)),
-        cursor_(cursor),
-        from_(from),
-        to_(to),
-
-        end_(end) {}
+      : env_(env), txn_(std::move(txn)), cursor_(cursor), from_(from), to_(to), end_(end) {}
   ~RecentKeys() override { mdb_cursor_close(cursor_); }
 
   Status BeginAt(std::string_view begin) {
