@@ -37,8 +37,9 @@ int64_t ComparableDatetime(const Value& value, const DataType& type, const DataT
     return DatetimeFromDate(PackDate(static_cast<int>(value.int_value()), 0, 0));
   }
   DateTime t;
-  DateRules rules;
-  rules.allow_invalid_dates = true;
+  DateRules rules = DateRulesOf(context.sql_mode);
+  if (!strict_dates || !value.is_string()) rules.allow_zero_date = rules.allow_zero_in_date = true;
+  if (!value.is_string()) rules.allow_invalid_dates = true;
   if (ToDatetime(value, type, rules, quiet, &t)) return PackDatetime(t);
   if (strict_dates && value.is_string()) {
     const char* name = other.id == TypeId::kDate        ? "DATE"
@@ -89,16 +90,6 @@ int CompareIntegers(Integer a, Integer b) {
   if (a.IsNegative()) return -1;
   if (b.IsNegative()) return 1;
   return ThreeWay(static_cast<uint64_t>(a.bits), static_cast<uint64_t>(b.bits));
-}
-
-Integer TextBesideBit(std::string_view text, const DataType& bit,
-                      const ConversionContext& context) {
-  uint64_t bits = 0;
-  for (const char byte : text) bits = bits << 8 | static_cast<unsigned char>(byte);
-  const bool fits = text.size() <= sizeof(bits) && (bit.length >= 64 || bits >> bit.length == 0);
-  if (fits && !text.empty()) return {static_cast<int64_t>(bits), true};
-  return ToInteger(Value::String(text), {.id = TypeId::kVarchar, .collation = &kUtf8mb4Collation},
-                   context);
 }
 
 int CompareAs(CompareKind kind, const Value& a, const DataType& a_type, const Value& b,

@@ -30,8 +30,4 @@ uint64_t HashOf(const Value& value, const DataType& type);
 
 int CompareIntegers(Integer a, Integer b);
 
-/// What a text is beside a BIT(n): the number its bytes are where n bits hold it, else the one it
-/// writes.
-Integer TextBesideBit(std::string_view text, const DataType& bit, const ConversionContext& context);
-
 }  // namespace sixfold::types

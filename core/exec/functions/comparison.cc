@@ -22,6 +22,19 @@ bool MayMeanYear(const Expression& expression) {
   return expression.IsConstant() && !type.IsTemporal() && !type.IsHexLiteral();
 }
 
+/// Made of the statement's own literals, also where the plan cache has made parameters of them.
+bool IsWrittenOut(const Expression& expression) {
+  if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
+    return IsWrittenOut(*constant->inner());
+  if (const auto* parameter = dynamic_cast<const plan::ParameterExpr*>(&expression))
+    return parameter->example() != nullptr;
+  const auto* call = dynamic_cast<const FunctionCall*>(&expression);
+  if (call == nullptr) return dynamic_cast<const LiteralExpr*>(&expression) != nullptr;
+  return call->IsConstant() && std::ranges::all_of(call->args(), [](const Expression* arg) {
+           return IsWrittenOut(*arg);
+         });
+}
+
 // The year a constant means beside a YEAR; nothing where it means none.
 std::optional<int64_t> YearOf(const Value& value, const DataType& type,
                               const types::ConversionContext& conversion) {
@@ -65,7 +78,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   kind_ = types::CompareKindOf(*x_type_, *y_type_);
   if (kind_ == CompareKind::kDatetime || kind_ == CompareKind::kTime) {
     const Expression& text = x_type_->IsString() ? call.arg(a) : call.arg(b);
-    strict_dates_ = text.type().IsString() && text.IsConstant();
+    strict_dates_ = text.type().IsString() && IsWrittenOut(text);
   }
   // A TIME that is computed meets a text as a text, and so does a column's unless the text is a
   // constant.
@@ -104,16 +117,11 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   y_beside_year_ = x_type_->id == TypeId::kYear && MayMeanYear(call.arg(b));
   x_beside_year_ = y_type_->id == TypeId::kYear && MayMeanYear(call.arg(a));
   auto is_integer = [](const DataType& type) {
-    return type.IsInteger() || type.id == TypeId::kYear;
+    return type.IsInteger() || type.id == TypeId::kYear || type.id == TypeId::kBit;
   };
   text_with_integer_ =
       kind_ == CompareKind::kDouble && ((is_integer(*x_type_) && y_type_->IsString()) ||
                                         (is_integer(*y_type_) && x_type_->IsString()));
-  auto is_bit_and_text = [](const DataType& bit, const Expression& text) {
-    return bit.id == TypeId::kBit && text.type().IsString() && text.IsConstant() &&
-           !text.type().IsHexLiteral();
-  };
-  text_with_bit_ = is_bit_and_text(*x_type_, call.arg(b)) || is_bit_and_text(*y_type_, call.arg(a));
   auto is_large_column = [](const Expression& e) {
     return types::IsLargeObject(e.type().id) && dynamic_cast<const ColumnExpr*>(&e) != nullptr;
   };
@@ -143,15 +151,6 @@ int Comparison::CompareMixed(const Value& x, const Value& y, EvalContext& contex
     if (year && x_beside_year_)
       return types::CompareIntegers({*year, false}, {y.int_value(), false});
     if (year) return types::CompareIntegers({x.int_value(), false}, {*year, false});
-  }
-  if (text_with_bit_) {
-    const types::Integer x_bits = x.is_string()
-                                      ? types::TextBesideBit(x.bytes(), *y_type_, conversion)
-                                      : types::ToInteger(x, *x_type_, conversion);
-    const types::Integer y_bits = y.is_string()
-                                      ? types::TextBesideBit(y.bytes(), *x_type_, conversion)
-                                      : types::ToInteger(y, *y_type_, conversion);
-    return types::CompareIntegers(x_bits, y_bits);
   }
   if (text_with_integer_) {
     // A text that is a whole number compares exactly, beyond what a double can tell apart.

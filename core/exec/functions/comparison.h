@@ -60,9 +60,8 @@ class Comparison {
   const types::DataType* x_type_ = nullptr;
   const types::DataType* y_type_ = nullptr;
   bool same_charset_ = false;  // compared as strings, and both of the collation's charset
-  bool strict_dates_ = false;  // a constant text that is no date is an error
+  bool strict_dates_ = false;  // a literal that sql_mode takes for no date is an error
   bool text_with_integer_ = false;
-  bool text_with_bit_ = false;
   bool quiet_ = false;     // TEXT and BLOB columns are read as numbers without warnings
   double same_below_ = 0;  // doubles that differ by less are equal; 0: none
   // A constant beside a YEAR column, as the year it means: 99 is 1999, '0' is 2000.

@@ -130,7 +130,10 @@ IndexFit TemporalFit(const Value& value, const DataType& from, const DataType& c
   }
   types::DateTime t;
   if (from.id == TypeId::kTime) return IndexFit::kUnusable;
-  if (!types::ToDatetime(value, from, {}, quiet, &t)) return IndexFit::kUnusable;
+  // What sql_mode takes for no date is left to the comparison, which may have to refuse it.
+  const types::DateRules rules =
+      value.is_string() ? types::DateRulesOf(context.sql_mode) : types::DateRules();
+  if (!types::ToDatetime(value, from, rules, quiet, &t)) return IndexFit::kUnusable;
   if (column.id == TypeId::kDate) {
     *out = Value::Date(types::PackDate(t));
     const bool midnight = t.hour == 0 && t.minute == 0 && t.second == 0 && t.microsecond == 0;
@@ -178,16 +181,8 @@ IndexFit ConvertForIndex(const Value& value, const DataType& from, const DataTyp
       *converted = Value::Double(types::ToDouble(value, from, context));
       return IndexFit::kExact;
     case TypeId::kBit:
-      if (value.is_string() && from.IsString() && !from.IsHexLiteral()) {
-        const types::Integer bits = types::TextBesideBit(value.bytes(), column, context);
-        *converted = Value::Uint(static_cast<uint64_t>(bits.bits));
-        return bits.IsNegative() ? IndexFit::kUnusable : IndexFit::kExact;
-      }
-      if (value.kind() != ValueKind::kUint &&
-          !(value.kind() == ValueKind::kInt && value.int_value() >= 0))
-        return IndexFit::kUnusable;
-      *converted = Value::Uint(value.uint_value());
-      return IndexFit::kExact;
+      return IntegerFit(value, from, {.id = TypeId::kBigInt, .is_unsigned = true}, context,
+                        converted);
     case TypeId::kYear:
       if (value.kind() != ValueKind::kInt && value.kind() != ValueKind::kUint)
         return IndexFit::kUnusable;
