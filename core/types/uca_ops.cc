@@ -24,9 +24,9 @@ const UcaWeights& UcaWeightsOf(const Collation& collation) {
   return *last;
 }
 
-// Collations made before supplementary characters had weights give them all one.
+// Collations made before supplementary characters had weights (UCA 5.2.0) give them all one.
 bool FoldsSupplementary(const Collation& collation) {
-  return collation.pad_space && collation.sortlen == 8;
+  return collation.pad_space && collation.sortlen == 8 && collation.locale[0] != '5';
 }
 
 class UcaCursor {
