@@ -1,6 +1,9 @@
 // From a bound SELECT to the nodes of its plan: joins, grouping, windows, output, order, limit.
+#include <algorithm>
+
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/expression/stored_call.h"
 #include "core/plan/optimize/hidden_columns.h"
 #include "core/plan/optimize/join_plan.h"
 #include "core/plan/physical/row_nodes.h"
@@ -52,17 +55,73 @@ const PlanNode* PlanLimit(Arena* arena, const PlanNode* root, const QueryBlock* 
   return Stack<Limit>(arena, root, 1, block->limit, block->offset, block->calc_found_rows);
 }
 
+const PlanNode* PlanSort(Arena* arena, const PlanNode* root, const QueryBlock* block,
+                         uint32_t width, std::vector<SortColumn> columns) {
+  return Stack<Sort>(arena, root, 1, width, std::move(columns),
+                     block->calc_found_rows ? nullptr : block->limit, block->offset);
+}
+
 const PlanNode* PlanOrder(Arena* arena, const PlanNode* root, QueryBlock* block, bool ordered) {
   if (!block->order_by.empty() && !ordered) {
     std::vector<SortColumn> columns;
     for (const QueryBlock::OrderColumn& order : block->order_by) {
       columns.push_back({order.output, order.descending, block->output[order.output]->type()});
     }
-    root =
-        Stack<Sort>(arena, root, 1, static_cast<uint32_t>(block->output.size()), std::move(columns),
-                    block->calc_found_rows ? nullptr : block->limit, block->offset);
+    root = PlanSort(arena, root, block, static_cast<uint32_t>(block->output.size()),
+                    std::move(columns));
   }
   return PlanLimit(arena, root, block);
+}
+
+/// It matters when, and for which rows, it is evaluated.
+bool HasEffects(Expression* expression) {
+  bool has = false;
+  WalkExpression(expression, [&](Expression* e) {
+    has = has || dynamic_cast<AssignVariableExpr*>(e) != nullptr ||
+          dynamic_cast<StoredCallExpr*>(e) != nullptr;
+  });
+  return has;
+}
+
+bool UsesVariables(Expression* expression) {
+  bool uses = false;
+  WalkExpression(expression, [&](Expression* e) {
+    uses = uses || dynamic_cast<AssignVariableExpr*>(e) != nullptr ||
+           dynamic_cast<UserVariableExpr*>(e) != nullptr;
+  });
+  return uses;
+}
+
+/// MySQL sorts plain rows before it evaluates their select list, and `SELECT @n := @n + 1 … ORDER
+/// BY …` relies on it. Without such effects it is cheaper to sort just the output.
+bool SortsBeforeOutput(const QueryBlock& block) {
+  if (block.grouped || block.distinct || !block.windows.empty()) return false;
+  const auto uses_variables = [&](const QueryBlock::OrderColumn& order) {
+    return UsesVariables(block.output[order.output]);
+  };
+  return std::ranges::any_of(block.output, HasEffects) &&
+         std::ranges::none_of(block.order_by, uses_variables);
+}
+
+/// Sorts the rows, `width` slots with their keys behind them, and makes the output of those that
+/// LIMIT leaves.
+const PlanNode* PlanOrderThenOutput(Arena* arena, const PlanNode* root, const QueryBlock* block,
+                                    uint32_t width) {
+  std::vector<Expression*> keyed, output = block->output;
+  for (uint32_t slot = 0; slot < width; slot++)
+    keyed.push_back(arena->New<SlotExpr>(slot, 0, types::DataType()));
+  std::vector<SortColumn> columns;
+  for (const QueryBlock::OrderColumn& order : block->order_by) {
+    Expression* key = block->output[order.output];
+    const auto slot = static_cast<uint32_t>(keyed.size());
+    keyed.push_back(key);
+    columns.push_back({slot, order.descending, key->type()});
+    output[order.output] = arena->New<SlotExpr>(slot, 0, key->type());
+  }
+  const auto keyed_width = static_cast<uint32_t>(keyed.size());
+  root = Stack<Project>(arena, root, 1, std::move(keyed));
+  root = PlanSort(arena, root, block, keyed_width, std::move(columns));
+  return Stack<Project>(arena, PlanLimit(arena, root, block), 1, std::move(output));
 }
 
 }  // namespace
@@ -91,9 +150,12 @@ const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
   }
   if (!block->having.empty()) root = Stack<Filter>(arena, root, 0.5, block->having, 0, width);
   root = PlanWindows(arena, root, block, &width);
+  NoteExtras(block, planner.ordered());
   // Of rows that LIMIT leaves out nothing is computed: it may take long, or change something.
   const bool ends_early =
       root != nullptr && !block->distinct && (block->order_by.empty() || planner.ordered());
+  if (root != nullptr && !ends_early && SortsBeforeOutput(*block))
+    return PlanOrderThenOutput(arena, root, block, width);
   if (ends_early) root = PlanLimit(arena, root, block);
   root = Stack<Project>(arena, root, 1, block->output);
   if (block->distinct) {
@@ -102,7 +164,6 @@ const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
     root = Stack<Distinct>(arena, root, 0.5, static_cast<uint32_t>(block->output.size()),
                            std::move(types), planner.ordered());
   }
-  NoteExtras(block, planner.ordered());
   if (ends_early) return root;
   return PlanOrder(arena, root, block, planner.ordered());
 }
