@@ -170,7 +170,7 @@ sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_on
   PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::YAMLCPP PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
 sixfold_module(core/topology DEPS core_base nlohmann_json::nlohmann_json)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)
-sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time)
+sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
 # Boost.Geometry compiles slowly: alone, beside the others, and without the debug information and
 # late optimisations that would double it. What GCC warns of in its headers is nothing of ours.
 set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geometry/transform.cc PROPERTIES

@@ -1,7 +1,7 @@
 #include "core/exec/explain_json.h"
 
 #include "core/plan/bind/block.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 
 namespace sixfold::exec {
 
@@ -114,7 +114,7 @@ std::string ExplainJson(const std::vector<const QueryBlock*>& blocks) {
     first.SetMember("subqueries", std::move(others));
     root.SetMember("query_block", std::move(first));
   }
-  return types::PrintJsonPretty(root);
+  return types::PrintJsonPretty(types::JsonView(types::EncodeJson(root)));
 }
 
 }  // namespace sixfold::exec

@@ -11,6 +11,7 @@
 #include "core/types/collation.h"
 #include "core/types/decimal.h"
 #include "core/types/format.h"
+#include "core/types/json_print.h"
 
 namespace sixfold::server {
 namespace {
@@ -54,8 +55,9 @@ std::string ConstantValue::AsText() const {
     case types::ValueKind::kDecimal:
       return value.decimal().ToString();
     case types::ValueKind::kString:
-    case types::ValueKind::kJson:
       return std::string(value.bytes());
+    case types::ValueKind::kJson:
+      return types::PrintJson(types::JsonView(value.bytes()));
     default:
       return {};
   }

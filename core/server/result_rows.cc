@@ -6,6 +6,7 @@
 #include "core/base/checksum.h"
 #include "core/types/collation.h"
 #include "core/types/decimal.h"
+#include "core/types/json_print.h"
 
 namespace sixfold::server {
 namespace {
@@ -97,8 +98,10 @@ uint64_t HashRows(const types::RowBatch& batch) {
           hash = Checksum64("", hash + kind);
           break;
         case types::ValueKind::kString:
-        case types::ValueKind::kJson:
           hash = Checksum64(value.bytes(), hash + kind);
+          break;
+        case types::ValueKind::kJson:  // by its text: copies of a table differ in their gaps
+          hash = Checksum64(types::PrintJson(types::JsonView(value.bytes())), hash + kind);
           break;
         case types::ValueKind::kDecimal:
           hash = Checksum64(value.decimal().ToString(), hash + kind);

@@ -17,7 +17,7 @@
 #include "core/types/collation.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 #include "core/types/temporal.h"
 #include "core/types/time_zone.h"
@@ -66,8 +66,10 @@ SessionState::UserVariable SavedVariable(const std::string& name, const DataType
       saved.bytes = value.decimal().ToString();
       break;
     case ValueKind::kString:
-    case ValueKind::kJson:
       saved.bytes = value.bytes();
+      break;
+    case ValueKind::kJson:
+      saved.bytes = types::PrintJson(types::JsonView(value.bytes()));
       break;
     case ValueKind::kInt:
     case ValueKind::kUint:
@@ -194,7 +196,7 @@ Value RestoredValue(const SessionState::UserVariable& saved, Arena* arena) {
       std::string error;
       size_t error_at = 0;
       if (!types::ParseJson(saved.bytes, &json, &error, &error_at)) break;
-      return Value::Json(arena->Copy(types::PrintJson(json)));
+      return types::JsonValue(json, arena);
     }
   }
   throw NotRestored("a user variable");

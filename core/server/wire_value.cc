@@ -6,6 +6,7 @@
 #include "core/types/charset.h"
 #include "core/types/decimal.h"
 #include "core/types/format.h"
+#include "core/types/json_print.h"
 #include "core/types/temporal.h"
 #include "core/types/time_zone.h"
 
@@ -121,8 +122,7 @@ int64_t AsInteger(const Value& value) {
       value.decimal().ToInt64(&integer);
       return integer;
     }
-    case ValueKind::kString:
-    case ValueKind::kJson: {
+    case ValueKind::kString: {
       int64_t integer = 0;
       const std::string_view text = value.bytes();
       std::from_chars(text.data(), text.data() + text.size(), integer);
@@ -195,6 +195,15 @@ types::DateTime AsDateTime(const WireColumn& column, const Value& value) {
   }
 }
 
+std::string_view JsonText(const WireColumn& column, const Value& value, std::string* scratch) {
+  scratch->clear();
+  types::AppendJson(types::JsonView(value.bytes()), scratch);
+  if (column.from == nullptr) return *scratch;
+  std::string converted;
+  *scratch = std::string(Converted(column, *scratch, &converted));
+  return *scratch;
+}
+
 void WriteBinaryTime(protocol::BinaryRow* row, const Value& value) {
   types::DateTime t = types::UnpackTime(value.int_value());
   protocol::BinaryTemporal out = ToBinary(t);
@@ -229,8 +238,9 @@ void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const Valu
       PadWithZeros(column, scratch);
       return row->Bytes(*scratch);
     case ValueKind::kString:
-    case ValueKind::kJson:
       return row->Bytes(Converted(column, value.bytes(), scratch));
+    case ValueKind::kJson:
+      return row->Bytes(JsonText(column, value, scratch));
     case ValueKind::kDate:
       return row->Formatted(
           [&](char* to, char*) { return PutDate(to, types::UnpackDate(value.int_value())); });
@@ -281,9 +291,8 @@ void WriteBinaryValue(protocol::BinaryRow* row, const WireColumn& column, const 
     case Form::kDecimal:
     case Form::kBytes:
     case Form::kJson:
-      if (value.is_string() || value.kind() == ValueKind::kJson) {
-        return row->Bytes(Converted(column, value.bytes(), scratch));
-      }
+      if (value.is_string()) return row->Bytes(Converted(column, value.bytes(), scratch));
+      if (value.kind() == ValueKind::kJson) return row->Bytes(JsonText(column, value, scratch));
       return row->Bytes(AsText(column, value, scratch));
   }
 }

@@ -6,6 +6,7 @@
 #include "core/catalog/definitions.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_view.h"
 #include "core/types/labels.h"
 #include "core/types/sql_error.h"
 
@@ -53,7 +54,8 @@ void AppendSigned(std::string* out, int64_t v) {
 RowDecoder::RowDecoder(std::string_view stored) {
   ByteReader in(stored);
   const uint8_t flags = in.Fixed<uint8_t>();
-  if ((flags & kVersionMask) != kRowFormatVersion) ThrowCorruptRow();
+  const uint8_t version = flags & kVersionMask;
+  if (version != kRowFormatVersion && version != kRowFormatWithBinaryJson) ThrowCorruptRow();
   cells_ = static_cast<uint32_t>(in.Varint());
   wide_ = flags & kWideOffsets;
   nulls_ = reinterpret_cast<const uint8_t*>(in.Bytes((cells_ + 7) / 8).data());
@@ -139,7 +141,8 @@ types::Value DecodeCell(std::string_view cell, const types::DataType& type, Aren
     case TypeId::kSet:
       return Value::String(types::SetText(type, LoadUnsigned(cell), arena));
     case TypeId::kJson:
-      return Value::Json(cell);
+      if (types::IsBinaryJson(cell)) return Value::Json(cell);
+      return types::JsonValue(types::JsonOfPrinted(cell), arena);
     default:
       return Value::String(cell);
   }
@@ -211,15 +214,17 @@ void EncodeRow(std::string* out, const catalog::TableDef& table, std::span<const
   CHECK_EQ(row.size(), table.columns.size());
   uint32_t cells = 0;
   size_t bytes = 0;
+  uint8_t version = kRowFormatVersion;
   for (size_t i = 0; i < row.size(); ++i) {
     cells = std::max(cells, table.columns[i].storage_id);
     const auto kind = row[i].kind();
+    if (kind == types::ValueKind::kJson) version = kRowFormatWithBinaryJson;
     bytes += kind == types::ValueKind::kString || kind == types::ValueKind::kJson
                  ? row[i].bytes().size()
                  : 40;
   }
   const bool wide = bytes > UINT16_MAX;
-  out->push_back(static_cast<char>(kRowFormatVersion | (wide ? kWideOffsets : 0) |
+  out->push_back(static_cast<char>(version | (wide ? kWideOffsets : 0) |
                                    (external.empty() ? 0 : kHasExternal)));
   PutVarint(out, cells);
   const size_t bitmap_bytes = (cells + 7) / 8;

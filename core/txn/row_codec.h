@@ -2,7 +2,7 @@
 // row written before ADD COLUMN or after DROP COLUMN reads without being rewritten, and one column
 // is decoded without touching the others.
 //
-//   u8      low 4 bits: format version (1); kWideOffsets: offsets are u32; kHasExternal
+//   u8      low 4 bits: format version (1, 2); kWideOffsets: offsets are u32; kHasExternal
 //   varint  n: cells; cell i belongs to storage id i + 1
 //   bits    n null flags (1: NULL or dropped), whole bytes
 //   bits    n external flags, whole bytes, only with kHasExternal
@@ -11,8 +11,8 @@
 //
 // A cell: integers and temporals as the fewest little-endian bytes that keep the value (0: none),
 // FLOAT 4 bytes, DOUBLE 8, DECIMAL as types::Decimal encodes it, ENUM its index and SET its bits
-// as unsigned integers, everything else its bytes. An external cell is {varint blob id, varint
-// length}: its bytes stand in chunks under index id 0.
+// as unsigned integers, JSON in binary form (in version 1 as text), everything else its bytes. An
+// external cell is {varint blob id, varint length}: its bytes stand in chunks under index id 0.
 //
 // Bytes from disk are input: a row that does not parse raises SqlError 1034 (ER_NOT_KEYFILE).
 #pragma once
@@ -36,6 +36,8 @@ struct DataType;
 namespace sixfold::txn {
 
 inline constexpr uint8_t kRowFormatVersion = 1;
+/// Of rows with a JSON value, so that a release that would take it for text refuses them.
+inline constexpr uint8_t kRowFormatWithBinaryJson = 2;
 /// Longer cells of BLOB-like types live out of row.
 inline constexpr size_t kMaxInlineBytes = 16 * 1024;
 inline constexpr size_t kBlobChunkBytes = 64 * 1024;

@@ -1,7 +1,9 @@
+#include "core/txn/row_codec.h"
 #include "core/txn/table_locks.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/txn_test_support.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::txn {
@@ -293,6 +295,14 @@ TEST_F(TxnTest, LongValuesLiveOutOfRow) {
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
   t = Begin();
   EXPECT_FALSE(Get(*t, table, 1));
+}
+
+TEST(RowCodec, JsonThatWasStoredAsTextIsRead) {
+  Arena arena;
+  const types::DataType json{.id = types::TypeId::kJson};
+  const Value value = DecodeCell(R"({"a": [1, 2.50]})", json, &arena);
+  EXPECT_EQ(types::PrintJson(types::JsonView(value.bytes())), R"({"a": [1, 2.50]})");
+  EXPECT_EQ(DecodeCell(value.bytes(), json, &arena).bytes(), value.bytes());
 }
 
 TEST_F(TxnTest, RowsOlderThanAColumnHaveItsDefault) {

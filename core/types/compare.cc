@@ -1,11 +1,10 @@
 #include "core/types/compare.h"
 
 #include "core/base/arena.h"
-#include "core/base/checksum.h"
 #include "core/types/collation.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/json_compare.h"
 #include "core/types/labels.h"
 #include "core/types/sql_error.h"
 #include "core/types/time_zone.h"
@@ -54,6 +53,13 @@ int64_t ComparableTime(const Value& value, const DataType& type, const Conversio
   int64_t micros = 0;
   ToTime(value, type, context, &micros);
   return micros;
+}
+
+JsonView ComparableJson(const Value& value, const DataType& type, const ConversionContext& context,
+                        std::string* made) {
+  if (value.kind() == ValueKind::kJson) return JsonView(value.bytes());
+  *made = EncodeJson(ToJson(value, type, context));
+  return JsonView(*made);
 }
 
 // Two temporals of one kind need no conversion at all.
@@ -119,8 +125,11 @@ int CompareAs(CompareKind kind, const Value& a, const DataType& a_type, const Va
                       ComparableDatetime(b, b_type, a_type, context, strict_dates));
     case CompareKind::kTime:
       return ThreeWay(ComparableTime(a, a_type, context), ComparableTime(b, b_type, context));
-    case CompareKind::kJson:
-      return CompareJson(ToJsonText(a, a_type, context), ToJsonText(b, b_type, context));
+    case CompareKind::kJson: {
+      std::string a_made, b_made;
+      return CompareJson(ComparableJson(a, a_type, context, &a_made),
+                         ComparableJson(b, b_type, context, &b_made));
+    }
   }
   return 0;
 }
@@ -185,7 +194,7 @@ uint64_t HashOf(const Value& value, const DataType& type) {
       if (type.id == TypeId::kEnum) return hash_number(value.enum_index());
       return (type.collation != nullptr ? *type.collation : kBinaryCollation).Hash(value.bytes());
     case ValueKind::kJson:
-      return Checksum64(value.bytes());
+      return HashJson(JsonView(value.bytes()));
     default:
       return hash_number(value.uint_value());
   }

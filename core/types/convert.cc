@@ -13,7 +13,7 @@
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
 #include "core/types/format.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/labels.h"
 #include "core/types/metadata.h"
 #include "core/types/sql_mode.h"
@@ -65,11 +65,10 @@ std::string WarningText(std::string_view text) {
 }
 
 // JSON scalars convert as what they hold: quotes off strings, true is 1.
-std::string JsonScalarText(std::string_view json) {
-  if (json == "true") return "1";
-  if (json == "false" || json == "null") return "0";
-  if (json.size() >= 2 && json.front() == '"') return std::string(json.substr(1, json.size() - 2));
-  return std::string(json);
+std::string JsonNumberText(JsonView json) {
+  if (json.type() == Json::Type::kNull) return "0";
+  if (json.type() == Json::Type::kBool) return json.integer() != 0 ? "1" : "0";
+  return json.type() == Json::Type::kString ? std::string(json.text()) : PrintJson(json);
 }
 
 Integer IntegerOfDouble(double value) {
@@ -87,12 +86,6 @@ Integer IntegerOfDecimal(const Decimal& value) {
   uint64_t large;
   value.ToUint64(&large);
   return {static_cast<int64_t>(large), true};
-}
-
-int64_t LocalDatetime(const Value& value, const DataType& type, const ConversionContext& context) {
-  if (type.id != TypeId::kTimestamp) return value.int_value();
-  CHECK(context.time_zone != nullptr);
-  return context.time_zone->TimestampToLocal(value.int_value());
 }
 
 // Whole seconds, rounded, of a temporal as a number.
@@ -401,8 +394,13 @@ Integer ToInteger(const Value& value, const DataType& type, const ConversionCont
       if (HasLabels(type)) return {static_cast<int64_t>(LabelNumber(value, type)), false};
       if (type.IsHexLiteral()) return HexLiteralNumber(value.bytes(), context);
       return ParseIntegerText(AsciiBasedText(value, type, context), context);
-    case ValueKind::kJson:
-      return ParseIntegerText(JsonScalarText(value.bytes()), context);
+    case ValueKind::kJson: {
+      const JsonView json(value.bytes());
+      if (!json.IsNumber()) return ParseIntegerText(JsonNumberText(json), context);
+      if (json.type() == Json::Type::kDouble) return IntegerOfDouble(json.AsDouble());
+      if (json.type() == Json::Type::kDecimal) return IntegerOfDecimal(json.AsDecimal());
+      return {json.integer(), json.type() == Json::Type::kUint};
+    }
     case ValueKind::kDate:
     case ValueKind::kTime:
     case ValueKind::kDatetime:
@@ -432,8 +430,10 @@ double ToDouble(const Value& value, const DataType& type, const ConversionContex
         return ParseDoubleText(AsciiBasedText(value, type, context), quiet);
       }
       return ParseDoubleText(AsciiBasedText(value, type, context), context);
-    case ValueKind::kJson:
-      return ParseDoubleText(JsonScalarText(value.bytes()), context);
+    case ValueKind::kJson: {
+      const JsonView json(value.bytes());
+      return json.IsNumber() ? json.AsDouble() : ParseDoubleText(JsonNumberText(json), context);
+    }
     case ValueKind::kDate:
     case ValueKind::kTime:
     case ValueKind::kDatetime:
@@ -463,8 +463,10 @@ Decimal ToDecimal(const Value& value, const DataType& type, const ConversionCont
             static_cast<uint64_t>(HexLiteralNumber(value.bytes(), context).bits));
       }
       return ParseDecimalText(AsciiBasedText(value, type, context), context);
-    case ValueKind::kJson:
-      return ParseDecimalText(JsonScalarText(value.bytes()), context);
+    case ValueKind::kJson: {
+      const JsonView json(value.bytes());
+      return json.IsNumber() ? json.AsDecimal() : ParseDecimalText(JsonNumberText(json), context);
+    }
     case ValueKind::kDate:
     case ValueKind::kTime:
     case ValueKind::kDatetime: {
@@ -491,8 +493,8 @@ bool ToBool(const Value& value, const DataType& type, const ConversionContext& c
     case ValueKind::kNull:
       return false;
     case ValueKind::kJson: {  // true is all that is not the number zero
-      const Json json = JsonOfCanonical(value.bytes());
-      return !json.IsNumber() || ToDouble(value, type, context) != 0;
+      const JsonView json(value.bytes());
+      return !json.IsNumber() || json.AsDouble() != 0;
     }
     default:
       return ToDouble(value, type, context) != 0;
@@ -501,7 +503,7 @@ bool ToBool(const Value& value, const DataType& type, const ConversionContext& c
 
 std::string_view ToText(const Value& value, const DataType& type,
                         const ConversionContext& context) {
-  if (value.kind() == ValueKind::kString || value.kind() == ValueKind::kJson) return value.bytes();
+  if (value.is_string()) return value.bytes();
   std::string text;
   AppendText(value, type, context.time_zone != nullptr ? *context.time_zone : TimeZone::Utc(),
              &text);
@@ -529,6 +531,12 @@ std::string_view ToTextIn(const Value& value, const DataType& type, const Charse
   std::string converted;
   ConvertCharset(text, *from, charset, &converted);
   return context.arena->Copy(converted);
+}
+
+int64_t LocalDatetime(const Value& value, const DataType& type, const ConversionContext& context) {
+  if (type.id != TypeId::kTimestamp) return value.int_value();
+  CHECK(context.time_zone != nullptr);
+  return context.time_zone->TimestampToLocal(value.int_value());
 }
 
 DateTime LocalNow(const ConversionContext& context) {
@@ -561,7 +569,7 @@ bool ToDatetime(const Value& value, const DataType& type, const DateRules& rules
     case ValueKind::kString:
       return TextToDatetime(AsciiBasedText(value, type, context), rules, context, out);
     case ValueKind::kJson:
-      return TextToDatetime(JsonScalarText(value.bytes()), rules, context, out);
+      return TextToDatetime(UnquotedJson(JsonView(value.bytes())), rules, context, out);
     case ValueKind::kNull:
       return false;
     default:
@@ -607,7 +615,7 @@ bool ToTime(const Value& value, const DataType& type, const ConversionContext& c
     case ValueKind::kString:
       return TextToTime(AsciiBasedText(value, type, context), context, micros);
     case ValueKind::kJson:
-      return TextToTime(JsonScalarText(value.bytes()), context, micros);
+      return TextToTime(UnquotedJson(JsonView(value.bytes())), context, micros);
     default:
       if (type.id == TypeId::kBit) return TextToTime(BitBytes(value, type), context, micros);
       break;

@@ -67,6 +67,8 @@ bool ToDatetime(const Value& value, const DataType& type, const DateRules& rules
 /// Microseconds of the time (of day).
 bool ToTime(const Value& value, const DataType& type, const ConversionContext& context,
             int64_t* micros);
+/// Packed; of a TIMESTAMP in the session's zone.
+int64_t LocalDatetime(const Value& value, const DataType& type, const ConversionContext& context);
 /// The statement's date and time in the session's zone.
 DateTime LocalNow(const ConversionContext& context);
 

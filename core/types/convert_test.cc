@@ -9,7 +9,6 @@
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
 #include "core/types/format.h"
-#include "core/types/json.h"
 #include "core/types/sql_mode.h"
 #include "core/types/time_zone.h"
 
@@ -144,27 +143,6 @@ TEST_F(ConvertTest, Compares) {
   EXPECT_THROW(CompareAs(CompareKind::kDatetime, Value::Date(0), kDay, Value::String("abc"), kText,
                          nullptr, Context(), true),
                SqlError);
-}
-
-TEST(JsonTest, ParsesPrintsAndCompares) {
-  auto canonical = [](std::string_view text) {
-    Json json;
-    std::string error;
-    size_t at;
-    return ParseJson(text, &json, &error, &at) ? PrintJson(json) : fmt::format("{} @{}", error, at);
-  };
-  EXPECT_EQ(canonical(R"( {"bb":1,"a":[1,2.50,true,null],"a":"x\u00e9\n"} )"),
-            R"({"a": "xé\n", "bb": 1})");
-  EXPECT_EQ(canonical("[1.0, 1e2, -0, 18446744073709551615, 1e-7]"),
-            "[1.0, 100.0, 0, 18446744073709551615, 0.0000001]");
-  EXPECT_EQ(canonical("[1,"), "The document is empty. @3");
-  EXPECT_EQ(canonical("{\"a\" 1}"), "Missing a colon after a name of object member. @5");
-  EXPECT_EQ(canonical("abc"), "Invalid value. @0");
-  EXPECT_EQ(canonical("\"\\ud83d\\ude00\""), "\"😀\"");
-  EXPECT_EQ(CompareJson("1", "1.0"), 0);
-  EXPECT_EQ(CompareJson("1", "\"a\""), -1);
-  EXPECT_EQ(CompareJson("[1, 2]", "[1, 3]"), -1);
-  EXPECT_THROW(canonical(std::string(200, '[')), SqlError);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "core/types/decimal.h"
+#include "core/types/json_print.h"
 #include "core/types/metadata.h"
 #include "core/types/temporal.h"
 #include "core/types/time_zone.h"
@@ -166,9 +167,10 @@ void AppendText(const Value& value, const DataType& type, const TimeZone& zone, 
     case ValueKind::kDecimal:
       return AppendDecimal(value.decimal(), type, out);
     case ValueKind::kString:
-    case ValueKind::kJson:
       out->append(value.bytes());
       return;
+    case ValueKind::kJson:
+      return AppendJson(JsonView(value.bytes()), out);
     case ValueKind::kDate:
       return AppendDate(value.int_value(), out);
     case ValueKind::kTime:

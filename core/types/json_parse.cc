@@ -6,6 +6,7 @@
 #include "core/types/charset.h"
 #include "core/types/error_codes.h"
 #include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::types {
@@ -13,7 +14,7 @@ namespace {
 
 bool IsJsonDigit(char c) { return c >= '0' && c <= '9'; }
 
-/// Of a number in canonical text: no DOUBLE is written so, with a zero at its end or with more
+/// Of a number in printed text: no DOUBLE is written so, with a zero at its end or with more
 /// digits. (Other DECIMALs read as the DOUBLE that is spelled alike.)
 bool IsSpelledAsDecimal(std::string_view number, const Json& as_double) {
   constexpr size_t kDigitsOfAnyDouble = 15;
@@ -23,7 +24,7 @@ bool IsSpelledAsDecimal(std::string_view number, const Json& as_double) {
 
 class JsonReader {
  public:
-  JsonReader(std::string_view text, bool is_canonical) : text_(text), is_canonical_(is_canonical) {}
+  JsonReader(std::string_view text, bool is_printed) : text_(text), is_printed_(is_printed) {}
 
   bool ReadDocument(Json* out) {
     if (!ReadValue(out, 1)) return false;
@@ -51,9 +52,10 @@ class JsonReader {
   }
 
   bool ReadValue(Json* out, int depth) {
-    if (depth > kMaxJsonDepth) throw MakeError(ErrorCode::kJsonDocumentTooDeep);
     SkipBlanks();
-    if (at_ >= text_.size()) return Fail("The document is empty.");
+    if (at_ >= text_.size()) return Fail(depth == 1 ? "The document is empty." : "Invalid value.");
+    if (depth > kMaxJsonDepth && (text_[at_] == '{' || text_[at_] == '['))
+      throw MakeError(ErrorCode::kJsonDocumentTooDeep);
     switch (text_[at_]) {
       case '{':
         return ReadObject(out, depth);
@@ -97,7 +99,7 @@ class JsonReader {
       if (!ReadValue(&value, depth + 1)) return false;
       out->SetMember(key, std::move(value));
       if (Accept('}')) return true;
-      if (!Accept(',')) return Fail("Missing a comma or } after an object member.");
+      if (!Accept(',')) return Fail("Missing a comma or '}' after an object member.");
     }
   }
 
@@ -109,7 +111,7 @@ class JsonReader {
       out->items.emplace_back();
       if (!ReadValue(&out->items.back(), depth + 1)) return false;
       if (Accept(']')) return true;
-      if (!Accept(',')) return Fail("Missing a comma or ] after an array element.");
+      if (!Accept(',')) return Fail("Missing a comma or ']' after an array element.");
     }
   }
 
@@ -216,7 +218,7 @@ class JsonReader {
     }
     const std::string_view number = text_.substr(start, at_ - start);
     if (!StoreNumber(number, real, out)) return false;
-    if (is_canonical_ && out->type == Json::Type::kDouble && IsSpelledAsDecimal(number, *out)) {
+    if (is_printed_ && out->type == Json::Type::kDouble && IsSpelledAsDecimal(number, *out)) {
       out->type = Json::Type::kDecimal;
       out->text = number;
     }
@@ -226,14 +228,15 @@ class JsonReader {
   bool StoreNumber(std::string_view number, bool real, Json* out) {
     const char* end = number.data() + number.size();
     if (!real) {
-      out->type = Json::Type::kInt;
-      if (std::from_chars(number.data(), end, out->integer).ec == std::errc()) return true;
-      uint64_t large;
-      if (std::from_chars(number.data(), end, large).ec == std::errc()) {
-        out->type = Json::Type::kUint;
-        out->integer = static_cast<int64_t>(large);
+      // As in MySQL, what needs more than 32 bits and has no sign is unsigned.
+      uint64_t magnitude;
+      if (std::from_chars(number.data(), end, magnitude).ec == std::errc()) {
+        out->type = magnitude > UINT32_MAX ? Json::Type::kUint : Json::Type::kInt;
+        out->integer = static_cast<int64_t>(magnitude);
         return true;
       }
+      out->type = Json::Type::kInt;
+      if (std::from_chars(number.data(), end, out->integer).ec == std::errc()) return true;
     }
     out->type = Json::Type::kDouble;
     out->real = std::strtod(std::string(number).c_str(), nullptr);
@@ -241,7 +244,7 @@ class JsonReader {
   }
 
   std::string_view text_;
-  bool is_canonical_;
+  bool is_printed_;
   size_t at_ = 0;
   std::string error_;
 };
@@ -249,7 +252,7 @@ class JsonReader {
 }  // namespace
 
 bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* error_at) {
-  JsonReader reader(text, /*is_canonical=*/false);
+  JsonReader reader(text, /*is_printed=*/false);
   *out = Json();
   if (reader.ReadDocument(out)) return true;
   *error = reader.error();
@@ -257,10 +260,10 @@ bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* err
   return false;
 }
 
-Json JsonOfCanonical(std::string_view canonical) {
+Json JsonOfPrinted(std::string_view text) {
   Json json;
-  // Stored text was canonical once; damage shows as JSON null rather than as an end of the server.
-  if (!JsonReader(canonical, /*is_canonical=*/true).ReadDocument(&json)) return Json();
+  // It was JSON when it was stored; damage shows as JSON null rather than as an end of the server.
+  if (!JsonReader(text, /*is_printed=*/true).ReadDocument(&json)) return Json();
   return json;
 }
 

@@ -1,11 +1,26 @@
 #include "core/types/json_path.h"
 
+#include <absl/container/flat_hash_set.h>
+
 #include <algorithm>
+
+#include "core/types/json_print.h"
+#include "core/types/require_stack.h"
 
 namespace sixfold::types {
 namespace {
 
 using Leg = JsonPathLeg;
+
+/// Whether a key may stand in a path without quotes.
+bool IsPlainKey(std::string_view name) {
+  if (name.empty() || (name[0] >= '0' && name[0] <= '9')) return false;
+  return std::all_of(name.begin(), name.end(), [](char c) {
+    const bool ascii_letter =
+        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    return ascii_letter || c == '_' || c == '$' || static_cast<unsigned char>(c) >= 0x80;
+  });
+}
 
 class PathReader {
  public:
@@ -75,22 +90,13 @@ class PathReader {
       };
       while (at_ < text_.size() && !ends(text_[at_])) ++at_;
       leg.key = text_.substr(start, at_ - start);
-      if (!IsIdentifier(leg.key)) {
+      if (!IsPlainKey(leg.key)) {
         at_ = start;
         return false;
       }
     }
     out->legs.push_back(std::move(leg));
     return true;
-  }
-
-  static bool IsIdentifier(std::string_view name) {
-    if (name.empty() || (name[0] >= '0' && name[0] <= '9')) return false;
-    return std::all_of(name.begin(), name.end(), [](char c) {
-      const bool ascii_letter =
-          (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-      return ascii_letter || c == '_' || c == '$' || static_cast<unsigned char>(c) >= 0x80;
-    });
   }
 
   bool ReadIndex(uint32_t* index, bool* from_end) {
@@ -134,60 +140,67 @@ class PathReader {
   size_t at_ = 0;
 };
 
+std::optional<JsonView> CellOf(JsonView json, const Leg& leg) {
+  size_t index;
+  if (!ResolveCell(leg, json.IsArray() ? json.size() : 1, &index)) return std::nullopt;
+  return json.IsArray() ? json.at(index) : json;
+}
+
 class Finder {
  public:
-  Finder(const JsonPath& path, std::vector<const Json*>* found) : path_(path), found_(*found) {}
+  Finder(const JsonPath& path, JsonViews* found)
+      : path_(path),
+        found_(*found),
+        may_repeat_(std::any_of(path.legs.begin(), path.legs.end(),
+                                [](const Leg& leg) { return leg.type == Leg::Type::kEllipsis; })) {}
 
-  void Visit(const Json& json, size_t leg_number) {
-    if (leg_number == path_.legs.size()) {
-      if (std::find(found_.begin(), found_.end(), &json) == found_.end()) found_.push_back(&json);
-      return;
-    }
+  void Visit(JsonView json, size_t leg_number) {
+    RequireStack();
+    // Behind ** several ways lead to one value; with many of those, exponentially many.
+    if (may_repeat_ && !seen_.emplace(json.bytes().data(), leg_number).second) return;
+    if (leg_number == path_.legs.size()) return found_.push_back(json);
     const Leg& leg = path_.legs[leg_number];
     switch (leg.type) {
       case Leg::Type::kMember:
-        if (json.type != Json::Type::kObject) return;
-        if (const Json* member = json.Member(leg.key)) Visit(*member, leg_number + 1);
+        if (const auto member = json.Member(leg.key)) Visit(*member, leg_number + 1);
         return;
       case Leg::Type::kAnyMember:
-        for (const auto& [key, member] : json.members) Visit(member, leg_number + 1);
+        if (json.IsObject()) VisitAll(json, leg_number + 1);
+        return;
+      case Leg::Type::kAnyCell:
+        if (json.IsArray()) VisitAll(json, leg_number + 1);
         return;
       case Leg::Type::kEllipsis:
         Visit(json, leg_number + 1);
-        for (const auto& [key, member] : json.members) Visit(member, leg_number);
-        for (const Json& item : json.items) Visit(item, leg_number);
-        return;
-      case Leg::Type::kAnyCell:
-        for (const Json& item : json.items) Visit(item, leg_number + 1);
-        return;
+        return VisitAll(json, leg_number);
       case Leg::Type::kCell:
-        return VisitCell(json, leg, leg_number);
+        if (const auto cell = CellOf(json, leg)) Visit(*cell, leg_number + 1);
+        return;
       case Leg::Type::kRange:
-        return VisitRange(json, leg, leg_number);
+        return VisitRange(json, leg, leg_number + 1);
     }
   }
 
  private:
-  void VisitCell(const Json& json, const Leg& leg, size_t leg_number) {
-    size_t index;
-    const bool is_array = json.type == Json::Type::kArray;
-    if (!ResolveCell(leg, is_array ? json.items.size() : 1, &index)) return;
-    Visit(is_array ? json.items[index] : json, leg_number + 1);
+  void VisitAll(JsonView json, size_t leg_number) {
+    for (size_t i = 0; i < json.size(); ++i) Visit(json.at(i), leg_number);
   }
 
-  void VisitRange(const Json& json, const Leg& leg, size_t leg_number) {
-    const auto size = static_cast<int64_t>(json.type == Json::Type::kArray ? json.items.size() : 1);
+  void VisitRange(JsonView json, const Leg& leg, size_t leg_number) {
+    const auto size = static_cast<int64_t>(json.IsArray() ? json.size() : 1);
     auto position = [&](uint32_t index, bool from_end) {
       return from_end ? size - 1 - index : int64_t{index};
     };
     const int64_t first = std::max<int64_t>(0, position(leg.from, leg.from_end));
     const int64_t last = std::min(size - 1, position(leg.to, leg.to_end));
     for (int64_t i = first; i <= last; ++i)
-      Visit(json.type == Json::Type::kArray ? json.items[i] : json, leg_number + 1);
+      Visit(json.IsArray() ? json.at(static_cast<size_t>(i)) : json, leg_number);
   }
 
   const JsonPath& path_;
-  std::vector<const Json*>& found_;
+  JsonViews& found_;
+  bool may_repeat_;
+  absl::flat_hash_set<std::pair<const void*, size_t>> seen_;  // values, by the leg they met
 };
 
 }  // namespace
@@ -210,20 +223,14 @@ std::string PrintJsonPath(const JsonPath& path) {
   std::string text = "$";
   for (const Leg& leg : path.legs) {
     switch (leg.type) {
-      case Leg::Type::kMember: {
-        const bool plain = !leg.key.empty() && (leg.key[0] < '0' || leg.key[0] > '9') &&
-                           std::all_of(leg.key.begin(), leg.key.end(), [](char c) {
-                             return c == '_' || c == '$' || (c >= '0' && c <= '9') ||
-                                    (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-                           });
+      case Leg::Type::kMember:
         text += '.';
-        if (plain) {
+        if (IsPlainKey(leg.key)) {
           text += leg.key;
         } else {
           AppendJsonString(leg.key, &text);
         }
         break;
-      }
       case Leg::Type::kCell:
         text += "[" + std::to_string(leg.from) + "]";
         break;
@@ -250,10 +257,19 @@ bool ResolveCell(const JsonPathLeg& leg, size_t size, size_t* index) {
   return true;
 }
 
-std::vector<const Json*> FindInJson(const Json& root, const JsonPath& path) {
-  std::vector<const Json*> found;
+JsonViews FindInJson(JsonView root, const JsonPath& path) {
+  JsonViews found;
   Finder(path, &found).Visit(root, 0);
   return found;
+}
+
+std::optional<JsonView> FindOneInJson(JsonView root, const JsonPath& path, size_t legs) {
+  std::optional<JsonView> json = root;
+  for (size_t i = 0; i < legs && json; ++i) {
+    const Leg& leg = path.legs[i];
+    json = leg.type == Leg::Type::kMember ? json->Member(leg.key) : CellOf(*json, leg);
+  }
+  return json;
 }
 
 Json* FindOneInJson(Json& root, const JsonPath& path, size_t legs) {

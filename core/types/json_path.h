@@ -1,12 +1,14 @@
 // JSON paths: $.a."b c"[2][last-1][1 to 3].*[*]**.x
 #pragma once
 
+#include <absl/container/inlined_vector.h>
+
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "core/types/json.h"
+#include "core/types/json_view.h"
 
 namespace sixfold::types {
 
@@ -21,7 +23,7 @@ struct JsonPathLeg {
 };
 
 struct JsonPath {
-  std::vector<JsonPathLeg> legs;
+  absl::InlinedVector<JsonPathLeg, 4> legs;  // a path may be read anew for each row
 
   /// Whether it can name several values.
   bool HasWildcard() const;
@@ -31,9 +33,13 @@ struct JsonPath {
 bool ParseJsonPath(std::string_view text, JsonPath* out, size_t* error_at);
 std::string PrintJsonPath(const JsonPath& path);
 
+using JsonViews = absl::InlinedVector<JsonView, 2>;
+
 /// The values a path names, in document order; each once.
-std::vector<const Json*> FindInJson(const Json& root, const JsonPath& path);
-/// The one value of a path without wildcards, null when there is none. A scalar is its own cell 0.
+JsonViews FindInJson(JsonView root, const JsonPath& path);
+/// The one value of the first `legs` of a path without wildcards, if there is one. What is no array
+/// is its own cell 0.
+std::optional<JsonView> FindOneInJson(JsonView root, const JsonPath& path, size_t legs);
 Json* FindOneInJson(Json& root, const JsonPath& path, size_t legs);
 /// The index in an array of `size` cells; false: there is no such cell.
 bool ResolveCell(const JsonPathLeg& leg, size_t size, size_t* index);

@@ -8,6 +8,7 @@
 
 #include "core/types/charset.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_compare.h"
 #include "core/types/require_stack.h"
 #include "core/types/sql_error.h"
 
@@ -126,8 +127,7 @@ class Validator {
   bool IsListed(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
     const Json* list = schema.Member("enum");
     if (list == nullptr || list->type != Json::Type::kArray) return true;
-    const bool any = std::any_of(list->items.begin(), list->items.end(),
-                                 [&](const Json& item) { return CompareJson(item, json) == 0; });
+    const bool any = HasEqualItem(JsonView(EncodeJson(*list)), JsonView(EncodeJson(json)));
     return any || Fail("enum", schema_at, at);
   }
 
@@ -291,9 +291,11 @@ class Validator {
   }
 
   static bool HasTwins(const Json& array) {
-    for (size_t i = 0; i < array.items.size(); ++i) {
+    const std::string bytes = EncodeJson(array);
+    const JsonView items(bytes);
+    for (size_t i = 0; i < items.size(); ++i) {
       for (size_t j = 0; j < i; ++j) {
-        if (CompareJson(array.items[i], array.items[j]) == 0) return true;
+        if (CompareJson(items.at(i), items.at(j)) == 0) return true;
       }
     }
     return false;

@@ -7,7 +7,7 @@
 #include "core/types/collation.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/key_codec.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
@@ -24,13 +24,14 @@ bool IsWholeNumber(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-ElementFit FitOf(ErrorCode code, const Json& element, const DataType& type) {
+ElementFit FitOf(ErrorCode code, JsonView element, const DataType& type) {
   if (type.IsTemporal()) return ElementFit::kNoTime;
   if (code == ErrorCode::kDataTooLong) return ElementFit::kTooLong;
   if (code != ErrorCode::kWarnDataOutOfRange) return ElementFit::kInvalid;
-  const bool has_64_bits = element.type == Json::Type::kInt || element.type == Json::Type::kUint;
-  const bool is_small =
-      element.type == Json::Type::kDouble && element.real > -9.2e18 && element.real < 1.8e19;
+  const bool has_64_bits =
+      element.type() == Json::Type::kInt || element.type() == Json::Type::kUint;
+  const bool is_small = element.type() == Json::Type::kDouble && element.AsDouble() > -9.2e18 &&
+                        element.AsDouble() < 1.8e19;
   return type.IsInteger() && !has_64_bits && !is_small ? ElementFit::kBeyond
                                                        : ElementFit::kOutOfRange;
 }
@@ -40,35 +41,35 @@ ElementFit FitOf(ErrorCode code, const Json& element, const DataType& type) {
 }
 
 /// The JSON scalar as an SQL value.
-Value ScalarOf(const Json& element, const DataType& to, Arena* arena, DataType* type) {
+Value ScalarOf(JsonView element, const DataType& to, Arena* arena, DataType* type) {
   *type = {.id = TypeId::kBigInt};
-  if (element.type == Json::Type::kString || to.IsString() ||
-      element.type == Json::Type::kDecimal) {
+  const bool is_plain_number = element.type() == Json::Type::kBool ||
+                               (element.IsNumber() && element.type() != Json::Type::kDecimal);
+  if (!is_plain_number || to.IsString()) {
     *type = kTextType;
-    return Value::String(
-        arena->Copy(element.type == Json::Type::kString ? element.text : PrintJson(element)));
+    return Value::String(arena->Copy(UnquotedJson(element)));
   }
-  if (element.type == Json::Type::kDouble) {
+  if (element.type() == Json::Type::kDouble) {
     type->id = TypeId::kDouble;
-    return Value::Double(element.real);
+    return Value::Double(element.AsDouble());
   }
-  type->is_unsigned = element.type == Json::Type::kUint;
-  return type->is_unsigned ? Value::Uint(static_cast<uint64_t>(element.integer))
-                           : Value::Int(element.integer);
+  type->is_unsigned = element.type() == Json::Type::kUint;
+  return type->is_unsigned ? Value::Uint(static_cast<uint64_t>(element.integer()))
+                           : Value::Int(element.integer());
 }
 
 }  // namespace
 
 DataType KeyArrayType() { return {.id = TypeId::kLongBlob, .collation = &kBinaryCollation}; }
 
-ElementFit AddElement(const Json& element, const DataType& type, const ConversionContext& context,
+ElementFit AddElement(JsonView element, const DataType& type, const ConversionContext& context,
                       std::vector<std::string>* keys) {
   if (!element.IsScalar()) return ElementFit::kNested;
-  if (element.type == Json::Type::kNull) return ElementFit::kInvalid;
-  if (type.IsInteger() && element.type == Json::Type::kString && !IsWholeNumber(element.text))
+  if (element.type() == Json::Type::kNull) return ElementFit::kInvalid;
+  if (type.IsInteger() && element.type() == Json::Type::kString && !IsWholeNumber(element.text()))
     return ElementFit::kInvalid;
   if (type.IsTemporal() &&
-      (element.type == Json::Type::kBool || element.type == Json::Type::kDouble))
+      (element.type() == Json::Type::kBool || element.type() == Json::Type::kDouble))
     return ElementFit::kNoTime;
   Arena arena;
   Diagnostics quiet;

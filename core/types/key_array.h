@@ -16,7 +16,7 @@
 
 namespace sixfold::types {
 
-struct Json;
+class JsonView;
 
 /// What keeps a JSON value from being an element; MySQL has an error for each.
 enum class ElementFit : uint8_t {
@@ -33,7 +33,7 @@ enum class ElementFit : uint8_t {
 DataType KeyArrayType();
 
 /// Appends the element's key part to `keys`. Rounds as storing into a column does.
-ElementFit AddElement(const Json& element, const DataType& type, const ConversionContext& context,
+ElementFit AddElement(JsonView element, const DataType& type, const ConversionContext& context,
                       std::vector<std::string>* keys);
 
 /// Sorts them and leaves out what is there twice.

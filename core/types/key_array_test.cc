@@ -4,21 +4,22 @@
 
 #include "core/base/arena.h"
 #include "core/types/collation.h"
-#include "core/types/json.h"
+#include "core/types/json_view.h"
 
 namespace sixfold::types {
 namespace {
 
 std::string ArrayOf(std::string_view json, const DataType& type) {
   std::vector<std::string> keys;
-  for (const Json& element : JsonOfCanonical(json).items)
-    EXPECT_EQ(AddElement(element, type, {}, &keys), ElementFit::kFits) << json;
+  for (const Json& element : JsonOfPrinted(json).items)
+    EXPECT_EQ(AddElement(JsonView(EncodeJson(element)), type, {}, &keys), ElementFit::kFits)
+        << json;
   return PackKeyArray(std::move(keys));
 }
 
 ElementFit FitOf(std::string_view element, const DataType& type) {
   std::vector<std::string> keys;
-  const ElementFit fit = AddElement(JsonOfCanonical(element), type, {}, &keys);
+  const ElementFit fit = AddElement(JsonView(EncodeJson(JsonOfPrinted(element))), type, {}, &keys);
   EXPECT_EQ(keys.size(), fit == ElementFit::kFits ? 1u : 0u) << element;
   return fit;
 }

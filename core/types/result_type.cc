@@ -300,8 +300,7 @@ Value ConvertToType(const Value& value, const DataType& from, const DataType& to
                     const ConversionContext& context) {
   if (value.is_null() || !NeedsConversion(from, to)) return value;
   if (to.id == TypeId::kNull) return value;
-  if (to.id == TypeId::kJson)
-    return Value::Json(context.arena->Copy(ToJsonText(value, from, context)));
+  if (to.id == TypeId::kJson) return ToJsonValue(value, from, context);
   if (to.IsTemporal()) return ToTemporalType(value, from, to, context);
   if (to.IsNumeric() || to.id == TypeId::kBit) return ToNumberType(value, from, to, context);
   const Charset& charset = to.collation != nullptr ? *to.collation->charset : kBinaryCharset;

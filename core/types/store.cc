@@ -15,7 +15,7 @@
 #include "core/types/geometry/column_type.h"
 #include "core/types/geometry/wkb.h"
 #include "core/types/integer_range.h"
-#include "core/types/json.h"
+#include "core/types/json_view.h"
 #include "core/types/labels.h"
 #include "core/types/metadata.h"
 #include "core/types/sql_mode.h"
@@ -549,17 +549,26 @@ Value StoreSet(const Store& s) {
 
 Value StoreJson(const Store& s) {
   if (s.value.kind() == ValueKind::kJson) return s.value;
-  if (!IsPlainText(s) && !s.from.IsHexLiteral())
-    return Value::Json(s.arena()->Copy(ToJsonText(s.value, s.from, s.Quiet())));
   if (s.from.collation != nullptr && s.from.collation->IsBinary())
     throw MakeError(ErrorCode::kInvalidJsonCharset, "binary");
   Json json;
-  std::string error;
-  size_t error_at;
-  if (!ParseJson(s.Text(), &json, &error, &error_at)) {
-    throw MakeError(ErrorCode::kInvalidJsonText, error, error_at, s.column);
-  }
-  return Value::Json(s.arena()->Copy(PrintJson(json)));
+  std::string error = "not a JSON text, may need CAST";
+  size_t error_at = 0;
+  if (s.value.is_string() && ParseJson(s.Text(), &json, &error, &error_at))
+    return JsonValue(json, s.arena());
+  const std::string_view table = s.context.table;
+  throw MakeError(ErrorCode::kInvalidJsonText, error, error_at,
+                  fmt::format("{}{}{}", table, table.empty() ? "" : ".", s.column));
+}
+
+/// Of a JSON value for a column of numbers: 3156 where it holds none.
+void RequireNumberInDocument(const Store& s) {
+  if (JsonView(s.value.bytes()).CountsAsNumber()) return;
+  const bool is_decimal = s.to.id == TypeId::kDecimal;
+  const char* wanted = s.to.IsInteger() ? "INTEGER" : is_decimal ? "DECIMAL" : "DOUBLE";
+  s.Report(
+      ErrorCode::kInvalidJsonValueForCast,
+      FormatError(ErrorCode::kInvalidJsonValueForCast, wanted, s.column, s.diagnostics().row()));
 }
 
 Value StoreGeometry(const Store& s) {
@@ -594,6 +603,13 @@ Value StoreValue(const Value& value, const DataType& from, const DataType& to,
   const Store s{value, from, to, column, context};
   if ((to.IsNumeric() || to.id == TypeId::kYear) && IsLongHexLiteral(s))
     return StoreLongHexLiteral(s);
+  if (value.kind() == ValueKind::kJson) {
+    if (to.IsNumeric()) RequireNumberInDocument(s);
+    if (to.id == TypeId::kEnum || to.id == TypeId::kSet || to.id == TypeId::kBit) {
+      const DataType text{.id = TypeId::kLongText, .collation = &kUtf8mb4Bin};
+      return StoreValue(Value::String(s.Text()), text, to, column, context);
+    }
+  }
   switch (to.id) {
     case TypeId::kTinyInt:
     case TypeId::kSmallInt:
@@ -653,7 +669,7 @@ Value ImplicitDefault(const DataType& type, Arena* arena) {
     case TypeId::kEnum:
       return EnumValue(type, 1);
     case TypeId::kJson:
-      return Value::Json("null");
+      return JsonValue(Json(), arena);
     case TypeId::kBit:
       return Value::Uint(0);
     case TypeId::kBinary: {

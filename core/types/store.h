@@ -13,6 +13,7 @@ namespace sixfold::types {
 
 struct StoreContext {
   ConversionContext conversion;  // diagnostics (whose row() errors name) and arena never null
+  std::string_view table;        // for errors; may be empty
   bool ignore = false;           // INSERT IGNORE and its like: what would be an error is a warning
   bool bends = false;            // strict mode, but for what it is too late to refuse
 

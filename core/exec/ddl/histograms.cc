@@ -16,7 +16,7 @@
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
 #include "core/types/format.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/key_codec.h"
 #include "core/types/sql_error.h"
 #include "core/types/time_zone.h"

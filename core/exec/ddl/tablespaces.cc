@@ -10,7 +10,7 @@
 #include "core/txn/transaction.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {

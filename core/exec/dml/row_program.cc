@@ -141,6 +141,7 @@ RowWork::RowWork(const RowProgram& program, Execution& execution, bool ignore)
   context_ = execution.Context(&arena_);
   context_.batch = &batch_;
   store_.conversion = execution.Conversion(&arena_);
+  store_.table = program.table->name;
   store_.ignore = ignore;
 }
 

@@ -16,6 +16,7 @@
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/trigger_calls.h"
 #include "core/exec/dml/view_target.h"
+#include "core/exec/functions/json_changes.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
 #include "core/exec/operators/row_store.h"
@@ -414,6 +415,7 @@ class UpdateBinder {
             binder_.BindScalarIn(*assignment.value, target.program->scope, plan::Clause::kSelect);
         if (def.type.IsNumeric() && bound.value->type().IsHexLiteral())
           bound.value = binder_.HexToNumber(bound.value);
+        if (def.type.id == types::TypeId::kJson) AllowUpdateInPlace(bound.value, bound.column);
       } else if (!is_default) {
         Expression* value = binder_.BindScalarIn(*assignment.value, scope, plan::Clause::kSelect);
         bound.output = static_cast<uint32_t>(block->output.size());

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "core/exec/functions/number.h"
+#include "core/exec/functions/plain_documents.h"
 #include "core/exec/functions/spatial/spatial_cast.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal_arguments.h"
@@ -103,7 +104,8 @@ Value CastToText(const FunctionCall& call, const Value& value, EvalContext& cont
 constexpr double kBeyondSigned = 9223372036854775808.0;
 
 Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& context) {
-  const types::ConversionContext conversion = ConversionOf(context);
+  const types::ConversionContext conversion =
+      DocumentConversionOf(value, call.arg(0), "INTEGER", context);
   const DataType& from = call.arg(0).type();
   types::Integer number = types::ToInteger(value, from, conversion);
   if (value.kind() == types::ValueKind::kDouble) {
@@ -135,8 +137,9 @@ Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& c
 
 Value CastToDecimal(const FunctionCall& call, const Value& value, EvalContext& context) {
   const DataType& to = call.type();
-  Decimal result =
-      types::ToDecimal(value, call.arg(0).type(), ConversionOf(context)).Rounded(to.scale);
+  Decimal result = types::ToDecimal(value, call.arg(0).type(),
+                                    DocumentConversionOf(value, call.arg(0), "DECIMAL", context))
+                       .Rounded(to.scale);
   if (result.IntegerDigits() > to.precision - to.scale) {
     const auto* written = static_cast<const plan::WrittenCall*>(call.state());
     context.diagnostics->Warn(ErrorCode::kWarnDataOutOfRange,
@@ -152,6 +155,7 @@ Value CastToTemporal(const FunctionCall& call, const Value& value, EvalContext& 
   const DataType& from = call.arg(0).type();
   const types::ConversionContext conversion = ConversionOf(context);
   const bool truncates = (conversion.sql_mode & types::kSqlModeTimeTruncateFractional) != 0;
+  if (RefusesDocument(value, call.arg(0), context)) return Value::Null();
   if (to.id == TypeId::kTime) {
     int64_t micros;
     if (!types::ToTime(value, from, conversion, &micros)) return Value::Null();
@@ -197,13 +201,9 @@ Value CastToYear(const FunctionCall& call, const Value& value, EvalContext& cont
 Value CastToJson(const FunctionCall& call, const Value& value, EvalContext& context) {
   const DataType& from = call.arg(0).type();
   const types::ConversionContext conversion = ConversionOf(context);
-  if (value.kind() == types::ValueKind::kJson) return value;
-  if (!value.is_string() || from.id == TypeId::kEnum || from.id == TypeId::kSet) {
-    return Value::Json(context.arena->Copy(types::ToJsonText(value, from, conversion)));
-  }
-  if (from.collation != nullptr && from.collation->IsBinary()) {
-    return Value::Json(context.arena->Copy(types::ToJsonText(value, from, conversion)));
-  }
+  const bool is_text = value.is_string() && from.id != TypeId::kEnum && from.id != TypeId::kSet &&
+                       (from.collation == nullptr || !from.collation->IsBinary());
+  if (!is_text) return types::ToJsonValue(value, from, conversion);
   types::Json json;
   std::string error;
   size_t error_at;
@@ -211,7 +211,7 @@ Value CastToJson(const FunctionCall& call, const Value& value, EvalContext& cont
                         &error, &error_at)) {
     throw MakeError(ErrorCode::kInvalidJsonTextInParam, 1, "cast_as_json", error, error_at);
   }
-  return Value::Json(context.arena->Copy(types::PrintJson(json)));
+  return types::JsonValue(json, context.arena);
 }
 
 Value EvalCast(const FunctionCall& call, EvalContext& context) {
@@ -232,12 +232,15 @@ Value EvalCast(const FunctionCall& call, EvalContext& context) {
       return spatial::CastToSpatial(call, value, context);
     case TypeId::kFloat:
     case TypeId::kDouble: {
-      const Value real = types::ConvertToType(value, call.arg(0).type(), to, ConversionOf(context));
+      const Value real =
+          types::ConvertToType(value, call.arg(0).type(), to,
+                               DocumentConversionOf(value, call.arg(0), "DOUBLE", context));
       if (!std::isfinite(real.double_value())) ThrowOutOfRange(call, context, "DOUBLE");
       return real;
     }
     default:
-      return types::ConvertToType(value, call.arg(0).type(), to, ConversionOf(context));
+      return types::ConvertToType(value, call.arg(0).type(), to,
+                                  DocumentConversionOf(value, call.arg(0), "DOUBLE", context));
   }
 }
 

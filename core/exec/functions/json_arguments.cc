@@ -9,6 +9,7 @@ namespace sixfold::exec {
 
 using types::Json;
 using types::JsonPath;
+using types::JsonView;
 using types::TypeId;
 using types::Value;
 
@@ -18,29 +19,46 @@ void RequireCharacters(const types::DataType& type) {
     throw MakeError(ErrorCode::kInvalidJsonCharset, "binary");
 }
 
-bool ReadDocument(const Value& value, const types::DataType& type, size_t argument,
-                  std::string_view function, const types::ConversionContext& conversion,
-                  Json* out) {
-  if (value.is_null()) return false;
-  if (value.kind() == types::ValueKind::kJson) {
-    *out = types::JsonOfCanonical(value.bytes());
-    return true;
-  }
+namespace {
+
+Json ParsedDocument(const Value& value, const types::DataType& type, size_t argument,
+                    std::string_view function, const types::ConversionContext& conversion) {
   if (!value.is_string() || type.id == TypeId::kEnum || type.id == TypeId::kSet)
     throw MakeError(ErrorCode::kInvalidTypeForJson, argument, function);
   RequireCharacters(type);
+  Json json;
   std::string error;
   size_t error_at;
   const std::string_view text = types::ToTextIn(value, type, types::kUtf8mb4Charset, conversion);
-  if (!types::ParseJson(text, out, &error, &error_at)) {
+  if (!types::ParseJson(text, &json, &error, &error_at))
     throw MakeError(ErrorCode::kInvalidJsonTextInParam, argument, function, error, error_at);
-  }
-  return true;
+  return json;
 }
 
-bool DocumentArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
-  return ReadDocument(call.EvalArg(i, context), call.arg(i).type(), i + 1, call.def().name,
-                      ConversionOf(context), out);
+}  // namespace
+
+std::optional<JsonView> ViewOfDocument(const Value& value, const types::DataType& type,
+                                       size_t argument, std::string_view function,
+                                       const types::ConversionContext& conversion) {
+  if (value.is_null()) return std::nullopt;
+  if (value.kind() == types::ValueKind::kJson) return JsonView(value.bytes());
+  const Json parsed = ParsedDocument(value, type, argument, function, conversion);
+  return JsonView(types::JsonValue(parsed, conversion.arena).bytes());
+}
+
+std::optional<JsonView> DocumentArg(const FunctionCall& call, size_t i, EvalContext& context) {
+  return ViewOfDocument(call.EvalArg(i, context), call.arg(i).type(), i + 1, call.def().name,
+                        ConversionOf(context));
+}
+
+bool TreeArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
+  const Value value = call.EvalArg(i, context);
+  if (value.is_null()) return false;
+  *out = value.kind() == types::ValueKind::kJson
+             ? JsonView(value.bytes()).ToTree()
+             : ParsedDocument(value, call.arg(i).type(), i + 1, call.def().name,
+                              ConversionOf(context));
+  return true;
 }
 
 Json ValueArg(const FunctionCall& call, size_t i, EvalContext& context) {
@@ -66,13 +84,21 @@ bool PlainPathArg(const FunctionCall& call, size_t i, EvalContext& context, Json
   return true;
 }
 
+std::optional<JsonView> PartArg(const FunctionCall& call, size_t i, EvalContext& context,
+                                JsonView document) {
+  if (call.args().size() <= i) return document;
+  JsonPath path;
+  if (!PlainPathArg(call, i, context, &path)) return std::nullopt;
+  return types::FindOneInJson(document, path, path.legs.size());
+}
+
 void BindJson(FunctionCall& call, BindContext&) {
   call.set_type({.id = TypeId::kJson});
   call.set_coercibility(2);
 }
 
 Value JsonResult(EvalContext& context, const Json& json) {
-  return Value::Json(context.arena->Copy(types::PrintJson(json)));
+  return types::JsonValue(json, context.arena);
 }
 
 }  // namespace sixfold::exec

@@ -1,72 +1,61 @@
 #include "core/exec/functions/json_changes.h"
 
 #include "core/exec/functions/json_arguments.h"
+#include "core/plan/expression/nodes.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_draft.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 namespace {
 
 using types::Json;
+using types::JsonDraft;
 using types::JsonPath;
 using types::JsonPathLeg;
 using types::Value;
 
-void WrapAsArray(Json* json) {
-  if (json->type == Json::Type::kArray) return;
-  Json array = Json::Array();
-  array.items.push_back(std::move(*json));
-  *json = std::move(array);
+/// The call's result replaces the column that its document comes from.
+struct UpdatesInPlace final : CallState {};
+
+/// Of argument 0. None: NULL.
+std::optional<JsonDraft> DraftArg(const FunctionCall& call, EvalContext& context) {
+  if (dynamic_cast<const UpdatesInPlace*>(call.state()) != nullptr) {
+    const std::optional<types::JsonView> document = DocumentArg(call, 0, context);
+    if (!document) return std::nullopt;
+    return JsonDraft(*document, context.arena);
+  }
+  Json tree;
+  if (!TreeArg(call, 0, context, &tree)) return std::nullopt;
+  return JsonDraft(std::move(tree), context.arena);
 }
 
-// Adds what the last leg of the path names to its parent; nothing where there is no such place.
-void AddAt(Json* document, const JsonPath& path, Json value) {
-  Json* parent = types::FindOneInJson(*document, path, path.legs.size() - 1);
-  if (parent == nullptr) return;
-  const JsonPathLeg& leg = path.legs.back();
-  if (leg.type == JsonPathLeg::Type::kMember) {
-    if (parent->type == Json::Type::kObject) parent->SetMember(leg.key, std::move(value));
-    return;
-  }
-  WrapAsArray(parent);
-  if (leg.from_end) {
-    parent->items.insert(parent->items.begin(), std::move(value));
-  } else {
-    parent->items.push_back(std::move(value));
-  }
+void RequirePairs(const FunctionCall& call) {
+  if (call.args().size() % 2 == 0)
+    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, call.def().name);
 }
 
 // (document, path, value, path, value …): replaces what is there, adds what is not.
 Value ChangePairs(const FunctionCall& call, EvalContext& context, bool replaces, bool adds) {
-  if (call.args().size() % 2 == 0)
-    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, call.def().name);
-  Json document;
-  if (!DocumentArg(call, 0, context, &document)) return Value::Null();
+  RequirePairs(call);
+  std::optional<JsonDraft> draft = DraftArg(call, context);
+  if (!draft) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
     if (!PlainPathArg(call, i, context, &path)) return Value::Null();
-    Json* there = types::FindOneInJson(document, path, path.legs.size());
-    if (there != nullptr && replaces) {
-      *there = ValueArg(call, i + 1, context);
-    } else if (there == nullptr && adds) {
-      AddAt(&document, path, ValueArg(call, i + 1, context));
-    }
+    const bool is_there = draft->Has(path);
+    if (is_there && replaces) draft->Replace(path, ValueArg(call, i + 1, context));
+    if (!is_there && adds) draft->Add(path, ValueArg(call, i + 1, context));
   }
-  return JsonResult(context, document);
+  return draft->Finish();
 }
 
-void RemoveAt(Json* document, const JsonPath& path) {
-  Json* parent = types::FindOneInJson(*document, path, path.legs.size() - 1);
-  if (parent == nullptr) return;
-  const JsonPathLeg& leg = path.legs.back();
-  if (leg.type == JsonPathLeg::Type::kMember) {
-    parent->RemoveMember(leg.key);
-    return;
-  }
-  size_t index;
-  if (parent->type == Json::Type::kArray && types::ResolveCell(leg, parent->items.size(), &index)) {
-    parent->items.erase(parent->items.begin() + static_cast<int64_t>(index));
-  }
+/// The call, where it is one of a function that can change its document in place.
+FunctionCall* AsChangeInPlace(Expression* expression) {
+  auto* call = dynamic_cast<FunctionCall*>(expression);
+  if (call == nullptr) return nullptr;
+  const auto eval = call->def().eval;
+  return eval == EvalJsonSet || eval == EvalJsonReplace || eval == EvalJsonRemove ? call : nullptr;
 }
 
 Json MergePreserving(Json a, Json b) {
@@ -78,8 +67,8 @@ Json MergePreserving(Json a, Json b) {
     }
     return a;
   }
-  WrapAsArray(&a);
-  WrapAsArray(&b);
+  a.WrapAsArray();
+  b.WrapAsArray();
   for (Json& item : b.items) a.items.push_back(std::move(item));
   return a;
 }
@@ -102,6 +91,15 @@ Json MergePatch(Json target, Json patch) {
 
 }  // namespace
 
+void AllowUpdateInPlace(Expression* value, uint32_t column) {
+  Expression* source = value;
+  while (FunctionCall* call = AsChangeInPlace(source)) source = &call->arg(0);
+  const auto* read = dynamic_cast<const plan::ColumnExpr*>(source);
+  if (read == nullptr || read->ordinal() != column) return;
+  for (; value != source; value = &AsChangeInPlace(value)->arg(0))
+    AsChangeInPlace(value)->set_state(std::make_unique<UpdatesInPlace>());
+}
+
 Value EvalJsonSet(const FunctionCall& call, EvalContext& context) {
   return ChangePairs(call, context, true, true);
 }
@@ -113,38 +111,36 @@ Value EvalJsonReplace(const FunctionCall& call, EvalContext& context) {
 }
 
 Value EvalJsonRemove(const FunctionCall& call, EvalContext& context) {
-  Json document;
-  if (!DocumentArg(call, 0, context, &document)) return Value::Null();
+  std::optional<JsonDraft> draft = DraftArg(call, context);
+  if (!draft) return Value::Null();
   for (size_t i = 1; i < call.args().size(); ++i) {
     JsonPath path;
     if (!PlainPathArg(call, i, context, &path)) return Value::Null();
     if (path.legs.empty()) throw MakeError(ErrorCode::kJsonVacuousPath);
-    RemoveAt(&document, path);
+    draft->Remove(path);
   }
-  return JsonResult(context, document);
+  return draft->Finish();
 }
 
 Value EvalJsonArrayAppend(const FunctionCall& call, EvalContext& context) {
-  if (call.args().size() % 2 == 0)
-    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, call.def().name);
+  RequirePairs(call);
   Json document;
-  if (!DocumentArg(call, 0, context, &document)) return Value::Null();
+  if (!TreeArg(call, 0, context, &document)) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
     if (!PlainPathArg(call, i, context, &path)) return Value::Null();
     Json* there = types::FindOneInJson(document, path, path.legs.size());
     if (there == nullptr) continue;
-    WrapAsArray(there);
+    there->WrapAsArray();
     there->items.push_back(ValueArg(call, i + 1, context));
   }
   return JsonResult(context, document);
 }
 
 Value EvalJsonArrayInsert(const FunctionCall& call, EvalContext& context) {
-  if (call.args().size() % 2 == 0)
-    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, call.def().name);
+  RequirePairs(call);
   Json document;
-  if (!DocumentArg(call, 0, context, &document)) return Value::Null();
+  if (!TreeArg(call, 0, context, &document)) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
     if (!PlainPathArg(call, i, context, &path)) return Value::Null();
@@ -164,10 +160,10 @@ Value EvalJsonArrayInsert(const FunctionCall& call, EvalContext& context) {
 
 Value EvalJsonMergePreserve(const FunctionCall& call, EvalContext& context) {
   Json merged;
-  if (!DocumentArg(call, 0, context, &merged)) return Value::Null();
+  if (!TreeArg(call, 0, context, &merged)) return Value::Null();
   for (size_t i = 1; i < call.args().size(); ++i) {
     Json next;
-    if (!DocumentArg(call, i, context, &next)) return Value::Null();
+    if (!TreeArg(call, i, context, &next)) return Value::Null();
     merged = MergePreserving(std::move(merged), std::move(next));
   }
   return JsonResult(context, merged);
@@ -175,11 +171,11 @@ Value EvalJsonMergePreserve(const FunctionCall& call, EvalContext& context) {
 
 Value EvalJsonMergePatch(const FunctionCall& call, EvalContext& context) {
   Json merged;
-  bool known = DocumentArg(call, 0, context, &merged);
+  bool known = TreeArg(call, 0, context, &merged);
   for (size_t i = 1; i < call.args().size(); ++i) {
     Json patch;
     // A NULL makes all unknown, until a patch that is no object replaces all.
-    if (!DocumentArg(call, i, context, &patch)) {
+    if (!TreeArg(call, i, context, &patch)) {
       known = false;
     } else if (known || patch.type != Json::Type::kObject) {
       merged = MergePatch(std::move(merged), std::move(patch));

@@ -2,6 +2,7 @@
 #include "core/exec/functions/json_arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_print.h"
 #include "core/types/json_schema.h"
 #include "core/types/sql_error.h"
 
@@ -11,14 +12,21 @@ namespace {
 using types::Json;
 using types::Value;
 
+// With strings for dates and bytes: a schema knows JSON's own types alone.
+bool PlainTreeArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
+  const std::optional<types::JsonView> document = DocumentArg(call, i, context);
+  if (document) *out = types::JsonOfPrinted(types::PrintJson(*document));
+  return document.has_value();
+}
+
 // (schema, document); false: NULL.
 bool Validate(const FunctionCall& call, EvalContext& context,
               std::optional<types::SchemaFailure>* failure) {
   Json schema, document;
-  if (!DocumentArg(call, 0, context, &schema)) return false;
+  if (!PlainTreeArg(call, 0, context, &schema)) return false;
   if (schema.type != Json::Type::kObject)
     throw MakeError(ErrorCode::kInvalidJsonType, 1, call.def().name, "object");
-  if (!DocumentArg(call, 1, context, &document)) return false;
+  if (!PlainTreeArg(call, 1, context, &document)) return false;
   *failure = types::ValidateJson(schema, document);
   return true;
 }

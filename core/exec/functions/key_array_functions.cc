@@ -15,6 +15,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_print.h"
 #include "core/types/key_array.h"
 #include "core/types/sql_error.h"
 
@@ -23,6 +24,7 @@ namespace {
 
 using types::ElementFit;
 using types::Json;
+using types::JsonView;
 using types::Value;
 
 struct ElementsState final : CallState {
@@ -64,18 +66,24 @@ Value ArrayResult(EvalContext& context, std::vector<std::string> keys) {
   return Value::String(context.arena->Copy(types::PackKeyArray(std::move(keys))));
 }
 
+/// The items of an array; what is none is its one element.
+types::JsonViews ElementsIn(JsonView json) {
+  if (!json.IsArray()) return {json};
+  types::JsonViews items;
+  for (size_t i = 0; i < json.size(); ++i) items.push_back(json.at(i));
+  return items;
+}
+
 Value EvalCastArray(const FunctionCall& call, EvalContext& context) {
-  Json document;
-  if (!ReadDocument(call.EvalArg(0, context), call.arg(0).type(), 1, "cast_as_array",
-                    ConversionOf(context), &document))
-    return Value::Null();
-  if (document.type == Json::Type::kObject || document.type == Json::Type::kBool) {
+  const std::optional<JsonView> document = ViewOfDocument(
+      call.EvalArg(0, context), call.arg(0).type(), 1, "cast_as_array", ConversionOf(context));
+  if (!document) return Value::Null();
+  if (document->IsObject() || document->type() == Json::Type::kBool) {
     throw MakeError(ErrorCode::kNotSupportedYet,
-                    fmt::format("CAST-ing JSON {} type to array", types::JsonTypeName(document)));
+                    fmt::format("CAST-ing JSON {} type to array", types::JsonTypeName(*document)));
   }
-  if (document.type != Json::Type::kArray) document.items.push_back(Json(document));
   std::vector<std::string> keys;
-  for (const Json& element : document.items) {
+  for (const JsonView element : ElementsIn(*document)) {
     const ElementFit fit =
         types::AddElement(element, ElementsOf(call), ConversionOf(context), &keys);
     if (fit != ElementFit::kFits) ThrowUnfit(fit, LiteralText(call, 1), context.diagnostics->row());
@@ -83,25 +91,21 @@ Value EvalCastArray(const FunctionCall& call, EvalContext& context) {
   return ArrayResult(context, std::move(keys));
 }
 
+/// What a constant that is not NULL stands for.
+types::JsonViews SearchedBy(const FunctionCall& call, const Value& value, EvalContext& context) {
+  const std::string_view function = LiteralText(call, 1);
+  const types::DataType& type = call.arg(0).type();
+  if (function == "member of")
+    return {JsonView(types::ToJsonValue(value, type, ConversionOf(context)).bytes())};
+  const auto argument = static_cast<size_t>(call.EvalArg(2, context).int_value());
+  return ElementsIn(ViewOfDocument(value, type, argument, function, ConversionOf(context)).value());
+}
+
 Value EvalSearchedElements(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
-  const std::string_view function = LiteralText(call, 1);
-  Json searched = Json::Array();
-  if (function == "member of") {
-    searched.items.push_back(types::ToJson(value, call.arg(0).type(), ConversionOf(context)));
-  } else {
-    const auto argument = static_cast<size_t>(call.EvalArg(2, context).int_value());
-    Json document;
-    ReadDocument(value, call.arg(0).type(), argument, function, ConversionOf(context), &document);
-    if (document.type == Json::Type::kArray) {
-      searched = std::move(document);
-    } else {
-      searched.items.push_back(std::move(document));
-    }
-  }
   std::vector<std::string> keys;
-  for (const Json& element : searched.items) {
+  for (const JsonView element : SearchedBy(call, value, context)) {
     if (types::AddElement(element, ElementsOf(call), ConversionOf(context), &keys) !=
         ElementFit::kFits)
       keys.emplace_back();

@@ -4,7 +4,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/json_view.h"
 
 namespace sixfold::exec {
 
@@ -22,22 +22,13 @@ std::string_view NameOf(const Expression& arg) {
   return column->table()->columns[column->ordinal()].info.name;
 }
 
-bool IsNumberText(std::string_view text) {
-  size_t consumed;
-  types::ParseDouble(text, &consumed);
-  return consumed > 0 && consumed == text.size();
-}
-
 }  // namespace
 
 types::ConversionContext DocumentConversionOf(const Value& value, const Expression& arg,
                                               std::string_view wanted, EvalContext& context) {
   types::ConversionContext conversion = ConversionOf(context);
   if (value.kind() != types::ValueKind::kJson || context.diagnostics == nullptr) return conversion;
-  const types::Json json = types::JsonOfCanonical(value.bytes());
-  const bool fits = json.IsNumber() || json.type == types::Json::Type::kBool ||
-                    (json.type == types::Json::Type::kString && IsNumberText(json.text));
-  if (!fits) {
+  if (!types::JsonView(value.bytes()).CountsAsNumber()) {
     context.diagnostics->Warn(ErrorCode::kInvalidJsonValueForCast, wanted, NameOf(arg),
                               context.diagnostics->row());
   }
@@ -47,11 +38,12 @@ types::ConversionContext DocumentConversionOf(const Value& value, const Expressi
 
 bool RefusesDocument(const Value& value, const Expression& arg, EvalContext& context) {
   if (value.kind() != types::ValueKind::kJson) return false;
-  const types::Json json = types::JsonOfCanonical(value.bytes());
+  const types::JsonView json(value.bytes());
   const types::ConversionContext quiet{.arena = context.arena};
   types::DateTime t;
   int64_t micros;
-  if (json.type == types::Json::Type::kString &&
+  if (json.IsTemporal()) return false;
+  if (json.type() == types::Json::Type::kString &&
       (types::ToDatetime(value, arg.type(), {}, quiet, &t) ||
        types::ToTime(value, arg.type(), quiet, &micros)))
     return false;

@@ -399,7 +399,7 @@ class JsonArrayAccumulator final : public Accumulator {
                                                              execution_.Conversion(&scratch)));
   }
   Value Result(Arena* arena) override {
-    return any_ ? Value::Json(arena->Copy(types::PrintJson(array_))) : Value::Null();
+    return any_ ? types::JsonValue(array_, arena) : Value::Null();
   }
 
  private:
@@ -418,7 +418,7 @@ class JsonObjectAccumulator final : public Accumulator {
     any_ = false;
   }
   void Add(const Value* args) override {
-    if (args[0].is_null()) throw MakeError(static_cast<ErrorCode>(3158));
+    if (args[0].is_null()) throw MakeError(ErrorCode::kJsonDocumentNullKey);
     any_ = true;
     Arena scratch;
     const types::ConversionContext conversion = execution_.Conversion(&scratch);
@@ -429,7 +429,7 @@ class JsonObjectAccumulator final : public Accumulator {
                                : types::ToJson(args[1], aggregate_.args[1]->type(), conversion));
   }
   Value Result(Arena* arena) override {
-    return any_ ? Value::Json(arena->Copy(types::PrintJson(object_))) : Value::Null();
+    return any_ ? types::JsonValue(object_, arena) : Value::Null();
   }
 
  private:

@@ -7,6 +7,7 @@
 #include "core/types/collation.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
+#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 #include "core/types/store.h"
 
@@ -17,17 +18,17 @@ using plan::JsonTableColumn;
 using plan::JsonTablePath;
 using types::DataType;
 using types::Json;
+using types::JsonView;
 using types::TypeId;
 
 // A JSON scalar as SQL has it: numbers as numbers for columns of numbers, all else as text.
-Value SqlValueOf(const Json& json, bool wants_number, Arena* arena, DataType* type) {
-  if (wants_number && json.type == Json::Type::kBool) {
+Value SqlValueOf(JsonView json, bool wants_number, Arena* arena, DataType* type) {
+  if (wants_number && json.type() == Json::Type::kBool) {
     *type = {.id = TypeId::kBigInt};
-    return Value::Int(json.integer);
+    return Value::Int(json.integer());
   }
   *type = {.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Bin};
-  return Value::String(
-      arena->Copy(json.type == Json::Type::kString ? json.text : types::PrintJson(json)));
+  return Value::String(arena->Copy(types::UnquotedJson(json)));
 }
 
 class JsonTableCursor final : public Cursor {
@@ -41,12 +42,11 @@ class JsonTableCursor final : public Cursor {
     scratch_.Reset();
     EvalContext context = execution_.Context(&scratch_, outer);
     const Value document = op_.document->Eval(context);
-    Json json;
-    if (!ReadDocument(document, op_.document->type(), 1, "json_table",
-                      execution_.Conversion(&scratch_), &json))
-      return;
+    const std::optional<JsonView> json = ViewOfDocument(
+        document, op_.document->type(), 1, "json_table", execution_.Conversion(&scratch_));
+    if (!json) return;
     row_.assign(op_.width, Value::Null());
-    Walk(op_.root, json);
+    Walk(op_.root, *json);
   }
 
   RowBatch* Next() override {
@@ -62,15 +62,15 @@ class JsonTableCursor final : public Cursor {
 
  private:
   // Makes the rows of a path below a value; false: there are none.
-  bool Walk(const JsonTablePath& path, const Json& above) {
-    const std::vector<const Json*> found = types::FindInJson(above, path.path);
+  bool Walk(const JsonTablePath& path, JsonView above) {
+    const types::JsonViews found = types::FindInJson(above, path.path);
     int64_t ordinal = 0;
-    for (const Json* json : found) {
+    for (const JsonView json : found) {
       ordinal++;
       for (const JsonTableColumn& column : path.columns)
-        row_[column.output] = ValueOf(column, *json, ordinal);
+        row_[column.output] = ValueOf(column, json, ordinal);
       bool any = false;
-      for (const JsonTablePath& nested : path.nested) any |= Walk(nested, *json);
+      for (const JsonTablePath& nested : path.nested) any |= Walk(nested, json);
       if (!any) rows_.Append(row_.data());
     }
     Forget(path);
@@ -82,33 +82,36 @@ class JsonTableCursor final : public Cursor {
     for (const JsonTableColumn& column : path.columns) row_[column.output] = Value::Null();
   }
 
-  Value ValueOf(const JsonTableColumn& column, const Json& json, int64_t ordinal) {
+  Value ValueOf(const JsonTableColumn& column, JsonView json, int64_t ordinal) {
     if (column.kind == JsonTableColumn::Kind::kOrdinality)
       return Value::Uint(static_cast<uint64_t>(ordinal));
-    const std::vector<const Json*> found = types::FindInJson(json, column.path);
+    const types::JsonViews found = types::FindInJson(json, column.path);
     if (column.kind == JsonTableColumn::Kind::kExists)
-      return Stored(column, Json::Int(found.empty() ? 0 : 1), nullptr);
+      return Stored(column, ViewOf(Json::Int(found.empty() ? 0 : 1)), nullptr);
     if (found.empty()) return Instead(column, column.on_empty, ErrorCode::kMissingJsonTableValue);
-    if (found.size() == 1) return Stored(column, *found[0], &column.on_error);
+    if (found.size() == 1) return Stored(column, found[0], &column.on_error);
     if (column.type.id != TypeId::kJson)
       return Instead(column, column.on_error, ErrorCode::kWrongJsonTableValue);
     Json all = Json::Array();
-    for (const Json* item : found) all.items.push_back(*item);
-    return Stored(column, all, &column.on_error);
+    for (const JsonView item : found) all.items.push_back(item.ToTree());
+    return Stored(column, ViewOf(all), &column.on_error);
   }
+
+  JsonView ViewOf(const Json& tree) { return JsonView(types::JsonValue(tree, &scratch_).bytes()); }
 
   Value Instead(const JsonTableColumn& column, const JsonTableColumn::Fallback& fallback,
                 ErrorCode error) {
     using Kind = JsonTableColumn::Fallback::Kind;
     if (fallback.kind == Kind::kError) throw MakeError(error, column.name);
-    return fallback.kind == Kind::kNull ? Value::Null() : Stored(column, fallback.value, nullptr);
+    return fallback.kind == Kind::kNull ? Value::Null()
+                                        : Stored(column, ViewOf(fallback.value), nullptr);
   }
 
   // The value in the column's type. on_error: what stands for one that does not fit; null: NULL.
-  Value Stored(const JsonTableColumn& column, const Json& json,
+  Value Stored(const JsonTableColumn& column, JsonView json,
                const JsonTableColumn::Fallback* on_error) {
-    if (column.type.id == TypeId::kJson) return Value::Json(scratch_.Copy(types::PrintJson(json)));
-    if (json.type == Json::Type::kNull) return Value::Null();
+    if (column.type.id == TypeId::kJson) return json.ToValue(&scratch_);
+    if (json.type() == Json::Type::kNull) return Value::Null();
     ErrorCode error = ErrorCode::kWrongJsonTableValue;
     if (json.IsScalar()) {
       types::Diagnostics conditions;

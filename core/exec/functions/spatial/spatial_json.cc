@@ -232,7 +232,7 @@ Value EvalGeomFromGeoJson(const FunctionCall& call, EvalContext& context) {
   if (option < 1 || option > 4)
     throw MakeError(ErrorCode::kDataOutOfRange, "option", call.def().name);
   Json document;
-  if (!DocumentArg(call, 0, context, &document)) return Value::Null();
+  if (!TreeArg(call, 0, context, &document)) return Value::Null();
   JsonReader reader(call, option);
   Geometry geometry;
   if (!reader.Read(document, &geometry)) return Value::Null();
