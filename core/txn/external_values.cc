@@ -11,14 +11,34 @@
 #include "core/types/sql_error.h"
 
 namespace sixfold::txn {
+namespace {
 
-types::Value ReadExternal(storage::ReadView& view, const WriteSet& changes, TableId table,
-                          const types::DataType& type, const ExternalCell& cell, Arena* arena) {
+uint32_t ChunksOf(const ExternalCell& cell) {
+  return static_cast<uint32_t>((cell.length + kBlobChunkBytes - 1) / kBlobChunkBytes);
+}
+
+bool ChunkHolds(const TableStore& store, std::string_view key, std::string_view bytes) {
+  std::string_view stored;
+  return MergedGet(store.LatestView(), &store.changes(), kSeeAllStatements, key, &stored) &&
+         stored == bytes;
+}
+
+void DeleteChunksFrom(const TableStore& store, TableId table, const ExternalCell& cell,
+                      uint32_t first) {
+  for (uint32_t chunk = first; chunk < ChunksOf(cell); ++chunk)
+    store.Delete(BlobKey(table, cell.blob, chunk));
+}
+
+}  // namespace
+
+types::Value ReadExternal(storage::ReadView& view, const WriteSet& changes,
+                          uint32_t statement_limit, TableId table, const types::DataType& type,
+                          const ExternalCell& cell, Arena* arena) {
   char* bytes = static_cast<char*>(arena->Allocate(cell.length, 1));
   size_t filled = 0;
   for (uint32_t chunk = 0; filled < cell.length; ++chunk) {
     std::string_view piece;
-    if (!MergedGet(view, &changes, kSeeAllStatements, BlobKey(table, cell.blob, chunk), &piece) ||
+    if (!MergedGet(view, &changes, statement_limit, BlobKey(table, cell.blob, chunk), &piece) ||
         piece.empty() || piece.size() > cell.length - filled) {
       throw MakeError(ErrorCode::kNotKeyfile, std::string_view("out-of-row value"));
     }
@@ -28,21 +48,20 @@ types::Value ReadExternal(storage::ReadView& view, const WriteSet& changes, Tabl
   return DecodeCell({bytes, cell.length}, type, arena);
 }
 
-ExternalCell WriteExternal(const TableStore& store, uint64_t blob, TableId table,
+ExternalCell WriteExternal(const TableStore& store, TableId table, const ExternalCell& old,
                            std::string_view bytes) {
-  const ExternalCell cell{blob, bytes.size()};
-  uint32_t chunk = 0;
-  for (size_t at = 0; at < bytes.size(); at += kBlobChunkBytes, ++chunk) {
-    store.Put(BlobKey(table, cell.blob, chunk), bytes.substr(at, kBlobChunkBytes));
+  const ExternalCell cell{old.blob, bytes.size()};
+  for (uint32_t chunk = 0; chunk < ChunksOf(cell); ++chunk) {
+    const std::string key = BlobKey(table, cell.blob, chunk);
+    const std::string_view piece = bytes.substr(chunk * kBlobChunkBytes, kBlobChunkBytes);
+    if (chunk >= ChunksOf(old) || !ChunkHolds(store, key, piece)) store.Put(key, piece);
   }
+  DeleteChunksFrom(store, table, old, ChunksOf(cell));
   return cell;
 }
 
 void DeleteExternal(const TableStore& store, TableId table, const ExternalCell& cell) {
-  uint32_t chunk = 0;
-  for (uint64_t at = 0; at < cell.length; at += kBlobChunkBytes, ++chunk) {
-    store.Delete(BlobKey(table, cell.blob, chunk));
-  }
+  DeleteChunksFrom(store, table, cell, 0);
 }
 
 }  // namespace sixfold::txn

@@ -12,6 +12,7 @@
 #include "core/txn/volume_table_reader.h"
 #include "core/txn/volume_table_writer.h"
 #include "core/txn/volume_transaction.h"
+#include "core/types/collation.h"
 #include "core/types/compare_values.h"
 #include "core/types/error_codes.h"
 #include "core/types/row_batch.h"
@@ -21,6 +22,40 @@ namespace sixfold::txn {
 namespace {
 
 constexpr int kMaxCascadeDepth = 15;
+
+catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::ForeignKeyDef& key) {
+  return parent.new_row.empty() ? key.on_delete : key.on_update;
+}
+
+/// Whether the parent must have no children by that key.
+bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
+             const catalog::ForeignKeyDef& key) {
+  using Action = catalog::ReferentialAction;
+  const Action action = ActionOf(parent, key);
+  if (action != Action::kCascade && action != Action::kSetNull) return true;
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) {
+    if (step->table == child.id && !step->new_row.empty()) return true;
+  }
+  return false;
+}
+
+/// A child's column has its parent's type, but may be shorter, or NOT NULL.
+bool CanHold(const types::DataType& type, const types::Value& value) {
+  if (value.is_null()) return type.nullable;
+  return !type.IsString() || type.collation == nullptr ||
+         types::CharLength(*type.collation->charset, value.bytes()) <= type.length;
+}
+
+/// Whether the row is one of those whose change has led here.
+bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
+                std::span<const types::Value> row, types::Value row_id) {
+  std::string key;
+  AppendClusteredKey(&key, table, row, table.implicit_row_id ? row_id.uint_value() : 0);
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) {
+    if (step->clustered_key == key) return true;
+  }
+  return false;
+}
 
 /// Each row of the table stands in it once.
 bool HasRowsOnce(const catalog::TableDef& table, const catalog::IndexDef& index) {
@@ -202,8 +237,9 @@ bool ForeignKeys::ParentExistsBySome(const catalog::TablePtr& parent,
 }
 
 void ForeignKeys::CheckParents(std::span<const types::Value> row,
-                               std::span<const types::Value> old_row) {
+                               std::span<const types::Value> old_row, const CascadeStep* cause) {
   for (const catalog::ForeignKeyDef& key : table_.foreign_keys) {
+    if (cause != nullptr && cause->acting == &key) continue;
     std::vector<types::Value> values;
     bool changed = old_row.empty();
     bool has_null = false;
@@ -253,43 +289,37 @@ void ForeignKeys::ForEachChild(Visit visit) {
   }
 }
 
-void ForeignKeys::ParentGoes(std::span<const types::Value> row, Arena* arena) {
-  ForEachChild([&](const catalog::TablePtr& child, const catalog::ForeignKeyDef& key) {
-    ActOnChildren(child, key, row, {}, arena);
-  });
+void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
+  const size_t mark = transaction_.changes().Mark();
+  try {
+    ForEachChild([&](const catalog::TablePtr& child, const catalog::ForeignKeyDef& key) {
+      ActByKey(parent, child, key, arena);
+    });
+  } catch (const SqlError& error) {
+    // Under IGNORE the statement goes on.
+    if (error.code() == ErrorCode::kRowIsReferenced2 ||
+        error.code() == ErrorCode::kNoReferencedRow2)
+      transaction_.changes().Undo(mark);
+    throw;
+  }
 }
 
-void ForeignKeys::ParentChanges(std::span<const types::Value> old_row,
-                                std::span<const types::Value> new_row, Arena* arena) {
-  ForEachChild([&](const catalog::TablePtr& child, const catalog::ForeignKeyDef& key) {
-    bool changed = false;
-    for (const uint32_t column : ColumnsByName(table_, key.parent_columns)) {
-      changed |= !IdenticalValues(old_row[column], new_row[column]);
-    }
-    if (changed) ActOnChildren(child, key, old_row, new_row, arena);
-  });
-}
-
-void ForeignKeys::ActOnChildren(const catalog::TablePtr& child, const catalog::ForeignKeyDef& key,
-                                std::span<const types::Value> old_row,
-                                std::span<const types::Value> new_row, Arena* arena) {
+void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
+                           const catalog::ForeignKeyDef& key, Arena* arena) {
   const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
-  CHECK_EQ(parent_columns.size(), key.columns.size());
   std::vector<types::Value> values;
+  bool changed = parent.new_row.empty();
   for (const uint32_t column : parent_columns) {
-    if (old_row[column].is_null()) return;  // NULL is nobody's parent
-    values.push_back(old_row[column]);
+    if (parent.old_row[column].is_null()) return;  // NULL is nobody's parent
+    values.push_back(parent.old_row[column]);
+    changed = changed || !IdenticalValues(parent.old_row[column], parent.new_row[column]);
   }
   const int ordinal = IndexOver(*child, key.columns);
-  if (ordinal < 0) return;
-  const std::vector<types::Value> ordered =
-      InIndexOrder(child->indexes[static_cast<size_t>(ordinal)], key.columns, values);
+  if (!changed || ordinal < 0 || parent_columns.size() != key.columns.size()) return;
+  const catalog::IndexDef& index = child->indexes[static_cast<size_t>(ordinal)];
+  const std::vector<types::Value> ordered = InIndexOrder(index, key.columns, values);
 
-  const bool update = !new_row.empty();
-  const catalog::ReferentialAction action = update ? key.on_update : key.on_delete;
-  const bool refuse = action == catalog::ReferentialAction::kNoAction ||
-                      action == catalog::ReferentialAction::kRestrict ||
-                      action == catalog::ReferentialAction::kSetDefault;
+  const bool refuses = Refuses(parent, *child, key);
   const std::vector<uint32_t> columns = AllColumns(*child);
   VolumeTableReader reader(transaction_, child);
   reader.set_see_all();
@@ -298,13 +328,13 @@ void ForeignKeys::ActOnChildren(const catalog::TablePtr& child, const catalog::F
   request.lower = {ordered, true};
   request.upper = {ordered, true};
   request.columns = columns;
-  request.lock = refuse ? LockMode::kShared : LockMode::kExclusive;
+  request.lock = refuses ? LockMode::kShared : LockMode::kExclusive;
   types::RowBatch batch(static_cast<uint32_t>(columns.size()), 1);
   // A child whose commit let this lock through is not in an older view.
-  transaction_.RefreshLatest(
-      Freshness::SlotOf(IndexPrefix(child->id, child->indexes[static_cast<size_t>(ordinal)].id)));
+  transaction_.RefreshLatest(Freshness::SlotOf(IndexPrefix(child->id, index.id)));
   reader.Open(request);
   while (batch.Reset(), reader.Next(&batch)) {
+    if (refuses) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
     std::vector<types::Value> row(child->columns.size());
     for (size_t i = 0; i < row.size(); ++i) {
       row[i] = types::CopyValue(batch.at(static_cast<uint32_t>(i), 0), arena);
@@ -312,43 +342,45 @@ void ForeignKeys::ActOnChildren(const catalog::TablePtr& child, const catalog::F
     const types::Value row_id = child->implicit_row_id
                                     ? batch.at(static_cast<uint32_t>(row.size()), 0)
                                     : types::Value::Null();
-    if (refuse) {
-      // A row that only refers to itself may go.
-      if (child->id == table_.id && !update &&
-          std::equal(row.begin(), row.end(), old_row.begin(), old_row.end(), IdenticalValues)) {
-        continue;
-      }
+    if (!IsUnderWay(parent, *child, row, row_id))
+      ActOnChild(parent, child, key, row, row_id, arena);
+  }
+}
+
+void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr& child,
+                             const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
+                             types::Value row_id, Arena* arena) {
+  int depth = 0;
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) ++depth;
+  if (depth > kMaxCascadeDepth) {
+    throw SqlError(static_cast<ErrorCode>(3008), "HY000",
+                   "Foreign key cascade delete/update exceeds max depth of 15.");
+  }
+  CascadeStep cause = parent;
+  cause.acting = &key;
+  VolumeTableWriter writer(transaction_, child, &cause);
+  const bool cascades = ActionOf(parent, key) == catalog::ReferentialAction::kCascade;
+  if (cascades && parent.new_row.empty()) return writer.Delete(row, row_id, arena);
+
+  const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
+  std::vector<types::Value> changed(row.begin(), row.end());
+  for (size_t i = 0; i < key.columns.size(); ++i) {
+    const types::Value value = cascades ? parent.new_row[parent_columns[i]] : types::Value::Null();
+    if (!CanHold(child->columns[key.columns[i]].type, value))
       throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
-    }
-    if (depth_ >= kMaxCascadeDepth) {
-      throw SqlError(static_cast<ErrorCode>(3008), "HY000",
-                     "Foreign key cascade delete/update exceeds max depth of 15.");
-    }
-    VolumeTableWriter writer(transaction_, child, depth_ + 1);
-    if (!update && action == catalog::ReferentialAction::kCascade) {
-      writer.Delete(row, row_id, arena);
-      continue;
-    }
-    std::vector<types::Value> changed = row;
-    for (size_t i = 0; i < key.columns.size(); ++i) {
-      changed[key.columns[i]] = action == catalog::ReferentialAction::kSetNull
-                                    ? types::Value::Null()
-                                    : new_row[parent_columns[i]];
-    }
-    const bool computes =
-        std::any_of(child->columns.begin(), child->columns.end(),
-                    [](const auto& column) { return column.generated.has_value(); });
-    const auto& complete = transaction_.options().complete_row;
-    if (computes && complete != nullptr) complete(child, changed, arena);
-    // The new parent row is not written yet: the action itself vouches for it.
-    writer.set_parent_checks(false);
-    const WriteResult result = writer.Update(row, changed, row_id, arena);
-    if (!result.ok) {
-      throw SqlError(static_cast<ErrorCode>(1761), "23000",
-                     "Foreign key constraint for table '" + table_.name +
-                         "' would lead to a duplicate entry in table '" + child->name + "', key '" +
-                         child->indexes[result.duplicate_index].name + "'");
-    }
+    changed[key.columns[i]] = value;
+  }
+  const bool computes =
+      std::any_of(child->columns.begin(), child->columns.end(),
+                  [](const auto& column) { return column.generated.has_value(); });
+  const auto& complete = transaction_.options().complete_row;
+  if (computes && complete != nullptr) complete(child, changed, arena);
+  const WriteResult result = writer.Update(row, changed, row_id, arena);
+  if (!result.ok) {
+    throw SqlError(static_cast<ErrorCode>(1761), "23000",
+                   "Foreign key constraint for table '" + table_.name +
+                       "' would lead to a duplicate entry in table '" + child->name + "', key '" +
+                       child->indexes[result.duplicate_index].name + "'");
   }
 }
 

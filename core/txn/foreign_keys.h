@@ -5,6 +5,10 @@
 //   parent   a value that goes away while children have it is refused (1451), or the children are
 //            deleted, updated or set to NULL. Whoever changes a parent's row holds it exclusively,
 //            so no child can come in meanwhile.
+//
+// Actions may lead in a circle. As in InnoDB, a row that is being deleted is left alone, and an
+// action that would update a table whose update has led to it refuses instead. So no action changes
+// a row that an earlier step is still to write.
 #pragma once
 
 #include <span>
@@ -22,31 +26,43 @@ namespace sixfold::txn {
 
 class VolumeTransaction;
 
+/// A parent row whose change is not written yet, because its children come first.
+struct CascadeStep {
+  const CascadeStep* cause;  // null: the statement changes it
+  TableId table;
+  std::string_view clustered_key;
+  std::span<const types::Value> old_row;
+  std::span<const types::Value> new_row;           // empty: it is deleted
+  const catalog::ForeignKeyDef* acting = nullptr;  // the child's key, while its action runs
+};
+
 class ForeignKeys {
  public:
-  ForeignKeys(VolumeTransaction& transaction, const catalog::TableDef& table, int depth)
-      : transaction_(transaction), table_(table), depth_(depth) {}
+  ForeignKeys(VolumeTransaction& transaction, const catalog::TableDef& table)
+      : transaction_(transaction), table_(table) {}
 
-  /// `old_row` empty: an insert. Keys whose columns did not change are not looked at.
-  void CheckParents(std::span<const types::Value> row, std::span<const types::Value> old_row);
-  void ParentGoes(std::span<const types::Value> row, Arena* arena);
-  void ParentChanges(std::span<const types::Value> old_row, std::span<const types::Value> new_row,
-                     Arena* arena);
+  /// `old_row` empty: an insert. Keys whose columns did not change are not looked at, nor is
+  /// the one whose action this is (`cause`; null: none): its parent is not written yet.
+  void CheckParents(std::span<const types::Value> row, std::span<const types::Value> old_row,
+                    const CascadeStep* cause);
+  /// Of a row of this table. Where it throws, no child has changed.
+  void ActOnChildren(const CascadeStep& parent, Arena* arena);
 
  private:
   bool ParentExistsBySome(const catalog::TablePtr& parent, std::span<const uint32_t> columns,
                           std::span<const types::Value> values);
   bool ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
                     std::span<const types::Value> values);
-  void ActOnChildren(const catalog::TablePtr& child, const catalog::ForeignKeyDef& key,
-                     std::span<const types::Value> old_row, std::span<const types::Value> new_row,
-                     Arena* arena);
+  void ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
+                const catalog::ForeignKeyDef& key, Arena* arena);
+  void ActOnChild(const CascadeStep& parent, const catalog::TablePtr& child,
+                  const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
+                  types::Value row_id, Arena* arena);
   template <typename Visit>
   void ForEachChild(Visit visit);
 
   VolumeTransaction& transaction_;
   const catalog::TableDef& table_;
-  const int depth_;
 };
 
 }  // namespace sixfold::txn

@@ -1,4 +1,4 @@
-// NewEntries: what stored rows have in indexes that are being built. Immutable.
+// NewEntries: what stored rows have in some indexes, such as those being built. Immutable.
 #pragma once
 
 #include <cstdint>

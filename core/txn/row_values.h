@@ -59,7 +59,8 @@ inline types::Value DecodeColumn(storage::ReadView& view, const WriteSet& change
   if (!cell.present) return DecodeInstantDefault(column, arena);
   if (cell.null) return types::Value::Null();
   if (cell.external) {
-    return ReadExternal(view, changes, table.id, column.type, ParseExternalCell(cell.bytes), arena);
+    return ReadExternal(view, changes, kSeeAllStatements, table.id, column.type,
+                        ParseExternalCell(cell.bytes), arena);
   }
   return DecodeCell(cell.bytes, column.type, arena);
 }

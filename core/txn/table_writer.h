@@ -32,6 +32,12 @@ class TableWriter {
                              std::span<const types::Value> new_row, types::Value row_id,
                              Arena* arena) = 0;
   virtual void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) = 0;
+  /// Actions of foreign keys, set off by the statement's earlier rows, may have changed a row since
+  /// it was read. Makes `row` what it is now; false: it is gone. Update() refuses a row that is out
+  /// of date (1020).
+  virtual bool Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) {
+    return true;
+  }
   /// Rows outside of these stores of a partitioned table are refused: 1748.
   virtual void SelectStores(std::span<const uint32_t> stores) {}
   virtual void set_foreign_key_checks(bool on) = 0;

@@ -2,6 +2,7 @@
 #include "core/txn/table_locks.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/txn_test_support.h"
+#include "core/txn/volume_transaction.h"
 #include "core/types/error_codes.h"
 #include "core/types/json_print.h"
 #include "core/types/sql_error.h"
@@ -284,13 +285,22 @@ TEST_F(TxnTest, LongValuesLiveOutOfRow) {
   auto row = Get(*t, table, 1);
   ASSERT_TRUE(row);
   EXPECT_EQ((*row)[1].bytes(), big);
-  // Changing another column keeps the chunks; changing the value replaces them.
+  // Changing another column keeps the chunks; changing the value rewrites those that differ.
   Update(*t, table, 1, {Value::Int(1), Value::String(big), Value::Int(8)});
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
   t = Begin();
   row = Get(*t, table, 1);
   EXPECT_EQ((*row)[1].bytes(), big);
   EXPECT_EQ((*row)[2].int_value(), 8);
+  std::string changed = big;
+  changed[100'000] = 'y';
+  Update(*t, table, 1, {Value::Int(1), Value::String(changed), Value::Int(8)});
+  const uint64_t written = static_cast<VolumeTransaction&>(*t).changes().bytes();
+  EXPECT_GT(written, kBlobChunkBytes);
+  EXPECT_LT(written, 2 * kBlobChunkBytes);
+  ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
+  t = Begin();
+  EXPECT_EQ((*Get(*t, table, 1))[1].bytes(), changed);
   Delete(*t, table, 1);
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
   t = Begin();

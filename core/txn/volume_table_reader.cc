@@ -483,6 +483,20 @@ void MoveOutOf(std::string_view stored, types::Value* value, Arena* arena) {
 
 }  // namespace
 
+/// A row that the transaction has changed is the latest one with those changes, whatever the
+/// snapshot says: the chunks that it left as they were may be younger than the snapshot. Any other
+/// row is the view's alone, though its value may since have moved to a row that was changed.
+types::Value VolumeTableReader::DecodeExternal(std::string_view cell, const types::DataType& type,
+                                               std::string_view clustered_key, Arena* arena,
+                                               storage::ReadView& view) {
+  constexpr uint32_t kSeeNoStatement = 0;
+  const WriteSet::Entry* entry = store_.changes().Find(clustered_key);
+  const bool own = entry != nullptr && entry->Visible(statement_limit_) != nullptr;
+  return ReadExternal(own ? store_.LatestView() : view, store_.changes(),
+                      own ? statement_limit_ : kSeeNoStatement, table_->id, type,
+                      ParseExternalCell(cell), arena);
+}
+
 void VolumeTableReader::Decode(std::string_view stored, std::string_view clustered_key,
                                std::span<const uint32_t> columns, types::Value* row, Arena* arena,
                                storage::ReadView& view) {
@@ -499,8 +513,7 @@ void VolumeTableReader::Decode(std::string_view stored, std::string_view cluster
     } else if (cell.null) {
       row[i] = types::Value::Null();
     } else if (cell.external) {
-      row[i] = ReadExternal(view, store_.changes(), table_->id, column.type,
-                            ParseExternalCell(cell.bytes), arena);
+      row[i] = DecodeExternal(cell.bytes, column.type, clustered_key, arena, view);
     } else {
       row[i] = DecodeCell(cell.bytes, column.type, arena);
       MoveOutOf(stored, &row[i], arena);

@@ -85,6 +85,9 @@ class VolumeTableReader final : public TableReader {
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
   /// Columns of a stored row into row[i], strings into the arena.
+  types::Value DecodeExternal(std::string_view cell, const types::DataType& type,
+                              std::string_view clustered_key, Arena* arena,
+                              storage::ReadView& view);
   void Decode(std::string_view stored, std::string_view clustered_key,
               std::span<const uint32_t> columns, types::Value* row, Arena* arena,
               storage::ReadView& view);

@@ -13,18 +13,21 @@
 #include "core/txn/row_values.h"
 #include "core/txn/secondary_entry.h"
 #include "core/txn/several_entries.h"
+#include "core/txn/snapshot_entries.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/decimal.h"
+#include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::txn {
 
 VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::TablePtr table,
-                                     int cascade_depth)
+                                     const CascadeStep* cause)
     : transaction_(transaction),
       table_(std::move(table)),
       store_(transaction, *table_),
-      cascade_depth_(cascade_depth),
+      cause_(cause),
       row_locks_(!table_->temporary && !transaction.HasForItself(*table_)),
       build_log_(row_locks_ ? transaction.manager().build_logs().Find(table_->id) : nullptr) {
   for (const catalog::ColumnDef& column : table_->columns) {
@@ -32,7 +35,7 @@ VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::Ta
     has_arrays_ |= column.elements.has_value();
   }
   if (!table_->foreign_keys.empty() || !table_->referenced_by.empty()) {
-    foreign_keys_ = std::make_unique<ForeignKeys>(transaction_, *table_, cascade_depth_);
+    foreign_keys_ = std::make_unique<ForeignKeys>(transaction_, *table_);
   }
 }
 
@@ -149,16 +152,22 @@ bool VolumeTableWriter::LockUniqueOwner(std::string_view unique_key,
   }
 }
 
-WriteResult VolumeTableWriter::Duplicate(int index, std::string_view stored, Arena* arena) {
+void VolumeTableWriter::DecodeRow(std::string_view stored, std::span<types::Value> row,
+                                  Arena* arena) {
   const RowDecoder decoder(stored);
+  for (size_t i = 0; i < row.size(); ++i) {
+    const types::Value value = DecodeColumn(store_.LatestView(), store_.changes(), *table_,
+                                            table_->columns[i], decoder, arena);
+    row[i] = types::CopyValue(value, arena);
+  }
+}
+
+WriteResult VolumeTableWriter::Duplicate(int index, std::string_view stored, Arena* arena) {
   const size_t columns = table_->columns.size();
   auto* existing = static_cast<types::Value*>(
       arena->Allocate(columns * sizeof(types::Value), alignof(types::Value)));
-  for (size_t i = 0; i < columns; ++i) {
-    const types::Value value = DecodeColumn(store_.LatestView(), store_.changes(), *table_,
-                                            table_->columns[i], decoder, arena);
-    new (&existing[i]) types::Value(types::CopyValue(value, arena));
-  }
+  std::uninitialized_default_construct_n(existing, columns);
+  DecodeRow(stored, {existing, columns}, arena);
   types::Value row_id;
   if (table_->implicit_row_id) row_id = types::Value::Uint(RowIdOf(found_key_));
   return {false, index, {existing, columns}, row_id};
@@ -189,6 +198,36 @@ bool VolumeTableWriter::HasDuplicate(std::span<const types::Value> row,
     }
   }
   return false;
+}
+
+// ---- rows that actions have changed ----
+
+bool VolumeTableWriter::IsOutOfDate(std::string_view clustered_key,
+                                    std::span<const types::Value> row, Arena* arena) {
+  if (table_->foreign_keys.empty()) return false;
+  const WriteSet::Entry* own = store_.changes().Find(clustered_key);
+  if (own == nullptr || own->newest == nullptr) return false;
+  if (own->newest->kind == storage::MutationKind::kDelete) return true;
+  const RowDecoder now(own->newest->value);
+  const auto differs = [&](uint32_t column) {
+    return !IdenticalValues(row[column],
+                            DecodeColumn(store_.LatestView(), store_.changes(), *table_,
+                                         table_->columns[column], now, arena));
+  };
+  return std::ranges::any_of(table_->foreign_keys, [&](const catalog::ForeignKeyDef& key) {
+    return std::ranges::any_of(key.columns, differs);
+  });
+}
+
+bool VolumeTableWriter::Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) {
+  if (table_->foreign_keys.empty()) return true;
+  found_key_.clear();
+  AppendClusteredKey(&found_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
+  if (!IsOutOfDate(found_key_, row, arena)) return true;
+  std::string_view stored;
+  if (!StoredRow(found_key_, &stored)) return false;
+  DecodeRow(stored, row, arena);
+  return true;
 }
 
 // ---- writing ----
@@ -256,38 +295,37 @@ void VolumeTableWriter::ChangeSeveral(std::span<const types::Value> old_row,
   }
 }
 
-/// Out-of-row values of `old_stored` that the new row (empty: none) does not keep.
-void VolumeTableWriter::DropExternal(std::string_view stored, std::span<const types::Value> old_row,
-                                     std::span<const types::Value> new_row) {
-  if (stored.empty()) return;
-  const RowDecoder decoder(stored);
-  if (!decoder.has_external()) return;
+/// Brings the out-of-row values from what the stored row (empty: none) has to what the new one
+/// (empty: none) needs. Empty where it needs none, else one cell for each column.
+std::vector<ExternalCell> VolumeTableWriter::ChangeExternal(std::string_view old_stored,
+                                                            std::span<const types::Value> old_row,
+                                                            std::span<const types::Value> new_row) {
+  std::vector<ExternalCell> cells(NeedsExternal(*table_, new_row) ? new_row.size() : 0);
+  const bool had_any = !old_stored.empty() && RowDecoder(old_stored).has_external();
+  if (!had_any && cells.empty()) return cells;
   for (size_t i = 0; i < table_->columns.size(); ++i) {
-    const RowDecoder::Cell cell = decoder.Find(table_->columns[i].storage_id);
-    if (!cell.present || cell.null || !cell.external) continue;
-    if (!new_row.empty() && IdenticalValues(old_row[i], new_row[i])) continue;
-    DeleteExternal(store_, table_->id, ParseExternalCell(cell.bytes));
+    const catalog::ColumnDef& column = table_->columns[i];
+    const RowDecoder::Cell stored =
+        had_any ? RowDecoder(old_stored).Find(column.storage_id) : RowDecoder::Cell();
+    const ExternalCell old = stored.external ? ParseExternalCell(stored.bytes) : ExternalCell();
+    if (cells.empty() || !IsExternalValue(column.type, new_row[i])) {
+      DeleteExternal(store_, table_->id, old);
+    } else if (!stored.external) {
+      cells[i] =
+          WriteExternal(store_, table_->id, {.blob = transaction_.NewBlobId()}, new_row[i].bytes());
+    } else if (IdenticalValues(old_row[i], new_row[i])) {
+      cells[i] = old;
+    } else {
+      cells[i] = WriteExternal(store_, table_->id, old, new_row[i].bytes());
+    }
   }
+  return cells;
 }
 
 void VolumeTableWriter::PutRow(std::span<const types::Value> row, std::string_view clustered_key,
                                std::string_view old_stored, std::span<const types::Value> old_row) {
   std::vector<ExternalCell> external;
-  if (may_be_external_ && NeedsExternal(*table_, row)) {
-    external.resize(row.size());
-    for (size_t i = 0; i < row.size(); ++i) {
-      if (!IsExternalValue(table_->columns[i].type, row[i])) continue;
-      if (!old_stored.empty() && IdenticalValues(row[i], old_row[i])) {
-        const auto cell = RowDecoder(old_stored).Find(table_->columns[i].storage_id);
-        if (cell.present && cell.external) {
-          external[i] = ParseExternalCell(cell.bytes);
-          continue;
-        }
-      }
-      external[i] = WriteExternal(store_, transaction_.NewBlobId(), table_->id, row[i].bytes());
-    }
-  }
-  if (may_be_external_) DropExternal(old_stored, old_row, row);
+  if (may_be_external_) external = ChangeExternal(old_stored, old_row, row);
   value_.clear();
   EncodeRow(&value_, *table_, row, external);
   store_.Put(clustered_key, value_);
@@ -308,8 +346,9 @@ WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* 
     const catalog::IndexDef& index = table_->indexes[i];
     if (index.stored()) LockEntries(index, row);
   }
-  if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {});
+  if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {}, cause_);
 
+  AlignSnapshotEntries(transaction_, table_, key_);
   NoteForBuild(key_);
   PutRow(row, key_, {}, {});
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
@@ -328,6 +367,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
   const uint64_t implicit_id = table_->implicit_row_id ? row_id.uint_value() : 0;
   old_key_.clear();
   AppendClusteredKey(&old_key_, *table_, old_row, implicit_id);
+  if (IsOutOfDate(old_key_, old_row, arena)) throw MakeError(ErrorCode::kCheckread, table_->name);
   key_.clear();
   AppendClusteredKey(&key_, *table_, new_row, implicit_id);
   const bool moved = key_ != old_key_;
@@ -342,10 +382,12 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     LockEntries(index, new_row);
   }
   if (foreign_keys_ != nullptr && foreign_key_checks_) {
-    if (parent_checks_) foreign_keys_->CheckParents(new_row, old_row);
-    foreign_keys_->ParentChanges(old_row, new_row, arena);
+    foreign_keys_->CheckParents(new_row, old_row, cause_);
+    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, old_row, new_row}, arena);
   }
 
+  AlignSnapshotEntries(transaction_, table_, old_key_);
+  if (moved) AlignSnapshotEntries(transaction_, table_, key_);
   if (build_log_ != nullptr && (moved || build_log_->ChangesKeys(*table_, old_row, new_row))) {
     NoteForBuild(old_key_);
     if (moved) NoteForBuild(key_);
@@ -379,11 +421,19 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
   transaction_.NoteProgress();
   old_key_.clear();
   AppendClusteredKey(&old_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
-  if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->ParentGoes(row, arena);
+  std::vector<types::Value> current;
+  if (IsOutOfDate(old_key_, row, arena)) {  // by what a BEFORE trigger did
+    current.assign(row.begin(), row.end());
+    if (!Reread(current, row_id, arena)) return;
+    row = current;
+  }
+  if (foreign_keys_ != nullptr && foreign_key_checks_)
+    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, row, {}}, arena);
+  AlignSnapshotEntries(transaction_, table_, old_key_);
   NoteForBuild(old_key_);
   if (may_be_external_) {
     std::string_view stored;
-    if (StoredRow(old_key_, &stored)) DropExternal(std::string(stored), row, {});
+    if (StoredRow(old_key_, &stored)) ChangeExternal(std::string(stored), row, {});
   }
   store_.Delete(old_key_);
   store_.NoteChanged(IndexPrefixOf(old_key_));

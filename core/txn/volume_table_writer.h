@@ -17,20 +17,21 @@ namespace sixfold::txn {
 class BuildLog;
 class ForeignKeys;
 class VolumeTransaction;
+struct CascadeStep;
 
 class VolumeTableWriter final : public TableWriter {
  public:
-  /// `cascade_depth`: how many foreign-key actions led here.
-  VolumeTableWriter(VolumeTransaction& transaction, catalog::TablePtr table, int cascade_depth = 0);
+  /// `cause`: the parent row whose foreign-key action this writer carries out; null: none.
+  VolumeTableWriter(VolumeTransaction& transaction, catalog::TablePtr table,
+                    const CascadeStep* cause = nullptr);
   ~VolumeTableWriter() override;
 
   WriteResult Insert(std::span<const types::Value> row, Arena* arena) override;
   WriteResult Update(std::span<const types::Value> old_row, std::span<const types::Value> new_row,
                      types::Value row_id, Arena* arena) override;
   void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) override;
+  bool Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) override;
   void set_foreign_key_checks(bool on) override { foreign_key_checks_ = on; }
-  /// Off inside a foreign-key action, whose parent row is still to be written.
-  void set_parent_checks(bool on) { parent_checks_ = on; }
 
  private:
   /// Locks a key that is to be new by `lock`, which takes it exclusively, and has `find` look
@@ -49,6 +50,8 @@ class VolumeTableWriter final : public TableWriter {
                  std::string_view own_clustered_key, std::string_view* stored);
   bool LockUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
                        std::string_view* stored);
+  /// The values are in the arena.
+  void DecodeRow(std::string_view stored, std::span<types::Value> row, Arena* arena);
   WriteResult Duplicate(int index, std::string_view stored, Arena* arena);
   bool HasDuplicate(std::span<const types::Value> row, std::span<const types::Value> old_row,
                     std::string_view clustered_key, WriteResult* result, Arena* arena);
@@ -72,16 +75,18 @@ class VolumeTableWriter final : public TableWriter {
                  std::span<const types::Value> b) const;
   std::string EntryKey(const catalog::IndexDef& index, std::span<const types::Value> row,
                        std::string_view clustered_key) const;
+  /// Whether a foreign-key action has changed or deleted the row since it was read so.
+  bool IsOutOfDate(std::string_view clustered_key, std::span<const types::Value> row, Arena* arena);
   bool StoredRow(std::string_view clustered_key, std::string_view* stored);
-  void DropExternal(std::string_view stored, std::span<const types::Value> old_row,
-                    std::span<const types::Value> new_row);
+  std::vector<ExternalCell> ChangeExternal(std::string_view old_stored,
+                                           std::span<const types::Value> old_row,
+                                           std::span<const types::Value> new_row);
 
   VolumeTransaction& transaction_;
   const catalog::TablePtr table_;
   const TableStore store_;
-  const int cascade_depth_;
+  const CascadeStep* const cause_;
   bool foreign_key_checks_ = true;
-  bool parent_checks_ = true;
   bool may_be_external_ = false;
   bool has_arrays_ = false;                    // it has multi-valued keys
   const bool row_locks_;                       // not where the whole table is this transaction's

@@ -1,10 +1,15 @@
-"""A cluster beside a real MySQL 8.0: the same definitions give the same dump, rows move both ways, and MySQL's own
-programs work. Skipped where there is no MySQL (test/sql/mysql_server.py says how to get one)."""
+"""A cluster beside a real MySQL 8.0: the same definitions give the same dump, rows move both ways, MySQL's own
+programs work, and random changes have the same effects. Skipped where there is no MySQL (test/sql/mysql_server.py says how to get one)."""
+import contextlib
+import os
 import pathlib
 import re
 import subprocess
 import sys
 
+import pymysql
+from random_families import Families
+from random_turns import Turns
 from story import Story
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "sql"))
@@ -12,6 +17,26 @@ from mysql_server import Missing, MySqlServer, programs
 
 EVERYTHING = pathlib.Path(__file__).parent / "applications/everything.sql"
 TRANSFER = ["--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--skip-dump-date"]
+SEEDS = range(int(os.environ.get("SIXFOLD_FIRST_SEED", 1)), int(os.environ.get("SIXFOLD_LAST_SEED", 25)) + 1)
+BROKEN_CONSTRAINT = {1062, 1451, 1452, 1761, 1762, 3819}  # a row may break several; which is named is not promised
+
+
+def answers(port, schema, script):
+    """Runs pairs of a session's name and a statement in a new database; yields each statement and its answer."""
+    with contextlib.ExitStack() as stack:
+        def connect(**options):
+            connection = pymysql.connect(host="127.0.0.1", port=port, user="admin", password="secret", autocommit=True, **options)
+            return stack.enter_context(contextlib.closing(connection)).cursor()
+
+        connect().execute(f"CREATE DATABASE {schema}")
+        sessions = {}
+        for name, sql in script:
+            if name not in sessions:
+                sessions[name] = connect(database=schema)
+            try:
+                yield sql, (sessions[name].execute(sql), sorted(map(repr, sessions[name].fetchall())))
+            except pymysql.MySQLError as error:
+                yield sql, "constraint" if error.args[0] in BROKEN_CONSTRAINT else error.args[0]
 
 
 class BesideMySql(Story):
@@ -38,6 +63,26 @@ class BesideMySql(Story):
     def dump(self, port, schema):
         text = self.program("mysqldump", port, *TRANSFER, schema)
         return re.sub(r"^-- (Server version|Host:).*\n", "", text, flags=re.M)
+
+    def compare_scripts(self, name, ours, theirs):
+        """`ours` and `theirs` make a script of a seed."""
+        with self.cluster() as cluster:
+            for seed in SEEDS:
+                schema = f"{name}{seed}"
+                both = zip(answers(cluster.port(), schema, ours(seed)), answers(self.mysql.port, schema, theirs(seed)), strict=True)
+                for (sql, given), (_, wanted) in both:
+                    self.assertEqual(given, wanted, f"seed {seed}: {sql}")
+
+    def test_transactions_change_rows_that_are_newer_than_their_snapshots(self):
+        # MySQL gets no key that it can do without: its multi-valued ones have faults of their own.
+        self.compare_scripts("turns", lambda seed: Turns(seed, with_keys=True).script(15),
+                             lambda seed: Turns(seed, with_keys=False).script(15))
+
+    def test_actions_of_foreign_keys_have_the_same_effects(self):
+        def script(seed):
+            return Families(seed).script(80)
+
+        self.compare_scripts("families", script, script)
 
     def test_definitions_give_the_same_dump_and_restore_on_either(self):
         with self.cluster() as cluster:

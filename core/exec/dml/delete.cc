@@ -1,6 +1,7 @@
 // DELETE, from one table or from several of a join.
 #include <unordered_set>
 
+#include "core/base/bytes.h"
 #include "core/exec/dml/row_program.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/trigger_calls.h"
@@ -74,15 +75,17 @@ class DeletePlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) rows.Append(*batch, r);
     }
     uint64_t deleted = 0;
+    std::vector<Value> row;
+    std::unordered_set<std::string> seen;  // a table may be a target under two names
     for (const ChangeTarget& target : targets_) {
-      std::unordered_set<std::string> seen;
       auto writer = NewTargetWriter(target, execution);
       TriggerCalls triggers(execution.session(), *target.table);
       Arena arena;
       for (size_t i = 0; i < rows.size(); i++) {
-        const std::span<const Value> row(rows.row(i) + target.begin, target.output_width());
+        row.assign(rows.row(i) + target.begin, rows.row(i) + target.begin + target.output_width());
         if (IsNullComplemented(target, row.data())) continue;
         std::string key;
+        PutFixed(&key, target.table->id.value());
         AppendRowIdentity(target, row.data(), &key);
         if (!seen.insert(key).second) continue;
         if (DeleteRow(target, row, *writer, triggers, execution.session(), &arena)) deleted++;
@@ -91,10 +94,11 @@ class DeletePlan final : public Plan {
     return deleted;
   }
 
-  bool DeleteRow(const ChangeTarget& target, std::span<const Value> full, txn::TableWriter& writer,
+  bool DeleteRow(const ChangeTarget& target, std::span<Value> full, txn::TableWriter& writer,
                  TriggerCalls& triggers, SessionContext& session, Arena* arena) const {
-    const Value row_id = target.table->implicit_row_id ? full[target.width()] : Value::Null();
-    const std::span<const Value> row = full.first(target.width());
+    const Value row_id = target.RowIdOf(full);
+    const std::span<Value> row = full.first(target.width());
+    if (!writer.Reread(row, row_id, arena)) return false;
     triggers.BeforeDelete(row, arena);
     if (!TryChange(ignore_, session, [&] { writer.Delete(row, row_id, arena); })) return false;
     triggers.After(catalog::TriggerEvent::kDelete, row, {}, arena);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "core/exec/plan_names.h"
@@ -23,6 +24,10 @@ struct ChangeTarget {
 
   uint32_t width() const { return static_cast<uint32_t>(table->columns.size()); }
   uint32_t output_width() const { return width() + (table->implicit_row_id ? 1 : 0); }
+  /// Of a row with output_width() values; NULL where the table has a key.
+  types::Value RowIdOf(std::span<const types::Value> full) const {
+    return table->implicit_row_id ? full[width()] : types::Value::Null();
+  }
 };
 
 /// Makes the table's rows be read whole and locked; adds the row id's pseudo column.

@@ -163,8 +163,10 @@ class UpdatePlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) {
         for (uint32_t c = 0; c < old_row.size(); c++)
           old_row[c] = batch->at(target.change.begin + c, r);
+        if (!BeginRow(target, work, *writer, old_row,
+                      numbers.empty() ? counts->matched + 1 : numbers[r]))
+          continue;
         counts->matched++;
-        BeginRow(target, work, old_row, numbers.empty() ? counts->matched : numbers[r]);
         for (const UpdateTarget::Assignment& assignment : target.assignments) {
           if (assignment.value == nullptr) {
             work.column(assignment.column) = work.DefaultValue(assignment.column);
@@ -217,8 +219,8 @@ class UpdatePlan final : public Plan {
         AppendRowIdentity(target.change, old_row.data(), &key);
         if (!seen.insert(key).second) continue;
         changed_rows.Apply(target.change, key, &old_row);
+        if (!BeginRow(target, work, *writer, old_row, i + 1)) continue;
         counts->matched++;
-        BeginRow(target, work, old_row, i + 1);
         for (uint32_t e = 0; e < target.read_by_checks.size(); e++)
           work.column(target.program->extra_begin() + e) = row[target.read_by_checks[e]];
         for (const UpdateTarget::Assignment& assignment : target.assignments) {
@@ -235,11 +237,15 @@ class UpdatePlan final : public Plan {
     }
   }
 
-  static void BeginRow(const UpdateTarget& target, RowWork& work, std::span<const Value> old_row,
-                       uint64_t number) {
+  /// False: it is gone.
+  static bool BeginRow(const UpdateTarget& target, RowWork& work, txn::TableWriter& writer,
+                       std::span<Value> old_full, uint64_t number) {
     work.NextRow(number);
     work.KeepNumbers();
-    for (uint32_t c = 0; c < target.change.width(); c++) work.column(c) = old_row[c];
+    const std::span<Value> old_row = old_full.first(target.change.width());
+    if (!writer.Reread(old_row, target.change.RowIdOf(old_full), work.arena())) return false;
+    for (uint32_t c = 0; c < old_row.size(); c++) work.column(c) = old_row[c];
+    return true;
   }
 
   /// A number set by hand is not given out again.
@@ -285,8 +291,7 @@ class UpdatePlan final : public Plan {
               txn::TableWriter& writer) const {
     const std::span<const Value> old_row = old_full.first(target.change.width());
     if (!work.Check()) return false;
-    const Value row_id =
-        target.change.table->implicit_row_id ? old_full[target.change.width()] : Value::Null();
+    const Value row_id = target.change.RowIdOf(old_full);
     const std::span<const Value> row = work.Row();
     txn::WriteResult result;
     const auto change = [&] { result = writer.Update(old_row, row, row_id, work.arena()); };
