@@ -357,7 +357,23 @@ Value StoreDatetime(const Store& s) {
   return Value::Datetime(PackDatetime(t));
 }
 
+/// As in '2021-11-07 01:30:00-05:00'.
+bool NamesItsOffset(const Store& s) {
+  constexpr size_t kOffsetChars = 6;
+  if (!IsPlainText(s)) return false;
+  const std::string_view text = s.Text();
+  const char sign = text.size() > kOffsetChars ? text[text.size() - kOffsetChars] : ' ';
+  ParsedTemporal parsed;
+  return (sign == '+' || sign == '-') && ParseDatetime(text, {}, &parsed) && parsed.has_offset;
+}
+
 Value StoreTimestamp(const Store& s) {
+  if (s.conversion().time_zone != &TimeZone::Utc() && NamesItsOffset(s)) {
+    // Not by way of the session's clocks, which show one hour twice when they are put back.
+    StoreContext in_utc = s.context;
+    in_utc.conversion.time_zone = &TimeZone::Utc();
+    return StoreValue(s.value, s.from, s.to, s.column, in_utc);
+  }
   const bool fits_as_is =
       s.from.id == TypeId::kTimestamp && s.value.kind() == ValueKind::kDatetime &&
       s.from.scale <= s.to.scale &&
