@@ -6,6 +6,7 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
+#include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/index_merge.h"
 #include "core/plan/optimize/match_access.h"
 #include "core/plan/optimize/or_factors.h"
@@ -38,6 +39,18 @@ TableMask LateralTables(const TableRef& table) {
     }
   }
   return mask;
+}
+
+/// In its conditions, or in a table like (SELECT @n := 0).
+bool SetsVariablesWhileJoining(const QueryBlock& block) {
+  const auto assigns = [](Expression* e) { return HasNode<AssignVariableExpr>(e); };
+  const auto is_initializer = [&](const TableRef& table) {
+    if (table.derived == nullptr || table.derived->blocks.empty()) return false;
+    const QueryBlock& select = table.derived->blocks.front();
+    return select.tables.empty() && std::ranges::any_of(select.output, assigns);
+  };
+  return std::ranges::any_of(block.conditions, assigns) ||
+         std::ranges::any_of(block.tables, is_initializer);
 }
 
 }  // namespace
@@ -153,9 +166,12 @@ void JoinPlanner::AddConstantsThroughEquality(Nest* nest) {
 
 const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   std::vector<Conjunct> conjuncts;
+  const bool sets_variables = SetsVariablesWhileJoining(*block_);
   for (Expression* e : block_->conditions) {
     Conjunct conjunct = MakeConjunct(e, block_);
-    if (conjunct.tables == 0 && !conjunct.is_volatile) {
+    // Conditions on such variables are tested last, together, for one row after the other.
+    if ((conjunct.tables == 0 && !conjunct.is_volatile) ||
+        (sets_variables && HasNode<AssignVariableExpr, UserVariableExpr>(e))) {
       rest->push_back(e);
       continue;
     }

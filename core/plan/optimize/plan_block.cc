@@ -4,6 +4,7 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/stored_call.h"
+#include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/hidden_columns.h"
 #include "core/plan/optimize/join_plan.h"
 #include "core/plan/physical/row_nodes.h"
@@ -75,21 +76,7 @@ const PlanNode* PlanOrder(Arena* arena, const PlanNode* root, QueryBlock* block,
 
 /// It matters when, and for which rows, it is evaluated.
 bool HasEffects(Expression* expression) {
-  bool has = false;
-  WalkExpression(expression, [&](Expression* e) {
-    has = has || dynamic_cast<AssignVariableExpr*>(e) != nullptr ||
-          dynamic_cast<StoredCallExpr*>(e) != nullptr;
-  });
-  return has;
-}
-
-bool UsesVariables(Expression* expression) {
-  bool uses = false;
-  WalkExpression(expression, [&](Expression* e) {
-    uses = uses || dynamic_cast<AssignVariableExpr*>(e) != nullptr ||
-           dynamic_cast<UserVariableExpr*>(e) != nullptr;
-  });
-  return uses;
+  return HasNode<AssignVariableExpr, StoredCallExpr>(expression);
 }
 
 /// MySQL sorts plain rows before it evaluates their select list, and `SELECT @n := @n + 1 … ORDER
@@ -97,7 +84,7 @@ bool UsesVariables(Expression* expression) {
 bool SortsBeforeOutput(const QueryBlock& block) {
   if (block.grouped || block.distinct || !block.windows.empty()) return false;
   const auto uses_variables = [&](const QueryBlock::OrderColumn& order) {
-    return UsesVariables(block.output[order.output]);
+    return HasNode<AssignVariableExpr, UserVariableExpr>(block.output[order.output]);
   };
   return std::ranges::any_of(block.output, HasEffects) &&
          std::ranges::none_of(block.order_by, uses_variables);
