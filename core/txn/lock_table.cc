@@ -68,6 +68,7 @@ struct LockTable::RecordLock {
   RecordLock* next_in_queue;
   RecordLock* next_of_owner;
   RecordLock* prev_of_owner;
+  LockMode weaker = LockMode::kNone;  // what it was before it became `mode`
 };
 
 /// (low, high) or, when closed, (low, high]. mode kNone: gap only.
@@ -335,6 +336,7 @@ bool LockTable::AddRecord(LockOwner& owner, IndexLocks& index, std::string_view 
   for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
     if (l->owner != &owner) continue;
     const LockMode before = std::exchange(l->mode, Join(l->mode, mode));
+    if (l->mode != before) l->weaker = before;
     return l->mode != before;
   }
   RecordLock* l =
@@ -468,28 +470,31 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
   });
 }
 
-void LockTable::WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode) {
-  std::lock_guard<std::mutex> lock(mutex_);
-  IndexLocks& index = IndexOf(IndexPrefixOf(key));
-  const auto queue = index.queues.find(key);
-  if (queue == index.queues.end()) return;
-  for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-    if (l->owner == &owner) l->mode = mode;
-  }
-  if (!index.waiters.empty()) GrantWaiters(index);
-}
-
-void LockTable::UnlockRecord(LockOwner& owner, std::string_view key) {
+template <typename ModeOf>
+void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of) {
   std::lock_guard<std::mutex> lock(mutex_);
   IndexLocks& index = IndexOf(IndexPrefixOf(key));
   const auto queue = index.queues.find(key);
   if (queue == index.queues.end()) return;
   for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
     if (l->owner != &owner) continue;
-    RemoveRecord(l);
+    l->mode = mode_of(*l);
+    if (l->mode == LockMode::kNone) RemoveRecord(l);
     if (!index.waiters.empty()) GrantWaiters(index);
     return;
   }
+}
+
+void LockTable::WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode) {
+  LowerRecord(owner, key, [mode](const RecordLock&) { return mode; });
+}
+
+void LockTable::UnlockRecord(LockOwner& owner, std::string_view key) {
+  WeakenRecord(owner, key, LockMode::kNone);
+}
+
+void LockTable::TakeBackRecord(LockOwner& owner, std::string_view key) {
+  LowerRecord(owner, key, [](const RecordLock& lock) { return lock.weaker; });
 }
 
 void LockTable::ReleaseAll(LockOwner& owner) {

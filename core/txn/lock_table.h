@@ -143,8 +143,10 @@ class LockTable {
 
   /// What is held exclusively of the record is held in `mode` from here on.
   void WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode);
-  /// Gives one record lock back (a row that did not match, under READ COMMITTED).
   void UnlockRecord(LockOwner& owner, std::string_view key);
+  /// Undoes the last grant of the record (a row that did not match, under READ COMMITTED): what
+  /// was held shared before stays so.
+  void TakeBackRecord(LockOwner& owner, std::string_view key);
   void ReleaseAll(LockOwner& owner);
 
   /// Somebody waits for one of the owner's record locks.
@@ -188,6 +190,9 @@ class LockTable {
   bool Blocked(const Request& request) const;
   /// False: the owner held as much already.
   bool Grant(Request& request);
+  /// `mode_of` says what the owner's lock of the record becomes; kNone: it goes.
+  template <typename ModeOf>
+  void LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of);
   bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode);
   void AddRange(LockOwner& owner, IndexLocks& index, std::string_view low, std::string_view high,
                 bool closed, LockMode mode);

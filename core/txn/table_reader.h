@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <unordered_set>
@@ -25,6 +26,9 @@ struct KeyBound {
   bool inclusive = true;
 };
 
+/// Of a row's wanted columns.
+using RowTest = std::function<bool(std::span<const types::Value>)>;
+
 struct ScanRequest {
   uint32_t index = 0;     // ordinal in TableDef::indexes
   KeyBound lower, upper;  // equality on a prefix: both bounds hold the same values
@@ -44,6 +48,9 @@ struct ScanRequest {
   std::span<const uint32_t> columns;
   LockMode lock = LockMode::kNone;
   LockWait wait = LockWait::kWait;
+  /// InnoDB's semi-consistent read: under READ COMMITTED a scan of the clustered index waits for a
+  /// locked row only if its last committed version passes this. Null: always. Kept by the caller.
+  const RowTest* worth_waiting = nullptr;
 };
 
 class TableReader {

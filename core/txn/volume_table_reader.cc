@@ -105,6 +105,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   backward_ = request.backward;
   lock_ = EffectiveLock(request.lock);
   wait_ = request.wait;
+  worth_waiting_ = index_ == 0 && !transaction_.LocksGaps() ? request.worth_waiting : nullptr;
   done_ = false;
   started_ = false;
   cursor_.reset();
@@ -324,6 +325,16 @@ bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome)
   return !Holds(*outcome);
 }
 
+bool VolumeTableReader::IsWorthWaiting() {
+  transaction_.RefreshLatest(Freshness::SlotOf(clustered_key_));
+  storage::ReadView& view = store_.LatestView();
+  std::string_view stored;
+  if (!MergedGet(view, &store_.changes(), statement_limit_, clustered_key_, &stored)) return false;
+  Arena arena;
+  Decode(stored, clustered_key_, columns_, row_.data(), &arena, view);
+  return (*worth_waiting_)(row_);
+}
+
 VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key) {
   LockTable& locks = transaction_.manager().locks();
   LockOwner& owner = transaction_.lock_owner();
@@ -355,9 +366,12 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
     record_done = false;
   }
   if (!record_done) {
-    outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
-    if (outcome == LockOutcome::kUnavailable && wait_ == LockWait::kSkipLocked)
-      return Locked::kSkip;
+    const LockWait wait = worth_waiting_ != nullptr ? LockWait::kSkipLocked : wait_;
+    outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait));
+    if (outcome == LockOutcome::kUnavailable && wait == LockWait::kSkipLocked) {
+      if (worth_waiting_ == nullptr || !IsWorthWaiting()) return Locked::kSkip;
+      outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
+    }
     note(outcome, clustered_key_);
     if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
   }
@@ -458,7 +472,7 @@ bool VolumeTableReader::NextLocking(types::RowBatch* batch) {
 
 void VolumeTableReader::UnlockLast() {
   if (locked_clustered_.empty() || transaction_.LocksGaps()) return;
-  transaction_.manager().locks().UnlockRecord(transaction_.lock_owner(), locked_clustered_);
+  transaction_.manager().locks().TakeBackRecord(transaction_.lock_owner(), locked_clustered_);
   locked_clustered_.clear();
 }
 

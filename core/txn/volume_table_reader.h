@@ -65,6 +65,8 @@ class VolumeTableReader final : public TableReader {
   bool NextOfRows(types::RowBatch* batch);
   bool NextLocking(types::RowBatch* batch);
   void SeekLocking();
+  /// Of the row at hand, which another transaction has locked.
+  bool IsWorthWaiting();
   Locked LockCandidate(std::string_view key);
   std::string GapBegin();
   std::string GapEnd() const;
@@ -113,6 +115,7 @@ class VolumeTableReader final : public TableReader {
   bool backward_ = false;
   LockMode lock_ = LockMode::kNone;
   LockWait wait_ = LockWait::kWait;
+  const RowTest* worth_waiting_ = nullptr;
   bool unique_point_ = false;  // the range is one value of all columns of a unique index
   bool is_covering_ = false;
   std::vector<CoveringPart> covering_;  // up to the last part wanted

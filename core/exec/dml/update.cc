@@ -333,6 +333,7 @@ class UpdateBinder {
       binder_.BindConjuncts(*update_.where, scope, plan::Clause::kWhere, &block->conditions);
     for (UpdateTarget& target : plan_->targets_) {
       MakeTarget(binder_, target.change.ref);
+      target.change.ref->semi_consistent = true;
       OutputTarget(binder_, block, &target.change);
     }
     for (UpdateTarget& target : plan_->targets_) {

@@ -59,6 +59,7 @@ bool AccessReader::OpenNextRange() {
   request.columns = access_.columns;
   request.lock = access_.lock;
   request.wait = access_.wait;
+  if (worth_waiting_) request.worth_waiting = &worth_waiting_;
   request.lower = {range.lower, range.lower_inclusive};
   request.upper = {range.upper, range.upper_inclusive};
   reader_->Open(request);

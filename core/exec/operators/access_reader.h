@@ -9,10 +9,7 @@
 #include "core/exec/operators/key_ranges.h"
 #include "core/exec/plan_names.h"
 #include "core/plan/physical/table_access.h"
-
-namespace sixfold::txn {
-class TableReader;
-}
+#include "core/txn/table_reader.h"
 
 namespace sixfold::exec {
 
@@ -24,6 +21,8 @@ class AccessReader {
   void Open(EvalContext& context);
   /// Fills columns [0, columns.size()) of the batch from row 0; false at the end.
   bool Next(RowBatch* batch);
+  /// See txn::ScanRequest.
+  void set_worth_waiting(txn::RowTest test) { worth_waiting_ = std::move(test); }
   txn::TableReader& reader() { return *reader_; }
 
  private:
@@ -34,6 +33,7 @@ class AccessReader {
 
   const TableAccess& access_;
   std::unique_ptr<txn::TableReader> reader_;
+  txn::RowTest worth_waiting_;  // may be empty
   std::vector<KeyRange> ranges_;
   const std::vector<std::string>* rows_ = nullptr;  // instead of a range
   std::unordered_set<std::string> given_;           // where the index repeats rows

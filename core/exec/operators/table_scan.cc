@@ -17,6 +17,8 @@ class TableScanCursor final : public Cursor {
         batch_(access_.width, FirstCapacity()) {
     if (access_.slot_begin != 0)
       narrow_ = std::make_unique<RowBatch>(access_.columns.size(), FirstCapacity());
+    if (access_.semi_consistent && !scan_.filters.empty())
+      reader_.set_worth_waiting([this](std::span<const Value> row) { return Matches(row); });
   }
 
   void Open(const EvalContext* outer) override {
@@ -39,7 +41,9 @@ class TableScanCursor final : public Cursor {
       const uint32_t before = batch_.rows();
       FilterBatch(scan_.filters, context, &batch_, access_.slot_begin,
                   access_.slot_begin + static_cast<uint32_t>(access_.columns.size()), numbers);
-      if (access_.one_at_a_time && before == 1 && batch_.rows() == 0) reader_.reader().UnlockLast();
+      // Locking reads give one row a time.
+      if (access_.lock != txn::LockMode::kNone && before == 1 && batch_.rows() == 0)
+        reader_.reader().UnlockLast();
       if (batch_.rows() > 0) return &batch_;
     }
   }
@@ -57,6 +61,16 @@ class TableScanCursor final : public Cursor {
     if (capacity == batch_.capacity()) return;
     batch_.Reserve(capacity);
     if (narrow_ != nullptr) narrow_->Reserve(capacity);
+  }
+
+  bool Matches(std::span<const Value> row) {
+    RowBatch one(access_.width, 1);
+    one.set_rows(1);
+    for (uint32_t c = 0; c < row.size(); c++) one.at(access_.slot_begin + c, 0) = row[c];
+    Arena arena;
+    EvalContext context = execution_.Context(&arena, outer_);
+    FilterBatch(scan_.filters, context, &one, 0, 0);
+    return one.rows() > 0;
   }
 
   /// Null: nobody asks.

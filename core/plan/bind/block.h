@@ -92,6 +92,7 @@ struct TableRef {
   bool read_all = false;              // UPDATE and DELETE: every column, and the row id
   txn::LockMode lock = txn::LockMode::kNone;
   txn::LockWait wait = txn::LockWait::kWait;
+  bool semi_consistent = false;  // see TableAccess
   IndexHints hints;
   std::vector<uint32_t> stores;  // PARTITION (…): ordinals; empty: all
 

@@ -92,6 +92,7 @@ TableAccess JoinPlanner::AccessOf(const Step& step) const {
   access.stores = table.stores;
   access.lock = table.lock;
   access.wait = table.wait;
+  access.semi_consistent = table.semi_consistent;
   return access;
 }
 

@@ -77,6 +77,8 @@ struct TableAccess {
   std::vector<uint32_t> stores;  // PARTITION (…): ordinals; empty: all
   txn::LockMode lock = txn::LockMode::kNone;
   txn::LockWait wait = txn::LockWait::kWait;
+  /// Of an UPDATE: under READ COMMITTED, locked rows that do not match are not waited for.
+  bool semi_consistent = false;
   bool one_at_a_time = false;  // locking reads that may stop early
 
   /// As EXPLAIN FORMAT=TREE says it.
