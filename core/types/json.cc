@@ -6,6 +6,8 @@
 
 #include "core/types/charset.h"
 #include "core/types/collation.h"
+#include "core/types/geometry/geojson.h"
+#include "core/types/geometry/wkb.h"
 #include "core/types/json_view.h"
 #include "core/types/metadata.h"
 #include "core/types/temporal.h"
@@ -156,6 +158,11 @@ Json ToJson(const Value& value, const DataType& type, const ConversionContext& c
       return DatetimeJson(value, type, context);
     case ValueKind::kString:
       break;
+  }
+  if (type.id == TypeId::kGeometry) {
+    uint32_t srid;
+    geometry::Geometry shape;
+    if (geometry::ParseValue(value.bytes(), &srid, &shape)) return geometry::ToGeoJson(shape);
   }
   const bool has_bytes =
       value.is_string() && type.collation != nullptr && type.collation->IsBinary();

@@ -8,6 +8,7 @@
 #include "core/types/charset.h"
 #include "core/types/convert.h"
 #include "core/types/error_codes.h"
+#include "core/types/geometry/geojson.h"
 #include "core/types/geometry/wkb.h"
 #include "core/types/json.h"
 #include "core/types/require_stack.h"
@@ -18,67 +19,6 @@ namespace {
 
 using types::Json;
 using types::Value;
-
-constexpr std::string_view kTypeNames[] = {
-    "",           "Point",           "LineString",   "Polygon",
-    "MultiPoint", "MultiLineString", "MultiPolygon", "GeometryCollection"};
-
-Json Number(double value) {
-  Json json = Json::Typed(Json::Type::kDouble);
-  json.real = value;
-  return json;
-}
-
-class JsonWriter {
- public:
-  JsonWriter(int64_t decimals, bool with_box) : decimals_(decimals), with_box_(with_box) {}
-
-  Json Write(const Geometry& geometry) const {
-    RequireStack();
-    Json object = Json::Object();
-    if (with_box_) AddBox(geometry, &object);
-    object.SetMember("type", Json::String(kTypeNames[static_cast<size_t>(geometry.kind)]));
-    if (geometry.kind != GeometryKind::kGeometryCollection) {
-      object.SetMember("coordinates", Coordinates(geometry));
-      return object;
-    }
-    Json members = Json::Array();
-    for (const Geometry& part : geometry.parts) members.items.push_back(Write(part));
-    object.SetMember("geometries", std::move(members));
-    return object;
-  }
-
- private:
-  Json Rounded(double value) const {
-    constexpr int64_t kDigitsOfDouble = 17;
-    if (decimals_ > kDigitsOfDouble) return Number(value);
-    const double scale = std::pow(10, static_cast<double>(decimals_));
-    const double scaled = value * scale;
-    return Number(std::isfinite(scaled) ? std::round(scaled) / scale : value);
-  }
-  Json Position(Point point) const {
-    Json pair = Json::Array();
-    pair.items = {Rounded(point.x), Rounded(point.y)};
-    return pair;
-  }
-  Json Coordinates(const Geometry& geometry) const {
-    if (geometry.kind == GeometryKind::kPoint) return Position(geometry.points[0]);
-    Json array = Json::Array();
-    for (const Point& point : geometry.points) array.items.push_back(Position(point));
-    for (const Geometry& part : geometry.parts) array.items.push_back(Coordinates(part));
-    return array;
-  }
-  void AddBox(const Geometry& geometry, Json* object) const {
-    const geometry::Box box = geometry::BoxOf(geometry);
-    if (box.empty) return;
-    Json array = Json::Array();
-    array.items = {Rounded(box.min_x), Rounded(box.min_y), Rounded(box.max_x), Rounded(box.max_y)};
-    object->SetMember("bbox", std::move(array));
-  }
-
-  int64_t decimals_;
-  bool with_box_;
-};
 
 Json ReferenceSystemMember(uint32_t srid, bool long_name) {
   Json name = Json::Object();
@@ -101,7 +41,7 @@ Value EvalAsGeoJson(const FunctionCall& call, EvalContext& context) {
     throw MakeError(ErrorCode::kDataOutOfRange, "max decimal digits", call.def().name);
   if (options < 0 || options > kOptionsMax)
     throw MakeError(ErrorCode::kDataOutOfRange, "options", call.def().name);
-  Json json = JsonWriter(decimals, (options & kWithBox) != 0).Write(value.geometry);
+  Json json = geometry::ToGeoJson(value.geometry, decimals, (options & kWithBox) != 0);
   if ((options & (kShortName | kLongName)) != 0 && value.srid != 0)
     json.SetMember("crs", ReferenceSystemMember(value.srid, (options & kLongName) != 0));
   return JsonResult(context, json);
@@ -134,8 +74,8 @@ class JsonReader {
       }
       return true;
     }
-    for (size_t kind = 1; kind < std::size(kTypeNames); ++kind) {
-      if (kTypeNames[kind] != type) continue;
+    for (size_t kind = 1; kind < std::size(geometry::kGeoJsonNames); ++kind) {
+      if (geometry::kGeoJsonNames[kind] != type) continue;
       ReadCoordinates(Member(object, "coordinates", Json::Type::kArray, "array"),
                       static_cast<GeometryKind>(kind), out);
       return true;
