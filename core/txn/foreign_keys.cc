@@ -8,11 +8,11 @@
 #include "core/txn/catalog_view.h"
 #include "core/txn/freshness.h"
 #include "core/txn/keyspace.h"
+#include "core/txn/referring_values.h"
 #include "core/txn/row_values.h"
 #include "core/txn/volume_table_reader.h"
 #include "core/txn/volume_table_writer.h"
 #include "core/txn/volume_transaction.h"
-#include "core/types/collation.h"
 #include "core/types/compare_values.h"
 #include "core/types/error_codes.h"
 #include "core/types/row_batch.h"
@@ -37,13 +37,6 @@ bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
     if (step->table == child.id && !step->new_row.empty()) return true;
   }
   return false;
-}
-
-/// A child's column has its parent's type, but may be shorter, or NOT NULL.
-bool CanHold(const types::DataType& type, const types::Value& value) {
-  if (value.is_null()) return type.nullable;
-  return !type.IsString() || type.collation == nullptr ||
-         types::CharLength(*type.collation->charset, value.bytes()) <= type.length;
 }
 
 /// Whether the row is one of those whose change has led here.
@@ -177,9 +170,12 @@ std::vector<uint32_t> AllColumns(const catalog::TableDef& table) {
 // ---- as child ----
 
 bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
-                               std::span<const types::Value> values) {
+                               std::span<const types::Value> row) {
   const std::vector<uint32_t> columns = ColumnsByName(*parent, key.parent_columns);
-  if (columns.size() != values.size()) return false;
+  Arena arena;
+  const auto wanted = ValuesFor({*parent, columns}, {table_, key.columns}, row, &arena);
+  if (!wanted) return false;
+  const std::vector<types::Value>& values = *wanted;
   const int ordinal = IndexOver(*parent, columns);
   if (ordinal < 0) return ParentExistsBySome(parent, columns, values);
   const catalog::IndexDef& index = parent->indexes[static_cast<size_t>(ordinal)];
@@ -187,7 +183,6 @@ bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::F
 
   VolumeTableReader reader(transaction_, parent);
   reader.set_see_all();
-  Arena arena;
   if (index.unique() && index.parts.size() == ordered.size()) {
     return reader.Get(static_cast<uint32_t>(ordinal), ordered, {}, LockMode::kShared,
                       LockWait::kWait, nullptr, &arena);
@@ -260,7 +255,7 @@ void ForeignKeys::CheckParents(std::span<const types::Value> row,
         found = IdenticalValues(row[columns[i]], values[i]);
       }
     }
-    if (!found && parent != nullptr) found = ParentExists(parent, key, values);
+    if (!found && parent != nullptr) found = ParentExists(parent, key, row);
     if (!found) throw MakeError(ErrorCode::kNoReferencedRow2, Describe(table_, key));
   }
 }
@@ -307,17 +302,18 @@ void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
 void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
                            const catalog::ForeignKeyDef& key, Arena* arena) {
   const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
-  std::vector<types::Value> values;
   bool changed = parent.new_row.empty();
   for (const uint32_t column : parent_columns) {
     if (parent.old_row[column].is_null()) return;  // NULL is nobody's parent
-    values.push_back(parent.old_row[column]);
     changed = changed || !IdenticalValues(parent.old_row[column], parent.new_row[column]);
   }
   const int ordinal = IndexOver(*child, key.columns);
-  if (!changed || ordinal < 0 || parent_columns.size() != key.columns.size()) return;
+  if (!changed || ordinal < 0) return;
+  const auto values =
+      ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.old_row, arena);
+  if (!values) return;
   const catalog::IndexDef& index = child->indexes[static_cast<size_t>(ordinal)];
-  const std::vector<types::Value> ordered = InIndexOrder(index, key.columns, values);
+  const std::vector<types::Value> ordered = InIndexOrder(index, key.columns, *values);
 
   const bool refuses = Refuses(parent, *child, key);
   const std::vector<uint32_t> columns = AllColumns(*child);
@@ -364,12 +360,11 @@ void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr&
 
   const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
   std::vector<types::Value> changed(row.begin(), row.end());
-  for (size_t i = 0; i < key.columns.size(); ++i) {
-    const types::Value value = cascades ? parent.new_row[parent_columns[i]] : types::Value::Null();
-    if (!CanHold(child->columns[key.columns[i]].type, value))
-      throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
-    changed[key.columns[i]] = value;
-  }
+  const auto values =
+      cascades ? ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.new_row, arena)
+               : std::vector<types::Value>(key.columns.size());
+  if (!values) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
+  for (size_t i = 0; i < key.columns.size(); ++i) changed[key.columns[i]] = (*values)[i];
   const bool computes =
       std::any_of(child->columns.begin(), child->columns.end(),
                   [](const auto& column) { return column.generated.has_value(); });

@@ -52,7 +52,7 @@ class ForeignKeys {
   bool ParentExistsBySome(const catalog::TablePtr& parent, std::span<const uint32_t> columns,
                           std::span<const types::Value> values);
   bool ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
-                    std::span<const types::Value> values);
+                    std::span<const types::Value> row);
   void ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
                 const catalog::ForeignKeyDef& key, Arena* arena);
   void ActOnChild(const CascadeStep& parent, const catalog::TablePtr& child,
