@@ -1,0 +1,21 @@
+// What differs between two definitions of one table, as far as stored rows and keys care. Columns
+// pair up by their storage ids.
+#pragma once
+
+#include "core/catalog/definitions.h"
+
+namespace sixfold::exec {
+
+/// Null: there is none, as for a new column (id 0).
+const catalog::ColumnDef* ColumnWithStorage(const catalog::TableDef& table, uint32_t storage_id);
+/// True where bytes stored as `from` read the same as `to`.
+bool SameStoredBytes(const types::DataType& from, const types::DataType& to);
+/// Rows have the same keys in both.
+bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
+/// A column that may be NULL from now on has a marker for that in front of its keys: they are built
+/// anew, while the rows read the same.
+void RebuildKeysOfNullables(const catalog::TableDef& from, catalog::TableDef* to);
+/// Ordinals of the indexes whose entries are still to be written.
+std::vector<uint32_t> IndexesToBuild(const catalog::TableDef& table);
+
+}  // namespace sixfold::exec
