@@ -21,6 +21,7 @@
 #include "core/txn/several_entries.h"
 #include "core/txn/table_store.h"
 #include "core/txn/transaction_manager.h"
+#include "core/txn/unfinished_keys.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -181,10 +182,10 @@ class StoreBuild {
         log_(std::make_shared<BuildLog>(std::move(entries), log_bytes_max)),
         entries_(log_->entries()),
         table_(entries_.table()) {
-    if (!table_.temporary) transaction_.manager().build_logs().Open(table_.id, log_);
+    if (!table_.temporary) transaction_.manager().change_logs().Open(table_.id, log_);
   }
   ~StoreBuild() {
-    if (!table_.temporary) transaction_.manager().build_logs().Close(table_.id);
+    if (!table_.temporary) transaction_.manager().change_logs().Close(table_.id);
   }
   StoreBuild(const StoreBuild&) = delete;
   StoreBuild& operator=(const StoreBuild&) = delete;
@@ -294,18 +295,6 @@ class StoreBuild {
   const catalog::TableDef& table_;
 };
 
-/// What a build that failed has committed.
-void DropEntries(TransactionManager& manager, const std::deque<StoreBuild>& builds) {
-  storage::VolumeWriter* writer = manager.writer();
-  if (writer == nullptr) return;
-  std::vector<std::string> prefixes;
-  for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);
-  storage::CommitRequest request;
-  request.dropped_prefixes.assign(prefixes.begin(), prefixes.end());
-  request.txn = manager.NewTransactionId();
-  writer->Commit(request, [](storage::CommitOutcome, Lsn) {});
-}
-
 }  // namespace
 
 void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
@@ -319,15 +308,14 @@ void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& 
   for (const catalog::TablePtr& store : table->stores.empty() ? std::vector{table} : table->stores)
     builds.emplace_back(transaction, NewEntries(store, stored), options.log_bytes_max);
   if (table->temporary) return builds.front().Fill();
-  try {
-    transaction.LetOthersIn(*table, options.lock);
-    for (StoreBuild& build : builds) build.Fill();
-    transaction.ShutOthersOut(*table);
-    for (StoreBuild& build : builds) build.CatchUp();
-  } catch (...) {
-    DropEntries(transaction.manager(), builds);
-    throw;
-  }
+  std::vector<std::string> prefixes;
+  for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);
+  UnfinishedKeys unfinished(transaction, *table, std::move(prefixes));
+  transaction.LetOthersIn(*table, options.lock);
+  for (StoreBuild& build : builds) build.Fill();
+  transaction.ShutOthersOut(*table);
+  for (StoreBuild& build : builds) build.CatchUp();
+  unfinished.Finish();
 }
 
 }  // namespace sixfold::txn

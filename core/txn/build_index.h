@@ -5,8 +5,7 @@
 //   3. alone    the lock is exclusive again; entries of the rows in the log are put right
 //
 // Entries are committed in chunks of their own, ahead of the definition that publishes the index:
-// until then nobody looks under its id, and a build that fails leaves only unreachable keys, which
-// are dropped with a commit of their own.
+// until then nobody looks under its id (unfinished_keys.h).
 //
 // A unique index is read in order at the end of step 2: equal values of two rows that nobody
 // changed are duplicates (1062). The values of the other rows are looked up in step 3.

@@ -28,6 +28,7 @@ enum class CatalogTable : uint64_t {
   kEventRuns,
   kReferenceSystems,
   kTablespaces,
+  kUnfinished,
   kPrepared = 20,
   kHistograms = 30,
 };
@@ -112,6 +113,10 @@ std::string FactKey(std::string_view name) {
 
 std::string PersistedKey(std::string_view name) {
   return NameKey(CatalogPrefix(CatalogTable::kPersisted), name);
+}
+
+std::string UnfinishedKey(std::string_view prefix) {
+  return CatalogPrefix(CatalogTable::kUnfinished).append(prefix);
 }
 
 std::string PreparedPrefix() { return CatalogPrefix(CatalogTable::kPrepared); }
@@ -372,6 +377,16 @@ std::vector<std::pair<std::string, std::string>> CatalogReader::Awaiting(std::st
     const size_t end = key.find('\0');
     if (end == std::string_view::npos || key.back() != '\0') ThrowBadDefinition(key);
     out.emplace_back(key.substr(0, end), key.substr(end + 1, key.size() - end - 2));
+  });
+  return out;
+}
+
+std::vector<std::string> CatalogReader::UnfinishedPrefixes() {
+  std::vector<std::string> out;
+  const std::string all = CatalogPrefix(CatalogTable::kUnfinished);
+  ScanPrefix(view_, changes_, all, [&](std::string_view key, std::string_view) {
+    if (key.size() == all.size()) ThrowBadDefinition(key);
+    out.emplace_back(key.substr(all.size()));
   });
   return out;
 }

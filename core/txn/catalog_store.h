@@ -22,6 +22,7 @@ enum class SequenceKind : uint8_t {
   kIds = 1,            // schemas, tables, indexes, definition versions: one counter (id 0)
   kAutoIncrement = 2,  // by table id
   kRowId = 3,          // implicit row ids, by table id
+  kDocumentId = 4,     // the highest value of a column FTS_DOC_ID, by table id
 };
 
 std::string SchemaKey(std::string_view schema);
@@ -44,6 +45,8 @@ std::string PersistedKey(std::string_view name);
 std::string PreparedPrefix();
 std::string PreparedKey(TxnId transaction, uint64_t piece);
 uint64_t PieceOfPreparedKey(std::string_view key);
+/// Says that no definition names the keys with this prefix (unfinished_keys.h).
+std::string UnfinishedKey(std::string_view prefix);
 std::string AwaitedKey(std::string_view parent_schema, std::string_view parent,
                        std::string_view child_schema, std::string_view child);
 
@@ -95,6 +98,7 @@ class CatalogReader {
   std::string HistogramsWith(TableId table, uint32_t storage_id, std::string_view histogram);
   std::optional<std::string> Fact(std::string_view name);
   std::vector<PersistedVariable> PersistedVariables();  // by name
+  std::vector<std::string> UnfinishedPrefixes();
   /// Tables (schema, name) noted as waiting for this parent.
   std::vector<std::pair<std::string, std::string>> Awaiting(std::string_view schema,
                                                             std::string_view parent);

@@ -18,7 +18,9 @@ struct ReferenceSystem;
 
 namespace sixfold::txn {
 
-/// What others may do while indexes are built.
+class RowConversion;
+
+/// What others may do while indexes are built, or a table is rebuilt.
 struct BuildOptions {
   /// The table's metadata lock meanwhile. kIntendExclusive: they read and change rows; kShared:
   /// they read.
@@ -59,6 +61,12 @@ class CatalogWriter {
   /// duplicates. The table is this transaction's alone before and, unless it throws, afterwards.
   virtual void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
                             const BuildOptions& options) = 0;
+  /// Fills `to`, which this transaction has created, with the converted rows of `from`; how many
+  /// they are. Neither is temporary or a MERGE table; foreign keys are not checked. `from` is this
+  /// transaction's alone before and, unless it throws, afterwards. Where others may change rows
+  /// meanwhile, the conversion must give the same for the same row each time.
+  virtual uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
+                           RowConversion& conversion, const BuildOptions& options) = 0;
   /// Definition and rows; AUTO_INCREMENT state too.
   virtual void DropTable(const catalog::TableDef& table) = 0;
   /// AUTO_INCREMENT continues at `next` (never below what rows hold). Nothing without such a

@@ -189,19 +189,21 @@ VolumeTableWriter& PartitionedWriter::WriterOf(uint32_t store) {
   return *writers_[store];
 }
 
+uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const Value> row) {
+  const int store = catalog::StoreOf(table, row);
+  if (store >= 0) return static_cast<uint32_t>(store);
+  const catalog::PartitionFunction& by = table.partitioning.by;
+  catalog::IndexDef value;
+  value.parts.push_back({by.columns[0], 0, false});
+  throw MakeError(ErrorCode::kNoPartitionForGivenValue,
+                  by.by_columns ? "from column_list" : DuplicateText(table, value, row));
+}
+
 uint32_t PartitionedWriter::StoreForNew(std::span<const Value> row) const {
-  const int store = catalog::StoreOf(*table_, row);
-  if (store < 0) {
-    const catalog::PartitionFunction& by = table_->partitioning.by;
-    catalog::IndexDef value;
-    value.parts.push_back({by.columns[0], 0, false});
-    throw MakeError(ErrorCode::kNoPartitionForGivenValue,
-                    by.by_columns ? "from column_list" : DuplicateText(*table_, value, row));
-  }
-  if (!refused_.empty() && refused_[static_cast<size_t>(store)]) {
+  const uint32_t store = RequireStoreOf(*table_, row);
+  if (!refused_.empty() && refused_[store])
     throw MakeError(ErrorCode::kRowDoesNotMatchGivenPartitionSet);
-  }
-  return static_cast<uint32_t>(store);
+  return store;
 }
 
 WriteResult PartitionedWriter::Insert(std::span<const Value> row, Arena* arena) {

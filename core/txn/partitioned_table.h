@@ -56,6 +56,9 @@ class PartitionedReader final : public TableReader {
   std::vector<std::unique_ptr<Ahead>> ahead_;  // those that have rows left
 };
 
+/// The ordinal of the store where a new row belongs; 1526 where no partition takes it.
+uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const types::Value> row);
+
 class PartitionedWriter final : public TableWriter {
  public:
   PartitionedWriter(VolumeTransaction& transaction, catalog::TablePtr table);

@@ -130,7 +130,7 @@ void VolumeTransaction::AnnounceCommit() {
 }
 
 bool VolumeTransaction::HasForItself(const catalog::TableDef& table) const {
-  if (!catalog_changed()) return false;
+  if (!catalog_changed()) return writes_hidden_table_;
   const TableLocks* locks = table_locks();
   if (locks != nullptr && locks->HasForItself(table.schema, table.name)) return true;
   return manager_.locks().HoldsRecord(core_->owner, TableLockKey(table.schema, table.name),

@@ -5,10 +5,11 @@
 #include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/txn/build_log.h"
+#include "core/txn/change_log.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/prepared_transactions.h"
+#include "core/txn/unfinished_keys.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -35,7 +36,7 @@ TransactionManager::TransactionManager(storage::VolumeReader& reader, Clock& clo
                           return newest;
                         }),
       prepared_(std::make_unique<PreparedTransactions>(*this)),
-      build_logs_(std::make_unique<BuildLogs>()) {}
+      change_logs_(std::make_unique<ChangeLogs>()) {}
 
 TransactionManager::~TransactionManager() {
   for (const Undecided& commit : undecided_) locks_.ReleaseAll(commit.core->owner);
@@ -54,7 +55,10 @@ void TransactionManager::SetWriter(storage::VolumeWriter* writer) {
     std::lock_guard<std::mutex> rows(rows_mutex_);
     rows_.clear();
   }
-  if (writer != nullptr) prepared_->Load(*writer);
+  if (writer != nullptr) {
+    prepared_->Load(*writer);
+    DropUnfinishedKeys(*this, *writer);
+  }
   writer_.store(writer, std::memory_order_release);
 }
 

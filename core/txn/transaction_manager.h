@@ -35,7 +35,7 @@ class Clock;
 
 namespace sixfold::txn {
 
-class BuildLogs;
+class ChangeLogs;
 class PreparedTransactions;
 class VolumeTransaction;
 struct TransactionCore;
@@ -74,7 +74,7 @@ class TransactionManager {
 
   LockTable& locks() { return locks_; }
   PreparedTransactions& prepared() { return *prepared_; }
-  BuildLogs& build_logs() { return *build_logs_; }
+  ChangeLogs& change_logs() { return *change_logs_; }
   /// Sessions that hold or await table locks (core/txn/table_locks.h).
   std::atomic<uint32_t>& table_lockers() { return table_lockers_; }
   CatalogCache& catalog() { return catalog_; }
@@ -152,7 +152,7 @@ class TransactionManager {
   };
   std::vector<Undecided> undecided_;  // outcome unknown: locks stay until it is decided
   const std::unique_ptr<PreparedTransactions> prepared_;
-  const std::unique_ptr<BuildLogs> build_logs_;
+  const std::unique_ptr<ChangeLogs> change_logs_;
 };
 
 }  // namespace sixfold::txn

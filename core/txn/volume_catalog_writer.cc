@@ -10,6 +10,7 @@
 #include "core/txn/build_index.h"
 #include "core/txn/catalog_store.h"
 #include "core/txn/keyspace.h"
+#include "core/txn/rebuild_table.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_table_reader.h"
@@ -224,6 +225,12 @@ void VolumeCatalogWriter::BuildIndexes(const catalog::TablePtr& table,
   BuildIndexEntries(transaction_, table, indexes, options);
 }
 
+uint64_t VolumeCatalogWriter::Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
+                                      RowConversion& conversion, const BuildOptions& options) {
+  LockTable(from->schema, from->name);
+  return RebuildRows(transaction_, from, to, conversion, options);
+}
+
 void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   if (table.temporary) {
     transaction_.temporary()->Erase(table.schema, table.name);
@@ -233,6 +240,7 @@ void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   Delete(TableKey(table.schema, table.name));
   Delete(SequenceKey(SequenceKind::kAutoIncrement, table.id.value()));
   Delete(SequenceKey(SequenceKind::kRowId, table.id.value()));
+  Delete(SequenceKey(SequenceKind::kDocumentId, table.id.value()));
   Delete(HistogramsKey(table.id));
   // Children that stay (foreign_key_checks=0) wait for a new table of this name.
   for (const auto& [schema, child] : table.referenced_by) {

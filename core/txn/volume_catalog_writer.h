@@ -1,7 +1,7 @@
 // VolumeCatalogWriter: DDL's changes as catalog rows of one transaction. See catalog_writer.h.
 //
-// Index builds commit their entries in chunks of their own before the definition that publishes
-// them: nobody reads an index id no definition names, and ids are never reused.
+// Index builds and rebuilds commit their keys in chunks of their own before the definition that
+// publishes them: nobody reads under an id no definition names, and ids are never reused.
 #pragma once
 
 #include <string>
@@ -30,6 +30,8 @@ class VolumeCatalogWriter final : public CatalogWriter {
   catalog::TablePtr PrepareStores(catalog::TableDef table) override;
   void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
                     const BuildOptions& options) override;
+  uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
+                   RowConversion& conversion, const BuildOptions& options) override;
   void DropTable(const catalog::TableDef& table) override;
   void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) override;
   uint64_t PeekAutoIncrement(const catalog::TableDef& table) override;

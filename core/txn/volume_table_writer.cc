@@ -4,7 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/base/check.h"
-#include "core/txn/build_log.h"
+#include "core/txn/change_log.h"
 #include "core/txn/external_values.h"
 #include "core/txn/foreign_keys.h"
 #include "core/txn/freshness.h"
@@ -29,7 +29,7 @@ VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::Ta
       store_(transaction, *table_),
       cause_(cause),
       row_locks_(!table_->temporary && !transaction.HasForItself(*table_)),
-      build_log_(row_locks_ ? transaction.manager().build_logs().Find(table_->id) : nullptr) {
+      change_log_(row_locks_ ? transaction.manager().change_logs().Find(table_->id) : nullptr) {
   for (const catalog::ColumnDef& column : table_->columns) {
     may_be_external_ |= CanBeExternal(column.type);
     has_arrays_ |= column.elements.has_value();
@@ -232,9 +232,8 @@ bool VolumeTableWriter::Reread(std::span<types::Value> row, types::Value row_id,
 
 // ---- writing ----
 
-void VolumeTableWriter::NoteForBuild(std::string_view clustered_key) {
-  if (build_log_ != nullptr)
-    build_log_->BeforeChange(store_.LatestView(), store_.changes(), clustered_key);
+void VolumeTableWriter::NoteInLog(std::string_view clustered_key) {
+  if (change_log_ != nullptr) change_log_->BeforeChange(transaction_, clustered_key);
 }
 
 std::string VolumeTableWriter::EntryKey(const catalog::IndexDef& index,
@@ -333,9 +332,13 @@ void VolumeTableWriter::PutRow(std::span<const types::Value> row, std::string_vi
 }
 
 WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* arena) {
+  return InsertAs(row, table_->implicit_row_id ? transaction_.NewRowId(*table_) : 0, arena);
+}
+
+WriteResult VolumeTableWriter::InsertAs(std::span<const types::Value> row, uint64_t row_id,
+                                        Arena* arena) {
   CHECK_EQ(row.size(), table_->columns.size());
   transaction_.NoteProgress();
-  const uint64_t row_id = table_->implicit_row_id ? transaction_.NewRowId(*table_) : 0;
   key_.clear();
   AppendClusteredKey(&key_, *table_, row, row_id);
   std::string_view stored;
@@ -349,7 +352,7 @@ WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* 
   if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {}, cause_);
 
   AlignSnapshotEntries(transaction_, table_, key_);
-  NoteForBuild(key_);
+  NoteInLog(key_);
   PutRow(row, key_, {}, {});
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (HasOneEntry(table_->indexes[i])) PutEntry(table_->indexes[i], row, key_);
@@ -388,9 +391,9 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
 
   AlignSnapshotEntries(transaction_, table_, old_key_);
   if (moved) AlignSnapshotEntries(transaction_, table_, key_);
-  if (build_log_ != nullptr && (moved || build_log_->ChangesKeys(*table_, old_row, new_row))) {
-    NoteForBuild(old_key_);
-    if (moved) NoteForBuild(key_);
+  if (change_log_ != nullptr && (moved || change_log_->MindsUpdate(*table_, old_row, new_row))) {
+    NoteInLog(old_key_);
+    if (moved) NoteInLog(key_);
   }
   std::string_view old_stored;
   std::string old_copy;
@@ -430,7 +433,7 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
   if (foreign_keys_ != nullptr && foreign_key_checks_)
     foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, row, {}}, arena);
   AlignSnapshotEntries(transaction_, table_, old_key_);
-  NoteForBuild(old_key_);
+  NoteInLog(old_key_);
   if (may_be_external_) {
     std::string_view stored;
     if (StoredRow(old_key_, &stored)) ChangeExternal(std::string(stored), row, {});

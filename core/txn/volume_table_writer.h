@@ -14,7 +14,7 @@
 
 namespace sixfold::txn {
 
-class BuildLog;
+class ChangeLog;
 class ForeignKeys;
 class VolumeTransaction;
 struct CascadeStep;
@@ -27,6 +27,8 @@ class VolumeTableWriter final : public TableWriter {
   ~VolumeTableWriter() override;
 
   WriteResult Insert(std::span<const types::Value> row, Arena* arena) override;
+  /// With an implicit row id that the caller knows to be free.
+  WriteResult InsertAs(std::span<const types::Value> row, uint64_t row_id, Arena* arena);
   WriteResult Update(std::span<const types::Value> old_row, std::span<const types::Value> new_row,
                      types::Value row_id, Arena* arena) override;
   void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) override;
@@ -59,7 +61,7 @@ class VolumeTableWriter final : public TableWriter {
   /// Its entries in the index, before they are written.
   void LockEntries(const catalog::IndexDef& index, std::span<const types::Value> row);
   /// The row is about to change, come or go.
-  void NoteForBuild(std::string_view clustered_key);
+  void NoteInLog(std::string_view clustered_key);
   void PutRow(std::span<const types::Value> row, std::string_view clustered_key,
               std::string_view old_stored, std::span<const types::Value> old_row);
   void PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
@@ -88,9 +90,9 @@ class VolumeTableWriter final : public TableWriter {
   const CascadeStep* const cause_;
   bool foreign_key_checks_ = true;
   bool may_be_external_ = false;
-  bool has_arrays_ = false;                    // it has multi-valued keys
-  const bool row_locks_;                       // not where the whole table is this transaction's
-  const std::shared_ptr<BuildLog> build_log_;  // null: no index of the table is being built
+  bool has_arrays_ = false;                      // it has multi-valued keys
+  const bool row_locks_;                         // not where the whole table is this transaction's
+  const std::shared_ptr<ChangeLog> change_log_;  // null: nobody changes the table's definition
   std::unique_ptr<ForeignKeys> foreign_keys_;
   std::string key_, old_key_, unique_key_, found_key_, value_;
 };

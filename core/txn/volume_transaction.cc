@@ -101,6 +101,16 @@ VolumeTransaction::VolumeTransaction(TransactionManager& manager, const Transact
 
 VolumeTransaction::~VolumeTransaction() { Rollback(); }
 
+std::unique_ptr<VolumeTransaction> VolumeTransaction::BeginHelper() {
+  TransactionOptions options;
+  options.connection = options_.connection;
+  options.killed = options_.killed;
+  options.progress = options_.progress;
+  auto helper = std::make_unique<VolumeTransaction>(manager_, options);
+  helper->BeginStatement();
+  return helper;
+}
+
 void VolumeTransaction::CheckOpen() const {
   // Only a deadlock's rollback closes it while a statement is still running.
   if (closed_) throw MakeError(ErrorCode::kLockDeadlock);

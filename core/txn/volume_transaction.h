@@ -232,6 +232,11 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   /// deadlock with the second call loses, however much it has changed. Nothing under LOCK TABLES.
   void LetOthersIn(const catalog::TableDef& table, LockMode mode);
   void ShutOthersOut(const catalog::TableDef& table);
+  /// Another transaction, REPEATABLE READ, that works for this one's statement: the same KILL ends
+  /// it, and its progress counts.
+  std::unique_ptr<VolumeTransaction> BeginHelper();
+  /// What it writes from here on are rows of a table that nobody else can name.
+  void WriteHiddenTable() { writes_hidden_table_ = true; }
   /// Remembers that the statement resolved to this definition.
   void NoteDefinition(const catalog::TablePtr& table);
   /// Gives up every version of definitions it knows: after DDL changed them in this transaction.
@@ -325,6 +330,7 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   std::unique_ptr<storage::SnapshotHold> hold_;
   uint64_t snapshot_taken_ns_ = 0;  // Clock::RecentNanos()
   bool too_late_to_hold_ = false;
+  bool writes_hidden_table_ = false;
   bool only_plans_ = false;
   bool reads_for_changes_ = false;
   std::vector<std::pair<TableId, int64_t>> statement_rows_;  // into the core when it ends

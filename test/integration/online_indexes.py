@@ -6,6 +6,7 @@ import threading
 
 import pymysql
 
+from beside_changes import amid_change
 from cluster import eventually
 from story import Story
 
@@ -81,41 +82,17 @@ class OnlineIndexes(Story):
             self.assertEqual(cluster.query("SELECT COUNT(*), SUM(id) FROM d.t WHERE MATCH (body) AGAINST ('word1')", timeout_s=60),
                              cluster.query("SELECT COUNT(*), SUM(id) FROM d.t WHERE body LIKE 'word1%'"))
 
-    def amid_build(self, cluster, build, *changes):
-        """The changes are committed after the build has read the rows, and before it ends. Its error number, or 0."""
-        def waits():
-            return cluster.query("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE '%metadata lock'")[0][0]
-
-        def run(connection, *statements):
-            for sql in statements:
-                connection.cursor().execute(sql)
-
-        with contextlib.ExitStack() as stack:
-            first, second = (stack.enter_context(contextlib.closing(cluster.connect(timeout_s=60))) for _ in range(2))
-            pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(2))
-            # The first keeps the build from beginning until the second stands behind it, to be let in when it has begun.
-            run(first, "BEGIN", "SELECT * FROM d.t LIMIT 1")
-            building = pool.submit(cluster.query, build, timeout_s=60)
-            eventually(lambda: waits() == 1, what="a build that waits to begin")
-            changing = pool.submit(run, second, "BEGIN", *changes)
-            eventually(lambda: waits() == 2, what="a change that waits for it")
-            first.commit()
-            changing.result()
-            eventually(lambda: waits() == 1 or building.done(), 60, "a build that waits to end")
-            second.commit()
-            return building.exception().args[0] if building.exception() else 0
-
     def test_what_is_unique_in_the_end_decides(self):
         with self.cluster() as cluster:
             self.fill(cluster)
             build = "CREATE UNIQUE INDEX by_u ON d.t (u)"
-            self.assertEqual(self.amid_build(cluster, build, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
-            self.assertEqual(self.amid_build(cluster, build, "UPDATE d.t SET u = 9 WHERE id = 8", "DELETE FROM d.t WHERE id = 9"), 0)
+            self.assertEqual(amid_change(cluster, build, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
+            self.assertEqual(amid_change(cluster, build, "UPDATE d.t SET u = 9 WHERE id = 8", "DELETE FROM d.t WHERE id = 9"), 0)
             self.expect_whole(cluster, "by_u", "u")
 
     def test_too_many_changes_fail_the_build_alone(self):
         with self.cluster() as cluster:
             self.fill(cluster)
             cluster.query("SET GLOBAL innodb_online_alter_log_max_size = 65536")
-            self.assertEqual(self.amid_build(cluster, "CREATE INDEX by_k ON d.t (k)", "UPDATE d.t SET k = -1 WHERE id < 10000"), 1799)
+            self.assertEqual(amid_change(cluster, "CREATE INDEX by_k ON d.t (k)", "UPDATE d.t SET k = -1 WHERE id < 10000"), 1799)
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t WHERE k = -1"), ((10000,),))

@@ -198,14 +198,14 @@ bool ChangesPartitions(AlterAction action) {
 void AlterPartitions(SessionContext& session, const TableDef& table, const sql::AlterItem& item,
                      PartitionDraft* draft, PartitionChange* change) {
   if (item.action == AlterAction::kPartitionBy) {
-    change->rebuild = true;
+    change->rebuild = change->redefined = true;
     return draft->Define(session, *item.partitioning);
   }
   Partitioning& partitioning = draft->partitioning();
   if (!partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
   switch (item.action) {
     case AlterAction::kRemovePartitioning:
-      change->rebuild = true;
+      change->rebuild = change->redefined = true;
       return draft->Remove();
     case AlterAction::kAddPartition:
       return AddPartitions(session, item, draft, change);

@@ -14,6 +14,7 @@ namespace sixfold::exec {
 /// What a change of partitions asks of the rows.
 struct PartitionChange {
   bool rebuild = false;         // all have to find their place anew
+  bool redefined = false;       // … by PARTITION BY or REMOVE PARTITIONING
   std::vector<uint32_t> moved;  // stores (of the old definition) whose rows go to new partitions
 };
 

@@ -7,6 +7,7 @@
 #include "core/exec/ddl/alter_way.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
+#include "core/exec/ddl/row_converter.h"
 #include "core/exec/ddl/table_changes.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/plan/session_context.h"
@@ -28,8 +29,8 @@ using sql::AlterAction;
 
 class AlterWork {
  public:
-  AlterWork(SessionContext& session, const Alteration& change)
-      : session_(session), change_(change), table_(change.table) {}
+  AlterWork(SessionContext& session, const Alteration& change, AlterPlan plan)
+      : session_(session), change_(change), table_(change.table), plan_(std::move(plan)) {}
 
   StatementResult Run();
 
@@ -47,13 +48,15 @@ class AlterWork {
   }
   /// Both give the number of rows that the client is told of.
   uint64_t Move(const TableDef& next);
-  uint64_t Copy(const TableDef& next);
+  uint64_t Replace(const TableDef& next);
+  /// How many rows the new table got.
+  uint64_t Fill(const TablePtr& made);
   void Redefine(TableDef next);
-  void Rename();
 
   SessionContext& session_;
   const Alteration& change_;
   const TablePtr table_;
+  const AlterPlan plan_;
 };
 
 /// What rows that are there hold in a column added without touching them.
@@ -68,21 +71,29 @@ void AlterWork::SetInstantDefaults(TableDef* next) {
   }
 }
 
-uint64_t AlterWork::Copy(const TableDef& next) {
+uint64_t AlterWork::Fill(const TablePtr& made) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  if (plan_.way == AlterWay::kRebuild) {
+    RowConverter converter(session_, table_, made, /*by_name=*/false);
+    return writer.Rebuild(table_, made, converter, plan_.beside);
+  }
+  if (made->merge.active) return 0;  // it has no rows of its own to begin with
+  uint64_t copied = 0;
+  Guarded([&] { copied = CopyRows(session_, table_, made); }, [&] { writer.DropTable(*made); });
+  return copied;
+}
+
+uint64_t AlterWork::Replace(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   // The copy lives under a name no statement can reach until the old table is gone.
   TableDef copy = next;
   ResetIds(&copy);
   copy.name = fmt::format("#sql-{}", session_.connection_id().value());
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
-  // Rows that were let in without a parent, while nobody checked, stay.
-  if (!ConvertsForeignKeys(*table_, next)) copy.foreign_keys = NewForeignKeys(*table_, next);
-  const uint64_t next_value = writer.PeekAutoIncrement(*table_);
+  copy.foreign_keys = plan_.checked_keys;
   const TablePtr made = writer.CreateTable(std::move(copy));
-  // A MERGE table has no rows of its own to begin with.
-  uint64_t copied = 0;
-  Guarded([&] { copied = made->merge.active ? 0 : CopyRows(session_, table_, made); },
-          [&] { writer.DropTable(*made); });
+  const uint64_t copied = Fill(made);
+  const uint64_t next_value = writer.PeekAutoIncrement(*table_);  // others may have taken some
   writer.DropTable(*table_);
   TableDef named = *made;
   named.name = next.name;
@@ -93,7 +104,7 @@ uint64_t AlterWork::Copy(const TableDef& next) {
     writer.SetAutoIncrement(*final_table,
                             change_.sets_counter ? wanted : std::max(next_value, wanted));
   }
-  return TellsCopiedRows(session_, change_) ? copied : 0;
+  return plan_.tells_rows ? copied : 0;
 }
 
 uint64_t AlterWork::Move(const TableDef& next) {
@@ -111,47 +122,56 @@ void AlterWork::Redefine(TableDef next) {
   SetInstantDefaults(&next);
   const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
   if (!to_build.empty()) {
-    Guarded([&] { writer.BuildIndexes(replaced, to_build, AskedOfBuild(session_, change_)); },
+    Guarded([&] { writer.BuildIndexes(replaced, to_build, plan_.beside); },
             [&] { writer.ReplaceTable(*replaced, *table_); });
   }
   if (change_.sets_counter) writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
 }
 
-void AlterWork::Rename() {
-  const DdlName& name = change_.new_name;
-  if (name.schema == table_->schema && name.table == table_->name) return;
+bool Renames(const Alteration& change) {
+  return change.new_name.schema != change.table->schema ||
+         change.new_name.table != change.table->name;
+}
+
+/// Before any rows are worked on; nobody takes the name meanwhile.
+void ReserveNewName(SessionContext& session, const Alteration& change) {
+  const DdlName& name = change.new_name;
+  txn::Transaction& transaction = session.transaction();
   CheckTableName(name.table);
-  RequireSchema(session_, name.schema);
-  txn::CatalogView& catalog = session_.transaction().catalog();
-  const TablePtr taken = catalog.FindTable(name.schema, name.table);
-  if (taken != nullptr && taken->temporary == table_->temporary)
+  RequireSchema(session, name.schema);
+  if (!change.table->temporary) transaction.catalog_writer().LockTable(name.schema, name.table);
+  const TablePtr taken = transaction.catalog().FindTable(name.schema, name.table);
+  if (taken != nullptr && taken->temporary == change.table->temporary)
     throw MakeError(ErrorCode::kTableExistsError, name.table);
-  RenameDefinition(session_, catalog.FindTable(table_->schema, table_->name), name);
 }
 
 StatementResult AlterWork::Run() {
-  LinkForeignKeys(session_, table_.get(), change_.next);
-  FollowRenamedColumns(session_, *table_, change_.next);
   uint64_t rows = 0;
-  if (ChooseWay(session_, change_) == AlterWay::kCopy) {
-    rows = Copy(change_.next);
-  } else if (!change_.partitions.moved.empty()) {
+  if (plan_.way == AlterWay::kRebuild || plan_.way == AlterWay::kCopy) {
+    rows = Replace(change_.next);
+  } else if (plan_.way == AlterWay::kMove) {
     rows = Move(change_.next);
   } else {
     Redefine(change_.next);
   }
-  Rename();
+  if (Renames(change_)) {
+    txn::CatalogView& catalog = session_.transaction().catalog();
+    RenameDefinition(session_, catalog.FindTable(table_->schema, table_->name), change_.new_name);
+  }
   return {.affected_rows = rows,
           .info = FormatError(ErrorCode::kInsertInfo, rows, 0, session_.diagnostics().total())};
 }
 
-StatementResult Alter(SessionContext& session, const TablePtr& table, AlterItems items,
-                      sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
+StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterItems items,
+                        sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
   Alteration change = ApplyAlterItems(session, table, items);
   change.algorithm = algorithm;
   change.lock = lock;
   RebuildKeysOfNullables(*table, &change.next);
-  return AlterWork(session, change).Run();
+  if (Renames(change)) ReserveNewName(session, change);
+  LinkForeignKeys(session, table.get(), change.next);
+  FollowRenamedColumns(session, *table, change.next);
+  return AlterWork(session, change, PlanAlteration(session, change)).Run();
 }
 
 StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
@@ -160,7 +180,7 @@ StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
   const DdlName name = ResolveDdlName(session, table);
   RequireTablePrivilege(session, "INDEX", name);
   LockToChange(session, name);
-  return Alter(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
+  return AlterBy(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
 }
 
 }  // namespace
@@ -180,7 +200,7 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
       return ExchangePartition(session, table, *item);
   }
   const std::vector<const sql::AlterItem*> items(tree.items.begin(), tree.items.end());
-  return Alter(session, table, items, tree.algorithm, tree.lock);
+  return AlterBy(session, table, items, tree.algorithm, tree.lock);
 }
 
 StatementResult CreateIndex(SessionContext& session, const sql::CreateIndexStatement& tree,

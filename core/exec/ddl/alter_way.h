@@ -1,5 +1,9 @@
 // The cheapest way from a table's definition to the next, and whether it is one that ALGORITHM and
 // LOCK allow.
+//
+// What MySQL does in place is done while others read and change rows; what it copies, while they
+// read. Generated columns are always stored here, so a new VIRTUAL one, and a functional key, take
+// a rebuild where MySQL needs none.
 #pragma once
 
 #include "core/exec/ddl/alter_items.h"
@@ -10,15 +14,20 @@ namespace sixfold::exec {
 enum class AlterWay : uint8_t {
   kInstant,  // only the definition changes
   kBuild,    // new indexes are filled from the stored rows
-  kCopy,     // a new table gets converted rows and takes the old one's name
+  kMove,     // rows of some partitions go to new ones; others are kept out
+  kRebuild,  // a new table gets converted rows and takes the old one's name
+  kCopy,     // the same within the statement's transaction; others are kept out
+};
+
+struct AlterPlan {
+  AlterWay way = AlterWay::kInstant;
+  txn::BuildOptions beside;  // of kBuild and kRebuild
+  bool tells_rows = false;   // MySQL would copy them, and say how many
+  /// The foreign keys that rows are checked against on the way.
+  std::vector<catalog::ForeignKeyDef> checked_keys;
 };
 
 /// Throws 1845 and 1846 for what cannot be done as it was asked.
-AlterWay ChooseWay(SessionContext& session, const Alteration& change);
-txn::BuildOptions AskedOfBuild(SessionContext& session, const Alteration& change);
-/// Whether the client is told the number of rows that were copied.
-bool TellsCopiedRows(SessionContext& session, const Alteration& change);
-/// Values that a foreign key goes by may come out of the copy changed.
-bool ConvertsForeignKeys(const catalog::TableDef& from, const catalog::TableDef& to);
+AlterPlan PlanAlteration(SessionContext& session, const Alteration& change);
 
 }  // namespace sixfold::exec

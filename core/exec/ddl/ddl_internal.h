@@ -108,8 +108,8 @@ struct CopyOptions {
   std::span<const uint32_t> from_stores, to_stores;
   bool by_name = false;  // the tables are two: columns pair up by name, not by storage id
 };
-/// Copies all rows from the old table to the new one, converting values as INSERT does. Columns
-/// pair up; others get their default. Returns how many.
+/// Copies all rows from the old table to the new one (row_converter.h) within the statement's
+/// transaction, foreign keys checked. Returns how many.
 uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
                   const catalog::TablePtr& to, const CopyOptions& options = {});
 

@@ -27,8 +27,7 @@ bool SameParts(const TableDef& a, const IndexDef& in_a, const TableDef& b, const
 
 }  // namespace
 
-bool SameStoredBytes(const DataType& from, const DataType& to) {
-  if (from.nullable && !to.nullable) return false;
+bool SameStoredValues(const DataType& from, const DataType& to) {
   if (from.id != to.id || from.is_unsigned != to.is_unsigned || from.scale != to.scale)
     return false;
   if (from.collation != to.collation) return false;

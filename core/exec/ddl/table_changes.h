@@ -8,8 +8,8 @@ namespace sixfold::exec {
 
 /// Null: there is none, as for a new column (id 0).
 const catalog::ColumnDef* ColumnWithStorage(const catalog::TableDef& table, uint32_t storage_id);
-/// True where bytes stored as `from` read the same as `to`.
-bool SameStoredBytes(const types::DataType& from, const types::DataType& to);
+/// True where values stored as `from` read the same as `to`; NULL is no value.
+bool SameStoredValues(const types::DataType& from, const types::DataType& to);
 /// Rows have the same keys in both.
 bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
 /// A column that may be NULL from now on has a marker for that in front of its keys: they are built

@@ -1,0 +1,114 @@
+#include "core/exec/ddl/copy_reason.h"
+
+#include <algorithm>
+
+#include "core/exec/ddl/complete_row.h"
+#include "core/exec/ddl/table_changes.h"
+#include "core/exec/ddl/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/types/charset.h"
+#include "core/types/collation.h"
+#include "core/types/geometry/column_type.h"
+#include "core/types/metadata.h"
+#include "core/types/sql_mode.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::ColumnDef;
+using catalog::TableDef;
+using types::DataType;
+using types::TypeId;
+
+/// Text that becomes bytes, with room for all of them.
+bool BecomesItsBytes(const DataType& from, const DataType& to) {
+  if (types::IsLargeObject(from) && types::IsLargeObject(to))
+    return types::LargeObjectBytes(from.id) == types::LargeObjectBytes(to.id);
+  const uint64_t bytes = uint64_t{from.length} * from.collation->charset->mbmaxlen;
+  if (from.id == TypeId::kChar) return to.id == TypeId::kBinary && to.length == bytes;
+  return from.id == TypeId::kVarchar && to.id == TypeId::kVarbinary && to.length >= bytes;
+}
+
+/// Another collation, a character set that the old one is part of, or bytes.
+bool WidensText(const DataType& from, DataType to) {
+  if (from.collation == nullptr || to.collation == nullptr) return false;
+  if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {  // a BLOB's bytes may be none
+    return from.id == to.id && geometry::Takes(geometry::KindOf(to), geometry::KindOf(from));
+  }
+  if (to.collation->IsBinary()) return BecomesItsBytes(from, to);
+  const std::string_view old_set = from.collation->charset->name,
+                         new_set = to.collation->charset->name;
+  if (old_set != new_set && (old_set != "utf8mb3" || new_set != "utf8mb4")) return false;
+  to.collation = from.collation;
+  return SameStoredValues(from, to);
+}
+
+/// By a key that is there already, and would have another order.
+bool IsIndexed(const TableDef& table, const ColumnDef& column) {
+  return std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
+    return index.id != IndexId() && std::ranges::any_of(index.parts, [&](const auto& part) {
+             return &table.columns[part.column] == &column;
+           });
+  });
+}
+
+bool KeepsType(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
+  if (column.auto_increment && !old.auto_increment) return false;
+  if (SameStoredValues(old.type, column.type)) return true;
+  const bool reordered = old.type.collation != column.type.collation && IsIndexed(next, column);
+  return !reordered && WidensText(old.type, column.type);
+}
+
+CopyReason WhyCopyColumn(const Alteration& change, const ColumnDef& column, bool strict) {
+  const ColumnDef* old = ColumnWithStorage(*change.table, column.storage_id);
+  if (old == nullptr) {
+    const bool computed = column.generated_stored || HasComputedDefault(column);
+    return computed ? CopyReason::kComputedValues : CopyReason::kNone;
+  }
+  if (old->generated != column.generated) return CopyReason::kComputedValues;
+  if (!KeepsType(change.next, *old, column))
+    return column.generated ? CopyReason::kComputedValues : CopyReason::kColumnType;
+  if (!old->type.nullable || column.type.nullable) return CopyReason::kNone;
+  // A NULL becomes the next number, or outside of strict mode a zero.
+  return strict && !column.auto_increment ? CopyReason::kNone : CopyReason::kSilentNulls;
+}
+
+bool CopiesWholeTable(const Alteration& change) {
+  const TableDef &from = *change.table, &to = change.next;
+  return change.algorithm == sql::DdlAlgorithm::kCopy || from.temporary ||
+         from.engine != "InnoDB" || to.engine != "InnoDB" || change.partitions.redefined ||
+         HasNewChecks(from, to);
+}
+
+}  // namespace
+
+CopyReason WhyCopy(SessionContext& session, const Alteration& change) {
+  const TableDef &from = *change.table, &to = change.next;
+  if (CopiesWholeTable(change)) return CopyReason::kWholeTable;
+  const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
+  for (const ColumnDef& column : to.columns) {
+    const CopyReason reason = WhyCopyColumn(change, column, strict);
+    if (reason != CopyReason::kNone) return reason;
+  }
+  if (to.implicit_row_id && !from.implicit_row_id) return CopyReason::kNoPrimaryKey;
+  if (session.UnsignedVariable("foreign_key_checks") != 0 && !NewForeignKeys(from, to).empty())
+    return CopyReason::kForeignKeys;
+  return CopyReason::kNone;
+}
+
+std::string_view ReasonText(CopyReason reason) {
+  switch (reason) {
+    case CopyReason::kColumnType:
+      return "Cannot change column type INPLACE";
+    case CopyReason::kNoPrimaryKey:
+      return "Dropping a primary key is not allowed without also adding a new primary key";
+    case CopyReason::kSilentNulls:
+      return "cannot silently convert NULL values, as required in this SQL_MODE";
+    case CopyReason::kForeignKeys:
+      return "Adding foreign keys needs foreign_key_checks=OFF";
+    default:
+      return "";
+  }
+}
+
+}  // namespace sixfold::exec
