@@ -180,7 +180,11 @@ class InsertBinder {
         for (const sql::ColumnReference* name : insert_.columns) wanted.push_back(name->column);
         view_ = FindJoinViewTarget(binder_, view, wanted, 0);
       }
-      if (view_.table == nullptr || ShowsColumnTwice(view_)) Raise(1471, view->name, "INSERT");
+      for (const sql::ColumnReference* name : insert_.columns) view_.RequireStored(name->column);
+      if (insert_.columns.empty() && !view_.computed.empty())
+        view_.RequireStored(view_.computed.front());
+      if (view_.table == nullptr || !view_.computed.empty() || ShowsColumnTwice(view_))
+        Raise(1471, view->name, "INSERT");
       binder_.RequirePrivilege("INSERT", view->schema, view->name);
       view_def_ = view;
       table = view_.table;

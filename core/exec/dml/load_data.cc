@@ -232,6 +232,16 @@ void LoadThrough(const catalog::ViewPtr& view, const ViewTarget& behind, Binder&
   program->scope = scope;
 }
 
+void RefuseComputedColumns(const sql::LoadDataStatement& load, const ViewTarget& view) {
+  if (load.targets.empty() && !view.computed.empty()) view.RequireStored(view.computed.front());
+  for (const sql::Expression* target : load.targets) {
+    if (const auto* name = sql::TryAs<sql::ColumnReference>(target))
+      view.RequireStored(name->column);
+  }
+  for (const sql::Assignment& assignment : load.assignments)
+    view.RequireStored(assignment.column->column);
+}
+
 void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan,
                     Binder& binder) {
   catalog::ViewPtr view;
@@ -249,7 +259,9 @@ void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load,
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);
   plan->target_.program = NewRowProgram(binder, table, found.alias);
   plan->target_.assigned.assign(table->columns.size(), false);
-  if (view != nullptr) LoadThrough(view, found, binder, plan->target_.program);
+  if (view == nullptr) return;
+  RefuseComputedColumns(load, found);
+  LoadThrough(view, found, binder, plan->target_.program);
 }
 
 void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan) {

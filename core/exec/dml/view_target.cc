@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/dml/row_program.h"
+#include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
@@ -10,40 +11,57 @@
 #include "core/txn/catalog_view.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 
 namespace {
 
-/// Adds the view's columns over what it selects from; false: an item is no column.
+/// It has an aggregate or a window function.
+bool ReadsOtherRows(const sql::Expression& expression) {
+  bool reads = expression.kind == sql::Expression::Kind::kAggregateCall;
+  plan::ForEachOperand(expression,
+                       [&](const sql::Expression& operand) { reads |= ReadsOtherRows(operand); });
+  return reads;
+}
+
+/// Adds the view's columns over what it selects from; false: its rows are not those.
 bool AddViewColumns(const sql::QuerySpecification& select, const ViewTarget& source,
                     const catalog::ViewDef& view, ViewTarget* target) {
+  constexpr uint32_t kComputed = UINT32_MAX;
   std::vector<ViewTarget::Column> items;
   for (const sql::SelectItem& item : select.items) {
     if (item.expression->kind == sql::Expression::Kind::kWildcard) {
+      if (!source.computed.empty()) return false;
       items.insert(items.end(), source.columns.begin(), source.columns.end());
       continue;
     }
+    if (ReadsOtherRows(*item.expression)) return false;
     const auto* name = sql::TryAs<sql::ColumnReference>(WithoutCollation(item.expression));
-    if (name == nullptr) {
-      items.push_back({std::string(item.name), UINT32_MAX});
-      continue;
-    }
-    uint32_t ordinal = UINT32_MAX;
+    uint32_t ordinal = kComputed;
     for (const ViewTarget::Column& column : source.columns) {
-      if (EqualNames(column.name, name->column)) ordinal = column.ordinal;
+      if (name != nullptr && EqualNames(column.name, name->column)) ordinal = column.ordinal;
     }
     items.push_back({std::string(item.name), ordinal});
   }
   for (size_t i = 0; i < items.size(); i++) {
     if (i < view.column_names.size()) items[i].name = view.column_names[i];
-    if (items[i].ordinal == UINT32_MAX) return false;
+    if (items[i].ordinal == kComputed) {
+      target->computed.push_back(std::move(items[i].name));
+    } else {
+      target->columns.push_back(std::move(items[i]));
+    }
   }
-  target->columns = std::move(items);
-  return true;
+  return !target->columns.empty();
 }
 
 }  // namespace
+
+void ViewTarget::RequireStored(std::string_view column) const {
+  for (const std::string& name : computed) {
+    if (EqualNames(name, column)) throw MakeError(ErrorCode::kNonupdateableColumn, name);
+  }
+}
 
 ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool outer_check,
                           int depth) {
@@ -77,7 +95,9 @@ ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool out
         FindViewTarget(binder, inner, view->check_option == "CASCADED" || outer_check, depth + 1);
   }
   if (source.table == nullptr) return target;
-  if (!AddViewColumns(*select, source, *view, &target)) return target;
+  // Checks are bound to the table's row, which has no computed columns.
+  if (check && select->where != nullptr && !source.computed.empty()) return target;
+  if (!AddViewColumns(*select, source, *view, &target)) return {};
   target.table = source.table;
   target.alias = source.alias;
   target.stores = source.stores;
@@ -173,6 +193,7 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
       }
     }
     source.columns = std::move(columns);
+    source.computed.clear();
     source.checks.clear();  // they may read the other tables, whose rows are not chosen yet
     return source;
   }

@@ -19,6 +19,7 @@ struct ViewTarget {
     uint32_t ordinal = 0;
   };
   std::vector<Column> columns;
+  std::vector<std::string> computed;  // its other columns
   /// A condition of WITH CHECK OPTION, in the names of the table or view it was written over.
   struct Check {
     const sql::Expression* condition = nullptr;
@@ -27,6 +28,9 @@ struct ViewTarget {
     std::vector<Column> columns;  // of that table or view
   };
   std::vector<Check> checks;
+
+  /// Throws 1348 where the column is a computed one.
+  void RequireStored(std::string_view column) const;
 };
 
 struct RowProgram;

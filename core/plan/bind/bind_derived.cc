@@ -1,6 +1,7 @@
 // Derived tables and views in FROM: computed first, or merged into the query around them.
 #include <algorithm>
 
+#include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/sql/parser.h"
@@ -23,6 +24,14 @@ types::DataType TypeInside(const OutputColumn& column) {
   if (computed && type.id == types::TypeId::kBigInt && type.length < kShortOfInt)
     type.id = types::TypeId::kInt;
   return type;
+}
+
+/// Outside of its subqueries.
+bool NamesColumn(const sql::Expression& expression) {
+  bool names = expression.kind == sql::Expression::Kind::kColumnReference;
+  ForEachOperand(expression,
+                 [&](const sql::Expression& operand) { names |= NamesColumn(operand); });
+  return names;
 }
 
 }  // namespace
@@ -94,6 +103,31 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
   scope->tables.back().names_results = HasRowsOfItsTables(*derived.query);
 }
 
+void Binder::BindChangedTables(const sql::TableReference& from, Scope* scope, JoinNest* nest) {
+  const Deeper within(&changed_depth_);
+  BindFrom(from, scope, nest);
+}
+
+bool Binder::MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query) {
+  if (changed_depth_ == 0 || subquery_depth_ > 0 || derived_depth_ > 0) return false;
+  if (!HasRowsOfItsTables(query)) return false;
+  const auto plain = [this](const sql::SelectItem& item) {
+    return IsMergeable(*item.expression, functions_, /*with_subqueries=*/false);
+  };
+  const auto& items = sql::As<sql::QuerySpecification>(*query.body).items;
+  if (std::all_of(items.begin(), items.end(), plain)) return false;
+  if (view.algorithm == "MERGE") return true;
+  for (const sql::SelectItem& item : items) {
+    if (!plain(item) && NamesColumn(*item.expression)) return false;
+  }
+  // What a name in a subquery means only binding tells, and a merge cannot be taken back.
+  PlanMemory memory;
+  Binder trial(session_, functions_, memory, {}, view.select_text);
+  trial.open_views_ = open_views_;
+  trial.BindTopQuery(query);
+  return !trial.has_dependent_item_;
+}
+
 void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope,
                       JoinNest* nest) {
   RequireColumns("SELECT", view->schema, view->name);
@@ -111,9 +145,9 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   open_views_.push_back(name);
   definer_depth_ += with_definer;
   try {
-    const bool merged =
-        view->algorithm != "TEMPTABLE" &&
-        TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr, nullptr, nest);
+    const bool merged = view->algorithm != "TEMPTABLE" &&
+                        TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
+                                 nullptr, nest, MergesSubqueries(*view, *query));
     if (merged) {
       scope->tables.back().merged->view = view;
     } else {
@@ -147,14 +181,15 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
 
 bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
                       std::string_view alias, const std::vector<std::string>& names, Scope* scope,
-                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest) {
+                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest,
+                      bool with_subqueries) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   if (!HasRowsOfItsTables(query) || !query.with.empty() || !query.locking.empty() ||
       select->sql_calc_found_rows) {
     return false;
   }
   for (const sql::SelectItem& item : select->items) {
-    if (!IsMergeable(*item.expression, functions_)) return false;
+    if (!IsMergeable(*item.expression, functions_, with_subqueries)) return false;
     if (outer_join_depth_ > 0 && item.expression->kind != sql::Expression::Kind::kColumnReference &&
         item.expression->kind != sql::Expression::Kind::kWildcard) {
       return false;

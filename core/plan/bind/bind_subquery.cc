@@ -51,6 +51,8 @@ std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query
   clause_ = saved_clause;
   aliases_visible_ = saved_aliases;
   SetRole(bound.get(), bound->outer_references.empty() ? "SUBQUERY" : "DEPENDENT SUBQUERY");
+  has_dependent_item_ |=
+      subquery_depth_ == 1 && clause_ == Clause::kSelect && !bound->outer_references.empty();
   arena()->New<std::shared_ptr<BoundQuery>>(bound);
   return bound;
 }

@@ -109,13 +109,17 @@ bool ContainsAggregate(const sql::Expression& expression) {
   });
 }
 
-bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions) {
+bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
+                 bool with_subqueries) {
   return !AnyNode(expression, [&](const sql::Expression& e) {
     using Kind = sql::Expression::Kind;
     if (e.kind == Kind::kAggregateCall || e.kind == Kind::kUserVariable ||
-        e.kind == Kind::kUserVariableAssignment || e.kind == Kind::kSubquery ||
-        e.kind == Kind::kExists || e.kind == Kind::kInSubquery || e.kind == Kind::kQuantified) {
+        e.kind == Kind::kUserVariableAssignment) {
       return true;
+    }
+    if (e.kind == Kind::kSubquery || e.kind == Kind::kExists || e.kind == Kind::kInSubquery ||
+        e.kind == Kind::kQuantified) {
+      return !with_subqueries;
     }
     const auto* call = sql::TryAs<sql::FunctionCall>(&e);
     if (call == nullptr) return false;

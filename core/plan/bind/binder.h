@@ -115,6 +115,9 @@ class Binder {
   FromTable* AddFromTable(Scope* scope, TableRef* ref, bool with_columns);
   /// Fills the scope and the nest.
   void BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest);
+  /// The same for the tables of UPDATE and DELETE. To be changed, a view is read as its tables
+  /// even where its select list has subqueries, unless those depend on its rows (as in MySQL).
+  void BindChangedTables(const sql::TableReference& from, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal);
   Expression* BindFromColumn(const FromColumn& column);
   /// Null: no such column in this scope (parents are not searched). Throws 1052.
@@ -294,7 +297,8 @@ class Binder {
                   JoinNest* nest, bool lateral, uint32_t temporary_id);
   bool TryMerge(const sql::QueryExpression& query, std::string_view schema, std::string_view alias,
                 const std::vector<std::string>& names, Scope* scope, Scope* inner_parent,
-                const CteEntry* ctes, JoinNest* nest);
+                const CteEntry* ctes, JoinNest* nest, bool with_subqueries = false);
+  bool MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query);
   TableRef* NewTableRef(Scope* scope, TableKind kind);
 
   // bind_select.cc, bind_query.cc
@@ -365,6 +369,8 @@ class Binder {
   std::string_view named_view_alias_;
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
+  uint32_t changed_depth_ = 0;       // within BindChangedTables()
+  bool has_dependent_item_ = false;  // a subquery of the outermost select list reads its row
   std::vector<ReadInPlace> read_by_subqueries_;
   uint32_t definition_depth_ = 0;  // expressions of a table's definition
   uint32_t definer_depth_ = 0;     // views that run with their definer's rights
@@ -379,8 +385,9 @@ std::string_view ItemName(const sql::SelectItem& item);
 /// Rows that are its tables' rows: MySQL reads such a view or derived table as its tables.
 bool HasRowsOfItsTables(const sql::QueryExpression& query);
 /// A select item that may be evaluated anywhere and any number of times: no aggregate, window,
-/// subquery, variable.
-bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions);
+/// variable, nor a subquery unless `with_subqueries`.
+bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
+                 bool with_subqueries);
 bool ContainsAggregate(const sql::Expression& expression);
 AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);
 /// The subquery that the condition consists of, where it might become a join; else null.
