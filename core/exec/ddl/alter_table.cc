@@ -5,6 +5,7 @@
 #include "core/base/arena.h"
 #include "core/exec/ddl/alter_items.h"
 #include "core/exec/ddl/alter_way.h"
+#include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
 #include "core/exec/ddl/row_converter.h"
@@ -169,6 +170,7 @@ StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterIte
   change.lock = lock;
   RebuildKeysOfNullables(*table, &change.next);
   if (Renames(change)) ReserveNewName(session, change);
+  RequireFreeCheckNames(session, table.get(), change.next);
   LinkForeignKeys(session, table.get(), change.next);
   FollowRenamedColumns(session, *table, change.next);
   return AlterWork(session, change, PlanAlteration(session, change)).Run();

@@ -1,5 +1,6 @@
 // CREATE TABLE … [AS] SELECT: the query's columns join the written ones (by name, else after them),
 // then its rows fill the table, in the same transaction.
+#include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/complete_row.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
@@ -208,6 +209,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
 
   catalog::TableDef table = draft.Finish();
+  RequireFreeCheckNames(session, nullptr, table);
   LinkForeignKeys(session, nullptr, table);
   const catalog::TablePtr made =
       session.transaction().catalog_writer().CreateTable(std::move(table));

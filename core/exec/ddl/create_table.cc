@@ -1,4 +1,5 @@
 #include "core/catalog/type_builder.h"
+#include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/exec/ddl/tablespaces.h"
@@ -130,6 +131,7 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
       tree.is_like ? LikeTable(session, tree, name) : BuildTable(session, tree, name, *schema);
   table.create_time_s = session.statement_time_us() / 1'000'000;
   WarnAboutUnusedKeys(session, table);
+  RequireFreeCheckNames(session, nullptr, table);
   LinkForeignKeys(session, nullptr, table);
   transaction.catalog_writer().CreateTable(std::move(table));
   return {};

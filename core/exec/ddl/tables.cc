@@ -1,4 +1,5 @@
 // DROP, TRUNCATE and RENAME TABLE, and the look-ups all of DDL shares.
+#include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/plan/session_context.h"
@@ -120,6 +121,7 @@ void RenameDefinition(SessionContext& session, const TablePtr& table, const DdlN
     follow(&changed);
     transaction.catalog_writer().ReplaceTable(*child, std::move(changed));
   }
+  RequireFreeCheckNames(session, table.get(), renamed);
   LinkForeignKeys(session, table.get(), renamed);
   transaction.catalog_writer().ReplaceTable(*table, std::move(renamed));
 }
