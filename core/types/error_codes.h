@@ -502,6 +502,7 @@ enum class ErrorCode : uint16_t {
   kBinlogStmtModeAndRowEngine = 1665,
   kWarnDeprecatedSyntaxNoReplacement = 1681,
   kWarnWrongNativeTableStructure = 1682,
+  kWrongPerfschemaUsage = 1683,
   kWarnISSkippedTable = 1684,
   kSpatialMustHaveGeomCol = 1687,
   kTooLongIndexComment = 1688,

@@ -506,6 +506,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kBinlogStmtModeAndRowEngine, "ER_BINLOG_STMT_MODE_AND_ROW_ENGINE", "HY000", "Cannot execute statement: impossible to write to binary log since BINLOG_FORMAT = STATEMENT and at least one table uses a storage engine limited to row-based logging.{}"},
     {ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "ER_WARN_DEPRECATED_SYNTAX_NO_REPLACEMENT", "HY000", "{} is deprecated and will be removed in a future release."},
     {ErrorCode::kWarnWrongNativeTableStructure, "ER_WARN_WRONG_NATIVE_TABLE_STRUCTURE", "HY000", "Native table '{}'.'{}' has the wrong structure"},
+    {ErrorCode::kWrongPerfschemaUsage, "ER_WRONG_PERFSCHEMA_USAGE", "HY000", "Invalid performance_schema usage."},
     {ErrorCode::kWarnISSkippedTable, "ER_WARN_I_S_SKIPPED_TABLE", "HY000", "Table '{}'.'{}' was skipped since its definition is being modified by concurrent DDL statement"},
     {ErrorCode::kSpatialMustHaveGeomCol, "ER_SPATIAL_MUST_HAVE_GEOM_COL", "42000", "A SPATIAL index may only contain a geometrical type column"},
     {ErrorCode::kTooLongIndexComment, "ER_TOO_LONG_INDEX_COMMENT", "HY000", "Comment for index '{}' is too long (max = {})"},

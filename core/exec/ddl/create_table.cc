@@ -1,6 +1,7 @@
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/like_system_table.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/exec/ddl/tablespaces.h"
 #include "core/plan/session_context.h"
@@ -37,8 +38,9 @@ const types::Collation* TableCollation(const sql::CreateTableStatement& tree,
 
 TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tree,
                    const DdlName& name) {
-  const catalog::TablePtr source = RequireTable(session, ResolveDdlName(session, tree.like));
-  TableDef table = *source;
+  const DdlName source = ResolveDdlName(session, tree.like);
+  if (auto system = LikeSystemTable(session, source, name, tree.temporary)) return *system;
+  TableDef table = *RequireTable(session, source);
   table.schema = name.schema;
   table.name = name.table;
   table.temporary = tree.temporary;
