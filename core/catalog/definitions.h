@@ -44,6 +44,8 @@ struct ColumnDef {
   /// absent: NULL).
   std::optional<std::string> instant_default;
   std::string comment;
+  /// Kept and shown, of no effect; empty: not written. FIXED or DYNAMIC; DISK or MEMORY; JSON.
+  std::string column_format, storage, secondary_engine_attribute;
 
   /// Of its values in keys.
   const types::DataType& key_type() const { return elements ? *elements : type; }
@@ -74,8 +76,9 @@ struct IndexDef {
   std::vector<KeyPart> parts;
   bool visible = true;
   std::string comment;
-  bool btree_written = false;  // USING BTREE, which SHOW CREATE TABLE repeats
-  types::WordLimits words;     // FULLTEXT: which ones it holds
+  bool btree_written = false;              // USING BTREE, which SHOW CREATE TABLE repeats
+  types::WordLimits words;                 // FULLTEXT: which ones it holds
+  std::string secondary_engine_attribute;  // as a column's
 
   bool unique() const { return kind == IndexKind::kPrimary || kind == IndexKind::kUnique; }
   bool is_spatial() const {
@@ -232,6 +235,7 @@ struct TableDef {
   std::vector<TriggerDef> triggers;
   /// As TABLESPACE = named it; empty: it did not. Says nothing about where the rows are.
   std::string tablespace;
+  std::string storage, secondary_engine_attribute;  // as a column's
 
   /// Names compare without case; hidden columns are not found.
   const ColumnDef* FindColumn(std::string_view column) const;  // null: none

@@ -123,6 +123,31 @@ void Elements(FieldReader& f, ColumnDef& column) {
   if (f.Number() != 0) VisitType(f, column.elements.emplace());
 }
 
+void Stopwords(FieldWriter& f, const types::WordLimits& words) {
+  f.Number(words.own_stopwords != nullptr);
+  if (words.own_stopwords == nullptr) return;
+  List(f, *words.own_stopwords, [&f](const std::string& key) { f.Field(key); });
+}
+void Stopwords(FieldReader& f, types::WordLimits& words) {
+  if (f.Number() == 0) return;
+  std::vector<std::string> keys;
+  List(f, keys, [&f](std::string& key) { f.Field(key); });
+  words.own_stopwords = std::make_shared<const std::vector<std::string>>(std::move(keys));
+}
+
+/// What is only kept to be shown.
+template <typename F, typename T>
+void VisitAttributes(F& f, T& table) {
+  for (auto& column : table.columns) {
+    f.Field(column.column_format);
+    f.Field(column.storage);
+    f.Field(column.secondary_engine_attribute);
+  }
+  for (auto& index : table.indexes) f.Field(index.secondary_engine_attribute);
+  f.Field(table.storage);
+  f.Field(table.secondary_engine_attribute);
+}
+
 template <typename F, typename T>
 void VisitColumn(F& f, T& column) {
   f.Field(column.name);
@@ -276,6 +301,10 @@ void VisitTable(F& f, T& table) {
   for (auto& column : table.columns) Elements(f, column);
   if (f.AtEnd()) return;  // written before this was
   for (auto& index : table.indexes) f.Field(index.words.ngrams);
+  if (f.AtEnd()) return;  // written before this was
+  VisitAttributes(f, table);
+  if (f.AtEnd()) return;  // written before this was
+  for (auto& index : table.indexes) Stopwords(f, index.words);
 }
 
 template <typename F, typename T>

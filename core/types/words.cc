@@ -36,7 +36,10 @@ bool Spells(const Charset& charset, std::string_view text, std::string_view asci
   return at == end;
 }
 
-bool IsStopword(const Charset& charset, const Word& word) {
+bool IsStopword(const WordRules& rules, const Word& word) {
+  if (rules.limits.own_stopwords != nullptr)
+    return std::ranges::binary_search(*rules.limits.own_stopwords, rules.KeyOf(word.text));
+  const Charset& charset = *rules.collation->charset;
   constexpr uint32_t kLongest = 5;
   return word.chars <= kLongest && std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
            return stopword.size() == word.chars && Spells(charset, word.text, stopword);
@@ -44,10 +47,11 @@ bool IsStopword(const Charset& charset, const Word& word) {
 }
 
 /// Anywhere in it.
-bool HasStopword(const Charset& charset, Word word) {
+bool HasStopword(const WordRules& rules, Word word) {
+  const Charset& charset = *rules.collation->charset;
   for (; word.chars > 0; --word.chars) {
     for (uint32_t chars = 1; chars <= word.chars; ++chars) {
-      if (IsStopword(charset, {word.text.substr(0, PrefixBytes(charset, word.text, chars)), chars}))
+      if (IsStopword(rules, {word.text.substr(0, PrefixBytes(charset, word.text, chars)), chars}))
         return true;
     }
     word.text.remove_prefix(PrefixBytes(charset, word.text, 1));
@@ -88,8 +92,7 @@ bool WordReader::NextGram(Word* word) {
 bool WordRules::Indexed(const Word& word) const {
   if (word.chars < limits.chars_min || word.chars > limits.chars_max) return false;
   if (!limits.stopwords) return true;
-  const Charset& charset = *collation->charset;
-  return !(limits.ngrams ? HasStopword(charset, word) : IsStopword(charset, word));
+  return !(limits.ngrams ? HasStopword(*this, word) : IsStopword(*this, word));
 }
 
 std::string WordRules::KeyOf(std::string_view text) const {

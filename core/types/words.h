@@ -5,8 +5,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/types/collation.h"
 
@@ -23,6 +25,8 @@ struct WordLimits {
   uint32_t chars_max = 84;
   bool stopwords = true;
   bool ngrams = false;  // of chars_min characters, which is chars_max
+  /// The keys (WordRules::KeyOf) of the stopwords, in order; null: InnoDB's default ones.
+  std::shared_ptr<const std::vector<std::string>> own_stopwords = nullptr;
 };
 
 struct WordRules {

@@ -157,6 +157,9 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
       syntax.type, {syntax.name, table_collation, strict ? nullptr : &session.diagnostics()});
   column.comment = FittingComment(session, syntax.comment, CommentOf::kColumn, syntax.name);
   column.invisible = syntax.invisible;
+  column.column_format = KeptChoice(syntax.column_format);
+  column.storage = KeptChoice(syntax.storage);
+  column.secondary_engine_attribute = KeptAttribute(syntax.secondary_engine_attribute);
   column.collation_written = !syntax.type.charset.empty() || !syntax.type.collation.empty();
   if (syntax.has_srid) SetColumnSrid(session, syntax.srid, &column);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
@@ -246,6 +249,12 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       table_.merge.insert = SameName(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
                             : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast
                                                             : catalog::MergeInsert::kRefused;
+      return;
+    case Kind::kStorage:
+      table_.storage = KeptChoice(option.text);
+      return;
+    case Kind::kSecondaryEngineAttribute:
+      table_.secondary_engine_attribute = KeptAttribute(option.text);
       return;
     case Kind::kEngineAttribute:
       throw MakeError(ErrorCode::kEngineAttributeNotSupported);

@@ -69,6 +69,7 @@ void KeepDefault(SessionContext& session, const ResultColumn& result,
       table == nullptr ? nullptr : table->FindColumn(result.original_name);
   if (original == nullptr) return;
   column->comment = original->comment;
+  column->secondary_engine_attribute = original->secondary_engine_attribute;
   column->collation_written = column->collation_written || original->collation_written;
   if (original->generated || original->type.id != column->type.id) return;
   if (types::IsLargeObject(column->type)) return;

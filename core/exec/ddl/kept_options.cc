@@ -1,9 +1,14 @@
 #include "core/exec/ddl/kept_options.h"
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <sstream>
+
+#include "core/types/error_codes.h"
+#include "core/types/json_print.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 namespace {
@@ -53,6 +58,22 @@ void KeepOption(const sql::TableOption& option, std::string* kept) {
     options += text;
   }
   *kept = std::move(options);
+}
+
+std::string KeptAttribute(std::string_view written) {
+  if (written.empty()) return {};
+  types::Json json;
+  std::string error;
+  size_t at = 0;
+  if (!types::ParseJson(written, &json, &error, &at))
+    throw MakeError(ErrorCode::kInvalidJsonAttribute, error, at, written.substr(at));
+  return types::PrintJson(json);
+}
+
+std::string KeptChoice(std::string_view written) {
+  std::string word = absl::AsciiStrToUpper(std::string(written));
+  if (word == "DEFAULT") word.clear();
+  return word;
 }
 
 }  // namespace sixfold::exec

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "core/sql/ast_ddl.h"
 
@@ -11,5 +12,10 @@ namespace sixfold::exec {
 /// `kept` has them as SHOW CREATE TABLE does: NAME=number, in its order, between spaces. DEFAULT,
 /// and zero where that is the same, takes an option away. Others than these are left alone.
 void KeepOption(const sql::TableOption& option, std::string* kept);
+
+/// ENGINE_ATTRIBUTE or SECONDARY_ENGINE_ATTRIBUTE as it is shown: JSON, or empty. Throws 3980.
+std::string KeptAttribute(std::string_view written);
+/// The word behind COLUMN_FORMAT or STORAGE, in capitals; empty for DEFAULT.
+std::string KeptChoice(std::string_view written);
 
 }  // namespace sixfold::exec

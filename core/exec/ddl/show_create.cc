@@ -69,6 +69,13 @@ class TableText {
 
   void Text(std::string_view text) { out_ += types::QuotedText(text); }
 
+  /// `between`: the name and the value.
+  void SecondaryAttribute(std::string_view json, char between) {
+    if (json.empty()) return;
+    out_ += fmt::format(" /*!80021 SECONDARY_ENGINE_ATTRIBUTE{}{} */", between,
+                        types::QuotedText(json));
+  }
+
   void Charset(const ColumnDef& column) {
     const types::Collation* collation = column.type.collation;
     const TypeId id = column.type.id;
@@ -125,6 +132,9 @@ class TableText {
       if (const auto srid = geometry::SridOf(column.type))
         out_ += fmt::format(" /*!80003 SRID {} */", *srid);
     }
+    if (!column.storage.empty()) out_ += fmt::format(" /*!50606 STORAGE {} */", column.storage);
+    if (!column.column_format.empty())
+      out_ += fmt::format(" /*!50606 COLUMN_FORMAT {} */", column.column_format);
     Default(column);
     if (column.auto_increment) out_ += " AUTO_INCREMENT";
     if (column.invisible) out_ += " /*!80023 INVISIBLE */";
@@ -132,6 +142,7 @@ class TableText {
       out_ += " COMMENT ";
       Text(column.comment);
     }
+    SecondaryAttribute(column.secondary_engine_attribute, ' ');
   }
 
   void Index(const IndexDef& index) {
@@ -181,6 +192,7 @@ class TableText {
       Text(index.comment);
     }
     if (!index.visible) out_ += " /*!80000 INVISIBLE */";
+    SecondaryAttribute(index.secondary_engine_attribute, ' ');
   }
 
   void Action(const char* event, ReferentialAction action) {
@@ -233,12 +245,19 @@ class TableText {
     if (!check.enforced) out_ += " /*!80016 NOT ENFORCED */";
   }
 
-  void Options() {
+  void Placement() {
+    if (table_.tablespace.empty() && table_.storage.empty()) return;
+    out_ += " /*!50100";
     if (!table_.tablespace.empty()) {
-      out_ += " /*!50100 TABLESPACE ";
+      out_ += " TABLESPACE ";
       Name(table_.tablespace);
-      out_ += " */";
     }
+    if (!table_.storage.empty()) out_ += " STORAGE " + table_.storage;
+    out_ += " */";
+  }
+
+  void Options() {
+    Placement();
     out_ += fmt::format(" ENGINE={}", table_.engine);
     if (next_auto_increment_ > 1) out_ += fmt::format(" AUTO_INCREMENT={}", next_auto_increment_);
     const types::Collation& collation = *table_.collation;
@@ -257,6 +276,7 @@ class TableText {
       out_ += " COMMENT=";
       Text(table_.comment);
     }
+    SecondaryAttribute(table_.secondary_engine_attribute, '=');
     if (table_.merge.active) Merge();
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/ddl/fulltext_keys.h"
+#include "core/exec/ddl/kept_options.h"
 #include "core/exec/ddl/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
@@ -251,6 +252,7 @@ void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
   CheckNameLength(key.index.name);
   key.index.visible = !syntax.invisible;
   key.index.comment = FittingComment(session_, syntax.comment, CommentOf::kIndex, key.index.name);
+  key.index.secondary_engine_attribute = KeptAttribute(syntax.secondary_engine_attribute);
   if (key.index.is_fulltext()) key.index.words = WordLimitsOf(session_, syntax.parser);
   key.index.btree_written = syntax.algorithm == sql::KeyAlgorithm::kBtree && key.index.stored() &&
                             !key.index.is_spatial();

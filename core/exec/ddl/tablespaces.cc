@@ -3,6 +3,7 @@
 
 #include "core/catalog/storage_engines.h"
 #include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/kept_options.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast_tablespace.h"
 #include "core/txn/catalog_view.h"
@@ -10,7 +11,6 @@
 #include "core/txn/transaction.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
-#include "core/types/json_print.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {
@@ -118,15 +118,8 @@ void ApplyOptions(const sql::TablespaceOptions& options, TablespaceDef* tablespa
       throw MakeError(ErrorCode::kInvalidEncryptionOption);
     throw MakeError(ErrorCode::kCannotFindKeyInKeyring);
   }
-  if (options.engine_attribute) {
-    types::Json json;
-    std::string error;
-    size_t at = 0;
-    if (!types::ParseJson(*options.engine_attribute, &json, &error, &at))
-      throw MakeError(ErrorCode::kInvalidJsonAttribute, error, at,
-                      options.engine_attribute->substr(at));
-    tablespace->engine_attribute = types::PrintJson(json);
-  }
+  if (options.engine_attribute)
+    tablespace->engine_attribute = KeptAttribute(*options.engine_attribute);
 }
 
 std::vector<catalog::TablePtr> TablesIn(txn::CatalogView& catalog, std::string_view tablespace) {

@@ -54,7 +54,8 @@ constexpr Column kTablesExtensions[] = {Name("TABLE_CATALOG"),
 void FillTablesExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
                [&row](const TableDef& table, bool) {
-                 row.Text("def").Text(table.schema).Text(table.name).Nulls(2).Send();
+                 row.Text("def").Text(table.schema).Text(table.name);
+                 row.Nulls(1).TextOrNull(table.secondary_engine_attribute).Send();
                });
 }
 
@@ -70,7 +71,7 @@ void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualR
                [&row](const TableDef& table, bool) {
                  for (const auto& column : table.columns) {
                    row.Text("def").Text(table.schema).Text(table.name).Text(column.name);
-                   row.Nulls(2).Send();
+                   row.Nulls(1).TextOrNull(column.secondary_engine_attribute).Send();
                  }
                });
 }
@@ -86,10 +87,10 @@ void FillConstraintsExtensions(Session& session, const VirtualHints& hints, Virt
   ForEachTable(session, hints.Get("CONSTRAINT_SCHEMA"), hints.Get("TABLE_NAME"),
                [&row](const TableDef& table, bool is_virtual) {
                  for (const auto& index : table.indexes) {
-                   if (is_virtual || !index.unique()) continue;
+                   if (is_virtual) continue;
                    if (table.implicit_row_id && &index == &table.indexes[0]) continue;
                    row.Text("def").Text(table.schema).Text(index.name).Text(table.name);
-                   row.Nulls(2).Send();
+                   row.Nulls(1).TextOrNull(index.secondary_engine_attribute).Send();
                  }
                });
 }
