@@ -1,6 +1,7 @@
 // SET: system variables in all scopes, user variables, NAMES and CHARACTER SET.
 #include <algorithm>
 
+#include "core/exec/ddl/stopword_tables.h"
 #include "core/server/accounts.h"
 #include "core/server/constant_expression.h"
 #include "core/server/deprecation_warnings.h"
@@ -15,6 +16,7 @@
 #include "core/server/variable_checks.h"
 #include "core/server/variable_ids.h"
 #include "core/server/xa_branch.h"
+#include "core/txn/transaction_manager.h"
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -109,16 +111,25 @@ VariableValue FromNumber(Session& session, const VariableDef& def, const Constan
   return Fitted(session, def, given, clamped, value);
 }
 
+/// By the newest definitions: SET runs in no transaction.
+bool IsStopwordTable(Session& session, std::string_view name) {
+  const auto find = [&session](std::string_view schema, std::string_view table) {
+    return session.server().instance().transactions()->catalog().Table(schema, table).definition;
+  };
+  return exec::FindStopwordTable(name, find) != nullptr;
+}
+
 }  // namespace
 
 VariableValue ConvertVariable(Session& session, VariableIndex index, const ConstantValue& given,
                               bool global) {
   const VariableDef& def = AllVariables()[index];
+  const bool names_stopwords = def.name.ends_with("_stopword_table");
   if (given.is_null()) {
     const bool numeric = def.type == VariableType::kInt || def.type == VariableType::kUint ||
                          def.type == VariableType::kDouble;
     if (numeric) throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
-    if (index != vars::CharacterSetResults()) ThrowWrongValue(def, given);
+    if (index != vars::CharacterSetResults() && !names_stopwords) ThrowWrongValue(def, given);
     VariableValue value;
     value.null = true;
     return value;
@@ -132,6 +143,7 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
     session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSyntax, value.text, "sr_RS");
     value.text = "sr_RS";
   }
+  if (names_stopwords && !IsStopwordTable(session, value.text)) ThrowWrongValue(def, given);
   CheckVariable(index, &value);
   WarnOfValue(session, def, given, value);
   return value;

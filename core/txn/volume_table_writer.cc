@@ -5,6 +5,7 @@
 #include "core/base/arena.h"
 #include "core/base/check.h"
 #include "core/txn/change_log.h"
+#include "core/txn/document_ids.h"
 #include "core/txn/external_values.h"
 #include "core/txn/foreign_keys.h"
 #include "core/txn/freshness.h"
@@ -29,7 +30,8 @@ VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::Ta
       store_(transaction, *table_),
       cause_(cause),
       row_locks_(!table_->temporary && !transaction.HasForItself(*table_)),
-      change_log_(row_locks_ ? transaction.manager().change_logs().Find(table_->id) : nullptr) {
+      change_log_(row_locks_ ? transaction.manager().change_logs().Find(table_->id) : nullptr),
+      document_ids_(DocumentIds::Of(transaction, *table_)) {
   for (const catalog::ColumnDef& column : table_->columns) {
     may_be_external_ |= CanBeExternal(column.type);
     has_arrays_ |= column.elements.has_value();
@@ -350,6 +352,7 @@ WriteResult VolumeTableWriter::InsertAs(std::span<const types::Value> row, uint6
     if (index.stored()) LockEntries(index, row);
   }
   if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {}, cause_);
+  if (document_ids_ != nullptr) document_ids_->Take(row, {});
 
   AlignSnapshotEntries(transaction_, table_, key_);
   NoteInLog(key_);
@@ -384,6 +387,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     if (!index.stored() || (!moved && SameParts(index, old_row, new_row))) continue;
     LockEntries(index, new_row);
   }
+  if (document_ids_ != nullptr) document_ids_->Take(new_row, old_row);
   if (foreign_keys_ != nullptr && foreign_key_checks_) {
     foreign_keys_->CheckParents(new_row, old_row, cause_);
     foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, old_row, new_row}, arena);

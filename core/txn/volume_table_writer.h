@@ -15,6 +15,7 @@
 namespace sixfold::txn {
 
 class ChangeLog;
+class DocumentIds;
 class ForeignKeys;
 class VolumeTransaction;
 struct CascadeStep;
@@ -93,6 +94,7 @@ class VolumeTableWriter final : public TableWriter {
   bool has_arrays_ = false;                      // it has multi-valued keys
   const bool row_locks_;                         // not where the whole table is this transaction's
   const std::shared_ptr<ChangeLog> change_log_;  // null: nobody changes the table's definition
+  const std::unique_ptr<DocumentIds> document_ids_;  // null: it has none
   std::unique_ptr<ForeignKeys> foreign_keys_;
   std::string key_, old_key_, unique_key_, found_key_, value_;
 };

@@ -9,6 +9,7 @@
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
 #include "core/exec/ddl/row_converter.h"
+#include "core/exec/ddl/stopword_tables.h"
 #include "core/exec/ddl/table_changes.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/plan/session_context.h"
@@ -89,6 +90,7 @@ uint64_t AlterWork::Replace(const TableDef& next) {
   // The copy lives under a name no statement can reach until the old table is gone.
   TableDef copy = next;
   ResetIds(&copy);
+  ReadStopwords(session_, &copy);
   copy.name = fmt::format("#sql-{}", session_.connection_id().value());
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
   copy.foreign_keys = plan_.checked_keys;

@@ -1,7 +1,9 @@
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/fulltext_keys.h"
 #include "core/exec/ddl/like_system_table.h"
+#include "core/exec/ddl/stopword_tables.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/exec/ddl/tablespaces.h"
 #include "core/plan/session_context.h"
@@ -54,6 +56,8 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
   table.initial_auto_increment = 1;
   for (catalog::ColumnDef& column : table.columns) column.instant_default.reset();
   CheckTablespace(session, table);
+  CheckFulltextTable(table);
+  ReadStopwords(session, &table);
   return table;
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/exec/ddl/fulltext_keys.h"
+#include "core/exec/ddl/stopword_tables.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/exec/ddl/tablespaces.h"
 #include "core/plan/session_context.h"
@@ -401,8 +402,9 @@ TableDef TableDraft::Finish() {
   }
   partitions_.Resolve(session_, &table);
   CheckTablespace(session_, table);
-  CheckDocumentIds(table);
+  CheckFulltextTable(table);
   SettleFulltextKeys(&table);
+  ReadStopwords(session_, &table);
   return table;
 }
 

@@ -36,11 +36,12 @@ types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser)
   return {number("ngram_token_size"), number("ngram_token_size"), stopwords, /*ngrams=*/true};
 }
 
-void CheckDocumentIds(const catalog::TableDef& table) {
+void CheckFulltextTable(const catalog::TableDef& table) {
   constexpr std::string_view kColumn = "FTS_DOC_ID", kIndex = "FTS_DOC_ID_INDEX";
   if (table.engine != "InnoDB") return;
   const bool searched = std::any_of(table.indexes.begin(), table.indexes.end(),
                                     [](const auto& index) { return index.is_fulltext(); });
+  if (searched && table.temporary) throw MakeError(ErrorCode::kInnodbNoFtTempTable);
   for (const catalog::ColumnDef& column : table.columns) {
     if (!types::EqualsIgnoreAsciiCase(column.name, kColumn)) continue;
     const types::DataType& type = column.type;

@@ -20,8 +20,9 @@ void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDe
 types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser);
 
 /// InnoDB numbers the documents in a column FTS_DOC_ID with a key of its own. Throws 1797 and 1798
-/// for tables with a FULLTEXT key that have something else under these names.
-void CheckDocumentIds(const catalog::TableDef& table);
+/// for tables with a FULLTEXT key that have something else under these names, 1796 for
+/// temporary ones.
+void CheckFulltextTable(const catalog::TableDef& table);
 
 /// Whether they hold entries, of keys without an id: their entries are still to be written.
 void SettleFulltextKeys(catalog::TableDef* table);

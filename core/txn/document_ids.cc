@@ -1,0 +1,58 @@
+#include "core/txn/document_ids.h"
+
+#include <algorithm>
+
+#include "core/txn/catalog_store.h"
+#include "core/txn/row_values.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr uint64_t kDocumentIdStepMax = 65'535;
+
+}  // namespace
+
+std::unique_ptr<DocumentIds> DocumentIds::Of(VolumeTransaction& transaction,
+                                             const catalog::TableDef& table) {
+  if (std::ranges::none_of(table.indexes, &catalog::IndexDef::is_fulltext)) return nullptr;
+  const int column = table.ColumnOrdinal("FTS_DOC_ID");
+  if (column < 0 || table.engine != "InnoDB" || table.temporary) return nullptr;
+  return std::make_unique<DocumentIds>(transaction, table, column);
+}
+
+DocumentIds::DocumentIds(VolumeTransaction& transaction, const catalog::TableDef& table,
+                         uint32_t column)
+    : transaction_(transaction),
+      table_(table),
+      column_(column),
+      copies_(transaction.HasForItself(table)) {}
+
+bool DocumentIds::ChangesText(std::span<const types::Value> row,
+                              std::span<const types::Value> old_row) const {
+  return std::ranges::any_of(table_.indexes, [&](const catalog::IndexDef& index) {
+    return index.is_fulltext() && std::ranges::any_of(index.parts, [&](const auto& part) {
+             return !IdenticalValues(row[part.column], old_row[part.column]);
+           });
+  });
+}
+
+void DocumentIds::Take(std::span<const types::Value> row, std::span<const types::Value> old_row) {
+  const uint64_t id = row[column_].uint_value();
+  if (!old_row.empty() && id == old_row[column_].uint_value()) {
+    if (ChangesText(row, old_row)) throw MakeError(ErrorCode::kInvalidFtsDocId);
+    return;
+  }
+  if (!copies_) {
+    const uint64_t highest = CatalogReader(transaction_.NewestView(), nullptr)
+                                 .Sequence(SequenceKind::kDocumentId, table_.id.value());
+    if (id <= highest || (old_row.empty() && id - highest > kDocumentIdStepMax))
+      throw MakeError(ErrorCode::kInvalidFtsDocId);
+  }
+  transaction_.changes().Max(SequenceKey(SequenceKind::kDocumentId, table_.id.value()),
+                             EncodeSequence(id), transaction_.statement());
+}
+
+}  // namespace sixfold::txn
