@@ -118,6 +118,7 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
     const DdlName source = ResolveDdlName(session, tree.like);
     if (source.schema == name.schema && source.table == name.table)
       throw MakeError(ErrorCode::kNonuniqTable, name.table);
+    RequireTablePrivilege(session, "SELECT", source);
     AskForSource(transaction, source);
   }
   // Who creates tables only where they are missing waits for no one who uses them.
