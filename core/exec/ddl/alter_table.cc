@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
+#include "core/catalog/histogram.h"
 #include "core/exec/ddl/alter_items.h"
 #include "core/exec/ddl/alter_way.h"
 #include "core/exec/ddl/check_names.h"
@@ -53,6 +54,7 @@ class AlterWork {
   uint64_t Replace(const TableDef& next);
   /// How many rows the new table got.
   uint64_t Fill(const TablePtr& made);
+  void KeepHistograms(const TableDef& made);
   void Redefine(TableDef next);
 
   SessionContext& session_;
@@ -85,6 +87,19 @@ uint64_t AlterWork::Fill(const TablePtr& made) {
   return copied;
 }
 
+/// Of the columns whose values stay what they were.
+void AlterWork::KeepHistograms(const TableDef& made) {
+  txn::Transaction& transaction = session_.transaction();
+  for (const ColumnDef& column : made.columns) {
+    const ColumnDef* old = ColumnWithStorage(*table_, column.storage_id);
+    if (old == nullptr || !SameStoredValues(old->type, column.type) ||
+        old->generated != column.generated)
+      continue;
+    if (const auto histogram = transaction.catalog().Histogram(*table_, *old))
+      transaction.catalog_writer().PutHistogram(made, column, catalog::EncodeHistogram(*histogram));
+  }
+}
+
 uint64_t AlterWork::Replace(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   // The copy lives under a name no statement can reach until the old table is gone.
@@ -97,6 +112,7 @@ uint64_t AlterWork::Replace(const TableDef& next) {
   const TablePtr made = writer.CreateTable(std::move(copy));
   const uint64_t copied = Fill(made);
   const uint64_t next_value = writer.PeekAutoIncrement(*table_);  // others may have taken some
+  KeepHistograms(*made);
   writer.DropTable(*table_);
   TableDef named = *made;
   named.name = next.name;

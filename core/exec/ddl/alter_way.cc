@@ -84,6 +84,8 @@ class WayChoice {
 
  private:
   bool RewritesBesidesVirtual() const {
+    // A copy would bring along the rows of partitions that the statement drops or empties.
+    if (change_.algorithm == DdlAlgorithm::kCopy && !from_.partitioning.active()) return true;
     if (change_.force || change_.partitions.rebuild || from_.merge.active != to_.merge.active ||
         !SameClusteredIndex(from_, to_) || HasNewChecks(from_, to_))
       return true;
