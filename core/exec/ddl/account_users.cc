@@ -21,7 +21,7 @@ constexpr int64_t kMostLifetimeDays = 65'535;
 constexpr size_t kMostUserCharacters = 32;
 constexpr size_t kMostHostBytes = 255;
 
-void CheckNameLength(const sql::AccountName& name) {
+void CheckAccountNameLength(const sql::AccountName& name) {
   const auto characters =
       std::count_if(name.user.begin(), name.user.end(), [](char c) { return (c & 0xC0) != 0x80; });
   if (static_cast<size_t>(characters) > kMostUserCharacters) {
@@ -167,7 +167,7 @@ void AccountWork::CreateUsers(const sql::CreateUserStatement& tree) {
   CheckDefinerUses(session_, "CREATE USER", names);
   FailedAccounts failed;
   for (const sql::UserSpecification& user : tree.users) {
-    CheckNameLength(user.account);
+    CheckAccountNameLength(user.account);
     if (Find(user.account) != nullptr) {
       failed.Add(user.account.user, user.account.host);
       continue;
@@ -237,7 +237,7 @@ void AccountWork::RenameUsers(const sql::RenameUserStatement& tree) {
   CheckDefinerUses(session_, "RENAME USER", names);
   FailedAccounts failed;
   for (const sql::RenameUserItem& item : tree.items) {
-    CheckNameLength(item.to);
+    CheckAccountNameLength(item.to);
     const Account* found = Find(item.from);
     if (found == nullptr || Find(item.to) != nullptr) {
       const sql::AccountName from = Named(item.from);
