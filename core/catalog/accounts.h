@@ -210,10 +210,10 @@ class AccountSet {
   std::vector<Account> accounts_;  // in matching order
 };
 
-/// The lines of SHOW GRANTS.
-std::vector<std::string> ShowGrants(const Account& account);
+/// The lines of SHOW GRANTS. `quote` stands around names.
+std::vector<std::string> ShowGrants(const Account& account, char quote = '`');
 /// `hex`: the authentication string as a hexadecimal literal.
-std::string ShowCreateUser(const Account& account, bool hex);
+std::string ShowCreateUser(const Account& account, bool hex, char quote);
 
 using AccountSetPtr = std::shared_ptr<const AccountSet>;
 

@@ -8,13 +8,17 @@
 namespace sixfold::catalog {
 namespace {
 
-std::string Backquoted(std::string_view name) {
-  std::string quoted = "`";
+std::string QuotedName(std::string_view name, char quote) {
+  std::string quoted(1, quote);
   for (const char c : name) {
-    if (c == '`') quoted += c;
+    if (c == quote) quoted += c;
     quoted += c;
   }
-  return quoted + '`';
+  return quoted + quote;
+}
+
+std::string QuotedAccount(const AccountName& account, char quote) {
+  return QuotedName(account.first, quote) + "@" + QuotedName(account.second, quote);
 }
 
 std::string QuotedText(std::string_view text) {
@@ -44,16 +48,16 @@ std::string PrivilegeList(PrivilegeSet set, PrivilegeSet all) {
   return text;
 }
 
-std::string ColumnList(const TableGrant& grant, Privilege privilege) {
+std::string ColumnList(const TableGrant& grant, Privilege privilege, char quote) {
   std::string columns;
   for (const auto& [column, set] : grant.columns) {
-    if (set.Has(privilege)) AddTo(&columns, Backquoted(column));
+    if (set.Has(privilege)) AddTo(&columns, QuotedName(column, quote));
   }
   return columns;
 }
 
 /// A privilege on the whole table covers that on columns.
-std::string TablePrivilegeList(const TableGrant& grant) {
+std::string TablePrivilegeList(const TableGrant& grant, char quote) {
   std::string whole = PrivilegeList(grant.privileges, kTablePrivileges);
   if (grant.columns.empty() || whole == "ALL PRIVILEGES") return whole;
   std::string text;
@@ -62,7 +66,7 @@ std::string TablePrivilegeList(const TableGrant& grant) {
     if (privilege == Privilege::kGrantOption) continue;
     if (grant.privileges.Has(privilege)) {
       AddTo(&text, PrivilegeName(privilege));
-    } else if (const std::string columns = ColumnList(grant, privilege); !columns.empty()) {
+    } else if (const std::string columns = ColumnList(grant, privilege, quote); !columns.empty()) {
       AddTo(&text, fmt::format("{} ({})", PrivilegeName(privilege), columns));
     }
   }
@@ -85,23 +89,24 @@ void AddDynamic(const Account& account, const std::string& to, std::vector<std::
   }
 }
 
-void AddRoles(const Account& account, const std::string& to, std::vector<std::string>* lines) {
+void AddRoles(const Account& account, const std::string& to, char quote,
+              std::vector<std::string>* lines) {
   for (const bool admin : {true, false}) {
     std::string names;
     for (const auto& [role, with_admin] : account.roles) {
-      if (with_admin == admin)
-        AddTo(&names, Backquoted(role.first) + "@" + Backquoted(role.second), ",");
+      if (with_admin == admin) AddTo(&names, QuotedAccount(role, quote), ",");
     }
     if (names.empty()) continue;
     lines->push_back(fmt::format("GRANT {}{}{}", names, to, admin ? " WITH ADMIN OPTION" : ""));
   }
 }
 
+/// MySQL has backticks here in every mode.
 std::string DefaultRoles(const Account& account) {
   if (account.all_roles_default) return " DEFAULT ROLE ALL";
   std::string names;
   for (const AccountName& role : account.default_roles)
-    AddTo(&names, Backquoted(role.first) + "@" + Backquoted(role.second), ",");
+    AddTo(&names, QuotedAccount(role, '`'), ",");
   return names.empty() ? names : " DEFAULT ROLE " + names;
 }
 
@@ -158,11 +163,12 @@ std::string Policy(const PasswordPolicy& policy) {
 
 }  // namespace
 
-std::string Account::Quoted() const { return Backquoted(user) + "@" + Backquoted(host); }
+std::string Account::Quoted() const { return QuotedAccount({user, host}, '`'); }
 
-std::vector<std::string> ShowGrants(const Account& account) {
+std::vector<std::string> ShowGrants(const Account& account, char quote) {
+  const std::string who = QuotedAccount({account.user, account.host}, quote);
   std::vector<std::string> lines;
-  const std::string to = " TO " + account.Quoted();
+  const std::string to = " TO " + who;
   // Unlike the other levels, MySQL spells out what ALL means globally.
   lines.push_back(fmt::format("GRANT {} ON *.*{}{}",
                               PrivilegeList(account.global, PrivilegeSet(UINT64_MAX)), to,
@@ -170,29 +176,29 @@ std::vector<std::string> ShowGrants(const Account& account) {
   AddDynamic(account, to, &lines);
   for (const auto& [schema, set] : account.restrictions) {
     lines.push_back(fmt::format("REVOKE {} ON {}.* FROM {}",
-                                PrivilegeList(set, PrivilegeSet(UINT64_MAX)), Backquoted(schema),
-                                account.Quoted()));
+                                PrivilegeList(set, PrivilegeSet(UINT64_MAX)),
+                                QuotedName(schema, quote), who));
   }
   for (const auto& [pattern, set] : account.databases) {
     lines.push_back(fmt::format("GRANT {} ON {}.*{}{}", PrivilegeList(set, kDatabasePrivileges),
-                                Backquoted(pattern), to, Option(set)));
+                                QuotedName(pattern, quote), to, Option(set)));
   }
   for (const auto& [name, grant] : account.tables) {
-    lines.push_back(fmt::format("GRANT {} ON {}.{}{}{}", TablePrivilegeList(grant),
-                                Backquoted(name.first), Backquoted(name.second), to,
+    lines.push_back(fmt::format("GRANT {} ON {}.{}{}{}", TablePrivilegeList(grant, quote),
+                                QuotedName(name.first, quote), QuotedName(name.second, quote), to,
                                 Option(grant.privileges)));
   }
   for (const auto& [routine, set] : account.routines) {
-    lines.push_back(
-        fmt::format("GRANT {} ON {} {}.{}{}{}", PrivilegeList(set, PrivilegeSet(UINT64_MAX)),
-                    routine.is_function ? "FUNCTION" : "PROCEDURE", Backquoted(routine.schema),
-                    Backquoted(routine.name), to, Option(set)));
+    lines.push_back(fmt::format(
+        "GRANT {} ON {} {}.{}{}{}", PrivilegeList(set, PrivilegeSet(UINT64_MAX)),
+        routine.is_function ? "FUNCTION" : "PROCEDURE", QuotedName(routine.schema, quote),
+        QuotedName(routine.name, quote), to, Option(set)));
   }
-  AddRoles(account, to, &lines);
+  AddRoles(account, to, quote, &lines);
   return lines;
 }
 
-std::string ShowCreateUser(const Account& account, bool hex) {
+std::string ShowCreateUser(const Account& account, bool hex, char quote) {
   std::string password;
   if (!account.authentication_string.empty()) {
     password = " AS " + (hex ? "0x" + ToUpperHex(account.authentication_string)
@@ -200,9 +206,9 @@ std::string ShowCreateUser(const Account& account, bool hex) {
   }
   std::string text = fmt::format(
       "CREATE USER {} IDENTIFIED WITH '{}'{}{} REQUIRE {}{} PASSWORD EXPIRE{} ACCOUNT {}{}",
-      account.Quoted(), account.plugin, password, DefaultRoles(account), Requirement(account),
-      Limits(account.limits), Expiry(account), account.locked ? "LOCK" : "UNLOCK",
-      Policy(account.policy));
+      QuotedAccount({account.user, account.host}, quote), account.plugin, password,
+      DefaultRoles(account), Requirement(account), Limits(account.limits), Expiry(account),
+      account.locked ? "LOCK" : "UNLOCK", Policy(account.policy));
   if (!account.attribute.empty()) text += " ATTRIBUTE " + QuotedText(account.attribute);
   return text;
 }

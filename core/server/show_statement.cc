@@ -21,6 +21,7 @@
 #include "core/server/variable_ids.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/server/with_catalog.h"
+#include "core/sql/parser.h"
 #include "core/sql/printer.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
@@ -45,6 +46,11 @@ std::string QuotedText(std::string_view text) { return "_utf8mb4 x'" + ToHex(tex
 
 exec::ShowStyle StyleOf(Session& session) {
   return {session.sql_mode(), session.UnsignedVariable("sql_quote_show_create") != 0};
+}
+
+/// What stands around the names of accounts and what they have privileges on.
+char QuoteOf(const Session& session) {
+  return (session.sql_mode() & sql::kModeAnsiQuotes) != 0 ? '"' : '`';
 }
 
 /// SHOW as a query: `body` gives the columns; LIKE compares its first column, WHERE may name any.
@@ -398,7 +404,8 @@ exec::StatementResult ShowGrants(StatementContext& context, const ShowStatement&
   if (!show.has_account || show.account.is_current) roles = own.active_roles;
   const std::string header = "Grants for " + PlainAccount(account);
   ResultRows rows(context.sink, {{header, 1024}});
-  for (const std::string& line : catalog::ShowGrants(own.set->WithRoles(account, roles))) {
+  for (const std::string& line :
+       catalog::ShowGrants(own.set->WithRoles(account, roles), QuoteOf(context.session))) {
     rows.Add({line});
   }
   return rows.Finish();
@@ -516,7 +523,8 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
       const std::string header = "CREATE USER for " + PlainAccount(account);
       ResultRows rows(context.sink, {{header, 256}});
       rows.Add({catalog::ShowCreateUser(
-          account, context.session.UnsignedVariable("print_identified_with_as_hex") != 0)});
+          account, context.session.UnsignedVariable("print_identified_with_as_hex") != 0,
+          QuoteOf(context.session))});
       return rows.Finish();
     }
     case ShowKind::kPrivileges:
