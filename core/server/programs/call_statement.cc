@@ -69,8 +69,12 @@ void CheckCall(StatementContext& context, const sql::CallStatement& call, const 
   }
   for (uint32_t i = 0; i < program.parameter_count; ++i) {
     if (program.variables[i].mode == sql::ParameterMode::kIn) continue;
-    if (!IsVariable(*call.arguments[i], context.runner.programs().running()))
+    const ProgramRun* caller = context.runner.programs().running();
+    if (!IsVariable(*call.arguments[i], caller))
       throw MakeError(ErrorCode::kSpNotVarArg, i + 1, name);
+    const auto* local = sql::TryAs<sql::Parameter>(call.arguments[i]);
+    if (caller != nullptr && local != nullptr && !local->variable.empty())
+      caller->RequireSettable(local->ordinal);
   }
   if (context.runner.in_function()) sql::RequireAllowedInFunction(program, "function");
   const bool takes_rows =

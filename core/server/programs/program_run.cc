@@ -91,6 +91,13 @@ bool ProgramRun::CanSet(uint32_t slot) const {
          (kind != sql::VariableKind::kNewColumn || !row_is_fixed_);
 }
 
+void ProgramRun::RequireSettable(uint32_t slot) const {
+  const sql::ProgramVariable& variable = code_.program->variables[slot];
+  if (variable.kind != sql::VariableKind::kNewColumn) return;
+  CHECK(table_ != nullptr);
+  session_.RequirePrivilege("UPDATE", table_->schema, table_->name, variable.name);
+}
+
 bool ProgramRun::Execute() {
   for (;;) {
     const Instruction& instruction = code_.code[next_];

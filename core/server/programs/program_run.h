@@ -69,6 +69,10 @@ class ProgramRun {
   /// An AFTER trigger: NEW's columns stay as they are.
   void FixRow() { row_is_fixed_ = true; }
   bool CanSet(uint32_t slot) const;
+  /// A trigger: NEW is a row of this table, which outlives the run.
+  void set_table(const catalog::TableDef& table) { table_ = &table; }
+  /// Before a procedure gets the variable to set: for a column of NEW that takes UPDATE (1143).
+  void RequireSettable(uint32_t slot) const;
   /// What messages call a function's result; outlives the run.
   void set_result_name(std::string_view name) { result_name_ = name; }
   size_t conditions_before_return() const { return conditions_before_return_; }
@@ -128,6 +132,7 @@ class ProgramRun {
   size_t conditions_before_return_ = 0;
   std::string_view result_name_;
   bool row_is_fixed_ = false;
+  const catalog::TableDef* table_ = nullptr;
 };
 
 }  // namespace sixfold::server

@@ -78,6 +78,7 @@ void TableTriggers::RunOne(Trigger& trigger, std::span<const types::Value> old_r
   }
   {
     ProgramRun run(runner_, *trigger.activation);
+    run.set_table(table_);
     if (trigger.time == TriggerTime::kAfter) run.FixRow();
     const FunctionScope function_scope(runner_);
     const CallScope scope(runner_, *trigger.activation, run);
