@@ -234,6 +234,8 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
   plan->inner_ = MakePlan(session, *explain.statement, text, types);
   plan->memory.privileges = plan->inner_->memory.privileges;
   plan->memory.used_tables = plan->inner_->memory.used_tables;
+  plan->memory.blocks = plan->inner_->memory.blocks;
+  plan->memory.unresolved_hints = plan->inner_->memory.unresolved_hints;
   plan->memory.parameter_count = plan->inner_->memory.parameter_count;
   plan->memory.volatile_plan = plan->inner_->memory.volatile_plan;
   plan->memory.session_only = plan->inner_->memory.session_only;

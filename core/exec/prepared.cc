@@ -59,6 +59,8 @@ class PreparedPlan final : public PreparedStatement {
     }
     plan_->memory.RequirePrivileges(session);
     RequireFitting(parameters);
+    for (const std::string& text : plan_->memory.unresolved_hints)
+      session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
     if (ChangesRows(tree_)) session.transaction().ReadForChanges();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
                         plan_->memory.state_count);

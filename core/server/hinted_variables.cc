@@ -11,18 +11,15 @@
 #include "core/server/statements.h"
 #include "core/server/variable_ids.h"
 #include "core/sql/ast.h"
-#include "core/sql/lexer.h"
+#include "core/sql/ast_hints.h"
 #include "core/sql/parser.h"
-#include "core/types/charset.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
+#include "core/types/names.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::server {
 namespace {
-
-using sql::Token;
-using sql::TokenType;
 
 constexpr std::string_view kHintable[] = {"auto_increment_increment",
                                           "auto_increment_offset",
@@ -72,128 +69,43 @@ constexpr std::string_view kHintable[] = {"auto_increment_increment",
                                           "use_secondary_engine",
                                           "windowing_use_high_precision"};
 
-/// Hints that say how to find the rows are for MySQL's optimizer; they are read and mean nothing.
-constexpr std::string_view kOtherHints[] = {"bka",
-                                            "bnl",
-                                            "derived_condition_pushdown",
-                                            "group_index",
-                                            "hash_join",
-                                            "index",
-                                            "index_merge",
-                                            "join_fixed_order",
-                                            "join_index",
-                                            "join_order",
-                                            "join_prefix",
-                                            "join_suffix",
-                                            "max_execution_time",
-                                            "merge",
-                                            "mrr",
-                                            "no_bka",
-                                            "no_bnl",
-                                            "no_derived_condition_pushdown",
-                                            "no_group_index",
-                                            "no_hash_join",
-                                            "no_icp",
-                                            "no_index",
-                                            "no_index_merge",
-                                            "no_join_index",
-                                            "no_merge",
-                                            "no_mrr",
-                                            "no_order_index",
-                                            "no_range_optimization",
-                                            "no_semijoin",
-                                            "no_skip_scan",
-                                            "order_index",
-                                            "qb_name",
-                                            "resource_group",
-                                            "semijoin",
-                                            "skip_scan",
-                                            "subquery"};
-
-/// What stands between the marks behind the statement's first word; empty: no hint.
-std::string_view HintsOf(const sql::Statement& tree, std::string_view text) {
-  const auto is_blank = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
-  const auto is_letter = [](char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; };
-  size_t at = std::min<size_t>(tree.span.begin, text.size());
-  while (at < text.size() && is_letter(text[at])) ++at;
-  while (at < text.size() && is_blank(text[at])) ++at;
-  if (text.substr(at, 3) != "/*+") return {};
-  const size_t end = text.find("*/", at);
-  return end == std::string_view::npos ? std::string_view{} : text.substr(at + 3, end - at - 3);
-}
-
-/// 16M in digits; anything else as it is.
-std::string WithoutUnit(std::string_view value) {
-  const size_t digits = std::min(value.find_first_not_of("0123456789"), value.size());
-  if (digits == 0 || digits + 1 != value.size() || digits > 18) return std::string(value);
-  const std::string_view units = "kmg";
-  const size_t unit = units.find(static_cast<char>(value.back() | 0x20));
-  if (unit == std::string_view::npos) return std::string(value);
-  uint64_t number = std::stoull(std::string(value.substr(0, digits)));
-  for (size_t i = 0; i <= unit; ++i) {
-    if (number > UINT64_MAX / 1024) return std::string(value);
-    number *= 1024;
-  }
-  return std::to_string(number);
+void WarnOfResourceGroup(Session& session, std::string_view name) {
+  if (EqualNames(name, "USR_default")) return;
+  session.diagnostics().Add(types::Severity::kWarning, static_cast<ErrorCode>(3651),
+                            fmt::format("Resource Group '{}' does not exist.", name));
 }
 
 }  // namespace
 
 HintedVariables::HintedVariables(StatementRunner& runner, Session& session,
-                                 const sql::Statement& tree, std::string_view text)
+                                 const sql::Statement& tree)
     : session_(session) {
-  const std::string_view hints = HintsOf(tree, text);
-  if (!hints.empty()) Read(runner, hints, text);
-}
-
-HintedVariables::~HintedVariables() {
-  // Two hints of one variable: the first one knows what was before.
-  for (auto at = before_.rbegin(); at != before_.rend(); ++at) {
-    session_.ApplyVariable(at->first, std::move(at->second));
+  const auto* explain = sql::TryAs<sql::ExplainStatement>(&tree);
+  const sql::OptimizerHints* hints = explain != nullptr ? explain->statement->hints : tree.hints;
+  if (hints == nullptr) return;
+  for (const sql::OptimizerHint& hint : hints->all) {
+    if (hint.type->kind == sql::HintKind::kSetVar) {
+      Set(runner, hint.names[0], hint.value);
+    } else if (hint.type->kind == sql::HintKind::kMaxExecutionTime) {
+      std::from_chars(hint.value.data(), hint.value.data() + hint.value.size(), time_limit_ms_);
+    } else if (hint.type->kind == sql::HintKind::kResourceGroup) {
+      WarnOfResourceGroup(session, hint.names[0]);
+    }
   }
 }
 
-/// SET_VAR(name = value) among hints of other kinds.
-void HintedVariables::Read(StatementRunner& runner, std::string_view hints, std::string_view text) {
-  sql::Lexer lexer(hints, session_.sql_mode());
-  for (Token token = lexer.Next(); token.type == TokenType::kIdentifier; token = lexer.Next()) {
-    const bool sets = types::EqualsIgnoreAsciiCase(lexer.TextOf(token), "set_var");
-    const auto is_it = [name = lexer.TextOf(token)](std::string_view other) {
-      return types::EqualsIgnoreAsciiCase(name, other);
-    };
-    if (!sets && std::ranges::none_of(kOtherHints, is_it)) {
-      constexpr size_t kNearBytes = 80;
-      const size_t at = static_cast<size_t>(hints.data() - text.data()) + token.begin;
-      const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<long>(at), '\n');
-      session_.diagnostics().Warn(ErrorCode::kParseError, "Optimizer hint syntax error",
-                                  text.substr(at, kNearBytes), line);
-      return;
-    }
-    if (lexer.Next().type != TokenType::kLeftParen) return;
-    if (!sets) {
-      for (token = lexer.Next(); token.type != TokenType::kRightParen; token = lexer.Next()) {
-        if (token.type == TokenType::kEnd || token.type == TokenType::kInvalid) return;
-        if (!is_it("max_execution_time")) continue;
-        const std::string_view digits = lexer.TextOf(token);
-        std::from_chars(digits.data(), digits.data() + digits.size(), time_limit_ms_);
-      }
-      continue;
-    }
-    const Token name = lexer.Next();
-    const Token equal = lexer.Next();
-    const Token value = lexer.Next();
-    if (name.type != TokenType::kIdentifier || equal.type != TokenType::kEqual ||
-        lexer.Next().type != TokenType::kRightParen) {
-      return;
-    }
-    Set(runner, lexer.TextOf(name), lexer.TextOf(value));
+HintedVariables::~HintedVariables() {
+  // Setting one variable may set another.
+  for (auto at = before_.rbegin(); at != before_.rend(); ++at) {
+    session_.ApplyVariable(at->first, std::move(at->second));
   }
 }
 
 void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::string_view value) {
   const VariableIndex index = FindVariable(name);
   if (index == kNoVariable) {
-    session_.diagnostics().Warn(ErrorCode::kUnknownSystemVariable, name);
+    session_.diagnostics().Warn(ErrorCode::kUnresolvedHintName, fmt::format("'{}'", name),
+                                "SET_VAR");
     return;
   }
   const VariableDef& def = AllVariables()[index];
@@ -203,10 +115,9 @@ void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::s
   }
   try {
     Arena arena;
-    const std::string text = WithoutUnit(value);
-    const sql::Expression* expression = sql::ParseExpression(text, {}, &arena);
+    const sql::Expression* expression = sql::ParseExpression(value, {}, &arena);
     VariableValue wanted = ConvertVariable(
-        session_, index, EvaluateConstant(runner, *expression, text), /*global=*/false);
+        session_, index, EvaluateConstant(runner, *expression, value), /*global=*/false);
     VariableValue before = session_.Variable(index);
     session_.ApplyVariable(index, std::move(wanted));
     before_.emplace_back(index, std::move(before));

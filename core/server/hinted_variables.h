@@ -1,9 +1,8 @@
-// SET_VAR hints: SELECT /*+ SET_VAR(sort_buffer_size = 16M) */ …
+// The hints that are about a whole statement: SELECT /*+ SET_VAR(sort_buffer_size = 16M) */ …
 //
-// A hint stands behind the statement's first word and holds for this execution alone: the object
-// sets the session's variables and gives them their values back. A hint that names an unknown
-// variable, one that hints cannot set, or a value it cannot have is a warning, and so is a hint of
-// an unknown name; the statement runs.
+// They hold for this execution alone: the object sets the session's variables and gives them their
+// values back. A hint that names an unknown variable, one that hints cannot set, a value it cannot
+// have, or a resource group other than the default is a warning; the statement runs.
 #pragma once
 
 #include <cstdint>
@@ -24,9 +23,7 @@ class StatementRunner;
 
 class HintedVariables {
  public:
-  /// `text` is the tree's source.
-  HintedVariables(StatementRunner& runner, Session& session, const sql::Statement& tree,
-                  std::string_view text);
+  HintedVariables(StatementRunner& runner, Session& session, const sql::Statement& tree);
   ~HintedVariables();
   HintedVariables(const HintedVariables&) = delete;
   HintedVariables& operator=(const HintedVariables&) = delete;
@@ -35,8 +32,6 @@ class HintedVariables {
   uint32_t time_limit_ms() const { return time_limit_ms_; }
 
  private:
-  /// `hints` is a part of the statement's text.
-  void Read(StatementRunner& runner, std::string_view hints, std::string_view text);
   void Set(StatementRunner& runner, std::string_view name, std::string_view value);
 
   Session& session_;

@@ -1,5 +1,6 @@
 #include "core/server/plan_cache.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "core/base/bytes.h"
@@ -108,6 +109,11 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
   options.parameterized = &parameterized_;
   const sql::ParseResult parsed = sql::Parse(source->text, options, &source->arena);
   if (!parsed.is_last || parsed.parameter_count != parameterized_.literals.size()) return nullptr;
+  // A mistake in a hint quotes the text, with this session's values in it.
+  if (std::ranges::count(parsed.statement->warnings, ErrorCode::kParseError,
+                         &sql::ParseWarning::code) > 0) {
+    return nullptr;
+  }
   source->tree = parsed.statement;
   auto entry = std::make_unique<CachedPlan>();
   entry->source = std::move(source);

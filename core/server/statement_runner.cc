@@ -321,7 +321,7 @@ exec::StatementResult StatementRunner::InTransaction(
 
 exec::StatementResult StatementRunner::RunExec(const Request& request, exec::ResultSink& sink,
                                                bool* commit) {
-  const HintedVariables hinted(*this, session_, *request.tree, request.text);
+  const HintedVariables hinted(*this, session_, *request.tree);
   const bool in_program = programs_ != nullptr && programs_->running() != nullptr;
   if (request.tree->kind == Statement::Kind::kSelect && !in_program)
     session_.LimitTime(hinted.time_limit_ms());

@@ -14,6 +14,8 @@
 
 namespace sixfold::sql {
 
+struct OptimizerHints;
+
 struct OrderItem {
   Expression* expression = nullptr;
   bool descending = false;
@@ -153,6 +155,7 @@ struct QuerySpecification : QueryBody {
   static constexpr Kind kKind = Kind::kSpecification;
   QuerySpecification() : QueryBody(kKind) {}
 
+  OptimizerHints* hints = nullptr;  // null: none
   bool distinct = false;
   bool straight_join = false;
   bool high_priority = false;

@@ -95,6 +95,8 @@ struct Statement {
   SourceSpan span;
   /// Of the whole text of the statement; those of parts have none.
   List<ParseWarning> warnings;
+  /// About all of it, and about the tables of an UPDATE or DELETE; null: none.
+  OptimizerHints* hints = nullptr;
 };
 
 /// SELECT, TABLE, VALUES, and parenthesized queries at the top.

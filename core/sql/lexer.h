@@ -2,7 +2,7 @@
 //
 // The lexer only finds where tokens begin and end; values are decoded on demand. Comments vanish,
 // with these exceptions: the content of /*! … */ and of /*!NNNNN … */ up to this server's MySQL
-// version is lexed as if the marks were blanks. Optimizer hints are comments here.
+// version is lexed as if the marks were blanks. Optimizer hints are comments here (hint_parser.h).
 // A word right behind a '.' is never a keyword. Broken tokens (an open string, an odd x'…') come
 // out as kInvalid, which no grammar rule accepts.
 #pragma once

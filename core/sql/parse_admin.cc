@@ -1,15 +1,28 @@
 // The dispatch by a statement's first word; DESCRIBE, EXPLAIN, USE, KILL, FLUSH, table maintenance.
+#include <utility>
+
+#include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 
 namespace sixfold::sql {
 
 Statement* Parser::ParseStatement() {
-  if (Is(T::kLeftParen)) return ParseSelectStatement();
-  if (!Is(T::kIdentifier)) SyntaxError();
-  return ParseStatementByKeyword();
+  return may_have_hints_ ? ParseHintedStatement() : ParseStatementByKeyword();
+}
+
+Statement* Parser::ParseHintedStatement() {
+  HintPlacer hints(lexer_.text(), options_.sql_mode, arena_, &warnings_);
+  HintPlacer* const outer = std::exchange(hints_, &hints);
+  Statement* statement = ParseStatementByKeyword();
+  hints_ = outer;
+  const bool stored = program_ != nullptr || statement->kind == Statement::Kind::kCreateView;
+  hints.Place(statement, stored ? HintPlacer::Use::kStored : HintPlacer::Use::kRunsNow);
+  return statement;
 }
 
 Statement* Parser::ParseStatementByKeyword() {
+  if (Is(T::kLeftParen)) return ParseSelectStatement();
+  if (!Is(T::kIdentifier)) SyntaxError();
   switch (token_.keyword) {
     case K::kSelect:
     case K::kValues:

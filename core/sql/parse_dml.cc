@@ -1,6 +1,7 @@
 // INSERT, REPLACE, UPDATE, DELETE, LOAD DATA, CALL, DO, HANDLER, and SELECT as a statement.
 #include <optional>
 
+#include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 #include "core/sql/program_scope.h"
 #include "core/types/error_codes.h"
@@ -74,6 +75,7 @@ List<Assignment> Parser::ParseAssignments() {
 
 Statement* Parser::ParseInsert(bool replace) {
   InsertStatement* insert = New<InsertStatement>();
+  if (hints_ != nullptr) hints_->AddChange(token_.begin);
   insert->replace = replace;
   Advance();
   if (Is(K::kLowPriority) || Is(K::kDelayed) || (!replace && Is(K::kHighPriority))) {
@@ -161,6 +163,7 @@ void Parser::ParseInsertSource(InsertStatement* insert) {
 
 Statement* Parser::ParseUpdate() {
   UpdateStatement* update = New<UpdateStatement>();
+  if (hints_ != nullptr) hints_->AddChange(token_.begin);
   Expect(K::kUpdate);
   update->low_priority = Accept(K::kLowPriority);
   update->ignore = Accept(K::kIgnore);
@@ -178,6 +181,7 @@ Statement* Parser::ParseUpdate() {
 
 Statement* Parser::ParseDelete() {
   DeleteStatement* remove = New<DeleteStatement>();
+  if (hints_ != nullptr) hints_->AddChange(token_.begin);
   Expect(K::kDelete);
   while (true) {
     if (Accept(K::kLowPriority)) {

@@ -1,4 +1,5 @@
 // Queries: WITH, SELECT, set operations, ORDER BY, LIMIT, locking, INTO.
+#include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 #include "core/sql/program_scope.h"
 #include "core/types/error_codes.h"
@@ -260,6 +261,7 @@ QueryBody* Parser::ParseSpecification(QueryExpression* query) {
       Add(&select->windows, window);
     } while (Accept(T::kComma));
   }
+  if (hints_ != nullptr) hints_->AddSelect(select);
   return Finish(select);
 }
 

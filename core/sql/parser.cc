@@ -6,6 +6,7 @@
 
 #include "core/base/stack_guard.h"
 #include "core/base/text.h"
+#include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -18,7 +19,10 @@ constexpr size_t kNearTextBytes = 80;
 }  // namespace
 
 Parser::Parser(std::string_view text, const ParseOptions& options, Arena* arena)
-    : lexer_(text, options.sql_mode), options_(options), arena_(arena) {
+    : lexer_(text, options.sql_mode),
+      options_(options),
+      arena_(arena),
+      may_have_hints_(text.find("/*+") != std::string_view::npos) {
   token_ = lexer_.Next();
 }
 
@@ -138,9 +142,14 @@ Expression* Parser::ParseWholeExpression() {
 }
 
 QueryExpression* Parser::ParseWholeQuery() {
-  QueryExpression* query = ParseQuery();
+  HintPlacer hints(lexer_.text(), options_.sql_mode, arena_, &warnings_);
+  if (may_have_hints_) hints_ = &hints;
+  SelectStatement statement;
+  statement.query = ParseQuery();
+  hints_ = nullptr;
   if (!Is(T::kEnd)) SyntaxError();
-  return query;
+  hints.Place(&statement, HintPlacer::Use::kStored);
+  return statement.query;
 }
 
 ParseResult Parse(std::string_view text, const ParseOptions& options, Arena* arena) {

@@ -12,6 +12,7 @@
 
 namespace sixfold::sql {
 
+class HintPlacer;
 class ProgramScope;
 
 class Parser {
@@ -432,6 +433,7 @@ class Parser {
   void ParseGrantLevel(GrantObject* object, GrantLevel* level, TableName* name);
 
   Statement* ParseStatement();
+  Statement* ParseHintedStatement();
   Statement* ParseStatementByKeyword();
 
   Lexer lexer_;
@@ -450,6 +452,10 @@ class Parser {
   bool allows_variables_ = true;
   /// Set while the body of a stored program is parsed.
   ProgramScope* program_ = nullptr;
+  /// There is a "/*+" in the text: without one, statements are spared what hints take.
+  bool may_have_hints_;
+  /// Of the innermost statement being parsed; null: it has no hints.
+  HintPlacer* hints_ = nullptr;
 };
 
 }  // namespace sixfold::sql

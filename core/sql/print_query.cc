@@ -1,4 +1,5 @@
 // Queries and table references as MySQL shows them.
+#include "core/sql/ast_hints.h"
 #include "core/sql/printer_impl.h"
 #include "core/types/names.h"
 
@@ -238,6 +239,11 @@ void Printer::PrintItem(const QuerySpecification& select, const SelectItem& item
 
 void Printer::PrintSelect(const QuerySpecification& select) {
   Text("select ");
+  if (select.hints != nullptr && !select.hints->all.empty()) {
+    Text("/*+ ");
+    Separated(select.hints->all, " ", [&](const OptimizerHint& hint) { Text(HintText(hint)); });
+    Text(" */ ");
+  }
   PrintSelectOptions(select);
   Separated(select.items, ",", [&](const SelectItem& item) { PrintItem(select, item); });
   const bool outside = in_expression_;

@@ -1,6 +1,7 @@
 // Derived tables and views in FROM: computed first, or merged into the query around them.
 #include <algorithm>
 
+#include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
@@ -103,9 +104,10 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
   scope->tables.back().names_results = HasRowsOfItsTables(*derived.query);
 }
 
-void Binder::BindChangedTables(const sql::TableReference& from, Scope* scope, JoinNest* nest) {
+void Binder::BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+                               Scope* scope, JoinNest* nest) {
   const Deeper within(&changed_depth_);
-  BindFrom(from, scope, nest);
+  BindTables(from, hints, scope, nest);
 }
 
 bool Binder::MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query) {
@@ -185,7 +187,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
                       bool with_subqueries) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   if (!HasRowsOfItsTables(query) || !query.with.empty() || !query.locking.empty() ||
-      select->sql_calc_found_rows) {
+      select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
     return false;
   }
   for (const sql::SelectItem& item : select->items) {
@@ -201,7 +203,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   inner->ctes = ctes;
   inner->specification = select;
   JoinNest own;
-  BindFrom(*select->from, inner, &own);
+  BindTables(*select->from, select->hints, inner, &own);
   auto* merged = arena()->New<MergedView>();
   merged->scope = inner;
   if (!query.order_by.empty()) merged->order_by = &query.order_by;

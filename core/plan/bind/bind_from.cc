@@ -1,4 +1,5 @@
 // FROM: its tables, views and common table expressions by name.
+#include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/bind/resolved_names.h"
@@ -137,6 +138,13 @@ TableRef* Binder::AddBaseTable(QueryBlock* block, Scope* scope, const sql::Table
   return ref;
 }
 
+void Binder::BindTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+                        Scope* scope, JoinNest* nest) {
+  scope->hints = hints;
+  BindFrom(from, scope, nest);
+  if (hints != nullptr) ApplyOrderHints(*hints, *scope, nest);
+}
+
 void Binder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest) {
   RequireStack();
   switch (from.kind) {
@@ -194,6 +202,8 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
       list->push_back(std::string(index));
     }
   }
+  ref->order_hints = ref->hints;
+  if (scope->hints != nullptr) ApplyIndexHints(*scope->hints, ref, &memory_);
   if (!base.partitions.empty()) ref->stores = StoresOf(*ref->table, base.partitions);
   FromTable* table = AddFromTable(scope, ref, true);
   table->aliased = !base.alias.empty();

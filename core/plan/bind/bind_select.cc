@@ -84,7 +84,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   clause_ = Clause::kFrom;
   if (!select.windows.empty()) CheckNamedWindows(select);
   block->joins.straight = select.straight_join;
-  if (select.from != nullptr) BindFrom(*select.from, scope, &block->joins);
+  if (select.from != nullptr) BindTables(*select.from, select.hints, scope, &block->joins);
   if (owner != nullptr) ApplyLocks(owner->locking, *scope);
   BindOutput(select, owner, scope, query);
   if (select.where != nullptr) {

@@ -113,11 +113,13 @@ class Binder {
   TableRef* AddBaseTable(QueryBlock* block, Scope* scope, const sql::TableName& name,
                          std::string_view alias);
   FromTable* AddFromTable(Scope* scope, TableRef* ref, bool with_columns);
-  /// Fills the scope and the nest.
-  void BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest);
+  /// Fills the scope and the nest with a block's FROM. `hints` may be null.
+  void BindTables(const sql::TableReference& from, const sql::OptimizerHints* hints, Scope* scope,
+                  JoinNest* nest);
   /// The same for the tables of UPDATE and DELETE. To be changed, a view is read as its tables
   /// even where its select list has subqueries, unless those depend on its rows (as in MySQL).
-  void BindChangedTables(const sql::TableReference& from, Scope* scope, JoinNest* nest);
+  void BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+                         Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal);
   Expression* BindFromColumn(const FromColumn& column);
   /// Null: no such column in this scope (parents are not searched). Throws 1052.
@@ -276,6 +278,7 @@ class Binder {
                    JoinKind kind, Scope* scope);
 
   // bind_from.cc
+  void BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest);
   void BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest);
   void BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest);
   void BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest);

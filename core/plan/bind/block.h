@@ -93,7 +93,9 @@ struct TableRef {
   txn::LockMode lock = txn::LockMode::kNone;
   txn::LockWait wait = txn::LockWait::kWait;
   bool semi_consistent = false;  // see TableAccess
-  IndexHints hints;
+  IndexHints hints;              // for finding rows
+  IndexHints order_hints;        // for reading them in the order of ORDER BY
+  TableMask after = 0;           // tables that hints want read before it
   std::vector<uint32_t> stores;  // PARTITION (…): ordinals; empty: all
 
   // Planning.

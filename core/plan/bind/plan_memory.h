@@ -46,7 +46,7 @@ struct PlanMemory {
 
   struct UsedFunction {
     std::string schema, name;
-    uint64_t version = 0;
+    uint64_t version = 0;  // 0: it comes with the server
   };
   std::vector<UsedFunction> used_functions;  // stored ones
 
@@ -71,6 +71,9 @@ struct PlanMemory {
     SqlError refusal;
   };
   std::vector<NarrowParameter> narrow_parameters;
+
+  /// Texts of warning 3128, for each run: hints name indexes that are not there.
+  std::vector<std::string> unresolved_hints;
 
   std::vector<QueryBlock*> blocks;  // all of the statement, as they were planned
 

@@ -4,6 +4,7 @@
 //
 // Not so: NOT IN (a NULL anywhere decides it), what groups, limits or locks, and subqueries that
 // refer to nothing outside, which run once in any case.
+#include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -42,7 +43,8 @@ bool IsSimple(const sql::QueryExpression& query) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   return select != nullptr && query.with.empty() && !query.has_limit && query.locking.empty() &&
          select->from != nullptr && select->from->kind == sql::TableReference::Kind::kBase &&
-         select->group_by.empty() && select->having == nullptr && select->windows.empty();
+         select->group_by.empty() && select->having == nullptr && select->windows.empty() &&
+         !HintsForbidSemiJoin(*select);
 }
 
 /// What binding it as a subquery has shown.
@@ -98,7 +100,7 @@ void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expre
   join.inner = std::make_unique<JoinNest>();
   join.kind = kind;
   outer_join_depth_++;
-  BindFrom(*select.from, inner, join.inner.get());
+  BindTables(*select.from, select.hints, inner, join.inner.get());
   outer_join_depth_--;
   if (select.where != nullptr) BindConjuncts(*select.where, inner, Clause::kWhere, &join.on);
   if (operand != nullptr) {

@@ -69,17 +69,25 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
   return parts;
 }
 
+bool AllowedBy(const IndexHints& hints, const catalog::TableDef& table, uint32_t index) {
+  const catalog::IndexDef& def = table.indexes[index];
+  if (!def.stored()) return false;
+  if (index == 0) return true;
+  if (!def.visible || table.merge.active) return false;
+  if (Contains(hints.ignore, def.name)) return false;
+  if (!hints.force.empty()) return Contains(hints.force, def.name);
+  if (hints.has_use) return Contains(hints.use, def.name);
+  return true;
+}
+
 }  // namespace
 
 bool IndexAllowed(const TableRef& table, uint32_t index) {
-  const catalog::IndexDef& def = table.table->indexes[index];
-  if (!def.stored()) return false;
-  if (index == 0) return true;
-  if (!def.visible || table.table->merge.active) return false;
-  if (Contains(table.hints.ignore, def.name)) return false;
-  if (!table.hints.force.empty()) return Contains(table.hints.force, def.name);
-  if (table.hints.has_use) return Contains(table.hints.use, def.name);
-  return true;
+  return AllowedBy(table.hints, *table.table, index);
+}
+
+bool IndexAllowedForOrder(const TableRef& table, uint32_t index) {
+  return AllowedBy(table.order_hints, *table.table, index);
 }
 
 AccessChoice AccessThrough(const AccessQuestion& question, uint32_t index, bool dependent) {

@@ -34,5 +34,7 @@ AccessChoice ChooseAccess(const AccessQuestion& question, bool dependent);
 /// The access through this index with what it can use; cost as if nothing were better.
 AccessChoice AccessThrough(const AccessQuestion& question, uint32_t index, bool dependent);
 bool IndexAllowed(const TableRef& table, uint32_t index);
+/// To be read in place of a sort.
+bool IndexAllowedForOrder(const TableRef& table, uint32_t index);
 
 }  // namespace sixfold::plan

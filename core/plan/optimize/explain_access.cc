@@ -66,6 +66,7 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
     if (!index.stored() || index.parts.empty()) continue;
     for (const Sarg& sarg : nest->sargs) {
       if (sarg.table->table.get() != &table || sarg.column != index.parts[0].column) continue;
+      if (!IndexAllowed(*sarg.table, static_cast<uint32_t>(i))) continue;
       if (!note->possible_keys.empty()) note->possible_keys += ",";
       note->possible_keys += index.name;
       break;

@@ -228,7 +228,7 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
   const TableRef* best = nullptr;
   double least = 0;
   for (const TableRef* start : nest->tables) {
-    if (LateralTables(*start) != 0) continue;
+    if (LateralTables(*start) != 0 || HintedLater(*nest, outside, *start)) continue;
     const double cost = OrderFrom(nest, outside, start);
     if (best == nullptr || cost < least) {
       best = start;
@@ -355,6 +355,17 @@ bool JoinPlanner::PairsAllRows(const Nest& nest, TableMask available, const Tabl
   });
 }
 
+/// Hints want another inner table of the nest read first. Lateral tables have an order of their
+/// own, which hints might make impossible.
+bool JoinPlanner::HintedLater(const Nest& nest, TableMask available, const TableRef& table) const {
+  const TableMask awaited = table.after & ~available;
+  if (awaited == 0) return false;
+  const auto is_lateral = [](const TableRef& other) { return LateralTables(other) != 0; };
+  const auto is_awaited = [&](const TableRef* other) { return (other->mask() & awaited) != 0; };
+  return std::ranges::none_of(block_->tables, is_lateral) &&
+         std::ranges::any_of(nest.tables, is_awaited);
+}
+
 double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* only,
                                double* rows) {
   Step best;
@@ -364,7 +375,8 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   size_t best_outer = SIZE_MAX;
   for (TableRef* table : nest->tables) {
     if ((available & table->mask()) != 0 || (only != nullptr && table != only)) continue;
-    if ((LateralTables(*table) & ~available) != 0) continue;
+    if ((LateralTables(*table) & ~available) != 0 || HintedLater(*nest, available, *table))
+      continue;
     double cost = 0, fanout = 1;
     Step step = Consider(nest, table, nest->sargs, nest->conjuncts, available, *rows, false, &cost,
                          &fanout);
@@ -486,13 +498,14 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
     ordered_ = true;
     return;
   }
-  if (block_->limit == nullptr || !first.access.path.parts.empty()) return;
+  const bool forced = !first.table->order_hints.force.empty();
+  if ((block_->limit == nullptr && !forced) || !first.access.path.parts.empty()) return;
   std::vector<uint32_t> used;
   for (const ColumnExpr* reference : first.table->references) used.push_back(reference->ordinal());
   AccessQuestion question{
       first.table, nest->sargs, 0, TableRows(*first.table), used, Statistics(*first.table)};
   for (uint32_t i = 0; i < first.table->table->indexes.size(); i++) {
-    if (!IndexAllowed(*first.table, i)) continue;
+    if (!IndexAllowedForOrder(*first.table, i)) continue;
     AccessChoice choice = AccessThrough(question, i, false);
     if (!ProvidesOrder(*first.table, choice.path, &backward)) continue;
     first.access = std::move(choice);

@@ -72,6 +72,7 @@ class JoinPlanner {
   void Order(Nest* nest, TableMask outside);
   double OrderFrom(Nest* nest, TableMask outside, const TableRef* start);
   static bool PairsAllRows(const Nest& nest, TableMask available, const TableRef& table);
+  bool HintedLater(const Nest& nest, TableMask available, const TableRef& table) const;
   /// What it adds to the cost.
   double ChooseNext(Nest* nest, TableMask available, const TableRef* only, double* rows);
   Step Consider(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
