@@ -117,4 +117,18 @@ std::string ExplainJson(const std::vector<const QueryBlock*>& blocks) {
   return types::PrintJsonPretty(types::JsonView(types::EncodeJson(root)));
 }
 
+std::string TraceJson(const std::vector<QueryBlock*>& blocks) {
+  Json steps = Json::Array();
+  for (const QueryBlock* block : blocks) {
+    Json optimization = Json::Object();
+    optimization.SetMember("select#", Json::Int(block->select_number));
+    optimization.SetMember("chosen_plan", BlockObject(*block));
+    steps.items.push_back(Json::Object());
+    steps.items.back().SetMember("join_optimization", std::move(optimization));
+  }
+  Json root = Json::Object();
+  root.SetMember("steps", std::move(steps));
+  return types::PrintJsonPretty(types::JsonView(types::EncodeJson(root)));
+}
+
 }  // namespace sixfold::exec

@@ -9,5 +9,8 @@
 namespace sixfold::exec {
 
 std::string ExplainJson(const std::vector<const QueryBlock*>& blocks);
+/// An optimizer trace: one step for each block, in the order they were planned, with the same
+/// object as what was chosen.
+std::string TraceJson(const std::vector<QueryBlock*>& blocks);
 
 }  // namespace sixfold::exec

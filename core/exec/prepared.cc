@@ -1,5 +1,6 @@
 // PreparedStatement: keeps the plan, and makes it anew when a table changed or parameters came with
 // other types than it was made for.
+#include "core/exec/explain_json.h"
 #include "core/exec/plan.h"
 #include "core/exec/statement.h"
 #include "core/exec/subquery_run.h"
@@ -89,7 +90,7 @@ class PreparedPlan final : public PreparedStatement {
     for (const PlanMemory::UsedFunction& used : plan_->memory.used_functions) {
       const catalog::RoutinePtr function =
           catalog.FindRoutine(used.schema, catalog::RoutineType::kFunction, used.name);
-      if (function == nullptr || function->version != used.version) return false;
+      if ((function == nullptr ? 0 : function->version) != used.version) return false;
     }
     for (const PlanMemory::UsedTable& used : plan_->memory.used_tables) {
       if (used.is_view) {
@@ -109,6 +110,15 @@ class PreparedPlan final : public PreparedStatement {
   void LookPast(TableId made) override { looks_past_ = made; }
 
   std::span<const txn::Transaction::NamedTable> tables() const override { return plan_->tables; }
+
+  std::vector<std::pair<std::string, std::string>> StoredFunctions() const override {
+    std::vector<std::pair<std::string, std::string>> names;
+    for (const PlanMemory::UsedFunction& used : plan_->memory.used_functions)
+      names.emplace_back(used.schema, used.name);
+    return names;
+  }
+
+  std::string Trace() const override { return TraceJson(plan_->memory.blocks); }
 
  private:
   PreparedPlan(const PreparedPlan&) = default;

@@ -12,7 +12,9 @@
 
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/exec/plan_names.h"
@@ -43,6 +45,10 @@ class PreparedStatement {
   virtual void LookPast(TableId made) = 0;
   /// The tables and views it uses, those under views too; good until it is planned anew.
   virtual std::span<const txn::Transaction::NamedTable> tables() const = 0;
+  /// Database and name of each that it calls, those that views call too.
+  virtual std::vector<std::pair<std::string, std::string>> StoredFunctions() const = 0;
+  /// The plan as information_schema.OPTIMIZER_TRACE shows it: JSON.
+  virtual std::string Trace() const = 0;
   /// Plans made so far: grows when an execution had to plan anew.
   virtual uint32_t plans_made() const = 0;
   /// Those made because a definition had changed.

@@ -29,7 +29,7 @@ struct Parameter;
 struct StoredFunction {
   std::string schema;
   std::string name;
-  uint64_t version = 0;  // of its definition: part of what a plan depends on
+  uint64_t version = 0;  // of its definition: part of what a plan depends on; 0: the server's own
   types::DataType returns;
   std::vector<types::DataType> parameters;
   bool deterministic = false;

@@ -31,8 +31,9 @@ class VirtualTable {
   virtual const catalog::TablePtr& definition() const = 0;
   /// Whether MySQL has a view here, over tables of its dictionary.
   virtual bool is_view() const = 0;
+  /// `read`: the ordinals of the columns that are looked at; what the others hold does not matter.
   virtual void Fill(SessionContext& session, std::span<const VirtualScanHint> hints,
-                    const RowReceiver& receive) const = 0;
+                    std::span<const uint32_t> read, const RowReceiver& receive) const = 0;
 };
 
 class VirtualTables {

@@ -243,6 +243,12 @@ bool Accounts::HasGlobal(Session& session, Privilege privilege) {
   return bound.set->HasGlobal(bound.account, bound.active_roles, privilege);
 }
 
+bool Accounts::WasGranted(Session& session, Privilege privilege, std::string_view schema,
+                          std::string_view table) {
+  const BoundAccount& bound = Refreshed(session);
+  return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, "");
+}
+
 void Accounts::RequireVisible(Session& session, std::string_view schema) {
   if (SeesSchema(session, schema)) return;
   const Account& account = Refreshed(session).account;

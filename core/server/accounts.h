@@ -67,6 +67,10 @@ class Accounts {
   void RequireDynamic(Session& session, std::string_view privilege);
   bool HasDynamic(Session& session, std::string_view privilege);
   bool HasGlobal(Session& session, catalog::Privilege privilege);
+  /// By what was granted, also in performance_schema, where Require() lets all read and nobody
+  /// write.
+  bool WasGranted(Session& session, catalog::Privilege privilege, std::string_view schema,
+                  std::string_view table);
   bool SeesSchema(Session& session, std::string_view schema);
   /// 1044 unless the session sees the schema.
   void RequireVisible(Session& session, std::string_view schema);

@@ -351,6 +351,7 @@ StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement
   request.statement_text = named->text;
   request.prepared = named->plan.get();
   request.digest = &named->digest;
+  request.instance = named->instance;
   request.parameters = parameters;
   request.execute = &statement;
   const RunningStatement running(session_, *named);

@@ -23,7 +23,8 @@ PreparedCommands::PreparedCommands(Server& server, Connection& connection, Sessi
       connection_(connection),
       session_(session),
       runner_(runner),
-      statements_(std::make_unique<PreparedStatements>(server.counters().prepared_statements)) {}
+      statements_(
+          std::make_unique<PreparedStatements>(session, server.counters().prepared_statements)) {}
 
 PreparedCommands::~PreparedCommands() = default;
 
@@ -100,6 +101,7 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   request.protocol = WireSink::Protocol::kBinary;
   request.prepared = prepared.plan.get();
   request.digest = &prepared.digest;
+  request.instance = prepared.instance;
   request.parameters = parameters_;
   const bool wants_cursor =
       (execute_.flags & static_cast<uint8_t>(protocol::CursorFlags::kReadOnly)) != 0 &&

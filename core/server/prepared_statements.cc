@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/text.h"
 #include "core/server/deprecation_warnings.h"
+#include "core/server/logs/logged_text.h"
 #include "core/server/session.h"
 #include "core/server/session_state.h"
 #include "core/server/statements.h"
@@ -295,9 +297,26 @@ void PreparedStatements::RequireRoom(uint64_t most) const {
   if (open_.load() >= most) throw MakeError(ErrorCode::kMaxPreparedStmtCountReached, most);
 }
 
-Prepared& PreparedStatements::Add(std::unique_ptr<Prepared> prepared) {
+void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
   open_.fetch_add(1);
+  prepared->instance = ++last_instance_;
+  const std::string text = LoggedText(prepared->text, {}, prepared->sql_mode);
+  PreparedFigures figures{prepared->id, std::string(name),
+                          std::string(BeginningOf(text, StatementHistory::kMostTextBytes))};
+  session_.WithHistory([&](StatementHistory& history) {
+    history.prepared().emplace(prepared->instance, std::move(figures));
+  });
+}
+
+void PreparedStatements::NoteClosed(const Prepared& prepared) {
+  open_.fetch_sub(1);
+  session_.WithHistory(
+      [&](StatementHistory& history) { history.prepared().erase(prepared.instance); });
+}
+
+Prepared& PreparedStatements::Add(std::unique_ptr<Prepared> prepared) {
   prepared->id = next_id_++;
+  NoteOpened("", prepared.get());
   Prepared& added = *prepared;
   by_id_.emplace(added.id, std::move(prepared));
   return added;
@@ -309,15 +328,16 @@ Prepared* PreparedStatements::Find(uint32_t id) {
 }
 
 bool PreparedStatements::Close(uint32_t id) {
-  if (by_id_.erase(id) == 0) return false;
-  open_.fetch_sub(1);
+  const auto closed = by_id_.extract(id);
+  if (closed.empty()) return false;
+  NoteClosed(*closed.mapped());
   return true;
 }
 
 void PreparedStatements::PutNamed(std::string_view name, std::unique_ptr<Prepared> prepared) {
+  NoteOpened(name, prepared.get());
   const bool is_new = by_name_.emplace(LowerName(name), std::move(prepared)).second;
   CHECK(is_new);
-  open_.fetch_add(1);
 }
 
 Prepared* PreparedStatements::FindNamed(std::string_view name) {
@@ -348,13 +368,14 @@ bool PreparedStatements::CloseNamed(std::string_view name) {
   const auto found = by_name_.find(LowerName(name));
   if (found == by_name_.end()) return false;
   if (found->second->running) throw MakeError(ErrorCode::kPsNoRecursion);
+  NoteClosed(*found->second);
   by_name_.erase(found);
-  open_.fetch_sub(1);
   return true;
 }
 
 void PreparedStatements::Clear() {
   open_.fetch_sub(size());
+  session_.WithHistory([](StatementHistory& history) { history.prepared().clear(); });
   by_id_.clear();
   by_name_.clear();
 }

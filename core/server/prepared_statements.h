@@ -32,6 +32,7 @@ struct SessionState;
 
 struct Prepared {
   uint32_t id = 0;
+  uint64_t instance = 0;  // counts those of its session from 1, the named ones too
   std::string text;
   std::string schema;     // current database when it was prepared
   uint64_t sql_mode = 0;  // the same
@@ -84,7 +85,8 @@ class RunningStatement {
 class PreparedStatements {
  public:
   /// `open`: those of all sessions, of which these count as long as they are here.
-  explicit PreparedStatements(std::atomic<uint64_t>& open) : open_(open) {}
+  PreparedStatements(Session& session, std::atomic<uint64_t>& open)
+      : session_(session), open_(open) {}
   ~PreparedStatements();
   PreparedStatements(const PreparedStatements&) = delete;
   PreparedStatements& operator=(const PreparedStatements&) = delete;
@@ -113,7 +115,13 @@ class PreparedStatements {
   void Restore(const SessionState& state);
 
  private:
+  /// For the count of all, and for performance_schema.
+  void NoteOpened(std::string_view name, Prepared* prepared);
+  void NoteClosed(const Prepared& prepared);
+
+  Session& session_;
   std::atomic<uint64_t>& open_;
+  uint64_t last_instance_ = 0;
   uint32_t next_id_ = 1;
   std::map<uint32_t, std::unique_ptr<Prepared>> by_id_;
   std::map<std::string, std::unique_ptr<Prepared>, std::less<>> by_name_;

@@ -19,6 +19,9 @@ types::DataType TypeOf(const ResultColumnSpec& spec) {
   if (spec.type == ResultType::kText) {
     type.id = spec.length > kLongestVarchar ? types::TypeId::kMediumText : types::TypeId::kVarchar;
     type.collation = &types::kUtf8mb4Collation;
+  } else if (spec.type == ResultType::kSeconds) {
+    type.id = types::TypeId::kDouble;
+    type.scale = 8;
   } else {
     type.id = spec.type == ResultType::kInt ? types::TypeId::kInt : types::TypeId::kBigInt;
     type.is_unsigned = true;
@@ -56,6 +59,8 @@ void ResultRows::Add(std::vector<ResultCell> cells) {
     types::Value& value = batch_.at(c, row);
     if (cell.is_null) {
       value = types::Value::Null();
+    } else if (columns_[c].type.id == types::TypeId::kDouble) {
+      value = types::Value::Double(static_cast<double>(cell.number) / 1e9);
     } else if (cell.is_number) {
       value = types::Value::Uint(cell.number);
     } else {

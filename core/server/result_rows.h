@@ -10,7 +10,8 @@
 
 namespace sixfold::server {
 
-enum class ResultType : uint8_t { kText, kInt, kBigInt };  // numbers without a sign
+/// Numbers have no sign. A cell of kSeconds is nanoseconds, and is sent as a DOUBLE.
+enum class ResultType : uint8_t { kText, kInt, kBigInt, kSeconds };
 enum class Nulls : uint8_t { kNever, kMayBe };
 
 struct ResultColumnSpec {

@@ -27,6 +27,7 @@
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/deadlock_log.h"
 #include "core/server/logs/load_samples.h"
+#include "core/server/logs/past_statements.h"
 #include "core/server/logs/past_waits.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/logs/statement_digests.h"
@@ -104,6 +105,7 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
           *globals_, [this](std::string_view name) { return persisted_->Held(name); })),
       counters_(std::make_unique<StatusCounters>()),
       statement_digests_(std::make_unique<StatementDigests>()),
+      past_statements_(std::make_unique<PastStatements>()),
       past_waits_(std::make_unique<PastWaits>()),
       deadlock_log_(std::make_unique<DeadlockLog>(*this)),
       query_log_(std::make_unique<QueryLog>(

@@ -49,6 +49,7 @@ class LoopSlot;
 class Parameters;
 class PersistedVariables;
 class EventScheduler;
+class PastStatements;
 class PastWaits;
 class ProgramCache;
 class QueryLog;
@@ -95,6 +96,7 @@ class Server {
   Accounts& accounts() { return *accounts_; }
   StatusCounters& counters() { return *counters_; }
   StatementDigests& statement_digests() { return *statement_digests_; }
+  PastStatements& past_statements() { return *past_statements_; }
   PastWaits& past_waits() { return *past_waits_; }
   DeadlockLog& deadlock_log() { return *deadlock_log_; }
   QueryLog& query_log() { return *query_log_; }
@@ -175,6 +177,7 @@ class Server {
   std::unique_ptr<Parameters> parameters_;
   std::unique_ptr<StatusCounters> counters_;
   std::unique_ptr<StatementDigests> statement_digests_;
+  std::unique_ptr<PastStatements> past_statements_;
   std::unique_ptr<PastWaits> past_waits_;
   std::unique_ptr<DeadlockLog> deadlock_log_;
   std::unique_ptr<QueryLog> query_log_;

@@ -5,13 +5,18 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/random.h"
+#include "core/base/text.h"
 #include "core/exec/ddl/complete_row.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/handler.h"
 #include "core/protocol/constants.h"
+#include "core/protocol/tls_session.h"
 #include "core/server/accounts.h"
 #include "core/server/instance.h"
+#include "core/server/logs/optimizer_traces.h"
+#include "core/server/logs/past_statements.h"
 #include "core/server/logs/past_waits.h"
+#include "core/server/logs/statement_profiles.h"
 #include "core/server/server.h"
 #include "core/server/variable_ids.h"
 #include "core/server/xa_branch.h"
@@ -32,9 +37,15 @@ constexpr uint64_t kModeNoBackslashEscapes = 1ull << 20;
 constexpr uint64_t kWaitStepMs = 20;
 // As MySQL's process list shows of a statement.
 constexpr size_t kMostInfoBytes = 65'535;
-constexpr size_t kMostLastBytes = 1024;
+constexpr size_t kMostErrorBytes = 128;  // as events_statements_history shows of an error
 
 }  // namespace
+
+std::string_view IsolationName(txn::Isolation isolation) {
+  constexpr std::string_view kNames[] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
+                                         "SERIALIZABLE"};
+  return kNames[static_cast<size_t>(isolation)];
+}
 
 Session::Session(Server& server, ConnectionId id, ClientAddress client)
     : server_(server),
@@ -43,6 +54,8 @@ Session::Session(Server& server, ConnectionId id, ClientAddress client)
       variables_(server.globals().Snapshot()),
       user_variables_(server.statement_memory_bytes(), &server.memory_pool()),
       diagnostics_(std::make_unique<types::Diagnostics>()),
+      profiles_(std::make_unique<StatementProfiles>(server.clock())),
+      traces_(std::make_unique<OptimizerTraces>()),
       waits_(server.clock()) {
   LoadCachedVariables();
   described_.id = id.value();
@@ -51,7 +64,7 @@ Session::Session(Server& server, ConnectionId id, ClientAddress client)
 
 Session::~Session() {
   exec::ReleaseNamedLocks(id_.value());
-  LeaveWaits();
+  LeaveAccount();
 }
 
 Clock& Session::clock() { return server_.clock(); }
@@ -65,19 +78,29 @@ std::vector<catalog::AccountName> Session::active_roles() const {
   return bound_account->active_roles;
 }
 
-/// What it has waited for so far stays with the account it had.
-void Session::LeaveWaits() {
-  if (!described_.user.empty())
+/// What it has run and waited for so far stays with the account it had.
+void Session::LeaveAccount() {
+  SumsByEvent sums;
+  WithHistory([&](StatementHistory& history) {
+    PublishFinished();
+    sums.swap(history.sums());
+  });
+  if (!described_.user.empty()) {
     server_.past_waits().Add({described_.user, client_.host}, waits_.sums());
+    server_.past_statements().AddSession({described_.user, client_.host}, sums);
+  }
   waits_.Forget();
 }
 
 void Session::set_account(std::string account) {
-  LeaveWaits();
+  LeaveAccount();
   account_ = std::move(account);
   std::lock_guard lock(described_mutex_);
   described_.user = user_;
   described_.host = client_.HostAndPort();
+  if (tls == nullptr) return;
+  described_.tls_version = tls->version();
+  described_.tls_cipher = tls->cipher();
 }
 
 void Session::RenameAccount(std::string_view user, std::string_view host) {
@@ -202,6 +225,10 @@ bool Session::HasTemporaryTable(std::string_view schema, std::string_view table)
 // ---- statements ----
 
 void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
+  if (finished_.event_id != 0) {  // of the same command
+    std::lock_guard lock(described_mutex_);
+    PublishFinished();
+  }
   warnings_before_ = diagnostics_->total();
   errors_before_ = diagnostics_->errors();
   if (!keep_diagnostics) diagnostics_->Clear();
@@ -353,6 +380,7 @@ void Session::Reset() {
   temporary_tables_.reset();
   variables_.Reset(server_.globals().Snapshot());
   user_variables_.Clear();
+  profiles_->Clear();
   next_transaction_ = {};
   diagnostics_->Clear();
   fixed_time_us_ = 0;
@@ -412,6 +440,15 @@ const char* StageOf(std::string_view statement) {
   return "executing";
 }
 
+/// It is the last of the conditions, unless max_error_count has kept it out.
+void NoteError(const std::vector<types::Condition>& conditions, FinishedStatement* statement) {
+  const bool kept = !conditions.empty() && conditions.back().severity == types::Severity::kError;
+  const SqlError error = kept ? conditions.back().AsError() : MakeError(ErrorCode::kUnknownError);
+  statement->error = error.number();
+  statement->sqlstate = error.sqlstate();
+  statement->message = BeginningOf(error.message(), kMostErrorBytes);
+}
+
 }  // namespace
 
 ProcessInfo Session::Describe() const {
@@ -431,23 +468,40 @@ ProcessInfo Session::DescribeActive() const {
   return described_.has_info ? described_ : ProcessInfo();
 }
 
-void Session::NoteFinished(std::string_view text, const StatementRun& run) {
-  finished_.text.assign(text.substr(0, kMostLastBytes));
+void Session::NoteFinished(std::string_view text, uint64_t prepared, const StatementRun& run) {
+  DCHECK(finished_.event_id == 0);
+  finished_.event_id = ++finished_count_;
+  finished_.event = running_event();
+  finished_.prepared = prepared;
+  finished_.text.assign(BeginningOf(text, StatementHistory::kMostTextBytes));
+  finished_.schema.assign(schema_);
   finished_.run = run;
+  finished_.error = 0;
+  if (run.failed) NoteError(diagnostics_->conditions(), &finished_);
+  PastStatements& past = server_.past_statements();
+  if (past.lists()) past.List({id_.value(), finished_});
+}
+
+/// Under described_mutex_.
+void Session::PublishFinished() {
+  if (finished_.event_id != 0) history_.Add(&finished_);
 }
 
 FinishedStatement Session::DescribeLast() const {
   std::lock_guard lock(described_mutex_);
-  return last_;
+  return history_.last();
+}
+
+void Session::WithHistory(const std::function<void(StatementHistory&)>& visit) {
+  std::lock_guard lock(described_mutex_);
+  visit(history_);
 }
 
 void Session::SetCommand(std::string_view command, std::string_view info, bool has_info) {
   const uint64_t now_ms = server_.clock().MonotonicMillis();
   std::lock_guard lock(described_mutex_);
-  if (!finished_.text.empty()) {
-    std::swap(last_, finished_);
-    finished_.text.clear();
-  }
+  PublishFinished();
+  set_running_event(StatementEvent::kQuery);
   described_.command = command;
   described_.info.assign(info.substr(0, kMostInfoBytes));
   described_.has_info = has_info;

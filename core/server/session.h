@@ -15,7 +15,7 @@
 #include "core/plan/session_context.h"
 #include "core/protocol/reply.h"
 #include "core/server/client_address.h"
-#include "core/server/logs/statement_run.h"
+#include "core/server/logs/statement_history.h"
 #include "core/server/logs/wait_meter.h"
 #include "core/server/session_variables.h"
 #include "core/server/user_variables.h"
@@ -43,7 +43,9 @@ class TemporaryTables;
 
 namespace sixfold::server {
 
+class OptimizerTraces;
 class Server;
+class StatementProfiles;
 struct BoundAccount;
 struct SessionState;
 class XaBranch;
@@ -56,13 +58,8 @@ struct ProcessInfo {
   std::string state;
   std::string info;
   bool has_info = false;
-  uint64_t since_ms = 0;  // of the command or the sleep, monotonic
-};
-
-/// The one that a session ran last.
-struct FinishedStatement {
-  std::string text;  // its beginning, without passwords
-  StatementRun run;
+  uint64_t since_ms = 0;                     // of the command or the sleep, monotonic
+  std::string_view tls_version, tls_cipher;  // OpenSSL's constants; empty without TLS
 };
 
 /// How a transaction was begun.
@@ -74,6 +71,9 @@ struct TransactionTraits {
   bool foreign_key_checks : 1 = true;
 };
 static_assert(std::atomic<TransactionTraits>::is_always_lock_free);
+
+/// "REPEATABLE READ"
+std::string_view IsolationName(txn::Isolation isolation);
 
 class Session final : public plan::SessionContext {
  public:
@@ -147,7 +147,12 @@ class Session final : public plan::SessionContext {
   // Current database. The caller checked that it exists and may be used.
   void set_schema(std::string schema, const types::Collation* collation);
 
+  // What it keeps of its statements for itself.
+  StatementProfiles& profiles() { return *profiles_; }
+  OptimizerTraces& traces() { return *traces_; }
+
   // Variables.
+  const UserVariables& user_variables() const { return user_variables_; }
   SessionVariables& variables() { return variables_; }
   const VariableValue& Variable(VariableIndex index) const { return variables_.Get(index); }
   /// Sets the session's value and makes it take effect; throws for what cannot be.
@@ -283,10 +288,18 @@ class Session final : public plan::SessionContext {
   /// The same while a statement runs; else nothing is copied and has_info is false.
   ProcessInfo DescribeActive() const;
   void SetCommand(std::string_view command, std::string_view info, bool has_info);
-  /// On the session's own thread: a statement is over. Others see it from the next command on.
-  void NoteFinished(std::string_view text, const StatementRun& run);
+  /// Of the statement that runs, from when it is parsed.
+  StatementEvent running_event() const { return running_event_.load(std::memory_order_relaxed); }
+  void set_running_event(StatementEvent event) {
+    running_event_.store(event, std::memory_order_relaxed);
+  }
+  /// On the session's own thread: the statement is over. Others see it from the next command or
+  /// statement on. `prepared`: its Prepared::instance, or 0.
+  void NoteFinished(std::string_view text, uint64_t prepared, const StatementRun& run);
   /// Without text before the first one.
   FinishedStatement DescribeLast() const;
+  /// Calls under the session's lock: brief work only.
+  void WithHistory(const std::function<void(StatementHistory&)>& visit);
   /// When the open transaction began; 0: there is none.
   int64_t transaction_since_us() const {
     return transaction_since_us_.load(std::memory_order_relaxed);
@@ -309,7 +322,8 @@ class Session final : public plan::SessionContext {
   std::function<std::string(std::string_view name, bool first)> local_infile;
 
  private:
-  void LeaveWaits();
+  void LeaveAccount();
+  void PublishFinished();
   void RestoreVariables(const SessionState& state);
   void TrackVariable(VariableIndex index);
   void LoadCachedVariables();
@@ -349,7 +363,10 @@ class Session final : public plan::SessionContext {
   int64_t statement_began_us_ = 0;
   txn::StatementWork statement_work_;
   std::vector<txn::TableUse> table_uses_;  // of the statement, too
-  FinishedStatement finished_;             // without text: last_ has it
+  FinishedStatement finished_;             // until history_ has it
+  uint64_t finished_count_ = 0;
+  const std::unique_ptr<StatementProfiles> profiles_;
+  const std::unique_ptr<OptimizerTraces> traces_;
   bool changes_refused_ = false;
   uint64_t statement_deadline_ms_ = 0;
   uint64_t last_insert_id_ = 0;
@@ -368,9 +385,10 @@ class Session final : public plan::SessionContext {
   std::atomic<int64_t> transaction_since_us_{0};
   std::atomic<uint64_t> transaction_rows_{0};
   std::atomic<TransactionTraits> transaction_traits_{};
+  std::atomic<StatementEvent> running_event_{StatementEvent::kQuery};
   mutable std::mutex described_mutex_;
-  ProcessInfo described_;   // guarded by described_mutex_
-  FinishedStatement last_;  // guarded too
+  ProcessInfo described_;     // guarded by described_mutex_
+  StatementHistory history_;  // guarded too
   std::vector<std::pair<std::string, std::string>> connect_attributes_;  // guarded too
 };
 

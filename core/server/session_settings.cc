@@ -7,6 +7,8 @@
 #include "core/base/clock.h"
 #include "core/protocol/constants.h"
 #include "core/server/instance.h"
+#include "core/server/logs/optimizer_traces.h"
+#include "core/server/logs/statement_profiles.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/variable_ids.h"
@@ -65,7 +67,8 @@ void Session::LoadCachedVariables() {
   for (VariableIndex index :
        {vars::Autocommit(), vars::SqlMode(), vars::TimeZone(), vars::MaxExecutionTime(),
         vars::MaxErrorCount(), vars::SqlNotes(), vars::LongQueryTime(), vars::ForeignKeyChecks(),
-        vars::UniqueChecks()}) {
+        vars::UniqueChecks(), vars::Profiling(), vars::OptimizerTrace(),
+        vars::OptimizerTraceOffset()}) {
     CacheVariable(index);
   }
 }
@@ -91,6 +94,13 @@ void Session::CacheVariable(VariableIndex index) {
     unique_checks_ = value.integer != 0;
   } else if (index == vars::SqlNotes()) {
     diagnostics_->set_notes(value.integer != 0);
+  } else if (index == vars::Profiling()) {
+    profiles_->set_on(value.integer != 0);
+  } else if (index == vars::OptimizerTrace()) {
+    traces_->set_on((value.integer & 1) != 0);  // its first flag is "enabled"
+  } else if (index == vars::OptimizerTraceOffset() || index == vars::OptimizerTraceLimit()) {
+    traces_->SetWindow(Variable(vars::OptimizerTraceOffset()).integer,
+                       static_cast<uint64_t>(Variable(vars::OptimizerTraceLimit()).integer));
   }
 }
 

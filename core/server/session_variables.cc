@@ -124,4 +124,22 @@ void GlobalVariables::SetText(std::string_view name, std::string_view text) {
   Set(index, std::move(value));
 }
 
+void SessionVariables::Set(VariableIndex index, VariableValue value) {
+  std::lock_guard lock(mutex_);
+  own_[index] = std::move(value);
+}
+
+void SessionVariables::Reset(VariableSnapshot globals) {
+  std::lock_guard lock(mutex_);
+  base_ = std::move(globals);
+  own_.clear();
+}
+
+std::unique_ptr<SessionVariables> SessionVariables::Copy() const {
+  std::lock_guard lock(mutex_);
+  auto copy = std::make_unique<SessionVariables>(base_);
+  copy->own_ = own_;
+  return copy;
+}
+
 }  // namespace sixfold::server

@@ -41,6 +41,7 @@ class GlobalVariables {
   VariableSnapshot values_;  // guarded by mutex_; copied on write
 };
 
+/// One thread reads and writes; others take a Copy().
 class SessionVariables {
  public:
   explicit SessionVariables(VariableSnapshot globals) : base_(std::move(globals)) {}
@@ -52,14 +53,14 @@ class SessionVariables {
     }
     return (*base_)[index];
   }
-  void Set(VariableIndex index, VariableValue value) { own_[index] = std::move(value); }
+  void Set(VariableIndex index, VariableValue value);
   /// As after login.
-  void Reset(VariableSnapshot globals) {
-    base_ = std::move(globals);
-    own_.clear();
-  }
+  void Reset(VariableSnapshot globals);
+  /// Thread-safe.
+  std::unique_ptr<SessionVariables> Copy() const;
 
  private:
+  mutable std::mutex mutex_;  // held to change what follows, and by other threads to read it
   VariableSnapshot base_;
   std::map<VariableIndex, VariableValue> own_;
 };

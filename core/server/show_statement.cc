@@ -1,5 +1,7 @@
 // SHOW and DESCRIBE. What information_schema or performance_schema has is shown by a query over it,
 // so LIKE, WHERE and privileges work as they do there; the rest is made by hand.
+#include <map>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -23,8 +25,10 @@
 #include "core/server/with_catalog.h"
 #include "core/sql/parser.h"
 #include "core/sql/printer.h"
+#include "core/txn/catalog_store.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
+#include "core/txn/lock_table.h"
 #include "core/txn/missing_table.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/collation.h"
@@ -143,9 +147,24 @@ exec::StatementResult ShowTables(StatementContext& context, const ShowStatement&
            column, sql::PrintIdentifier(column));
 }
 
+/// The one name that a pattern of LIKE fits; nothing where it has a wildcard.
+std::optional<std::string> OnlyNameLike(std::string_view pattern) {
+  std::string name;
+  for (size_t i = 0; i < pattern.size(); ++i) {
+    if (pattern[i] == '%' || pattern[i] == '_') return std::nullopt;
+    if (pattern[i] == '\\' && i + 1 < pattern.size()) ++i;
+    name += pattern[i];
+  }
+  return name;
+}
+
 exec::StatementResult ShowTableStatus(StatementContext& context, const ShowStatement& show) {
   const std::string schema = SchemaOf(context, show.schema);
   RequireVisibleSchema(context, schema);
+  // Dump programs ask for one table after the other, and each view's comment takes a plan.
+  std::optional<std::string> only;
+  if (show.like != nullptr && !IsVirtualSchema(schema))
+    only = OnlyNameLike(EvaluateConstant(context.runner, *show.like, context.text).AsText());
   return ShowQuery(context, show)
       .Run(fmt::format(
                "SELECT TABLE_NAME AS `Name`, ENGINE AS `Engine`, VERSION AS `Version`, ROW_FORMAT "
@@ -155,9 +174,31 @@ exec::StatementResult ShowTableStatus(StatementContext& context, const ShowState
                "CREATE_TIME AS `Create_time`, UPDATE_TIME AS `Update_time`, CHECK_TIME AS "
                "`Check_time`, TABLE_COLLATION AS `Collation`, CHECKSUM AS `Checksum`, "
                "CREATE_OPTIONS AS `Create_options`, TABLE_COMMENT AS `Comment` FROM "
-               "information_schema.TABLES WHERE TABLE_SCHEMA = {}",
-               QuotedText(schema)),
+               "information_schema.TABLES WHERE TABLE_SCHEMA = {}{}",
+               QuotedText(schema), only ? " AND TABLE_NAME = " + QuotedText(*only) : ""),
            "Name", "`Name`");
+}
+
+/// No table is ever closed here. It is in use by each transaction or LOCK TABLES that has locked
+/// its name.
+exec::StatementResult ShowOpenTables(StatementContext& context, const ShowStatement& show) {
+  std::map<FullName, uint64_t> users;
+  for (const txn::ShownLock& shown : context.server.instance().transactions()->locks().All()) {
+    const std::optional<txn::LockedName> name = txn::NameOfLock(shown.lock.low);
+    if (name && name->type == "TABLE" && !shown.waiting) ++users[{name->schema, name->name}];
+  }
+  std::string cases = "WHEN FALSE THEN 0";
+  for (const auto& [name, count] : users) {
+    cases += fmt::format(" WHEN TABLE_SCHEMA = {} AND TABLE_NAME = {} THEN {}",
+                         QuotedText(name.first), QuotedText(name.second), count);
+  }
+  return ShowQuery(context, show)
+      .Run(fmt::format(
+               "SELECT TABLE_SCHEMA AS `Database`, TABLE_NAME AS `Table`, CASE {} ELSE 0 END "
+               "AS `In_use`, 0 AS `Name_locked` FROM information_schema.TABLES WHERE "
+               "TABLE_TYPE = 'BASE TABLE'{}",
+               cases, show.schema.empty() ? "" : " AND TABLE_SCHEMA = " + QuotedText(show.schema)),
+           "Table");
 }
 
 std::string ColumnsQuery(std::string_view schema, std::string_view table, bool full,
@@ -567,15 +608,11 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
                       show.show == ShowKind::kProcedureStatus ? "PROCEDURE" : "FUNCTION"),
           "Name");
     case ShowKind::kOpenTables:
-      return EmptyResult(context, {{"Database"},
-                                   {"Table"},
-                                   {"In_use", 2, ResultType::kBigInt},
-                                   {"Name_locked", 5, ResultType::kBigInt}});
+      return ShowOpenTables(context, show);
     case ShowKind::kProfiles:
-      return EmptyResult(context,
-                         {{"Query_ID", 11, ResultType::kInt}, {"Duration"}, {"Query", 40}});
+      return ShowProfiles(context);
     case ShowKind::kProfile:
-      return EmptyResult(context, {{"Status", 30}, {"Duration"}});
+      return ShowProfile(context, show);
     case ShowKind::kBinaryLogs:
       throw MakeError(ErrorCode::kNoBinaryLogging);
     case ShowKind::kMasterStatus:

@@ -66,6 +66,7 @@ StatementRunner::Outcome StatementRunner::Commit(bool may_park) {
     session_.open_transaction()->Rollback();  // gives its locks back; there is nothing to wait for
     return CommitDecided(static_cast<int>(CommitResult::kOk));
   }
+  EnterStage("waiting for handler commit");
   wait_ = std::make_shared<CommitWait>();
   wait_->connection = &connection_;
   session_.set_waits_for(txn::WaitFor::kCommit);

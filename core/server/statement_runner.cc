@@ -17,6 +17,8 @@
 #include "core/server/deprecation_warnings.h"
 #include "core/server/hinted_variables.h"
 #include "core/server/instance.h"
+#include "core/server/logs/optimizer_traces.h"
+#include "core/server/logs/statement_profiles.h"
 #include "core/server/plan_cache.h"
 #include "core/server/prepared_statements.h"
 #include "core/server/programs/session_programs.h"
@@ -220,9 +222,13 @@ exec::StatementResult StatementRunner::Dispatch(const Request& request, exec::Re
       if (DeleteGrants(*this, request, &result)) return result;
       return RunExec(request, sink, commit);
     }
+    case Kind::kUpdate: {
+      exec::StatementResult result;
+      if (UpdateConsumers(*this, request, &result)) return result;
+      return RunExec(request, sink, commit);
+    }
     case Kind::kSelect:
     case Kind::kInsert:
-    case Kind::kUpdate:
     case Kind::kLoadData:
     case Kind::kDo:
       return RunExec(request, sink, commit);
@@ -266,6 +272,7 @@ exec::StatementResult StatementRunner::Dispatch(const Request& request, exec::Re
     default:
       break;
   }
+  EnterStage("executing");
   if (exec::IsDdl(tree) || exec::IsAccountStatement(tree)) {
     programs().GiveUpHolds();
     return RunDdl(request, sink, commit);
@@ -319,8 +326,17 @@ exec::StatementResult StatementRunner::InTransaction(
   return result;
 }
 
+bool StatementRunner::runs_clients_statement() const {
+  return active_.empty() && programs_->running() == nullptr;
+}
+
+void StatementRunner::EnterStage(std::string_view state) {
+  if (session_.profiles().measures() && runs_clients_statement()) session_.profiles().Enter(state);
+}
+
 exec::StatementResult StatementRunner::RunExec(const Request& request, exec::ResultSink& sink,
                                                bool* commit) {
+  EnterStage("preparing");
   const HintedVariables hinted(*this, session_, *request.tree);
   const bool in_program = programs_ != nullptr && programs_->running() != nullptr;
   if (request.tree->kind == Statement::Kind::kSelect && !in_program)
@@ -368,12 +384,16 @@ exec::StatementResult StatementRunner::ExecutePlan(exec::PreparedStatement& plan
   if (session_.xa != nullptr) RequireTablesAllowedInXa(session_, plan);
   if (in_function()) RequireUnusedTargets(plan);
   measures_.NoteTables(plan.tables());
+  EnterStage("executing");
+  const bool traced = session_.traces().on() && runs_clients_statement();
   active_.push_back(&plan);
   struct Pop {
     std::vector<exec::PreparedStatement*>& active;
     ~Pop() { active.pop_back(); }
   } pop{active_};
-  return plan.Execute(session_, request.parameters, sink);
+  exec::StatementResult result = plan.Execute(session_, request.parameters, sink);
+  if (traced) measures_.Trace(plan);
+  return result;
 }
 
 /// A function or trigger must not change what the statement around it is reading or changing.

@@ -64,6 +64,8 @@ struct StatementRequest {
   CachedPlan* cached = nullptr;
   /// Where the digest of a prepared statement is kept. May be null.
   StatementDigest** digest = nullptr;
+  /// Its Prepared::instance; 0: it is none.
+  uint64_t instance = 0;
   /// A statement of a stored program: its plan, made by its first run, is kept here.
   std::unique_ptr<exec::PreparedStatement>* kept = nullptr;
   /// Rows go here instead of to the client (cursors).
@@ -162,6 +164,9 @@ class StatementRunner {
   exec::StatementResult DispatchInProgram(const Request& request, WireSink& client);
   exec::StatementResult AnswerInProgram(const Request& request, WireSink& client);
   void EndProgramRows(const WireSink& sink);
+  /// Neither a statement of a stored program, nor one that another statement has called.
+  bool runs_clients_statement() const;
+  void EnterStage(std::string_view state);
   void LockForChange();
   void RequireCommitAllowed();
   Outcome Commit(bool may_park);

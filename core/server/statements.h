@@ -38,6 +38,11 @@ exec::StatementResult RunServerStatement(StatementContext& context, const sql::S
 bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
                   exec::StatementResult* result);
 
+// consumer_changes.cc
+/// UPDATE of performance_schema.setup_consumers; false: it is another one.
+bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
+                     exec::StatementResult* result);
+
 // transaction_statements.cc
 exec::StatementResult StartTransaction(StatementContext& context,
                                        const sql::StartTransactionStatement& statement);
@@ -61,6 +66,10 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
 // show_statement.cc
 exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& statement);
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement);
+
+// show_profile.cc
+exec::StatementResult ShowProfiles(StatementContext& context);
+exec::StatementResult ShowProfile(StatementContext& context, const sql::ShowStatement& show);
 
 // show_programs.cc
 exec::StatementResult ShowCreateTrigger(StatementContext& context, std::string_view schema,

@@ -3,8 +3,10 @@
 #include <utility>
 
 #include "core/base/arena.h"
+#include "core/base/text.h"
 #include "core/plan/expression/user_variable.h"
 #include "core/types/collation.h"
+#include "core/types/convert.h"
 #include "core/types/decimal.h"
 #include "core/types/names.h"
 #include "core/types/result_type.h"
@@ -13,6 +15,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint64_t kSlotBytes = 256;  // beside what a text has
+constexpr size_t kMostValueBytes = 64 << 10;
 
 }  // namespace
 
@@ -34,6 +37,7 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
   std::string key = LowerName(name);
   auto found = slots_.find(key);
   memory_.Charge(text.size() + (found == slots_.end() ? kSlotBytes : 0));
+  std::lock_guard lock(mutex_);
   if (found == slots_.end()) found = slots_.try_emplace(std::move(key)).first;
   Slot& slot = found->second;
   slot.type = own;
@@ -54,7 +58,20 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
 
 void UserVariables::Clear() {
   for (const auto& [name, slot] : slots_) memory_.Release(kSlotBytes + slot.bytes.size());
+  std::lock_guard lock(mutex_);
   slots_.clear();
+}
+
+std::map<std::string, std::optional<std::string>> UserVariables::Texts() const {
+  std::map<std::string, std::optional<std::string>> texts;
+  Arena arena;
+  std::lock_guard lock(mutex_);
+  for (const auto& [name, slot] : slots_) {
+    std::optional<std::string>& text = texts[name];
+    if (slot.value.is_null()) continue;
+    text = BeginningOf(types::ToText(slot.value, slot.type, {.arena = &arena}), kMostValueBytes);
+  }
+  return texts;
 }
 
 }  // namespace sixfold::server

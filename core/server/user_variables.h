@@ -1,8 +1,10 @@
-// What SET @name and its like have given the variables of one session. One thread.
+// What SET @name and its like have given the variables of one session. One thread, but for Texts().
 #pragma once
 
 #include <map>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -32,8 +34,11 @@ class UserVariables {
   void Set(std::string_view name, const types::Value& value, const types::DataType& type);
   void Clear();
   const std::map<std::string, Slot>& all() const { return slots_; }
+  /// By name, the first 64 KiB of each; nothing for NULL. Thread-safe.
+  std::map<std::string, std::optional<std::string>> Texts() const;
 
  private:
+  mutable std::mutex mutex_;           // held to change slots_, and by other threads to read them
   std::map<std::string, Slot> slots_;  // by name in small letters
   plan::MemoryMeter memory_;
 };

@@ -55,6 +55,11 @@ types::DataType TypeOf(const VirtualColumn& column) {
       type.id = TypeId::kDouble;
       type.scale = 31;
       break;
+    case VirtualColumn::Type::kSeconds:
+      type.id = TypeId::kDouble;
+      type.length = 15;
+      type.scale = 6;
+      break;
     case VirtualColumn::Type::kDatetime:
       type.id = TypeId::kDatetime;
       break;
@@ -118,6 +123,18 @@ catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
   return table;
 }
 
+catalog::ViewPtr MakeSysView(const VirtualViewSpec& spec) {
+  auto view = std::make_shared<catalog::ViewDef>();
+  view->schema = kSysSchema;
+  view->name = spec.name;
+  view->select_text = spec.query;
+  view->definer = "mysql.sys@localhost";
+  view->security_invoker = true;
+  view->character_set_client = "utf8mb4";
+  view->collation_connection = "utf8mb4_0900_ai_ci";
+  return view;
+}
+
 class SpecTable final : public plan::VirtualTable {
  public:
   SpecTable(const VirtualTableSpec& spec, uint64_t id)
@@ -126,10 +143,10 @@ class SpecTable final : public plan::VirtualTable {
   const catalog::TablePtr& definition() const override { return definition_; }
   bool is_view() const override { return is_view_; }
   void Fill(plan::SessionContext& session, std::span<const plan::VirtualScanHint> hints,
-            const plan::RowReceiver& receive) const override {
+            std::span<const uint32_t> read, const plan::RowReceiver& receive) const override {
     if (spec_.fill == nullptr) return;
     VirtualRow row(spec_.columns.size(), receive);
-    spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, hints), row);
+    spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, hints, read), row);
   }
   VirtualForget forget() const { return spec_.forget; }
 
@@ -152,7 +169,10 @@ class SpecTables final : public plan::VirtualTables {
                                StatusInformation(),     InstrumentInformation(),
                                AbsentInstruments(),     TablespaceInformation(),
                                EmptyInformation(),      PerformanceInformation(),
-                               LockInformation(),       WaitInformation()}) {
+                               LockInformation(),       WaitInformation(),
+                               StatementEvents(),       StatementSummaries(),
+                               VariableInformation(),   ProfileInformation(),
+                               TimeZoneTables()}) {
       for (const VirtualTableSpec& spec : family) {
         const std::string key = UpperName(spec.schema) + "." + UpperName(spec.name);
         const bool added =
@@ -162,17 +182,10 @@ class SpecTables final : public plan::VirtualTables {
         CHECK(added, "{}", key);
       }
     }
-    for (const VirtualViewSpec& spec : SysViews()) {
-      auto view = std::make_shared<catalog::ViewDef>();
-      view->schema = kSysSchema;
-      view->name = spec.name;
-      view->select_text = spec.query;
-      view->definer = "mysql.sys@localhost";
-      view->security_invoker = true;
-      view->character_set_client = "utf8mb4";
-      view->collation_connection = "utf8mb4_0900_ai_ci";
-      views_.push_back(std::move(view));
+    for (const auto& family : {SysViews(), SysSummaries()}) {
+      for (const VirtualViewSpec& spec : family) views_.push_back(MakeSysView(spec));
     }
+    std::ranges::sort(views_, {}, &catalog::ViewDef::name);
   }
 
   const plan::VirtualTable* Find(std::string_view schema, std::string_view table) const override {
@@ -231,6 +244,12 @@ std::string_view VirtualHints::Get(std::string_view column) const {
     if (hint.column < columns_.size() && columns_[hint.column].name == column) return hint.text;
   }
   return {};
+}
+
+bool VirtualHints::Reads(std::string_view column) const {
+  return std::ranges::any_of(read_, [&](uint32_t read) {
+    return read < columns_.size() && columns_[read].name == column;
+  });
 }
 
 bool IsVirtualSchema(std::string_view schema) {

@@ -26,6 +26,7 @@ struct VirtualColumn {
     kInt32,
     kUint32,
     kDouble,
+    kSeconds,  // a DOUBLE with six decimals
     kDatetime,
     kDatetime2,
     kDatetime6,
@@ -77,13 +78,17 @@ class VirtualRow {
 /// What a WHERE clause fixes, by column name; "" where nothing is.
 class VirtualHints {
  public:
-  VirtualHints(std::span<const VirtualColumn> columns, std::span<const plan::VirtualScanHint> hints)
-      : columns_(columns), hints_(hints) {}
+  VirtualHints(std::span<const VirtualColumn> columns, std::span<const plan::VirtualScanHint> hints,
+               std::span<const uint32_t> read)
+      : columns_(columns), hints_(hints), read_(read) {}
   std::string_view Get(std::string_view column) const;
+  /// Whether the statement looks at the column: what is dear to find out need not be else.
+  bool Reads(std::string_view column) const;
 
  private:
   std::span<const VirtualColumn> columns_;
   std::span<const plan::VirtualScanHint> hints_;
+  std::span<const uint32_t> read_;
 };
 
 using VirtualFill = void (*)(Session& session, const VirtualHints& hints, VirtualRow& row);
@@ -121,6 +126,7 @@ struct VirtualViewSpec {
   std::string_view query;
 };
 std::span<const VirtualViewSpec> SysViews();
+std::span<const VirtualViewSpec> SysSummaries();  // by user, host and class of wait
 
 // The families, each in its file.
 std::span<const VirtualTableSpec> SchemaInformation();  // schemata, tables, columns, keys …
@@ -144,9 +150,13 @@ std::span<const VirtualTableSpec> SessionInformation();      // threads, account
 std::span<const VirtualTableSpec> InstrumentInformation();   // what nothing is measured for
 std::span<const VirtualTableSpec> AbsentInstruments();       // what monitors ask for in vain
 std::span<const VirtualTableSpec> TablespaceInformation();   // their files, too
-std::span<const VirtualTableSpec> EmptyInformation();        // profiles, metrics …
+std::span<const VirtualTableSpec> EmptyInformation();        // compression, metrics …
 std::span<const VirtualTableSpec> WaitInformation();         // what sessions waited for
+std::span<const VirtualTableSpec> StatementEvents();         // single statements, transactions
+std::span<const VirtualTableSpec> StatementSummaries();      // sums by kind, prepared statements
+std::span<const VirtualTableSpec> VariableInformation();     // variables of all sessions
+std::span<const VirtualTableSpec> ProfileInformation();      // PROFILING, OPTIMIZER_TRACE
+std::span<const VirtualTableSpec> TimeZoneTables();          // mysql.time_zone …
 void FillCurrentWaits(Session& session, const VirtualHints& hints, VirtualRow& row);
-void FillCurrentStatements(Session& session, const VirtualHints& hints, VirtualRow& row);
 
 }  // namespace sixfold::server

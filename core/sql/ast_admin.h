@@ -133,6 +133,8 @@ struct ShowStatement : Statement {
   AccountName account;
   List<AccountName> using_roles;
   std::string_view argument;
+  List<std::string_view> profile_types;  // PROFILE: "cpu", "block io" …
+  uint64_t query_id = 0;                 // PROFILE FOR QUERY; 0: the last one
 };
 
 /// DESCRIBE t [column or pattern]

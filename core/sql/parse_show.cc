@@ -29,8 +29,12 @@ void Parser::ParseShowTable(ShowStatement* show) {
 Statement* Parser::ParseShow() {
   ShowStatement* show = New<ShowStatement>();
   Expect(K::kShow);
-  if (Accept(K::kExtended)) show->extended = true;
-  if (Accept(K::kFull)) show->full = true;
+  show->extended = Accept(K::kExtended);
+  show->full = Accept(K::kFull);
+  const bool of_tables = Is(K::kTables) || Is(K::kColumns) || Is(K::kFields);
+  const bool of_indexes = Is(K::kIndex) || Is(K::kIndexes) || Is(K::kKeys);
+  if (show->extended && !of_tables && !of_indexes) SyntaxError();
+  if (show->full && !of_tables && !Is(K::kProcesslist) && !Is(K::kTriggers)) SyntaxError();
   if (Is(K::kGlobal) || Is(K::kSession) || Is(K::kLocal)) {
     show->scope = Is(K::kGlobal) ? VariableScope::kGlobal : VariableScope::kSession;
     Advance();
@@ -97,6 +101,7 @@ bool Parser::ParseShowPlain(ShowStatement* show) {
     case K::kProcesslist:
       return plain(S::kProcesslist);
     case K::kProfiles:
+      WarnReplaced("SHOW PROFILES", "Performance Schema");
       return plain(S::kProfiles);
     case K::kReplicas:
       return plain(S::kReplicas);
@@ -235,24 +240,44 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
       return true;
     }
     case K::kProfile:
-      show->show = S::kProfile;
-      Advance();
-      while (!AtEnd() && !Is(K::kFor) && !Is(K::kLimit)) {
-        if (!Is(T::kIdentifier) && !Is(T::kComma)) SyntaxError();
-        Advance();
-      }
-      if (Accept(K::kFor)) {
-        Expect(K::kQuery);
-        UnsignedInteger();
-      }
-      if (Accept(K::kLimit)) {
-        show->has_limit = true;
-        ParseLimit(&show->limit);
-      }
+      ParseShowProfile(show);
       return true;
     default:
       return false;
   }
+}
+
+// PROFILE [type, …] [FOR QUERY n] [LIMIT …]
+void Parser::ParseShowProfile(ShowStatement* show) {
+  show->show = ShowKind::kProfile;
+  Expect(K::kProfile);
+  WarnReplaced("SHOW PROFILE", "Performance Schema");
+  if (!AtEnd() && !Is(K::kFor) && !Is(K::kLimit)) {
+    do {
+      Add(&show->profile_types, ParseProfileType());
+    } while (Accept(T::kComma));
+  }
+  if (Accept(K::kFor)) {
+    Expect(K::kQuery);
+    show->query_id = UnsignedInteger();
+  }
+  if (Accept(K::kLimit)) {
+    show->has_limit = true;
+    ParseLimit(&show->limit);
+  }
+}
+
+std::string_view Parser::ParseProfileType() {
+  if (Accept(K::kAll)) return "all";
+  if (Accept(K::kBlock, K::kIo)) return "block io";
+  if (Accept(K::kContext, K::kSwitches)) return "context switches";
+  if (Accept(K::kCpu)) return "cpu";
+  if (Accept(K::kIpc)) return "ipc";
+  if (Accept(K::kMemory)) return "memory";
+  if (Accept(K::kPage, K::kFaults)) return "page faults";
+  if (Accept(K::kSource)) return "source";
+  Expect(K::kSwaps);
+  return "swaps";
 }
 
 // Behind SHOW CREATE.

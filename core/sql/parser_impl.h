@@ -404,6 +404,8 @@ class Parser {
   bool ParseShowPlain(ShowStatement* show);
   bool ParseShowNamed(ShowStatement* show);
   void ParseShowCreate(ShowStatement* show);
+  void ParseShowProfile(ShowStatement* show);
+  std::string_view ParseProfileType();
   void ParseShowFilter(ShowStatement* show);
   void ParseShowTable(ShowStatement* show);
   void ParseShowSchema(ShowStatement* show);

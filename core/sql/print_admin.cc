@@ -195,6 +195,9 @@ void Printer::PrintShow(const ShowStatement& show) {
       Quoted(show.argument);
     }
   }
+  if (!show.profile_types.empty()) Text(" ");
+  Separated(show.profile_types, ", ", [&](std::string_view type) { Text(type); });
+  if (show.query_id != 0) Text(" for query " + std::to_string(show.query_id));
   if (show.like != nullptr) {
     Text(" like ");
     Print(*show.like);

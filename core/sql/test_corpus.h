@@ -147,6 +147,8 @@ inline constexpr std::string_view kTestCorpus[] = {
     "set role all except a, b",
     "set default role none to u",
     "show full tables from d like 'x%'",
+    "show profile cpu, block io for query 2 limit 3",
+    "select /*+ qb_name(q) no_index(t k, l) join_order(t, u@q) no_semijoin() */ 1 from t, u",
     "show extended full columns from t from d where field = 'a'",
     "show create table db.t",
     "show global variables like 'a'",

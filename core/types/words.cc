@@ -5,15 +5,10 @@
 #include <algorithm>
 
 #include "core/types/letter_case.h"
+#include "core/types/stopwords.h"
 
 namespace sixfold::types {
 namespace {
-
-/// INFORMATION_SCHEMA.INNODB_FT_DEFAULT_STOPWORD.
-constexpr std::string_view kStopwords[] = {
-    "a",    "about", "an",  "are",  "as",   "at",    "be",  "by",   "com",  "de",  "en",   "for",
-    "from", "how",   "i",   "in",   "is",   "it",    "la",  "of",   "on",   "or",  "that", "the",
-    "this", "to",    "was", "what", "when", "where", "who", "will", "with", "und", "www"};
 
 constexpr uint32_t kWordCharacters = U_GC_L_MASK | U_GC_M_MASK | U_GC_N_MASK;
 

@@ -297,6 +297,39 @@ class Clients(Story):
             self.assertEqual([contexts[name] for name in ("Select", "Execute", "BACKUP_ADMIN")],
                              ["Tables", "Functions,Procedures", "Server Admin"])
 
+    def test_a_profile_has_the_time_a_statement_took(self):
+        with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
+            cursor.execute("SET profiling = 1")
+            cursor.execute("DO SLEEP(0.02)")
+            cursor.execute("SHOW PROFILES")
+            (number, seconds, text), = cursor.fetchall()
+            self.assertEqual((number, text), (1, "DO SLEEP(0.02)"))
+            self.assertTrue(0.015 < seconds < 10, seconds)
+            cursor.execute("SHOW PROFILE")
+            stages = dict(cursor.fetchall())
+            self.assertEqual(list(stages), ["starting", "preparing", "executing"])
+            self.assertAlmostEqual(float(sum(stages.values())), seconds, places=4)
+
+    def test_sessions_are_watched_while_they_change(self):
+        def work():
+            for _ in range(10):
+                with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
+                    for n in range(20):
+                        cursor.execute(f"SET @v{n % 3} = REPEAT('x', {n * 50}), max_sort_length = {100 + n}")
+                        cursor.execute(f"PREPARE p{n % 2} FROM 'DO {n}'")
+                        cursor.execute(f"EXECUTE p{n % 2}")
+
+        tables = ["user_variables_by_thread", "variables_by_thread", "prepared_statements_instances", "events_statements_history"]
+        with self.cluster() as cluster, ThreadPoolExecutor() as pool:
+            workers = [pool.submit(work) for _ in range(3)]
+            while not all(worker.done() for worker in workers):
+                for table in tables:
+                    cluster.query(f"SELECT COUNT(*) FROM performance_schema.{table}")
+            for worker in workers:
+                worker.result()
+            done = "SELECT total FROM sys.x$user_summary_by_statement_type WHERE user = 'admin' AND statement = 'do'"
+            eventually(lambda: cluster.query(done) == ((600,),), what="the sums of sessions that have gone")
+
     @check
     def test_mysql_client(self):
         with self.cluster() as cluster:

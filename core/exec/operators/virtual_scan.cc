@@ -24,7 +24,7 @@ class VirtualScanCursor final : public ScanCursor {
       if (value.is_string()) hints.push_back({hint.column, value.bytes()});
     }
     std::vector<Value> wanted(output_.columns.size() + 1);
-    op_.table->Fill(execution_.session(), hints, [&](std::span<const Value> row) {
+    op_.table->Fill(execution_.session(), hints, output_.columns, [&](std::span<const Value> row) {
       for (uint32_t c = 0; c < output_.columns.size(); c++) wanted[c] = row[output_.columns[c]];
       rows_.Append(wanted.data());
     });

@@ -109,7 +109,10 @@ Expression* Binder::BindFunction(const sql::FunctionCall& call) {
 Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   StoredPrograms* programs = session_.stored_programs();
   if (programs == nullptr) return nullptr;
-  std::shared_ptr<StoredFunction> function = programs->FindFunction(call.schema, call.written_name);
+  // A view means the functions of its own database, whichever is its reader's.
+  const std::string_view schema =
+      call.schema.empty() && InView() ? std::string_view(open_views_.back().first) : call.schema;
+  std::shared_ptr<StoredFunction> function = programs->FindFunction(schema, call.written_name);
   if (function == nullptr) return nullptr;
   if (call.names_arguments) {
     Raise(kErNamedStoredArguments, function->schema + "." + function->name);

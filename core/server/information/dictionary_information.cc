@@ -1,12 +1,24 @@
 // information_schema tables that say more about definitions: keywords, the …_EXTENSIONS, what views
 // use, and InnoDB's own tables over them. Pages, files and pools do not exist here: where MySQL
 // shows some, there is nothing, or what every table has.
+#include <absl/cleanup/cleanup.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
 #include "core/exec/statement.h"
+#include "core/plan/bind/ast_walk.h"
 #include "core/server/information/visible_tables.h"
 #include "core/sql/keyword.h"
+#include "core/sql/lexer.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog_view.h"
+#include "core/types/names.h"
+#include "core/types/require_stack.h"
 #include "core/types/sql_error.h"
+#include "core/types/stopwords.h"
 
 namespace sixfold::server {
 namespace {
@@ -104,33 +116,62 @@ constexpr Column kViewRoutineUsage[] = {Name("TABLE_CATALOG"),   Name("TABLE_SCH
                                         Name("TABLE_NAME"),      Name("SPECIFIC_CATALOG"),
                                         Name("SPECIFIC_SCHEMA"), Name("SPECIFIC_NAME")};
 
-/// The tables a view reads, those under other views too; none for one that is broken.
-std::vector<std::pair<std::string, std::string>> TablesOfView(Session& session,
-                                                              const catalog::ViewDef& view) {
-  const std::string query = fmt::format("SELECT * FROM `{}`.`{}`", view.schema, view.name);
-  std::vector<std::pair<std::string, std::string>> names;
-  try {
-    Arena arena;
-    const sql::ParseResult parsed = sql::Parse(query, {}, &arena);
-    const auto prepared = exec::Prepare(session, *parsed.statement, query);
-    for (const auto& used : prepared->tables())
-      if (!used.is_view) names.emplace_back(used.schema, used.table);
-  } catch (const SqlError&) {
-    return {};
-  }
-  std::sort(names.begin(), names.end());
-  names.erase(std::unique(names.begin(), names.end()), names.end());
+using UsedNames = std::set<std::pair<std::string, std::string>>;  // database, name
+
+/// The tables and views that the view itself names, not those under them.
+UsedNames TablesNamedBy(const catalog::ViewDef&, const exec::PreparedStatement& plan) {
+  UsedNames names;
+  for (const auto& used : plan.tables())
+    if (!used.alias.empty()) names.emplace(used.schema, used.table);
   return names;
 }
 
+/// The plan has those of the views under it, too.
+UsedNames FunctionsNamedBy(const catalog::ViewDef& view, const exec::PreparedStatement& plan) {
+  Arena arena;
+  std::set<std::string> called;
+  sql::Lexer lexer(view.select_text, /*sql_mode=*/0);
+  for (sql::Token before, token = lexer.Next(); token.begin != token.end;
+       before = std::exchange(token, lexer.Next())) {
+    const bool is_name = before.type == sql::TokenType::kIdentifier ||
+                         before.type == sql::TokenType::kQuotedIdentifier;
+    if (is_name && token.type == sql::TokenType::kLeftParen)
+      called.insert(LowerName(lexer.Value(before, &arena)));
+  }
+  UsedNames names;
+  for (const auto& function : plan.StoredFunctions()) {
+    if (called.contains(LowerName(function.second))) names.insert(function);
+  }
+  return names;
+}
+
+/// A view that is broken has no rows.
+template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&)>
+void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
+  ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
+    UsedNames names;
+    try {
+      std::string database = view.schema;
+      session.SwapSchema(&database);
+      const absl::Cleanup back = [&] { session.SwapSchema(&database); };
+      WithPlan(session, view.select_text,
+               [&](const exec::PreparedStatement& plan) { names = kNamedBy(view, plan); });
+    } catch (const SqlError&) {
+      return;
+    }
+    for (const auto& used : names) {
+      row.Text("def").Text(view.schema).Text(view.name);
+      row.Text("def").Text(used.first).Text(used.second).Send();
+    }
+  });
+}
+
 void FillViewTableUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachView(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"),
-              [&](const catalog::ViewDef& view) {
-                for (const auto& [schema, table] : TablesOfView(session, view)) {
-                  row.Text("def").Text(view.schema).Text(view.name);
-                  row.Text("def").Text(schema).Text(table).Send();
-                }
-              });
+  FillUsage<TablesNamedBy>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"), row);
+}
+
+void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillUsage<FunctionsNamedBy>(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"), row);
 }
 
 // ---- InnoDB's tables over definitions ----
@@ -175,6 +216,19 @@ constexpr Column kInnodbColumns[] = {Number("TABLE_ID"),
                                      {"HAS_DEFAULT", Type::kInt32, 0, false},
                                      {"DEFAULT_VALUE", Type::kLongText}};
 
+bool IsVirtualColumn(const catalog::ColumnDef& column) {
+  return column.generated && !column.generated_stored;
+}
+
+/// POS: a stored column's place among the stored ones. A virtual one has its place among all, and
+/// from bit 16 on that among the virtual ones, from 1.
+uint64_t InnodbPosition(const TableDef& table, size_t ordinal) {
+  const auto virtuals = static_cast<uint64_t>(
+      std::ranges::count_if(std::span(table.columns).first(ordinal), IsVirtualColumn));
+  return IsVirtualColumn(table.columns[ordinal]) ? (virtuals + 1) << 16 | ordinal
+                                                 : ordinal - virtuals;
+}
+
 void FillInnodbColumns(Session& session, const VirtualHints&, VirtualRow& row) {
   // InnoDB's codes: VARCHAR 1, CHAR 2, FIXBINARY 3, BINARY 4, BLOB 5, INT 6, FLOAT 9, DOUBLE 10.
   const auto code = [](const types::DataType& type) {
@@ -186,7 +240,8 @@ void FillInnodbColumns(Session& session, const VirtualHints&, VirtualRow& row) {
   ForEachStored(session, [&](const TableDef& table) {
     for (size_t i = 0; i < table.columns.size(); ++i) {
       const catalog::ColumnDef& column = table.columns[i];
-      row.Uint(table.id.value()).Text(column.name).Uint(i).Int(code(column.type)).Int(0);
+      row.Uint(table.id.value()).Text(column.name).Uint(InnodbPosition(table, i));
+      row.Int(code(column.type)).Int(0);
       row.Int(static_cast<int64_t>(column.type.length)).Int(0).Null().Send();
     }
   });
@@ -286,6 +341,37 @@ void FillInnodbTablestats(Session& session, const VirtualHints&, VirtualRow& row
 
 constexpr Column kInnodbVirtual[] = {
     Number("TABLE_ID"), {"POS", Type::kUint32}, {"BASE_POS", Type::kUint32}};
+
+/// The columns that the expression reads, and those that the virtual ones among them read.
+void AddColumnsRead(const TableDef& table, const sql::Expression& expression, Arena* arena,
+                    std::set<size_t>* seen) {
+  RequireStack();
+  const auto add = [&](const sql::Expression& part) { AddColumnsRead(table, part, arena, seen); };
+  plan::ForEachOperand(expression, add);
+  const auto* name = sql::TryAs<sql::ColumnReference>(&expression);
+  const int ordinal = name == nullptr ? -1 : table.ColumnOrdinal(name->column);
+  if (ordinal < 0 || !seen->insert(static_cast<size_t>(ordinal)).second) return;
+  const catalog::ColumnDef& column = table.columns[static_cast<size_t>(ordinal)];
+  if (IsVirtualColumn(column)) add(*sql::ParseExpression(*column.generated, {}, arena));
+}
+
+void FillInnodbVirtual(Session& session, const VirtualHints&, VirtualRow& row) {
+  ForEachStored(session, [&row](const TableDef& table) {
+    for (size_t i = 0; i < table.columns.size(); ++i) {
+      if (!IsVirtualColumn(table.columns[i])) continue;
+      Arena arena;
+      std::set<size_t> read;
+      AddColumnsRead(table, *sql::ParseExpression(*table.columns[i].generated, {}, &arena), &arena,
+                     &read);
+      for (const size_t base : read) {
+        if (IsVirtualColumn(table.columns[base])) continue;
+        row.Uint(table.id.value()).Uint(InnodbPosition(table, i));
+        row.Uint(InnodbPosition(table, base)).Send();
+      }
+    }
+  });
+}
+
 constexpr Column kInnodbTempTables[] = {Number("TABLE_ID"),
                                         {"NAME", Type::kText, 64},
                                         {"N_COLS", Type::kUint32, 0, false},
@@ -307,11 +393,22 @@ constexpr Column kInnodbFtConfig[] = {{"KEY", Type::kText, 193, false},
 constexpr Column kInnodbFtStopword[] = {{"value", Type::kText, 18, false}};
 constexpr Column kInnodbFtDeleted[] = {Number("DOC_ID")};
 
+void FillStopwords(Session&, const VirtualHints&, VirtualRow& row) {
+  for (const std::string_view word : types::kStopwords) row.Text(word).Send();
+}
+
 constexpr Column kResourceGroups[] = {Name("RESOURCE_GROUP_NAME"),
                                       {"RESOURCE_GROUP_TYPE", Type::kText, 6, false},
                                       {"RESOURCE_GROUP_ENABLED", Type::kInt32, 0, false},
                                       {"VCPU_IDS", Type::kLongText},
                                       {"THREAD_PRIORITY", Type::kInt32, 0, false}};
+
+/// The two that every MySQL has: all processors, no priority. Others cannot be made.
+void FillResourceGroups(Session&, const VirtualHints&, VirtualRow& row) {
+  const std::string processors = fmt::format("0-{}", ::sysconf(_SC_NPROCESSORS_ONLN) - 1);
+  row.Text("USR_default").Text("USER").Int(1).Text(processors).Int(0).Send();
+  row.Text("SYS_default").Text("SYSTEM").Int(1).Text(processors).Int(0).Send();
+}
 
 constexpr VirtualTableSpec kDictionaryTables[] = {
     {kDictionarySchema, "KEYWORDS", kKeywords, FillKeywords},
@@ -321,8 +418,8 @@ constexpr VirtualTableSpec kDictionaryTables[] = {
     {kDictionarySchema, "TABLE_CONSTRAINTS_EXTENSIONS", kConstraintsExtensions,
      FillConstraintsExtensions},
     {kDictionarySchema, "VIEW_TABLE_USAGE", kViewTableUsage, FillViewTableUsage},
-    {kDictionarySchema, "VIEW_ROUTINE_USAGE", kViewRoutineUsage, nullptr},
-    {kDictionarySchema, "RESOURCE_GROUPS", kResourceGroups, nullptr},
+    {kDictionarySchema, "VIEW_ROUTINE_USAGE", kViewRoutineUsage, FillViewRoutineUsage},
+    {kDictionarySchema, "RESOURCE_GROUPS", kResourceGroups, FillResourceGroups},
     {kDictionarySchema, "INNODB_TABLES", kInnodbTables, FillInnodbTables},
     {kDictionarySchema, "INNODB_COLUMNS", kInnodbColumns, FillInnodbColumns},
     {kDictionarySchema, "INNODB_INDEXES", kInnodbIndexes, FillInnodbIndexes},
@@ -330,14 +427,14 @@ constexpr VirtualTableSpec kDictionaryTables[] = {
     {kDictionarySchema, "INNODB_FOREIGN", kInnodbForeign, FillInnodbForeign},
     {kDictionarySchema, "INNODB_FOREIGN_COLS", kInnodbForeignColumns, FillInnodbForeignColumns},
     {kDictionarySchema, "INNODB_TABLESTATS", kInnodbTablestats, FillInnodbTablestats},
-    {kDictionarySchema, "INNODB_VIRTUAL", kInnodbVirtual, nullptr},
+    {kDictionarySchema, "INNODB_VIRTUAL", kInnodbVirtual, FillInnodbVirtual},
     {kDictionarySchema, "INNODB_TEMP_TABLE_INFO", kInnodbTempTables, nullptr},
     {kDictionarySchema, "INNODB_SESSION_TEMP_TABLESPACES", kInnodbSessionTemp, nullptr},
     {kDictionarySchema, "INNODB_CACHED_INDEXES", kInnodbCachedIndexes, nullptr},
     {kDictionarySchema, "INNODB_FT_INDEX_TABLE", kInnodbFtWords, nullptr},
     {kDictionarySchema, "INNODB_FT_INDEX_CACHE", kInnodbFtWords, nullptr},
     {kDictionarySchema, "INNODB_FT_CONFIG", kInnodbFtConfig, nullptr},
-    {kDictionarySchema, "INNODB_FT_DEFAULT_STOPWORD", kInnodbFtStopword, nullptr},
+    {kDictionarySchema, "INNODB_FT_DEFAULT_STOPWORD", kInnodbFtStopword, FillStopwords},
     {kDictionarySchema, "INNODB_FT_DELETED", kInnodbFtDeleted, nullptr},
     {kDictionarySchema, "INNODB_FT_BEING_DELETED", kInnodbFtDeleted, nullptr},
 };

@@ -1,4 +1,4 @@
-// Tables that exist so that clients' queries run, and are empty: what they describe (profiles,
+// Tables that exist so that clients' queries run, and are empty: what they describe (compression,
 // metrics …) this server does not have.
 #include "core/server/virtual_table_registry.h"
 
@@ -9,16 +9,6 @@ using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
 constexpr std::string_view kSchema = "information_schema";
-
-constexpr Column kOptimizerTrace[] = {{"QUERY", Type::kLongText},
-                                      {"TRACE", Type::kLongText},
-                                      {"MISSING_BYTES_BEYOND_MAX_MEM_SIZE", Type::kInt},
-                                      {"INSUFFICIENT_PRIVILEGES", Type::kInt}};
-
-constexpr Column kProfiling[] = {{"QUERY_ID", Type::kInt},
-                                 {"SEQ", Type::kInt},
-                                 {"STATE", Type::kText, 30},
-                                 {"DURATION", Type::kDouble}};
 
 constexpr Column kInnodbCmp[] = {
     {"page_size", Type::kInt32, 0, false},       {"compress_ops", Type::kInt32, 0, false},
@@ -58,8 +48,6 @@ void FillInnodbCmp(Session&, const VirtualHints&, VirtualRow& row) {
 }
 
 constexpr VirtualTableSpec kEmptyTables[] = {
-    {kSchema, "OPTIMIZER_TRACE", kOptimizerTrace, nullptr},
-    {kSchema, "PROFILING", kProfiling, nullptr},
     {kSchema, "TABLESPACES", kTablespaces, nullptr},
     {kSchema, "INNODB_CMP", kInnodbCmp, FillInnodbCmp},
     {kSchema, "INNODB_CMP_RESET", kInnodbCmp, FillInnodbCmp},

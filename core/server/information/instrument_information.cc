@@ -1,23 +1,29 @@
 // Tables of performance_schema over what MySQL instruments and this server mostly does not: with
-// MySQL's columns, so that monitors run, and without rows.
+// MySQL's columns, so that monitors run, and without rows. Those named setup_… say what is
+// measured.
+#include <set>
+#include <string>
 #include <utility>
 
 #include "core/server/information/table_text.h"
+#include "core/server/logs/past_statements.h"
+#include "core/server/server.h"
+#include "core/server/session.h"
 
 namespace sixfold::server {
 namespace {
 
-/// Monitors ask here which of the tables below they may read.
-void FillConsumers(Session&, const VirtualHints&, VirtualRow& row) {
-  constexpr std::pair<std::string_view, bool> kConsumers[] = {
+/// Monitors ask here which tables they may read.
+void FillConsumers(Session& session, const VirtualHints&, VirtualRow& row) {
+  const std::pair<std::string_view, bool> consumers[] = {
       {"events_stages_current", false},
       {"events_stages_history", false},
       {"events_stages_history_long", false},
       {"events_statements_cpu", false},
       {"events_statements_current", true},
-      {"events_statements_history", false},
-      {"events_statements_history_long", false},
-      {"events_transactions_current", false},
+      {"events_statements_history", true},
+      {"events_statements_history_long", session.server().past_statements().lists()},
+      {"events_transactions_current", true},
       {"events_transactions_history", false},
       {"events_transactions_history_long", false},
       {"events_waits_current", true},
@@ -26,19 +32,24 @@ void FillConsumers(Session&, const VirtualHints&, VirtualRow& row) {
       {"global_instrumentation", true},
       {"thread_instrumentation", true},
       {"statements_digest", true}};
-  for (const auto& [name, enabled] : kConsumers) row.Text(name).Text(enabled ? "YES" : "NO").Send();
+  for (const auto& [name, enabled] : consumers) row.Text(name).Text(enabled ? "YES" : "NO").Send();
 }
 
-#define STATEMENT_COLUMNS                                                                       \
-  "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T SOURCE:t TIMER_START:u TIMER_END:u "      \
-  "TIMER_WAIT:u LOCK_TIME:U SQL_TEXT:l DIGEST:t DIGEST_TEXT:l CURRENT_SCHEMA:t OBJECT_TYPE:t "  \
-  "OBJECT_SCHEMA:t OBJECT_NAME:t OBJECT_INSTANCE_BEGIN:u MYSQL_ERRNO:i RETURNED_SQLSTATE:t "    \
-  "MESSAGE_TEXT:t ERRORS:U WARNINGS:U ROWS_AFFECTED:U ROWS_SENT:U ROWS_EXAMINED:U "             \
-  "CREATED_TMP_DISK_TABLES:U CREATED_TMP_TABLES:U SELECT_FULL_JOIN:U SELECT_FULL_RANGE_JOIN:U " \
-  "SELECT_RANGE:U SELECT_RANGE_CHECK:U SELECT_SCAN:U SORT_MERGE_PASSES:U SORT_RANGE:U "         \
-  "SORT_ROWS:U SORT_SCAN:U NO_INDEX_USED:U NO_GOOD_INDEX_USED:U NESTING_EVENT_ID:u "            \
-  "NESTING_EVENT_TYPE:t NESTING_EVENT_LEVEL:i STATEMENT_ID:u CPU_TIME:U "                       \
-  "MAX_CONTROLLED_MEMORY:U MAX_TOTAL_MEMORY:U EXECUTION_ENGINE:t"
+/// What is measured always is, and with its time.
+void FillInstruments(Session&, const VirtualHints&, VirtualRow& row) {
+  std::set<std::string> names = AllEventNames();
+  names.emplace("transaction");
+  for (size_t kind = 1; kind < std::tuple_size_v<WaitsByKind>; ++kind)
+    names.emplace(WaitEvent(static_cast<txn::WaitFor>(kind)));
+  for (const std::string& name : names)
+    row.Text(name).Text("YES").Text("YES").Text("").Null().Int(0).Null().Send();
+}
+
+/// For every account.
+void FillActors(Session&, const VirtualHints&, VirtualRow& row) {
+  row.Text("%").Text("%").Text("%").Text("YES").Text("YES").Send();
+}
+
 #define WAIT_COLUMNS                                                                       \
   "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T SOURCE:t TIMER_START:u TIMER_END:u " \
   "TIMER_WAIT:u SPINS:u OBJECT_SCHEMA:t OBJECT_NAME:t INDEX_NAME:t OBJECT_TYPE:t "         \
@@ -47,12 +58,6 @@ void FillConsumers(Session&, const VirtualHints&, VirtualRow& row) {
 #define STAGE_COLUMNS                                                                      \
   "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T SOURCE:t TIMER_START:u TIMER_END:u " \
   "TIMER_WAIT:u WORK_COMPLETED:u WORK_ESTIMATED:u NESTING_EVENT_ID:u NESTING_EVENT_TYPE:t"
-#define TRANSACTION_COLUMNS                                                                     \
-  "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T STATE:t TRX_ID:u GTID:t XID_FORMAT_ID:i " \
-  "XID_GTRID:t XID_BQUAL:t XA_STATE:t SOURCE:t TIMER_START:u TIMER_END:u TIMER_WAIT:u "         \
-  "ACCESS_MODE:t ISOLATION_LEVEL:t AUTOCOMMIT:T NUMBER_OF_SAVEPOINTS:u "                        \
-  "NUMBER_OF_ROLLBACK_TO_SAVEPOINT:u NUMBER_OF_RELEASE_SAVEPOINT:u OBJECT_INSTANCE_BEGIN:u "    \
-  "NESTING_EVENT_ID:u NESTING_EVENT_TYPE:t"
 #define SUM_COLUMNS \
   "COUNT_STAR:U SUM_TIMER_WAIT:U MIN_TIMER_WAIT:U AVG_TIMER_WAIT:U MAX_TIMER_WAIT:U"
 #define MEMORY_COLUMNS                                                                  \
@@ -61,17 +66,13 @@ void FillConsumers(Session&, const VirtualHints&, VirtualRow& row) {
   "CURRENT_NUMBER_OF_BYTES_USED:U HIGH_NUMBER_OF_BYTES_USED:U"
 
 constexpr TableText kInstrumentTables[] = {
-    {"setup_actors", "HOST:T USER:T ROLE:T ENABLED:T HISTORY:T"},
+    {"setup_actors", "HOST:T USER:T ROLE:T ENABLED:T HISTORY:T", FillActors},
     {"setup_consumers", "NAME:T ENABLED:T", FillConsumers},
     {"setup_instruments",
-     "NAME:T ENABLED:T TIMED:t PROPERTIES:T FLAGS:t VOLATILITY:I DOCUMENTATION:l"},
+     "NAME:T ENABLED:T TIMED:t PROPERTIES:T FLAGS:t VOLATILITY:I DOCUMENTATION:l", FillInstruments},
     {"setup_objects", "OBJECT_TYPE:T OBJECT_SCHEMA:t OBJECT_NAME:T ENABLED:T TIMED:T"},
     {"setup_threads", "NAME:T ENABLED:T HISTORY:T PROPERTIES:T VOLATILITY:I DOCUMENTATION:l"},
     {"performance_timers", "TIMER_NAME:T TIMER_FREQUENCY:u TIMER_RESOLUTION:u TIMER_OVERHEAD:u"},
-    {"events_statements_current", STATEMENT_COLUMNS, FillCurrentStatements},
-    {"events_statements_history", STATEMENT_COLUMNS},
-    {"events_statements_history_long", STATEMENT_COLUMNS},
-    {"events_statements_summary_global_by_event_name", "EVENT_NAME:T " SUM_COLUMNS},
     {"events_waits_current", WAIT_COLUMNS, FillCurrentWaits},
     {"events_waits_history", WAIT_COLUMNS},
     {"events_waits_history_long", WAIT_COLUMNS},
@@ -79,10 +80,11 @@ constexpr TableText kInstrumentTables[] = {
     {"events_stages_history", STAGE_COLUMNS},
     {"events_stages_history_long", STAGE_COLUMNS},
     {"events_stages_summary_global_by_event_name", "EVENT_NAME:T " SUM_COLUMNS},
-    {"events_transactions_current", TRANSACTION_COLUMNS},
-    {"events_transactions_history", TRANSACTION_COLUMNS},
-    {"events_transactions_history_long", TRANSACTION_COLUMNS},
-    {"events_transactions_summary_global_by_event_name", "EVENT_NAME:T " SUM_COLUMNS},
+    {"events_transactions_summary_global_by_event_name",
+     "EVENT_NAME:T COUNT_STAR:U SUM_TIMER_WAIT:U MIN_TIMER_WAIT:U AVG_TIMER_WAIT:U "
+     "MAX_TIMER_WAIT:U COUNT_READ_WRITE:U SUM_TIMER_READ_WRITE:U MIN_TIMER_READ_WRITE:U "
+     "AVG_TIMER_READ_WRITE:U MAX_TIMER_READ_WRITE:U COUNT_READ_ONLY:U SUM_TIMER_READ_ONLY:U "
+     "MIN_TIMER_READ_ONLY:U AVG_TIMER_READ_ONLY:U MAX_TIMER_READ_ONLY:U"},
     {"events_errors_summary_global_by_error",
      "ERROR_NUMBER:i ERROR_NAME:t SQL_STATE:t SUM_ERROR_RAISED:U SUM_ERROR_HANDLED:U FIRST_SEEN:d "
      "LAST_SEEN:d"},
@@ -100,11 +102,6 @@ constexpr TableText kInstrumentTables[] = {
     {"table_handles",
      "OBJECT_TYPE:T OBJECT_SCHEMA:T OBJECT_NAME:T OBJECT_INSTANCE_BEGIN:U OWNER_THREAD_ID:u "
      "OWNER_EVENT_ID:u INTERNAL_LOCK:t EXTERNAL_LOCK:t"},
-    {"prepared_statements_instances",
-     "OBJECT_INSTANCE_BEGIN:U STATEMENT_ID:U STATEMENT_NAME:t SQL_TEXT:L OWNER_THREAD_ID:U "
-     "OWNER_EVENT_ID:U OWNER_OBJECT_TYPE:t OWNER_OBJECT_SCHEMA:t OWNER_OBJECT_NAME:t "
-     "EXECUTION_ENGINE:t TIMER_PREPARE:U COUNT_REPREPARE:U COUNT_EXECUTE:U SUM_TIMER_EXECUTE:U "
-     "MIN_TIMER_EXECUTE:U AVG_TIMER_EXECUTE:U MAX_TIMER_EXECUTE:U"},
     {"error_log", "LOGGED:D THREAD_ID:u PRIO:T ERROR_CODE:t SUBSYSTEM:t DATA:L"},
     {"log_status", "SERVER_UUID:T LOCAL:L REPLICATION:L STORAGE_ENGINES:L"},
     {"keyring_keys", "KEY_ID:T KEY_OWNER:t BACKEND_KEY_ID:t"},
@@ -119,7 +116,13 @@ constexpr TableText kInstrumentTables[] = {
      "CHANNEL_NAME:T GROUP_NAME:T SOURCE_UUID:T THREAD_ID:u SERVICE_STATE:T "
      "COUNT_RECEIVED_HEARTBEATS:U LAST_HEARTBEAT_TIMESTAMP:D RECEIVED_TRANSACTION_SET:L "
      "LAST_ERROR_NUMBER:I LAST_ERROR_MESSAGE:T LAST_ERROR_TIMESTAMP:D LAST_QUEUED_TRANSACTION:t "
-     "QUEUEING_TRANSACTION:t"},
+     "LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "LAST_QUEUED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "LAST_QUEUED_TRANSACTION_START_QUEUE_TIMESTAMP:D "
+     "LAST_QUEUED_TRANSACTION_END_QUEUE_TIMESTAMP:D QUEUEING_TRANSACTION:t "
+     "QUEUEING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "QUEUEING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "QUEUEING_TRANSACTION_START_QUEUE_TIMESTAMP:D"},
     {"replication_applier_configuration",
      "CHANNEL_NAME:T DESIRED_DELAY:I PRIVILEGE_CHECKS_USER:t REQUIRE_ROW_FORMAT:T "
      "REQUIRE_TABLE_PRIMARY_KEY_CHECK:T ASSIGN_GTIDS_TO_ANONYMOUS_TRANSACTIONS_TYPE:T "
@@ -128,11 +131,30 @@ constexpr TableText kInstrumentTables[] = {
      "CHANNEL_NAME:T SERVICE_STATE:T REMAINING_DELAY:u COUNT_TRANSACTIONS_RETRIES:U"},
     {"replication_applier_status_by_coordinator",
      "CHANNEL_NAME:T THREAD_ID:u SERVICE_STATE:T LAST_ERROR_NUMBER:I LAST_ERROR_MESSAGE:T "
-     "LAST_ERROR_TIMESTAMP:D LAST_PROCESSED_TRANSACTION:t PROCESSING_TRANSACTION:t"},
+     "LAST_ERROR_TIMESTAMP:D LAST_PROCESSED_TRANSACTION:t "
+     "LAST_PROCESSED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "LAST_PROCESSED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "LAST_PROCESSED_TRANSACTION_START_BUFFER_TIMESTAMP:D "
+     "LAST_PROCESSED_TRANSACTION_END_BUFFER_TIMESTAMP:D PROCESSING_TRANSACTION:t "
+     "PROCESSING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "PROCESSING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "PROCESSING_TRANSACTION_START_BUFFER_TIMESTAMP:D"},
     {"replication_applier_status_by_worker",
      "CHANNEL_NAME:T WORKER_ID:U THREAD_ID:u SERVICE_STATE:T LAST_ERROR_NUMBER:I "
      "LAST_ERROR_MESSAGE:T LAST_ERROR_TIMESTAMP:D LAST_APPLIED_TRANSACTION:t "
-     "APPLYING_TRANSACTION:t"},
+     "LAST_APPLIED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "LAST_APPLIED_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "LAST_APPLIED_TRANSACTION_START_APPLY_TIMESTAMP:D "
+     "LAST_APPLIED_TRANSACTION_END_APPLY_TIMESTAMP:D APPLYING_TRANSACTION:t "
+     "APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP:D "
+     "APPLYING_TRANSACTION_IMMEDIATE_COMMIT_TIMESTAMP:D "
+     "APPLYING_TRANSACTION_START_APPLY_TIMESTAMP:D LAST_APPLIED_TRANSACTION_RETRIES_COUNT:U "
+     "LAST_APPLIED_TRANSACTION_LAST_TRANSIENT_ERROR_NUMBER:I "
+     "LAST_APPLIED_TRANSACTION_LAST_TRANSIENT_ERROR_MESSAGE:t "
+     "LAST_APPLIED_TRANSACTION_LAST_TRANSIENT_ERROR_TIMESTAMP:D "
+     "APPLYING_TRANSACTION_RETRIES_COUNT:U APPLYING_TRANSACTION_LAST_TRANSIENT_ERROR_NUMBER:I "
+     "APPLYING_TRANSACTION_LAST_TRANSIENT_ERROR_MESSAGE:t "
+     "APPLYING_TRANSACTION_LAST_TRANSIENT_ERROR_TIMESTAMP:D"},
     {"replication_group_members",
      "CHANNEL_NAME:T MEMBER_ID:T MEMBER_HOST:T MEMBER_PORT:i MEMBER_STATE:T MEMBER_ROLE:T "
      "MEMBER_VERSION:T MEMBER_COMMUNICATION_STACK:T"},
@@ -143,23 +165,16 @@ constexpr TableText kInstrumentTables[] = {
      "LAST_CONFLICT_FREE_TRANSACTION:L COUNT_TRANSACTIONS_REMOTE_IN_APPLIER_QUEUE:U "
      "COUNT_TRANSACTIONS_REMOTE_APPLIED:U COUNT_TRANSACTIONS_LOCAL_PROPOSED:U "
      "COUNT_TRANSACTIONS_LOCAL_ROLLBACK:U"},
-    {"user_variables_by_thread", "THREAD_ID:U VARIABLE_NAME:T VARIABLE_VALUE:l"},
 };
-#undef STATEMENT_COLUMNS
 #undef WAIT_COLUMNS
 #undef STAGE_COLUMNS
-#undef TRANSACTION_COLUMNS
 #undef SUM_COLUMNS
 #undef MEMORY_COLUMNS
 
 }  // namespace
 
 std::span<const VirtualTableSpec> InstrumentInformation() {
-  static const TextTables kTables = [] {
-    TextTables tables;
-    tables.Add("performance_schema", kInstrumentTables);
-    return tables;
-  }();
+  static const TextTables kTables("performance_schema", kInstrumentTables);
   return kTables.specs();
 }
 

@@ -178,12 +178,6 @@ struct TransactionLocks {
   std::string requested;  // the id of the one it waits for
 };
 
-std::string_view IsolationName(txn::Isolation isolation) {
-  constexpr std::string_view kNames[] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
-                                         "SERIALIZABLE"};
-  return kNames[static_cast<size_t>(isolation)];
-}
-
 /// A session has one transaction at a time, so the connection's number names it.
 void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   struct Open {

@@ -135,6 +135,20 @@ void FillBaseTable(Session& session, const TableDef& table, VirtualRow& row) {
   row.Send();
 }
 
+/// "VIEW", or the warning that it is broken. While tables are locked it is not looked into: that
+/// would wait for them.
+std::string ViewComment(Session& session, const catalog::ViewDef& view) {
+  if (view.version == 0 || session.transaction().AsksForTables()) return "VIEW";
+  try {
+    WithPlan(session, QueryOver(view), [](const exec::PreparedStatement&) {});
+  } catch (const SqlError& error) {
+    if (error.code() != ErrorCode::kViewInvalid) return "VIEW";
+    session.diagnostics().Add(types::Severity::kWarning, error);
+    return error.message();
+  }
+  return "VIEW";
+}
+
 void FillTables(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view schema = hints.Get("TABLE_SCHEMA");
   const std::string_view name = hints.Get("TABLE_NAME");
@@ -145,8 +159,8 @@ void FillTables(Session& session, const VirtualHints& hints, VirtualRow& row) {
     row.Send();
   });
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
-    row.Text(kDefCatalog).Text(view.schema).Text(view.name).Text("VIEW").Nulls(16).Text("VIEW");
-    row.Send();
+    row.Text(kDefCatalog).Text(view.schema).Text(view.name).Text("VIEW").Nulls(16);
+    row.Text(hints.Reads("TABLE_COMMENT") ? ViewComment(session, view) : "").Send();
   });
 }
 
@@ -294,17 +308,16 @@ void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
 
 /// What SELECT * FROM the view gives; nothing, and a warning, for a view that is broken.
 std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view) {
-  const std::string query = fmt::format("SELECT * FROM `{}`.`{}`", view.schema, view.name);
+  std::vector<plan::ResultColumn> columns;
   try {
-    Arena arena;
-    const sql::ParseResult parsed = sql::Parse(query, {}, &arena);
-    const auto prepared = exec::Prepare(session, *parsed.statement, query);
-    return {prepared->columns().begin(), prepared->columns().end()};
+    WithPlan(session, QueryOver(view), [&columns](const exec::PreparedStatement& plan) {
+      columns.assign(plan.columns().begin(), plan.columns().end());
+    });
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kViewInvalid)
       session.diagnostics().Add(types::Severity::kWarning, error);
-    return {};
   }
+  return columns;
 }
 
 void FillViewColumn(const catalog::ViewDef& view, const plan::ResultColumn& column, size_t position,

@@ -5,6 +5,7 @@
 #include "core/catalog/storage_engines.h"
 #include "core/server/accounts.h"
 #include "core/server/connection.h"
+#include "core/server/information/visible_sessions.h"
 #include "core/server/instance.h"
 #include "core/server/persisted_variables.h"
 #include "core/server/server.h"
@@ -252,25 +253,17 @@ constexpr Column kConnectAttributes[] = {{"PROCESSLIST_ID", Type::kUint, 0, fals
                                          {"ATTR_VALUE", Type::kText, 1024},
                                          {"ORDINAL_POSITION", Type::kInt}};
 
+/// `kOwnOnly`: of the session's own user, whatever it may see.
+template <bool kOwnOnly>
 void FillConnectAttributes(Session& session, const VirtualHints&, VirtualRow& row) {
-  Server& server = session.server();
-  const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
-  struct Line {
-    uint64_t id;
-    std::string name, value;
-    int64_t position;
+  const auto of = [](Session& other) {
+    return std::pair(other.Describe().user, other.connect_attributes());
   };
-  std::vector<Line> lines;
-  server.ForEachConnection([&](Connection& connection) {
-    const ProcessInfo info = connection.session().Describe();
-    if (!all && info.user != session.user()) return;
+  for (const auto& [id, other] : OfVisibleSessions(session, of)) {
+    if (kOwnOnly && other.first != session.user()) continue;
     int64_t position = 0;
-    for (auto& [name, value] : connection.session().connect_attributes()) {
-      lines.push_back({info.id, name, value, position++});
-    }
-  });
-  for (const Line& line : lines) {
-    row.Uint(line.id).Text(line.name).Text(line.value).Int(line.position).Send();
+    for (const auto& [name, value] : other.second)
+      row.Uint(id).Text(name).Text(value).Int(position++).Send();
   }
 }
 
@@ -279,7 +272,9 @@ constexpr VirtualTableSpec kServerTables[] = {
     {kPerformance, "global_variables", kVariableColumns, FillGlobalVariables},
     {kPerformance, "persisted_variables", kPersistedColumns, FillPersistedVariables},
     {kPerformance, "processlist", kProcesslist, FillProcesslist},
-    {kPerformance, "session_connect_attrs", kConnectAttributes, FillConnectAttributes},
+    {kPerformance, "session_connect_attrs", kConnectAttributes, FillConnectAttributes<false>},
+    {kPerformance, "session_account_connect_attrs", kConnectAttributes,
+     FillConnectAttributes<true>},
     {kInformationSchema, "SESSION_VARIABLES", kVariableColumns, FillOldSessionVariables},
     {kInformationSchema, "GLOBAL_VARIABLES", kVariableColumns, FillOldGlobalVariables},
     {kInformationSchema, "PROCESSLIST", kProcesslist, FillProcesslist},

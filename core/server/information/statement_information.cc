@@ -1,4 +1,5 @@
 // performance_schema.events_statements_summary_by_digest: times in picoseconds.
+#include "core/server/information/statement_figures.h"
 #include "core/server/logs/statement_digests.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
@@ -10,8 +11,6 @@ namespace {
 
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
-
-constexpr uint64_t kPicosAMicro = 1'000'000;
 
 constexpr Column kDigests[] = {{"SCHEMA_NAME"},
                                {"DIGEST"},
@@ -44,11 +43,11 @@ constexpr Column kDigests[] = {{"SCHEMA_NAME"},
                                {"MAX_CONTROLLED_MEMORY", Type::kUint, 0, false},
                                {"MAX_TOTAL_MEMORY", Type::kUint, 0, false},
                                {"COUNT_SECONDARY", Type::kUint, 0, false},
+                               {"FIRST_SEEN", Type::kDatetime6},
+                               {"LAST_SEEN", Type::kDatetime6},
                                {"QUANTILE_95", Type::kUint, 0, false},
                                {"QUANTILE_99", Type::kUint, 0, false},
                                {"QUANTILE_999", Type::kUint, 0, false},
-                               {"FIRST_SEEN", Type::kDatetime6},
-                               {"LAST_SEEN", Type::kDatetime6},
                                {"QUERY_SAMPLE_TEXT", Type::kLongText},
                                {"QUERY_SAMPLE_SEEN", Type::kDatetime6},
                                {"QUERY_SAMPLE_TIMER_WAIT", Type::kUint}};
@@ -62,22 +61,10 @@ void FillDigests(Session& session, const VirtualHints&, VirtualRow& row) {
     row.TextOrNull(digest.schema());
     digest.text().empty() ? row.Nulls(2)
                           : row.Text(sql::DigestOf(digest.text())).Text(digest.text());
-    row.Uint(sums.runs);
-    for (const uint64_t us : {sums.elapsed_us, sums.elapsed_us_min, sums.elapsed_us / sums.runs,
-                              sums.elapsed_us_max, sums.work.lock_wait_us}) {
-      picos(us);
-    }
-    row.Uint(sums.errors).Uint(sums.warnings).Uint(sums.rows_affected);
-    row.Uint(sums.rows_sent).Uint(sums.work.rows_examined);
-    row.Uint(sums.work.internal_tables_on_disk).Uint(sums.work.internal_tables);
-    for (int i = 0; i < 4; ++i) row.Uint(0);  // joins, ranges
-    row.Uint(sums.whole_scans);               // SELECT_SCAN
-    row.Uint(sums.work.sorts_on_disk).Uint(0).Uint(sums.work.sorted_rows).Uint(sums.work.sorts);
-    row.Uint(sums.whole_scans);  // NO_INDEX_USED
-    for (int i = 0; i < 5; ++i) row.Uint(0);
-    for (const double share : {0.95, 0.99, 0.999}) picos(sums.Quantile(share));
+    PutSums(sums, row);
     time(sums.first_us);
     time(sums.last_us);
+    for (const double share : {0.95, 0.99, 0.999}) picos(sums.Quantile(share));
     row.TextOrNull(digest.sample());
     time(sums.first_us);
     row.Uint(0).Send();

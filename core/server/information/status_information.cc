@@ -7,14 +7,13 @@
 #include "core/server/connection.h"
 #include "core/server/instance.h"
 #include "core/server/logs/past_waits.h"
+#include "core/server/logs/statement_event.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/shared_plans.h"
 #include "core/server/status_counters.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/server/worker_pool.h"
-#include "core/sql/ast_admin.h"
-#include "core/sql/ast_statement.h"
 
 namespace sixfold::server {
 namespace {
@@ -67,99 +66,6 @@ constexpr NamedCounter kCounters[] = {
     {"Sort_merge_passes", &StatusCounters::sorts_on_disk},
     {"Sort_rows", &StatusCounters::sorted_rows},
     {"Sort_scan", &StatusCounters::sorts},
-};
-
-using Kind = sql::Statement::Kind;
-
-constexpr std::pair<std::string_view, Kind> kStatements[] = {
-    {"Com_call_procedure", Kind::kCall},
-    {"Com_do", Kind::kDo},
-    {"Com_ha_read", Kind::kHandler},
-    {"Com_savepoint", Kind::kSavepoint},
-    {"Com_rollback_to_savepoint", Kind::kRollbackToSavepoint},
-    {"Com_release_savepoint", Kind::kReleaseSavepoint},
-    {"Com_lock_tables", Kind::kLockTables},
-    {"Com_unlock_tables", Kind::kUnlockTables},
-    {"Com_lock_instance", Kind::kLockInstance},
-    {"Com_prepare_sql", Kind::kPrepare},
-    {"Com_execute_sql", Kind::kExecute},
-    {"Com_dealloc_sql", Kind::kDeallocate},
-    {"Com_create_db", Kind::kCreateDatabase},
-    {"Com_alter_db", Kind::kAlterDatabase},
-    {"Com_drop_db", Kind::kDropDatabase},
-    {"Com_create_table", Kind::kCreateTable},
-    {"Com_alter_table", Kind::kAlterTable},
-    {"Com_drop_table", Kind::kDropTable},
-    {"Com_truncate", Kind::kTruncateTable},
-    {"Com_rename_table", Kind::kRenameTable},
-    {"Com_create_index", Kind::kCreateIndex},
-    {"Com_drop_index", Kind::kDropIndex},
-    {"Com_create_view", Kind::kCreateView},
-    {"Com_drop_view", Kind::kDropView},
-    {"Com_create_procedure", Kind::kCreateRoutine},
-    {"Com_drop_procedure", Kind::kDropRoutine},
-    {"Com_alter_procedure", Kind::kAlterRoutine},
-    {"Com_set_password", Kind::kSetPassword},
-    {"Com_set_role", Kind::kSetRole},
-    {"Com_change_db", Kind::kUse},
-    {"Com_kill", Kind::kKill},
-    {"Com_flush", Kind::kFlush},
-    {"Com_check", Kind::kMaintainTable},
-    {"Com_create_user", Kind::kCreateUser},
-    {"Com_alter_user", Kind::kAlterUser},
-    {"Com_drop_user", Kind::kDropUser},
-    {"Com_rename_user", Kind::kRenameUser},
-    {"Com_create_role", Kind::kCreateRole},
-    {"Com_drop_role", Kind::kDropRole},
-    {"Com_grant", Kind::kGrant},
-    {"Com_revoke", Kind::kRevoke},
-    {"Com_signal", Kind::kSignal},
-    {"Com_get_diagnostics", Kind::kGetDiagnostics},
-    {"Com_help", Kind::kHelp},
-    {"Com_shutdown", Kind::kShutdown},
-    {"Com_restart", Kind::kRestart},
-};
-
-constexpr std::pair<std::string_view, sql::ShowKind> kShows[] = {
-    {"Com_show_binlogs", sql::ShowKind::kBinaryLogs},
-    {"Com_show_binlog_events", sql::ShowKind::kBinlogEvents},
-    {"Com_show_charsets", sql::ShowKind::kCharset},
-    {"Com_show_collations", sql::ShowKind::kCollation},
-    {"Com_show_fields", sql::ShowKind::kColumns},
-    {"Com_show_create_db", sql::ShowKind::kCreateDatabase},
-    {"Com_show_create_event", sql::ShowKind::kCreateEvent},
-    {"Com_show_create_func", sql::ShowKind::kCreateFunction},
-    {"Com_show_create_proc", sql::ShowKind::kCreateProcedure},
-    {"Com_show_create_table", sql::ShowKind::kCreateTable},
-    {"Com_show_create_trigger", sql::ShowKind::kCreateTrigger},
-    {"Com_show_create_user", sql::ShowKind::kCreateUser},
-    {"Com_show_databases", sql::ShowKind::kDatabases},
-    {"Com_show_engine_status", sql::ShowKind::kEngine},
-    {"Com_show_storage_engines", sql::ShowKind::kEngines},
-    {"Com_show_errors", sql::ShowKind::kErrors},
-    {"Com_show_events", sql::ShowKind::kEvents},
-    {"Com_show_function_code", sql::ShowKind::kFunctionCode},
-    {"Com_show_function_status", sql::ShowKind::kFunctionStatus},
-    {"Com_show_grants", sql::ShowKind::kGrants},
-    {"Com_show_keys", sql::ShowKind::kIndex},
-    {"Com_show_master_status", sql::ShowKind::kMasterStatus},
-    {"Com_show_open_tables", sql::ShowKind::kOpenTables},
-    {"Com_show_plugins", sql::ShowKind::kPlugins},
-    {"Com_show_privileges", sql::ShowKind::kPrivileges},
-    {"Com_show_procedure_code", sql::ShowKind::kProcedureCode},
-    {"Com_show_procedure_status", sql::ShowKind::kProcedureStatus},
-    {"Com_show_processlist", sql::ShowKind::kProcesslist},
-    {"Com_show_profile", sql::ShowKind::kProfile},
-    {"Com_show_profiles", sql::ShowKind::kProfiles},
-    {"Com_show_relaylog_events", sql::ShowKind::kRelaylogEvents},
-    {"Com_show_replicas", sql::ShowKind::kReplicas},
-    {"Com_show_replica_status", sql::ShowKind::kReplicaStatus},
-    {"Com_show_status", sql::ShowKind::kStatus},
-    {"Com_show_table_status", sql::ShowKind::kTableStatus},
-    {"Com_show_tables", sql::ShowKind::kTables},
-    {"Com_show_triggers", sql::ShowKind::kTriggers},
-    {"Com_show_variables", sql::ShowKind::kVariables},
-    {"Com_show_warnings", sql::ShowKind::kWarnings},
 };
 
 // What has no counterpart here, or is not counted: there are no pages, no pool, no handlers.
@@ -374,13 +280,13 @@ void FillStatus(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [name, counter] : kCounters) {
     lines.emplace_back(name, fmt::format("{}", (server.counters().*counter).load()));
   }
-  for (const auto& [name, kind] : kStatements) {
-    const auto& counter = server.counters().other_statements[static_cast<size_t>(kind)];
-    lines.emplace_back(name, fmt::format("{}", counter.load()));
+  for (const auto& [name, kind] : OtherStatementNames()) {
+    lines.emplace_back(fmt::format("Com_{}", name),
+                       fmt::format("{}", server.counters().other_statements[kind].load()));
   }
-  for (const auto& [name, show] : kShows) {
-    const auto& counter = server.counters().shows[static_cast<size_t>(show)];
-    lines.emplace_back(name, fmt::format("{}", counter.load()));
+  for (const auto& [name, kind] : ShowNames()) {
+    lines.emplace_back(fmt::format("Com_{}", name),
+                       fmt::format("{}", server.counters().shows[kind].load()));
   }
   uint64_t running = 0, waiting = 0;
   server.ForEachConnection([&](Connection& connection) {

@@ -1,11 +1,5 @@
-// Tables of `mysql` and `sys` beside the grant tables: names of time zones (the system's tzdata),
-// help, and what belongs to parts of MySQL that this server does not have and that therefore is
-// empty.
-#include <dirent.h>
-#include <sys/stat.h>
-
-#include <algorithm>
-
+// Tables of `mysql` and `sys` beside the grant tables and time zones: help, and what belongs to
+// parts of MySQL that this server does not have and that therefore is empty.
 #include "core/server/help_topics.h"
 #include "core/server/virtual_table_registry.h"
 
@@ -16,57 +10,6 @@ using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
 constexpr std::string_view kMysqlSchema = "mysql";
-constexpr std::string_view kZoneFolder = "/usr/share/zoneinfo/";
-
-/// Names of the zone files below a folder; the folder's own other files are no zones.
-void CollectZones(const std::string& below, std::vector<std::string>* names) {
-  DIR* folder = ::opendir((std::string(kZoneFolder) + below).c_str());
-  if (folder == nullptr) return;
-  while (const dirent* entry = ::readdir(folder)) {
-    const std::string_view file = entry->d_name;
-    // Zones begin with a capital; "posix" and "right" hold the same ones again.
-    if (file.empty() || file[0] < 'A' || file[0] > 'Z' || file == "SystemV") continue;
-    const std::string name = below + entry->d_name;
-    struct stat about {};
-    if (::stat((std::string(kZoneFolder) + name).c_str(), &about) != 0) continue;
-    S_ISDIR(about.st_mode) ? CollectZones(name + "/", names) : names->push_back(name);
-  }
-  ::closedir(folder);
-}
-
-const std::vector<std::string>& ZoneNames() {
-  static const std::vector<std::string> kNames = [] {
-    std::vector<std::string> names;
-    CollectZones("", &names);
-    std::sort(names.begin(), names.end());
-    return names;
-  }();
-  return kNames;
-}
-
-constexpr Column kTimeZone[] = {{"Time_zone_id", Type::kUint32, 0, false},
-                                {"Use_leap_seconds", Type::kText, 1, false}};
-constexpr Column kTimeZoneName[] = {{"Name", Type::kText, 64, false},
-                                    {"Time_zone_id", Type::kUint32, 0, false}};
-constexpr Column kTimeZoneTransition[] = {{"Time_zone_id", Type::kUint32, 0, false},
-                                          {"Transition_time", Type::kInt, 0, false},
-                                          {"Transition_type_id", Type::kUint32, 0, false}};
-constexpr Column kTimeZoneTransitionType[] = {{"Time_zone_id", Type::kUint32, 0, false},
-                                              {"Transition_type_id", Type::kUint32, 0, false},
-                                              {"Offset", Type::kInt32, 0, false},
-                                              {"Is_DST", Type::kUint32, 0, false},
-                                              {"Abbreviation", Type::kText, 8, false}};
-constexpr Column kTimeZoneLeapSecond[] = {{"Transition_time", Type::kInt, 0, false},
-                                          {"Correction", Type::kInt32, 0, false}};
-
-void FillTimeZone(Session&, const VirtualHints&, VirtualRow& row) {
-  for (size_t i = 1; i <= ZoneNames().size(); ++i) row.Uint(i).Text("N").Send();
-}
-
-void FillTimeZoneName(Session&, const VirtualHints&, VirtualRow& row) {
-  uint64_t id = 0;
-  for (const std::string& name : ZoneNames()) row.Text(name).Uint(++id).Send();
-}
 
 constexpr Column kHelpTopic[] = {
     {"help_topic_id", Type::kUint32, 0, false},    {"name", Type::kText, 64, false},
@@ -139,11 +82,6 @@ void FillSysConfig(Session&, const VirtualHints&, VirtualRow& row) {
 }
 
 constexpr VirtualTableSpec kSystemTables[] = {
-    {kMysqlSchema, "time_zone", kTimeZone, FillTimeZone},
-    {kMysqlSchema, "time_zone_name", kTimeZoneName, FillTimeZoneName},
-    {kMysqlSchema, "time_zone_transition", kTimeZoneTransition, nullptr},
-    {kMysqlSchema, "time_zone_transition_type", kTimeZoneTransitionType, nullptr},
-    {kMysqlSchema, "time_zone_leap_second", kTimeZoneLeapSecond, nullptr},
     {kMysqlSchema, "help_topic", kHelpTopic, FillHelpTopic},
     {kMysqlSchema, "help_category", kHelpCategory, FillHelpCategory},
     {kMysqlSchema, "help_keyword", kHelpKeyword, nullptr},

@@ -26,6 +26,9 @@ VirtualColumn ColumnOf(std::string_view text) {
     case 'f':
       column.type = Type::kDouble;
       break;
+    case 's':
+      column.type = Type::kSeconds;
+      break;
     case 'd':
       column.type = Type::kDatetime6;
       break;
@@ -53,7 +56,7 @@ std::vector<VirtualColumn> ColumnsOf(std::string_view text) {
 void TextTables::Add(std::string_view schema, std::span<const TableText> tables) {
   for (const TableText& table : tables) {
     columns_.push_back(std::make_unique<std::vector<VirtualColumn>>(ColumnsOf(table.columns)));
-    specs_.push_back({schema, table.name, *columns_.back(), table.fill});
+    specs_.push_back({schema, table.name, *columns_.back(), table.fill, table.forget});
   }
 }
 

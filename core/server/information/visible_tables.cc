@@ -1,5 +1,9 @@
 #include "core/server/information/visible_tables.h"
 
+#include "core/exec/statement.h"
+#include "core/sql/parser.h"
+#include "core/sql/printer.h"
+
 namespace sixfold::server {
 
 txn::CatalogView& CatalogOf(Session& session) { return session.transaction().catalog(); }
@@ -23,6 +27,17 @@ std::vector<std::string> SchemaNames(Session& session, std::string_view wanted) 
     if (sees(schema->name)) names.push_back(schema->name);
   }
   return names;
+}
+
+void WithPlan(Session& session, const std::string& query,
+              const std::function<void(const exec::PreparedStatement&)>& look) {
+  Arena arena;
+  look(*exec::Prepare(session, *sql::Parse(query, {}, &arena).statement, query));
+}
+
+std::string QueryOver(const catalog::ViewDef& view) {
+  return fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(view.schema),
+                     sql::PrintIdentifier(view.name));
 }
 
 }  // namespace sixfold::server

@@ -1,6 +1,7 @@
 // The schemas, tables and views a session may see, for the tables of information_schema.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,12 +15,22 @@
 #include "core/txn/transaction.h"
 #include "core/types/collation.h"
 
+namespace sixfold::exec {
+class PreparedStatement;
+}
+
 namespace sixfold::server {
 
 txn::CatalogView& CatalogOf(Session& session);
 
 /// Real schemas and the virtual ones, those a hint leaves.
 std::vector<std::string> SchemaNames(Session& session, std::string_view wanted);
+
+/// Plans the query and lets `look` at the plan, which does not run. Throws what planning throws.
+void WithPlan(Session& session, const std::string& query,
+              const std::function<void(const exec::PreparedStatement&)>& look);
+/// SELECT * FROM the view.
+std::string QueryOver(const catalog::ViewDef& view);
 
 /// Calls with each table the session sees; virtual ones too. `wanted`: hints, may be empty.
 template <typename Visit>

@@ -9,6 +9,7 @@
 #include "core/base/clock.h"
 #include "core/server/accounts.h"
 #include "core/server/connection.h"
+#include "core/server/information/visible_sessions.h"
 #include "core/server/logs/past_waits.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
@@ -68,23 +69,13 @@ void SendWaits(const WaitsByKind& waits, VirtualRow& row, Prefix prefix) {
   }
 }
 
-/// Calls visit(other session) for those the session may see: under a lock, no place to send rows.
-template <typename Visit>
-void ForEachWaiter(Session& session, Visit visit) {
-  const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
-  session.server().ForEachConnection([&](Connection& connection) {
-    const Session& other = connection.session();
-    if (connection.logged_in() && (all || other.Describe().user == session.user())) visit(other);
-  });
-}
-
 void FillAllWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   SendWaits(AllWaits(session.server()), row, [] {});
 }
 
 void FillThreadWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitsByKind> threads;
-  ForEachWaiter(session, [&](const Session& other) {
+  ForEachVisibleSession(session, [&](const Session& other) {
     threads[other.connection_id().value()] = other.waits().sums();
   });
   for (const auto& [id, waits] : threads) SendWaits(waits, row, [&, id = id] { row.Uint(id); });
@@ -100,7 +91,7 @@ void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) 
       [&](const PastWaits::Account& account, const WaitsByKind& waits) {
         if (all || account.first == session.user()) add(account.first, account.second, waits);
       });
-  ForEachWaiter(session, [&](const Session& other) {
+  ForEachVisibleSession(session, [&](const Session& other) {
     add(other.Describe().user, other.host(), other.waits().sums());
   });
   for (const auto& [account, waits] : accounts) {
@@ -132,7 +123,7 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, Latencies> all;
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
   const int64_t now_us = session.server().clock().WallMicros();
-  ForEachWaiter(session, [&](const Session& other) {
+  ForEachVisibleSession(session, [&](const Session& other) {
     Latencies& of = all[other.connection_id().value()];
     of.lock_ns = other.waits().statement_lock_ns();
     const ProcessInfo process = other.DescribeActive();
@@ -187,7 +178,7 @@ std::span<const VirtualTableSpec> WaitInformation() { return kWaitTables; }
 /// A session's wait that goes on, else its last one.
 void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitMeter::Wait> waits;
-  ForEachWaiter(session, [&](const Session& other) {
+  ForEachVisibleSession(session, [&](const Session& other) {
     const WaitMeter::Wait wait = other.waits().last();
     if (wait.what != txn::WaitFor::kNothing) waits[other.connection_id().value()] = wait;
   });

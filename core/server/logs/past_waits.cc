@@ -7,11 +7,6 @@
 #include "core/server/session.h"
 
 namespace sixfold::server {
-namespace {
-
-constexpr size_t kMostPastAccounts = 1'000;  // then they are nobody's: clients' hosts have no end
-
-}  // namespace
 
 void PastWaits::Add(Account account, const WaitsByKind& waits) {
   if (std::all_of(waits.begin(), waits.end(), [](const WaitSums& sums) { return sums.count == 0; }))

@@ -14,6 +14,9 @@ namespace sixfold::server {
 
 class Server;
 
+/// Beyond so many they are nobody's: clients' hosts have no end.
+inline constexpr size_t kMostPastAccounts = 1'000;
+
 class PastWaits {
  public:
   using Account = std::pair<std::string, std::string>;  // user, the client's host

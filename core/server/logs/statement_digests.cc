@@ -25,32 +25,14 @@ size_t BucketOf(uint64_t us) {
 }  // namespace
 
 void StatementDigest::Sums::Add(const StatementRun& run) {
-  ++runs;
-  elapsed_us += run.elapsed_us;
-  elapsed_us_min = std::min(elapsed_us_min, run.elapsed_us);
-  elapsed_us_max = std::max(elapsed_us_max, run.elapsed_us);
-  errors += run.failed ? 1 : 0;
-  warnings += run.warnings;
-  rows_affected += run.rows_affected;
-  rows_sent += run.rows_sent;
-  work.Add(run.work);
-  whole_scans += run.work.scanned_whole_index ? 1 : 0;
+  StatementSums::Add(run);
   first_us = std::min(first_us, run.began_us);
   last_us = std::max(last_us, run.began_us);
   ++durations[BucketOf(run.elapsed_us)];
 }
 
 void StatementDigest::Sums::Add(const Sums& other) {
-  runs += other.runs;
-  elapsed_us += other.elapsed_us;
-  elapsed_us_min = std::min(elapsed_us_min, other.elapsed_us_min);
-  elapsed_us_max = std::max(elapsed_us_max, other.elapsed_us_max);
-  errors += other.errors;
-  warnings += other.warnings;
-  rows_affected += other.rows_affected;
-  rows_sent += other.rows_sent;
-  work.Add(other.work);
-  whole_scans += other.whole_scans;
+  StatementSums::Add(other);
   first_us = std::min(first_us, other.first_us);
   last_us = std::max(last_us, other.last_us);
   for (size_t i = 0; i < kBuckets; ++i) durations[i] += other.durations[i];

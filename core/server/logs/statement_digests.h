@@ -16,7 +16,7 @@
 #include <unordered_map>
 
 #include "core/base/ids.h"
-#include "core/server/logs/statement_run.h"
+#include "core/server/logs/statement_sums.h"
 
 namespace sixfold::server {
 
@@ -24,13 +24,7 @@ class StatementDigest {
  public:
   static constexpr size_t kBuckets = 96;  // of a run's duration: three for each doubling
 
-  struct Sums {
-    uint64_t runs = 0;
-    uint64_t elapsed_us = 0, elapsed_us_min = UINT64_MAX, elapsed_us_max = 0;
-    uint64_t errors = 0, warnings = 0;
-    uint64_t rows_affected = 0, rows_sent = 0;
-    txn::StatementWork work;
-    uint64_t whole_scans = 0;
+  struct Sums : StatementSums {
     int64_t first_us = INT64_MAX, last_us = 0;
     std::array<uint32_t, kBuckets> durations{};
 

@@ -8,11 +8,15 @@
 #include "core/base/clock.h"
 #include "core/exec/ddl.h"
 #include "core/exec/result_sink.h"
+#include "core/exec/statement.h"
+#include "core/server/accounts.h"
 #include "core/server/instance.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/logged_text.h"
+#include "core/server/logs/optimizer_traces.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/logs/statement_digests.h"
+#include "core/server/logs/statement_profiles.h"
 #include "core/server/plan_cache.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
@@ -52,6 +56,7 @@ bool MayHavePasswords(const Statement& tree) {
     case Statement::Kind::kCreateRoutine:
     case Statement::Kind::kCreateTrigger:
     case Statement::Kind::kEvent:
+    case Statement::Kind::kPrepare:
     case Statement::Kind::kUnsupported:
       return true;
     default:
@@ -117,6 +122,11 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   parameters_ =
       request.execute == nullptr ? request.parameters : std::span<const plan::Parameter>();
   digest_ = DigestOf(request);
+  prepared_ = request.instance;
+  const bool binary = request.protocol == WireSink::Protocol::kBinary;
+  session_.set_running_event(binary ? StatementEvent::kExecute : EventOf(tree));
+  if (session_.profiles().on()) session_.profiles().Begin();
+  session_.traces().BeginStatement();
   const bool audited = server_.audit_log().wants(~0u);
   audit_events_ = audited ? AuditEventsOf(tree) : 0;
   if (audited) audit_query_ = server_.audit_log().NextQuery();
@@ -151,6 +161,17 @@ void StatementMeasures::NoteTables(std::span<const txn::Transaction::NamedTable>
                     used.table);
 }
 
+void StatementMeasures::Trace(const exec::PreparedStatement& plan) const {
+  const auto is_secret = [this](const txn::Transaction::NamedTable& used) {
+    return used.is_view && !server_.accounts().WasGranted(session_, catalog::Privilege::kShowView,
+                                                          used.schema, used.table);
+  };
+  OptimizerTraces::Trace trace{.hidden = true};
+  if (std::ranges::none_of(plan.tables(), is_secret)) trace = {std::string(text_), plan.Trace()};
+  session_.traces().Add(std::move(trace),
+                        session_.UnsignedVariable("optimizer_trace_max_mem_size"));
+}
+
 void StatementMeasures::NoteDefinition(const Statement& tree) const {
   AuditLog& log = server_.audit_log();
   if (!log.wants(AuditLog::kTable)) return;
@@ -179,9 +200,9 @@ void StatementMeasures::Finish(const Answer& answer) {
   session_.AddTransactionRows(run.work.rows_inserted + run.work.rows_updated +
                               run.work.rows_deleted);
   if (may_have_passwords_) {
-    session_.NoteFinished(LoggedText(text_, {}, session_.sql_mode()), run);
+    Remember(LoggedText(text_, {}, session_.sql_mode()), run);
   } else {
-    session_.NoteFinished(text_, run);
+    Remember(text_, run);
   }
   const auto kind = static_cast<size_t>(work_);
   StatusCounters::Add(server_.counters().work_count[kind]);
@@ -192,6 +213,12 @@ void StatementMeasures::Finish(const Answer& answer) {
   const bool slow = run.elapsed_us > session_.long_statement_us() + run.work.lock_wait_us;
   if (slow) StatusCounters::Add(server_.counters().slow_queries);
   if (server_.query_log().wants_slow_statements()) LogSlow(run, slow);
+}
+
+void StatementMeasures::Remember(std::string_view text, const StatementRun& run) const {
+  session_.NoteFinished(text, prepared_, run);
+  if (session_.profiles().measures())
+    session_.profiles().Finish(text, session_.UnsignedVariable("profiling_history_size"));
 }
 
 void StatementMeasures::LogSlow(const StatementRun& run, bool slow) const {

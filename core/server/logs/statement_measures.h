@@ -1,5 +1,6 @@
 // What a client's statement takes, from its beginning to its reply: for the status counters, the
-// general and the slow log, and the statement's digest. One for each connection.
+// general and the slow log, the statement's digest, and the session's history, profiles and traces.
+// One for each connection.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +10,9 @@
 #include "core/server/status_counters.h"
 #include "core/txn/transaction.h"
 
+namespace sixfold::exec {
+class PreparedStatement;
+}
 namespace sixfold::plan {
 struct Parameter;
 }
@@ -38,6 +42,8 @@ class StatementMeasures {
   void LogBegun(const StatementRequest& request) const;
   /// Its plan is about to run, or that of a statement in a program that it runs: for the audit log.
   void NoteTables(std::span<const txn::Transaction::NamedTable> tables) const;
+  /// Its plan has run, and optimizer_trace is enabled.
+  void Trace(const exec::PreparedStatement& plan) const;
   /// A definition was changed.
   void NoteDefinition(const sql::Statement& tree) const;
   /// Nothing unless one has begun. What the request named must still be there.
@@ -49,6 +55,7 @@ class StatementMeasures {
 
  private:
   StatementDigest* DigestOf(const StatementRequest& request) const;
+  void Remember(std::string_view text, const StatementRun& run) const;
   void LogSlow(const StatementRun& run, bool slow) const;
 
   Server& server_;
@@ -59,6 +66,7 @@ class StatementMeasures {
   std::string_view text_;
   std::span<const plan::Parameter> parameters_;
   StatementDigest* digest_ = nullptr;
+  uint64_t prepared_ = 0;      // its Prepared::instance
   uint32_t audit_events_ = 0;  // of AuditLog: what the statement counts as
   uint64_t audit_query_ = 0;
 };
