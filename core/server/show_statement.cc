@@ -14,6 +14,7 @@
 #include "core/server/constant_expression.h"
 #include "core/server/instance.h"
 #include "core/server/monitor_text.h"
+#include "core/server/programs/builtin_routines.h"
 #include "core/server/result_rows.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
@@ -391,6 +392,7 @@ exec::StatementResult ShowCreateRoutine(StatementContext& context, const ShowSta
       return catalog.FindRoutine(schema, type, show.name.table);
     });
   }
+  if (routine == nullptr) routine = BuiltinRoutine(schema, type, show.name.table);
   const std::string_view word = catalog::RoutineTypeName(type);
   if (routine == nullptr || !context.server.accounts().SeesSchema(session, schema)) {
     throw MakeError(ErrorCode::kSpDoesNotExist, word, show.name.table);

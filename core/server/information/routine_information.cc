@@ -2,6 +2,7 @@
 // some privilege on; their bodies only where it may alter them or made them.
 #include "core/server/accounts.h"
 #include "core/server/instance.h"
+#include "core/server/programs/builtin_routines.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/program_code.h"
 #include "core/server/server.h"
@@ -79,6 +80,10 @@ void ForEachRoutine(Session& session, std::string_view wanted_schema, Visit visi
     if (!wanted_schema.empty() && schema->name != wanted_schema) continue;
     if (!session.server().accounts().SeesSchema(session, schema->name)) continue;
     for (const catalog::RoutinePtr& routine : catalog.ListRoutines(schema->name)) visit(routine);
+    for (const catalog::RoutinePtr& routine : ListedBuiltinRoutines(schema->name)) {
+      if (catalog.FindRoutine(schema->name, routine->type, routine->name) == nullptr)
+        visit(routine);
+    }
   }
 }
 

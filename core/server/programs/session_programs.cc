@@ -2,7 +2,7 @@
 
 #include "core/server/accounts.h"
 #include "core/server/instance.h"
-#include "core/server/programs/builtin_procedures.h"
+#include "core/server/programs/builtin_routines.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/table_triggers.h"
 #include "core/server/server.h"
@@ -36,8 +36,7 @@ std::shared_ptr<const ProgramCode> SessionPrograms::Find(RoutineType type, std::
   Server& server = runner_.server();
   catalog::RoutinePtr routine =
       server.instance().transactions()->catalog().Routine(schema, type, name).definition;
-  if (routine == nullptr && type == RoutineType::kProcedure)
-    routine = BuiltinProcedure(schema, name);
+  if (routine == nullptr) routine = BuiltinRoutine(schema, type, name);
   return routine == nullptr ? nullptr : server.program_cache().Find(routine);
 }
 
@@ -93,7 +92,7 @@ std::shared_ptr<plan::StoredFunction> SessionPrograms::FindFunction(std::string_
   auto function = std::make_shared<FunctionWithCode>();
   function->schema = routine.schema;
   function->name = routine.name;
-  function->version = routine.version;
+  function->version = IsBuiltin(routine) ? 0 : routine.version;
   function->deterministic = routine.deterministic;
   function->returns = code->types[code->result_slot()];
   function->parameters.assign(code->types.begin(),

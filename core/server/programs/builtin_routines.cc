@@ -1,0 +1,67 @@
+#include "core/server/programs/builtin_routines.h"
+
+#include <vector>
+
+#include "core/types/sql_mode.h"
+
+namespace sixfold::server {
+namespace {
+
+// Versions above any that a volume gives out.
+constexpr uint64_t kFirstRdsVersion = uint64_t{1} << 62;
+constexpr uint64_t kFirstSysVersion = kFirstRdsVersion + 1'000;
+
+constexpr RoutineSource kRdsProcedures[] = {
+    {"rds_kill", "IN processID BIGINT UNSIGNED", "", "KILL processID"},
+    {"rds_kill_query", "IN processID BIGINT UNSIGNED", "", "KILL QUERY processID"},
+    {"rds_rotate_slow_log", "", "", "FLUSH SLOW LOGS"},
+    {"rds_rotate_general_log", "", "", "FLUSH GENERAL LOGS"},
+};
+
+std::vector<catalog::RoutinePtr> MakeRoutines(std::string_view schema, std::string_view definer,
+                                              std::span<const RoutineSource> sources,
+                                              uint64_t first_version) {
+  std::vector<catalog::RoutinePtr> all;
+  for (const RoutineSource& source : sources) {
+    auto routine = std::make_shared<catalog::RoutineDef>();
+    routine->schema = schema;
+    routine->name = source.name;
+    routine->version = first_version + all.size();
+    if (!source.returns.empty()) routine->type = catalog::RoutineType::kFunction;
+    routine->parameters = source.parameters;
+    routine->returns = source.returns;
+    routine->body = source.body;
+    routine->security_invoker = true;
+    routine->definer = definer;
+    routine->sql_mode = types::kSqlModeDefault;
+    routine->character_set_client = "utf8mb4";
+    routine->collation_connection = "utf8mb4_0900_ai_ci";
+    routine->database_collation = "utf8mb4_0900_ai_ci";
+    all.push_back(std::move(routine));
+  }
+  return all;
+}
+
+}  // namespace
+
+std::span<const catalog::RoutinePtr> ListedBuiltinRoutines(std::string_view schema) {
+  static const std::vector<catalog::RoutinePtr> kSys =
+      MakeRoutines("sys", "mysql.sys@localhost", SysRoutines(), kFirstSysVersion);
+  if (schema != "sys") return {};
+  return kSys;
+}
+
+catalog::RoutinePtr BuiltinRoutine(std::string_view schema, catalog::RoutineType type,
+                                   std::string_view name) {
+  static const std::vector<catalog::RoutinePtr> kRds =
+      MakeRoutines("mysql", "rdsadmin@localhost", kRdsProcedures, kFirstRdsVersion);
+  for (const catalog::RoutinePtr& routine :
+       schema == "mysql" ? std::span(kRds) : ListedBuiltinRoutines(schema)) {
+    if (routine->type == type && catalog::SameName(routine->name, name)) return routine;
+  }
+  return nullptr;
+}
+
+bool IsBuiltin(const catalog::RoutineDef& routine) { return routine.version >= kFirstRdsVersion; }
+
+}  // namespace sixfold::server
