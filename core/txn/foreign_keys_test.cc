@@ -156,6 +156,11 @@ TEST_F(ForeignKeysTest, ATableMayReferToItself) {
   t = Begin();
   EXPECT_EQ(Refused([&] { Delete(*t, tree, 1); }).number(), 1451);
   Delete(*t, tree, 2);
+  // As in InnoDB, a row is a child of its own like any other.
+  EXPECT_EQ(Refused([&] { Delete(*t, tree, 1); }).number(), 1451);
+  Update(*t, tree, 1, {Value::Int(1), Value::Null()});
+  t->EndStatement();
+  t->BeginStatement();
   Delete(*t, tree, 1);
   EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
 }
