@@ -171,16 +171,19 @@ void RestoreConditions(Session& session, const ProgramRun::Handled& handled, boo
 exec::StatementResult Signal(StatementContext& context, const sql::SignalStatement& statement) {
   Session& session = context.session;
   SqlError raised = ConditionOf(statement.sqlstate);
+  bool stays_warning = false;  // as the NOT FOUND of SELECT … INTO is one
   if (statement.resignal) {
     const ProgramRun::Handled* handled = context.runner.programs().handled();
     if (handled == nullptr) throw MakeError(ErrorCode::kResignalWithoutActiveHandler);
     raised = statement.has_sqlstate
                  ? SqlError(raised.code(), raised.sqlstate(), handled->error.message())
                  : handled->error;
+    stays_warning = !statement.has_sqlstate && !handled->conditions.empty() &&
+                    handled->conditions.back().severity != types::Severity::kError;
     RestoreConditions(session, *handled, statement.has_sqlstate);
   }
   raised = WithItems(context, statement, raised);
-  if (raised.sqlstate().substr(0, 2) != "01") throw SqlError(raised);
+  if (!stays_warning && raised.sqlstate().substr(0, 2) != "01") throw SqlError(raised);
   session.diagnostics().Add(types::Severity::kWarning, raised);
   return {};
 }
