@@ -110,6 +110,18 @@ TypeId StringTypeId(TypeId text_id, bool binary) {
 
 constexpr uint32_t kTextBytes[] = {255, 65535, 16777215, 4294967295u};
 
+int TextSizeFor(uint64_t bytes) {
+  int size_class = 0;
+  while (size_class < 3 && bytes > kTextBytes[size_class]) ++size_class;
+  return size_class;
+}
+
+void SetTextSize(int size_class, DataType* type) {
+  const auto text_id = static_cast<TypeId>(static_cast<int>(TypeId::kTinyText) + size_class);
+  type->id = StringTypeId(text_id, type->collation->IsBinary());
+  type->length = kTextBytes[size_class];
+}
+
 void BuildText(int size_class, const TypeSyntax& syntax, const TypeContext& context,
                DataType* type) {
   type->collation = StringCollation(syntax, context);
@@ -118,13 +130,9 @@ void BuildText(int size_class, const TypeSyntax& syntax, const TypeContext& cont
     // TEXT(n) and BLOB(n): the smallest type that holds n characters.
     if (static_cast<uint64_t>(syntax.length) > kTextBytes[3])
       throw MakeError(ErrorCode::kTooBigDisplaywidth, context.column, kTextBytes[3]);
-    const uint64_t bytes = static_cast<uint64_t>(syntax.length) * mbmaxlen;
-    size_class = 0;
-    while (size_class < 3 && bytes > kTextBytes[size_class]) ++size_class;
+    size_class = TextSizeFor(static_cast<uint64_t>(syntax.length) * mbmaxlen);
   }
-  const auto text_id = static_cast<TypeId>(static_cast<int>(TypeId::kTinyText) + size_class);
-  type->id = StringTypeId(text_id, type->collation->IsBinary());
-  type->length = kTextBytes[size_class];
+  SetTextSize(size_class, type);
 }
 
 void BuildChar(TypeId text_id, const TypeSyntax& syntax, const TypeContext& context,
@@ -310,6 +318,13 @@ types::DataType BuildType(const sql::TypeSyntax& syntax, const TypeContext& cont
       break;
   }
   return type;
+}
+
+void ConvertTextType(const types::Collation* to, DataType* type) {
+  const uint64_t chars = type->length / type->collation->charset->mbmaxlen;
+  type->collation = to;
+  if (type->id >= TypeId::kTinyText && type->id <= TypeId::kLongText)
+    SetTextSize(TextSizeFor(std::max<uint64_t>(chars * to->charset->mbmaxlen, type->length)), type);
 }
 
 }  // namespace sixfold::catalog

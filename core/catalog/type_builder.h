@@ -24,6 +24,9 @@ struct TypeContext {
 /// Throws 1074, 1097, 1115, 1253, 1273, 1291, 1367, 1425, 1426, 1427, 1439.
 types::DataType BuildType(const sql::TypeSyntax& syntax, const TypeContext& context);
 
+/// CONVERT TO CHARACTER SET: a TEXT type becomes the one that holds as many characters as before.
+void ConvertTextType(const types::Collation* to, types::DataType* type);
+
 /// The collation that CHARACTER SET and COLLATE (either may be "") ask for; `otherwise` without
 /// both.
 const types::Collation* ResolveCollation(std::string_view charset, std::string_view collation,

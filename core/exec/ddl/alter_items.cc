@@ -85,7 +85,7 @@ void ItemWork::ConvertCharset(const sql::AlterItem& item) {
     if (!text) continue;
     std::vector<std::string> labels;
     if (column.type.labels) labels = types::LabelTexts(column.type);
-    column.type.collation = collation;
+    catalog::ConvertTextType(collation, &column.type);
     if (column.type.labels) types::SetLabels(labels, &column.type);
   }
 }

@@ -168,6 +168,8 @@ void TableDraft::CheckKey(DraftKey& key) {
       continue;
     }
     if (column.type.id == TypeId::kJson) throw MakeError(ErrorCode::kJsonUsedAsKey, part.column);
+    // A key that is there gives way to a column that is no longer a string.
+    if (key.index.id != IndexId() && !column.type.IsString()) part.prefix_length = 0;
     if (part.prefix_length != 0) {
       if (!column.type.IsString()) throw MakeError(ErrorCode::kWrongSubKey);
       if (!types::IsLargeObject(column.type) && column.type.id != TypeId::kGeometry) {
