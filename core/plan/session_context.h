@@ -111,6 +111,8 @@ class SessionContext {
   virtual void RequireOnSchemas(std::string_view privilege, std::string_view pattern) {
     RequirePrivilege(privilege, pattern, "", "");
   }
+  /// Does `work` with the privileges of that account, user@host. Throws 1449 where there is none.
+  virtual void RunAs(std::string_view /*account*/, const std::function<void()>& work) { work(); }
   /// Stored functions (core/plan/stored_programs.h); null: there are none.
   virtual StoredPrograms* stored_programs() { return nullptr; }
   /// information_schema, performance_schema and the like.

@@ -1,5 +1,7 @@
 #include "core/server/session.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include "core/base/arena.h"
 #include "core/base/blocking.h"
 #include "core/base/check.h"
@@ -126,6 +128,15 @@ bool Session::IsConnected(ConnectionId connection) const {
 void Session::RequirePrivilege(std::string_view privilege, std::string_view schema,
                                std::string_view table, std::string_view column) {
   server_.accounts().Require(*this, privilege, schema, table, column);
+}
+
+void Session::RunAs(std::string_view account, const std::function<void()>& work) {
+  if (account == account_) return work();
+  std::unique_ptr<BoundAccount> other = server_.accounts().Definer(account);
+  std::string name(account);
+  SwapAccount(&other, &name);
+  const absl::Cleanup back = [&] { SwapAccount(&other, &name); };
+  work();
 }
 
 void Session::RequireOnSchemas(std::string_view privilege, std::string_view pattern) {

@@ -120,6 +120,7 @@ class Session final : public plan::SessionContext {
   int64_t row_count() const override { return row_count_; }
   uint64_t found_rows() const override { return found_rows_; }
   void set_found_rows(uint64_t value) override { found_rows_ = value; }
+  void RunAs(std::string_view account, const std::function<void()>& work) override;
   void RequirePrivilege(std::string_view privilege, std::string_view schema, std::string_view table,
                         std::string_view column) override;
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table,

@@ -2,6 +2,7 @@
 #include <unordered_set>
 
 #include "core/base/bytes.h"
+#include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/row_program.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/trigger_calls.h"
@@ -168,10 +169,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
     ChangeTarget& target = plan->targets_.emplace_back();
     target.ref = ref;
     target.table = ref->table;
-    const std::string& schema = view == nullptr ? ref->schema : view->schema;
-    const std::string& name = view == nullptr ? ref->name : view->name;
-    binder.RequirePrivilege("DELETE", schema, name);
-    binder.ReadsOnlyColumns(schema, name);
+    RequireDeleteFrom(binder, table);
   };
   if (statement.targets.empty()) {
     add_target(scope->tables[0]);

@@ -5,6 +5,7 @@
 // (IGNORE), a replaced row, or ON DUPLICATE KEY UPDATE.
 #include <algorithm>
 
+#include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
@@ -115,9 +116,6 @@ class InsertBinder {
     if (!insert_.partitions.empty()) target.stores = plan::StoresOf(*table, insert_.partitions);
     target.ignore = insert_.ignore;
     plan_->strict = !insert_.ignore;
-    if (view_.table == nullptr) binder_.RequireColumns("INSERT", table->schema, table->name);
-    if (insert_.replace) binder_.RequirePrivilege("DELETE", table->schema, table->name);
-    if (!insert_.on_duplicate.empty()) binder_.RequireColumns("UPDATE", table->schema, table->name);
     target.program =
         NewRowProgram(binder_, table, view_.table != nullptr ? view_.alias : table->name);
     if (view_.table != nullptr) {
@@ -129,12 +127,14 @@ class InsertBinder {
     if (view_def_ != nullptr) {
       target.program->through = view_def_;
       AddViewChecks(binder_, *view_def_, view_, target.program);
+      ShowViewColumns(binder_, view_, target.program);
+      binder_.MayReadColumns(view_def_->schema, view_def_->name);
     }
     BindColumns(*table);
-    for (const uint32_t c : plan_->columns_) {
-      binder_.UseColumn("INSERT", table->schema, table->name, table->columns[c].name,
-                        insert_.columns.empty());
-    }
+    TargetPrivileges privileges(binder_, *table, view_);
+    privileges.RequireOnColumns("INSERT", plan_->columns_, insert_.columns.empty());
+    if (insert_.replace) privileges.RequireOnTable("DELETE");
+    if (view_def_ == nullptr) binder_.MayReadColumns(table->schema, table->name);
     target.assigned.assign(table->columns.size(), false);
     for (uint32_t c : plan_->columns_) target.assigned[c] = true;
     if (insert_.query != nullptr) {
@@ -185,7 +185,6 @@ class InsertBinder {
         view_.RequireStored(view_.computed.front());
       if (view_.table == nullptr || !view_.computed.empty() || ShowsColumnTwice(view_))
         Raise(1471, view->name, "INSERT");
-      binder_.RequirePrivilege("INSERT", view->schema, view->name);
       view_def_ = view;
       table = view_.table;
       binder_.memory().UseTable(table->schema, table->name, *table, "", /*writes=*/true);
@@ -285,8 +284,8 @@ class InsertBinder {
   /// Names in ON DUPLICATE KEY UPDATE that are not the target's: columns of the SELECT's tables.
   void CollectSources(const sql::Expression& expression, const catalog::TableDef& table) {
     if (const auto* name = sql::TryAs<sql::ColumnReference>(&expression)) {
-      const bool own =
-          name->table.empty() ? OrdinalOf(table, name->column) >= 0 : name->table == table.name;
+      const bool own = name->table.empty() ? OrdinalOf(table, name->column) >= 0
+                                           : name->table == insert_.table.table;
       if (!own) sources_.push_back(name);
       if (own) own_names_.push_back(name);
     }
@@ -354,7 +353,8 @@ class InsertBinder {
     if (!insert_.row_alias.empty()) AddRowAlias(table);
     for (const sql::Assignment& assignment : insert_.on_duplicate) {
       const uint32_t column = TargetColumn(table, *assignment.column);
-      binder_.UseColumn("UPDATE", table.schema, table.name, table.columns[column].name);
+      TargetPrivileges(binder_, table, view_)
+          .RequireOnColumns("UPDATE", {&column, 1}, /*wildcard=*/false);
       const auto* keyword = sql::TryAs<sql::Default>(assignment.value);
       if (keyword != nullptr && keyword->column == nullptr) {
         plan_->target_.updates.push_back({column, nullptr});

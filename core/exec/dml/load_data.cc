@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/load_reader.h"
 #include "core/exec/dml/load_xml_reader.h"
@@ -247,13 +248,13 @@ void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load,
   catalog::ViewPtr view;
   const ViewTarget found = FindLoadTarget(session, load.table, binder, &view);
   const catalog::TablePtr& table = found.table;
-  const std::string& schema = view != nullptr ? view->schema : table->schema;
-  binder.RequirePrivilege("INSERT", schema, load.table.table);
+  TargetPrivileges privileges(binder, *table, found);
+  privileges.RequireOnTable("INSERT");
   plan->target_.table = table;
   plan->target_.stores = found.stores;
   if (!load.partitions.empty()) plan->target_.stores = plan::StoresOf(*table, load.partitions);
   plan->target_.replace = load.duplicates == sql::DuplicateHandling::kReplace;
-  if (plan->target_.replace) binder.RequirePrivilege("DELETE", schema, load.table.table);
+  if (plan->target_.replace) privileges.RequireOnTable("DELETE");
   // LOCAL cannot stop the client half-way.
   plan->target_.ignore =
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);

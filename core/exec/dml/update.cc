@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/row_program.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/trigger_calls.h"
@@ -395,12 +396,7 @@ class UpdateBinder {
     if (view != nullptr &&
         changed_by_view_.emplace(column.table->merged, &table).first->second != &table)
       Raise(1393, view->schema, view->name);
-    const std::string& schema = view == nullptr ? table.schema : view->schema;
-    const std::string& called = view == nullptr ? table.name : view->name;
-    const FromColumn& used = view == nullptr ? behind : column;
-    binder_.RequireColumns("UPDATE", schema, called);
-    binder_.UseColumn("UPDATE", schema, called, used.table->column_names[used.ordinal]);
-    binder_.ReadsOnlyColumns(schema, called);
+    RequireUpdateOf(binder_, column);
   }
 
   void BindAssignments(Scope* scope, QueryBlock* block) {

@@ -102,9 +102,11 @@ ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool out
   target.alias = source.alias;
   target.stores = source.stores;
   target.checks = source.checks;
+  target.levels = std::move(source.levels);
+  target.levels.insert(target.levels.begin(), {view, target.columns});
   if (check && select->where != nullptr) {
     target.checks.push_back({select->where, schema, std::string(source_name), !base->alias.empty(),
-                             std::move(source.columns)});
+                             std::move(source.columns), view});
   }
   return target;
 }
@@ -193,6 +195,7 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
       }
     }
     source.columns = std::move(columns);
+    source.levels.insert(source.levels.begin(), {view, source.columns});
     source.computed.clear();
     source.checks.clear();  // they may read the other tables, whose rows are not chosen yet
     return source;
@@ -200,19 +203,24 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
   return none;
 }
 
+bool FollowBehind(Binder& binder, FromColumn* column) {
+  const plan::MergedView::Item& item = column->table->merged->items[column->ordinal];
+  if (item.expression == nullptr) {
+    *column = item.column;
+    return true;
+  }
+  const auto* inner = sql::TryAs<sql::ColumnReference>(WithoutCollation(item.expression));
+  if (inner == nullptr) return false;
+  FromColumn storage;
+  const FromColumn* found = binder.FindColumn(*column->table->merged->scope, *inner, &storage);
+  if (found == nullptr) Raise(kErBadField, std::string(inner->column), "field list");
+  *column = *found;
+  return true;
+}
+
 bool FollowToTable(Binder& binder, FromColumn* column) {
   while (column->table->merged != nullptr) {
-    const plan::MergedView::Item& item = column->table->merged->items[column->ordinal];
-    if (item.expression == nullptr) {
-      *column = item.column;
-      continue;
-    }
-    const auto* inner = sql::TryAs<sql::ColumnReference>(WithoutCollation(item.expression));
-    if (inner == nullptr) return false;
-    FromColumn storage;
-    const FromColumn* found = binder.FindColumn(*column->table->merged->scope, *inner, &storage);
-    if (found == nullptr) Raise(kErBadField, std::string(inner->column), "field list");
-    *column = *found;
+    if (!FollowBehind(binder, column)) return false;
   }
   return true;
 }
@@ -244,6 +252,26 @@ bool IsBehind(const Scope& scope, const TableRef& table) {
   });
 }
 
+/// The program's row as one table of that name, with these of its columns.
+Scope* ScopeOfNames(Binder& binder, const RowProgram& program, std::string_view schema,
+                    std::string_view name, const std::vector<ViewTarget::Column>& columns) {
+  auto* scope = binder.arena()->New<Scope>();
+  scope->block = program.block;
+  FromTable& table = scope->tables.emplace_back();
+  table.schema = schema;
+  table.alias = name;
+  table.merged = binder.arena()->New<plan::MergedView>();
+  table.merged->scope = program.scope;
+  for (const ViewTarget::Column& column : columns) {
+    const FromColumn behind_it{column.name, &program.scope->tables[0], column.ordinal};
+    scope->columns.push_back(
+        {column.name, &table, static_cast<uint32_t>(table.column_names.size())});
+    table.merged->items.push_back({nullptr, behind_it});
+    table.column_names.push_back(column.name);
+  }
+  return scope;
+}
+
 class UpdateChecks {
  public:
   UpdateChecks(Binder& binder, QueryBlock* block, const TableRef& target, RowProgram* program,
@@ -258,6 +286,7 @@ class UpdateChecks {
       const catalog::ViewDef* named = called != nullptr ? called : view;
       const std::string_view option = view == nullptr ? "" : std::string_view(view->check_option);
       Scope* inside = table.merged->scope;
+      const Binder::BehindView rights(&binder_, table.merged->view);
       Add(*inside, named, cascaded || option == "CASCADED");
       if (!cascaded && option.empty()) continue;
       const sql::QuerySpecification& select = *inside->specification;
@@ -311,24 +340,18 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
   UpdateChecks(binder, block, target, program, read).Add(scope, nullptr, false);
 }
 
+void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program) {
+  const catalog::ViewPtr& view = behind.levels.front().view;
+  program->scope = ScopeOfNames(binder, *program, view->schema, view->name, behind.columns);
+  program->scope->tables.front().merged->view = view;
+}
+
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
                    RowProgram* program) {
   for (const ViewTarget::Check& check : behind.checks) {
-    auto* scope = binder.arena()->New<Scope>();
-    scope->block = program->block;
-    FromTable& table = scope->tables.emplace_back();
-    table.schema = check.schema;
-    table.alias = check.name;
-    table.aliased = check.aliased;
-    table.merged = binder.arena()->New<plan::MergedView>();
-    table.merged->scope = program->scope;
-    for (const ViewTarget::Column& column : check.columns) {
-      const FromColumn behind_it{column.name, &program->scope->tables[0], column.ordinal};
-      scope->columns.push_back(
-          {column.name, &table, static_cast<uint32_t>(table.column_names.size())});
-      table.merged->items.push_back({nullptr, behind_it});
-      table.column_names.push_back(column.name);
-    }
+    Scope* scope = ScopeOfNames(binder, *program, check.schema, check.name, check.columns);
+    scope->tables.front().aliased = check.aliased;
+    const Binder::BehindView rights(&binder, check.view);
     program->view_checks.push_back(
         {view.schema, view.name,
          binder.BindScalarIn(*check.condition, scope, plan::Clause::kWhere)});

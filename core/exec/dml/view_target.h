@@ -19,6 +19,12 @@ struct ViewTarget {
     uint32_t ordinal = 0;
   };
   std::vector<Column> columns;
+  /// The views on the way to the table, the outermost first, each with its names of the columns.
+  struct Level {
+    catalog::ViewPtr view;
+    std::vector<Column> columns;
+  };
+  std::vector<Level> levels;
   std::vector<std::string> computed;  // its other columns
   /// A condition of WITH CHECK OPTION, in the names of the table or view it was written over.
   struct Check {
@@ -26,6 +32,7 @@ struct ViewTarget {
     std::string schema, name;
     bool aliased = false;         // `name` is not its own
     std::vector<Column> columns;  // of that table or view
+    catalog::ViewPtr view;        // which has the condition
   };
   std::vector<Check> checks;
 
@@ -35,6 +42,8 @@ struct ViewTarget {
 
 struct RowProgram;
 
+/// One step of FollowToTable(), from a column of a merged view.
+bool FollowBehind(Binder& binder, FromColumn* column);
 /// Follows a view's column to the table's it stands for; false: it is an expression.
 bool FollowToTable(Binder& binder, FromColumn* column);
 
@@ -57,6 +66,8 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
                      RowProgram* program, std::vector<uint32_t>* read);
 /// True where nobody could say by the view's columns which rows of the table a LIMIT took.
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table);
+/// From here on the program's scope has the view's columns instead of the table's.
+void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program);
 /// Binds the checks of `view`, which `behind` was found for, over the program's row.
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
                    RowProgram* program);

@@ -112,7 +112,10 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   // A view means the functions of its own database, whichever is its reader's.
   const std::string_view schema =
       call.schema.empty() && InView() ? std::string_view(open_views_.back().first) : call.schema;
-  std::shared_ptr<StoredFunction> function = programs->FindFunction(schema, call.written_name);
+  std::shared_ptr<StoredFunction> function;
+  const bool has_definer = definer_view_ != nullptr && definer_view_->version != 0;
+  RunAsDefinerOf(has_definer ? definer_view_.get() : nullptr, session_,
+                 [&] { function = programs->FindFunction(schema, call.written_name); });
   if (function == nullptr) return nullptr;
   if (call.names_arguments) {
     Raise(kErNamedStoredArguments, function->schema + "." + function->name);

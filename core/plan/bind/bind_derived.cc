@@ -136,7 +136,6 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   UseView(*view, InView() ? "" : alias);
   const std::string_view text = arena()->Copy(view->select_text);
   sql::QueryExpression* query = sql::ParseQuery(text, {}, arena());
-  const uint32_t with_definer = view->security_invoker ? 0 : 1;
   if (!InView()) {
     named_view_ = view.get();
     named_view_alias_ = arena()->Copy(alias);
@@ -145,7 +144,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   if (std::ranges::count(open_views_, name) > 0)
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
-  definer_depth_ += with_definer;
+  const BehindView rights(this, view);
   try {
     const bool merged = view->algorithm != "TEMPTABLE" &&
                         TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
@@ -177,7 +176,6 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     throw;
   }
   open_views_.pop_back();
-  definer_depth_ -= with_definer;
   if (!InView()) named_view_ = nullptr;
 }
 

@@ -298,14 +298,8 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
     return table.ref->kind == TableKind::kBase ? PadIfAsked(bound) : bound;
   }
   const MergedView::Item& item = table.merged->items[column.ordinal];
-  // What is behind a view its definer reads.
-  const bool definer = table.merged->view != nullptr && !table.merged->view->security_invoker;
-  definer_depth_ += definer ? 1 : 0;
-  if (item.expression == nullptr) {
-    Expression* inner = BindFromColumn(item.column);
-    definer_depth_ -= definer ? 1 : 0;
-    return inner;
-  }
+  const BehindView rights(this, table.merged->view);
+  if (item.expression == nullptr) return BindFromColumn(item.column);
   Scope* saved_scope = scope_;
   const bool saved_aliases = aliases_visible_;
   const Clause saved_clause = clause_;
@@ -313,7 +307,6 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
   aliases_visible_ = false;
   clause_ = Clause::kSelect;
   Expression* bound = BindViewItem(*table.merged, *item.expression);
-  definer_depth_ -= definer ? 1 : 0;
   scope_ = saved_scope;
   aliases_visible_ = saved_aliases;
   clause_ = saved_clause;

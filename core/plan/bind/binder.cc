@@ -41,9 +41,7 @@ Expression* Binder::BindText(std::string_view text, Scope* scope, Clause clause)
 
 Expression* Binder::BindDefined(const sql::Expression& tree, Scope* scope, Clause clause) {
   definition_depth_++;
-  definer_depth_++;  // part of the table: who writes a row need not be allowed to read it
   Expression* bound = Scalar(BindIn(tree, scope, clause));
-  definer_depth_--;
   definition_depth_--;
   return bound;
 }

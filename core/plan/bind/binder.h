@@ -137,6 +137,22 @@ class Binder {
                  std::string_view column, bool wildcard = false);
   /// The table is changed: to read no column of it takes no SELECT.
   void ReadsOnlyColumns(std::string_view schema, std::string_view table);
+  /// The table takes new rows: SELECT is needed on those of its columns that are named, if any.
+  void MayReadColumns(std::string_view schema, std::string_view table);
+
+  /// While it lives, privileges are those of the view's definer, unless the view runs with its
+  /// invoker's. `view` may be null: a derived table, which changes nothing.
+  class BehindView {
+   public:
+    BehindView(Binder* binder, const catalog::ViewPtr& view);
+    ~BehindView();
+    BehindView(const BehindView&) = delete;
+
+   private:
+    Binder& binder_;
+    catalog::ViewPtr outer_;
+    uint32_t outer_depth_;
+  };
   /// A table that a subquery reads in place, not a copy of it as a derived table's rows are.
   struct ReadInPlace {
     uint64_t table;                // its id
@@ -376,7 +392,8 @@ class Binder {
   bool has_dependent_item_ = false;  // a subquery of the outermost select list reads its row
   std::vector<ReadInPlace> read_by_subqueries_;
   uint32_t definition_depth_ = 0;  // expressions of a table's definition
-  uint32_t definer_depth_ = 0;     // views that run with their definer's rights
+  uint32_t behind_views_ = 0;      // BehindView objects
+  catalog::ViewPtr definer_view_;  // the innermost of them that runs with its definer's rights
   uint32_t select_count_ = 0;
   std::vector<OpenQuery> open_queries_;
 };

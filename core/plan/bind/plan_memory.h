@@ -23,6 +23,11 @@ namespace sixfold::plan {
 class SessionContext;
 struct QueryBlock;
 
+/// Does `work` as the view's definer; null: as the session. What is denied to a definer is told as
+/// 1356, which names nothing behind the view.
+void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
+                    const std::function<void()>& work);
+
 struct PlanMemory {
   Arena arena;
   uint32_t constant_count = 0;
@@ -58,9 +63,10 @@ struct PlanMemory {
     bool needs_column = true;  // without columns: one on any of them, or none at all
     bool wildcard = false;     // columns were not named one by one
     std::set<std::string, std::less<>> columns;
+    catalog::ViewPtr of_view;  // whose definer needs it; null: the session does
   };
   std::vector<Privilege> privileges;
-  /// Throws 1142, 1143.
+  /// Throws 1142, 1143; for what a view's definer lacks 1356, or 1449.
   void RequirePrivileges(SessionContext& session) const;
 
   /// A text parameter that meets texts of another set, and the error (1267 …) for a value with

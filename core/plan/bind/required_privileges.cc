@@ -5,9 +5,23 @@
 
 namespace sixfold::plan {
 
+Binder::BehindView::BehindView(Binder* binder, const catalog::ViewPtr& view)
+    : binder_(*binder), outer_(binder->definer_view_), outer_depth_(binder->behind_views_) {
+  if (view == nullptr) return;
+  ++binder_.behind_views_;
+  if (!view->security_invoker) binder_.definer_view_ = view;
+}
+
+Binder::BehindView::~BehindView() {
+  binder_.definer_view_ = std::move(outer_);
+  binder_.behind_views_ = outer_depth_;
+}
+
 bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) const {
-  if (definer_depth_ > 0) return false;
-  if (InView()) return true;
+  // Who writes a row need not be allowed to read it for the table's own expressions.
+  if (definition_depth_ > 0) return false;
+  if (definer_view_ != nullptr && definer_view_->version == 0) return false;  // the server's own
+  if (behind_views_ > 0) return true;
   // A temporary table is its session's own.
   const catalog::TablePtr found = session_.transaction().catalog().FindTable(schema, table);
   return found == nullptr || !found->temporary;
@@ -17,14 +31,17 @@ void Binder::RequirePrivilege(std::string_view privilege, std::string_view schem
                               std::string_view table) {
   if (!NeedsPrivileges(schema, table) || FindRequired(privilege, schema, table, false) != nullptr)
     return;
-  memory_.privileges.push_back({privilege, std::string(schema), std::string(table)});
+  memory_.privileges.push_back({.privilege = privilege,
+                                .schema = std::string(schema),
+                                .table = std::string(table),
+                                .of_view = definer_view_});
 }
 
 PlanMemory::Privilege* Binder::FindRequired(std::string_view privilege, std::string_view schema,
                                             std::string_view table, bool by_column) {
   for (PlanMemory::Privilege& p : memory_.privileges) {
     if (p.privilege == privilege && p.schema == schema && p.table == table &&
-        p.by_column == by_column) {
+        p.by_column == by_column && p.of_view == definer_view_) {
       return &p;
     }
   }
@@ -33,14 +50,21 @@ PlanMemory::Privilege* Binder::FindRequired(std::string_view privilege, std::str
 
 void Binder::RequireColumns(std::string_view privilege, std::string_view schema,
                             std::string_view table) {
-  if (!NeedsPrivileges(schema, table) || FindRequired(privilege, schema, table, true) != nullptr)
+  if (!NeedsPrivileges(schema, table)) return;
+  if (PlanMemory::Privilege* required = FindRequired(privilege, schema, table, true)) {
+    required->needs_column = true;
     return;
-  memory_.privileges.push_back({privilege, std::string(schema), std::string(table), true});
+  }
+  memory_.privileges.push_back({.privilege = privilege,
+                                .schema = std::string(schema),
+                                .table = std::string(table),
+                                .by_column = true,
+                                .of_view = definer_view_});
 }
 
 void Binder::UseColumn(std::string_view privilege, std::string_view schema, std::string_view table,
                        std::string_view column, bool wildcard) {
-  if (definer_depth_ > 0) return;
+  if (definition_depth_ > 0) return;
   PlanMemory::Privilege* required = FindRequired(privilege, schema, table, true);
   if (required == nullptr) return;
   required->wildcard |= wildcard;
@@ -50,6 +74,12 @@ void Binder::UseColumn(std::string_view privilege, std::string_view schema, std:
 void Binder::ReadsOnlyColumns(std::string_view schema, std::string_view table) {
   PlanMemory::Privilege* required = FindRequired("SELECT", schema, table, true);
   if (required != nullptr) required->needs_column = false;
+}
+
+void Binder::MayReadColumns(std::string_view schema, std::string_view table) {
+  if (FindRequired("SELECT", schema, table, true) != nullptr) return;
+  RequireColumns("SELECT", schema, table);
+  ReadsOnlyColumns(schema, table);
 }
 
 void Binder::ReadColumn(const FromColumn& column, bool wildcard) {
