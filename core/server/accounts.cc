@@ -1,6 +1,7 @@
 #include "core/server/accounts.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
@@ -26,6 +27,10 @@ using catalog::Account;
 using catalog::AccountName;
 using catalog::AccountSet;
 using catalog::Privilege;
+
+catalog::RoutineName GrantedNameOf(const catalog::RoutineDef& routine) {
+  return {routine.schema, routine.type == catalog::RoutineType::kFunction, LowerName(routine.name)};
+}
 
 std::string PlainName(const Account& account) { return account.user + "@" + account.host; }
 
@@ -230,9 +235,8 @@ void Accounts::RequireOnSchemas(Session& session, Privilege privilege, std::stri
 void Accounts::RequireRoutine(Session& session, Privilege privilege,
                               const catalog::RoutineDef& routine) {
   const BoundAccount& bound = Refreshed(session);
-  const catalog::RoutineName name{routine.schema, routine.type == catalog::RoutineType::kFunction,
-                                  LowerName(routine.name)};
-  if (bound.set->HasOnRoutine(bound.account, bound.active_roles, privilege, name)) return;
+  if (bound.set->HasOnRoutine(bound.account, bound.active_roles, privilege, GrantedNameOf(routine)))
+    return;
   throw MakeError(ErrorCode::kProcaccessDeniedError,
                   privilege == Privilege::kExecute ? "execute" : "alter routine",
                   bound.account.user, bound.account.host, routine.schema + "." + routine.name);
@@ -267,6 +271,74 @@ bool Accounts::SeesTable(Session& session, std::string_view schema, std::string_
   return bound.set->SeesTable(bound.account, bound.active_roles, schema, table);
 }
 
+bool Accounts::HasAny(Session& session, std::initializer_list<Privilege> privileges,
+                      std::string_view schema, std::string_view table, std::string_view column) {
+  const BoundAccount& bound = Refreshed(session);
+  return std::ranges::any_of(privileges, [&](Privilege privilege) {
+    return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, column);
+  });
+}
+
+void Accounts::RequireOnTable(Session& session, std::string_view command, std::string_view schema,
+                              std::string_view table) {
+  using enum Privilege;
+  if (IsVirtualSchema(schema) ||
+      HasAny(session,
+             {kSelect, kInsert, kUpdate, kDelete, kCreate, kDrop, kReferences, kIndex, kAlter,
+              kCreateView, kShowView, kTrigger},
+             schema, table, ""))
+    return;
+  throw MakeError(ErrorCode::kTableaccessDeniedError, command, Refreshed(session).account.user,
+                  session.host(), table);
+}
+
+bool Accounts::SeesColumn(Session& session, std::string_view schema, std::string_view table,
+                          std::string_view column) {
+  using enum Privilege;
+  return IsVirtualSchema(schema) ||
+         HasAny(session, {kSelect, kInsert, kUpdate, kReferences}, schema, table, column);
+}
+
+bool Accounts::SeesRoutine(Session& session, const catalog::RoutineDef& routine) {
+  using enum Privilege;
+  if (routine.definer == session.account() || HasGlobal(session, kSelect) ||
+      HasDynamic(session, "SHOW_ROUTINE"))
+    return true;
+  const BoundAccount& bound = Refreshed(session);
+  return std::ranges::any_of(std::array{kExecute, kAlterRoutine, kCreateRoutine},
+                             [&](Privilege privilege) {
+                               return bound.set->HasOnRoutine(bound.account, bound.active_roles,
+                                                              privilege, GrantedNameOf(routine));
+                             });
+}
+
+bool Accounts::SeesBodyOf(Session& session, const catalog::ViewDef& view) {
+  return view.definer == session.account() ||
+         (HasAny(session, {Privilege::kShowView}, view.schema, view.name, "") &&
+          HasAny(session, {Privilege::kSelect}, view.schema, view.name, ""));
+}
+
+void Accounts::RequireToRead(Session& session, std::string_view schema, std::string_view table) {
+  if (types::EqualsIgnoreAsciiCase(schema, "information_schema")) {
+    if (table.starts_with("INNODB_")) RequireGlobal(session, Privilege::kProcess);
+    return;
+  }
+  // These tell nothing of other sessions, or no more than PROCESS allows.
+  constexpr std::string_view kForAll[] = {"global_status",
+                                          "global_variables",
+                                          "persisted_variables",
+                                          "processlist",
+                                          "session_account_connect_attrs",
+                                          "session_status",
+                                          "session_variables",
+                                          "variables_info"};
+  if (std::ranges::count(kForAll, table) > 0 ||
+      HasAny(session, {Privilege::kSelect}, schema, table, ""))
+    return;
+  throw MakeError(ErrorCode::kTableaccessDeniedError, "SELECT", Refreshed(session).account.user,
+                  session.host(), table);
+}
+
 void Accounts::RequireGlobal(Session& session, Privilege privilege) {
   if (HasGlobal(session, privilege)) return;
   throw MakeError(ErrorCode::kSpecificAccessDeniedError, catalog::PrivilegeName(privilege));
@@ -289,7 +361,7 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
   const BoundAccount& bound = Refreshed(session);
   const Account& account = bound.account;
   if (IsVirtualSchema(schema)) {
-    if (*privilege == Privilege::kSelect) return;
+    if (*privilege == Privilege::kSelect) return RequireToRead(session, schema, table);
     if (table.empty() || types::EqualsIgnoreAsciiCase(schema, "information_schema"))
       throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
     throw MakeError(ErrorCode::kTableaccessDeniedError, catalog::PrivilegeName(*privilege),

@@ -75,6 +75,15 @@ class Accounts {
   /// 1044 unless the session sees the schema.
   void RequireVisible(Session& session, std::string_view schema);
   bool SeesTable(Session& session, std::string_view schema, std::string_view table);
+  /// Some privilege on the table as a whole, not on columns alone. Throws 1142, of `command`.
+  void RequireOnTable(Session& session, std::string_view command, std::string_view schema,
+                      std::string_view table);
+  /// A privilege that columns can have, on this one.
+  bool SeesColumn(Session& session, std::string_view schema, std::string_view table,
+                  std::string_view column);
+  /// As its definer, or who may read everything, run it or change it.
+  bool SeesRoutine(Session& session, const catalog::RoutineDef& routine);
+  bool SeesBodyOf(Session& session, const catalog::ViewDef& view);
   /// The session's account as it stands now.
   const BoundAccount& Bound(Session& session) { return Refreshed(session); }
   catalog::AccountSetPtr Current();
@@ -96,6 +105,10 @@ class Accounts {
 
  private:
   BoundAccount& Refreshed(Session& session);
+  bool HasAny(Session& session, std::initializer_list<catalog::Privilege> privileges,
+              std::string_view schema, std::string_view table, std::string_view column);
+  /// Of information_schema or performance_schema.
+  void RequireToRead(Session& session, std::string_view schema, std::string_view table);
   void RequireTransport(Session& session, const catalog::Account& account) const;
   int64_t NowSeconds() const;
   bool PasswordHasExpired(const catalog::Account& account) const;

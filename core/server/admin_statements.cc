@@ -80,6 +80,15 @@ Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std
               made_up.Find(schema, name) != nullptr || made_up.FindView(schema, name) != nullptr};
 }
 
+void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_view schema,
+                       std::string_view table) {
+  if (session.HasTemporaryTable(schema, table)) return;
+  if (kind == sql::MaintainKind::kCheck)
+    return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
+  session.RequirePrivilege("SELECT", schema, table, "");
+  if (!IsVirtualSchema(schema)) session.RequirePrivilege("INSERT", schema, table, "");
+}
+
 /// What the session's table locks say to maintenance of the table; empty: nothing.
 std::string RefusedByLocks(Session& session, std::string_view schema, std::string_view table,
                            sql::MaintainKind kind) {
@@ -179,6 +188,7 @@ exec::StatementResult MaintainTables(StatementContext& context,
   for (const sql::TableName& name : statement.tables) {
     const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+    RequireToMaintain(session, statement.maintain, schema, name.table);
     const std::string full = fmt::format("{}.{}", schema, name.table);
     const std::string_view op = MaintenanceName(statement.maintain);
     const Maintained maintained = WithCatalog(session, [&](txn::CatalogView& catalog) {

@@ -5,6 +5,7 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/sql/printer.h"
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -210,7 +211,8 @@ exec::StatementResult ChecksumTables(StatementContext& context,
         void EndRows() override {}
         uint64_t sum = 0;
       } summing;
-      context.runner.RunInternal(fmt::format("SELECT * FROM `{}`.`{}`", schema, name.table),
+      context.runner.RunInternal(fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(schema),
+                                             sql::PrintIdentifier(name.table)),
                                  summing);
       row.sum = summing.sum & 0xffffffff;
     } catch (const SqlError& error) {

@@ -340,7 +340,8 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context, const Sho
       txn::ThrowMissingTable(catalog, schema, table);
     });
   }
-  RequireSight(context, schema, table, "SHOW");
+  if (!session.HasTemporaryTable(schema, table))
+    context.server.accounts().RequireOnTable(session, "SHOW", schema, table);
   if (definition != nullptr) {
     if (show.show == ShowKind::kCreateView) {
       throw MakeError(ErrorCode::kWrongObject, schema, table, "VIEW");
@@ -394,7 +395,7 @@ exec::StatementResult ShowCreateRoutine(StatementContext& context, const ShowSta
   }
   if (routine == nullptr) routine = BuiltinRoutine(schema, type, show.name.table);
   const std::string_view word = catalog::RoutineTypeName(type);
-  if (routine == nullptr || !context.server.accounts().SeesSchema(session, schema)) {
+  if (routine == nullptr || !context.server.accounts().SeesRoutine(session, *routine)) {
     throw MakeError(ErrorCode::kSpDoesNotExist, word, show.name.table);
   }
   const bool function = type == catalog::RoutineType::kFunction;

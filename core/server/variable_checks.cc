@@ -160,9 +160,7 @@ constexpr std::string_view kSessionReadOnly[] = {"max_allowed_packet", "max_user
                                                  "net_buffer_length"};
 
 /// What changes more than the session's own business.
-constexpr std::string_view kRestricted[] = {"auto_increment_increment",
-                                            "auto_increment_offset",
-                                            "binlog_format",
+constexpr std::string_view kRestricted[] = {"binlog_format",
                                             "binlog_row_image",
                                             "gtid_next",
                                             "original_commit_timestamp",
@@ -171,7 +169,8 @@ constexpr std::string_view kRestricted[] = {"auto_increment_increment",
                                             "pseudo_thread_id",
                                             "rbr_exec_mode",
                                             "sql_log_bin",
-                                            "sql_log_off"};
+                                            "sql_log_off",
+                                            "sql_require_primary_key"};
 
 template <size_t N>
 bool Among(const std::string_view (&names)[N], std::string_view name) {

@@ -156,6 +156,11 @@ bool Renames(const Alteration& change) {
 void ReserveNewName(SessionContext& session, const Alteration& change) {
   const DdlName& name = change.new_name;
   txn::Transaction& transaction = session.transaction();
+  if (change.table->temporary) {
+    session.RequirePrivilege("CREATE TEMPORARY TABLES", name.schema, "", "");
+  } else {
+    RequireToRename(session, {change.table->schema, change.table->name}, name);
+  }
   CheckTableName(name.table);
   RequireSchema(session, name.schema);
   if (!change.table->temporary) transaction.catalog_writer().LockTable(name.schema, name.table);
@@ -194,6 +199,17 @@ StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterIte
   return AlterWork(session, change, PlanAlteration(session, change)).Run();
 }
 
+/// Beyond ALTER: rows that go take DROP, rows that come CREATE and INSERT.
+void RequireForItem(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
+  if (item.action == AlterAction::kDropPartition || item.action == AlterAction::kTruncatePartition)
+    RequireTablePrivilege(session, "DROP", name);
+  if (item.action != AlterAction::kExchangePartition) return;
+  for (const DdlName& table : {name, ResolveDdlName(session, item.table)}) {
+    for (const std::string_view privilege : {"ALTER", "INSERT", "CREATE", "DROP"})
+      RequireTablePrivilege(session, privilege, table);
+  }
+}
+
 StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
                            const sql::AlterItem* item, sql::DdlAlgorithm algorithm,
                            sql::DdlLock lock) {
@@ -209,8 +225,7 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
                            std::string_view, ResultSink& sink) {
   const DdlName name = ResolveDdlName(session, tree.name);
   RequireTablePrivilege(session, "ALTER", name);
-  for (const sql::AlterItem* item : tree.items)
-    if (item->action == AlterAction::kDropPartition) RequireTablePrivilege(session, "DROP", name);
+  for (const sql::AlterItem* item : tree.items) RequireForItem(session, name, *item);
   LockToChange(session, name);
   const TablePtr table = RequireTable(session, name);
   for (const sql::AlterItem* item : tree.items) {

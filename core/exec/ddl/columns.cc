@@ -4,6 +4,7 @@
 #include "core/base/arena.h"
 #include "core/catalog/storage_engines.h"
 #include "core/catalog/type_builder.h"
+#include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/default_value.h"
 #include "core/exec/ddl/kept_options.h"
 #include "core/exec/ddl/table_draft.h"
@@ -241,8 +242,12 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
     case Kind::kUnionTables:
       table_.merge.tables.clear();
       for (const sql::TableName& name : option.tables) {
-        table_.merge.tables.emplace_back(
-            name.schema.empty() ? table_.schema : std::string(name.schema), name.table);
+        const DdlName member{name.schema.empty() ? table_.schema : std::string(name.schema),
+                             std::string(name.table)};
+        // Whoever uses this table is not asked about its members.
+        for (const std::string_view privilege : {"SELECT", "UPDATE", "DELETE"})
+          RequireTablePrivilege(session_, privilege, member);
+        table_.merge.tables.emplace_back(member.schema, member.table);
       }
       return;
     case Kind::kInsertMethod:

@@ -40,6 +40,8 @@ void LockToChange(SessionContext& session, const DdlName& name);
 /// Temporary tables are their session's own: it needs no privileges for them.
 void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
                            const DdlName& name);
+/// ALTER and DROP under the old name, CREATE and INSERT under the new one.
+void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to);
 
 StatementResult CreateDatabase(SessionContext& session, const sql::CreateDatabaseStatement& tree);
 StatementResult AlterDatabase(SessionContext& session, const sql::AlterDatabaseStatement& tree);

@@ -133,6 +133,13 @@ void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
   session.RequirePrivilege(privilege, name.schema, name.table, "");
 }
 
+void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to) {
+  session.RequirePrivilege("ALTER", from.schema, from.table, "");
+  session.RequirePrivilege("DROP", from.schema, from.table, "");
+  session.RequirePrivilege("CREATE", to.schema, to.table, "");
+  session.RequirePrivilege("INSERT", to.schema, to.table, "");
+}
+
 void ReportMissing(SessionContext& session, const std::vector<std::string>& missing,
                    bool if_exists) {
   if (missing.empty()) return;
@@ -198,10 +205,7 @@ StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableS
 StatementResult RenameTable(SessionContext& session, const sql::RenameTableStatement& tree) {
   for (const sql::RenameItem& item : tree.items) {
     const DdlName from = ResolveDdlName(session, item.from), to = ResolveDdlName(session, item.to);
-    session.RequirePrivilege("ALTER", from.schema, from.table, "");
-    session.RequirePrivilege("DROP", from.schema, from.table, "");
-    session.RequirePrivilege("CREATE", to.schema, to.table, "");
-    session.RequirePrivilege("INSERT", to.schema, to.table, "");
+    RequireToRename(session, from, to);
     RenameOneTable(session, from, to);
   }
   return {};

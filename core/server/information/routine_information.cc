@@ -79,7 +79,9 @@ void ForEachRoutine(Session& session, std::string_view wanted_schema, Visit visi
   for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
     if (!wanted_schema.empty() && schema->name != wanted_schema) continue;
     if (!session.server().accounts().SeesSchema(session, schema->name)) continue;
-    for (const catalog::RoutinePtr& routine : catalog.ListRoutines(schema->name)) visit(routine);
+    for (const catalog::RoutinePtr& routine : catalog.ListRoutines(schema->name)) {
+      if (session.server().accounts().SeesRoutine(session, *routine)) visit(routine);
+    }
     for (const catalog::RoutinePtr& routine : ListedBuiltinRoutines(schema->name)) {
       if (catalog.FindRoutine(schema->name, routine->type, routine->name) == nullptr)
         visit(routine);

@@ -335,11 +335,14 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view schema = hints.Get("TABLE_SCHEMA");
   const std::string_view name = hints.Get("TABLE_NAME");
   const std::string_view wanted = hints.Get("COLUMN_NAME");
+  Accounts& accounts = session.server().accounts();
   ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
     for (uint32_t i = 0; i < table.columns.size(); ++i) {
       if (table.columns[i].hidden) continue;
       if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, table.columns[i].name)) continue;
-      FillColumn(table, i, row);
+      if (table.temporary ||
+          accounts.SeesColumn(session, table.schema, table.name, table.columns[i].name))
+        FillColumn(table, i, row);
     }
   });
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
@@ -347,7 +350,8 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
     for (const plan::ResultColumn& column : ViewColumns(session, view)) {
       ++position;
       if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, column.name)) continue;
-      FillViewColumn(view, column, position, row);
+      if (accounts.SeesColumn(session, view.schema, view.name, column.name))
+        FillViewColumn(view, column, position, row);
     }
   });
 }
@@ -571,14 +575,16 @@ constexpr Column kViews[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                              {"COLLATION_CONNECTION", Type::kText, 64, false}};
 
 void FillViews(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachView(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
-              [&](const catalog::ViewDef& view) {
-                row.Text(kDefCatalog).Text(view.schema).Text(view.name).Text(view.select_text);
-                row.Text(view.check_option.empty() ? "NONE" : view.check_option);
-                row.Text(exec::IsUpdatableView(view, CatalogOf(session)) ? "YES" : "NO");
-                row.Text(view.definer).Text(view.security_invoker ? "INVOKER" : "DEFINER");
-                row.Text(view.character_set_client).Text(view.collation_connection).Send();
-              });
+  ForEachView(
+      session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+      [&](const catalog::ViewDef& view) {
+        row.Text(kDefCatalog).Text(view.schema).Text(view.name);
+        row.Text(session.server().accounts().SeesBodyOf(session, view) ? view.select_text : "");
+        row.Text(view.check_option.empty() ? "NONE" : view.check_option);
+        row.Text(exec::IsUpdatableView(view, CatalogOf(session)) ? "YES" : "NO");
+        row.Text(view.definer).Text(view.security_invoker ? "INVOKER" : "DEFINER");
+        row.Text(view.character_set_client).Text(view.collation_connection).Send();
+      });
 }
 
 constexpr Column kColumnStatistics[] = {
