@@ -71,8 +71,7 @@ constexpr std::string_view kHintable[] = {"auto_increment_increment",
 
 void WarnOfResourceGroup(Session& session, std::string_view name) {
   if (EqualNames(name, "USR_default")) return;
-  session.diagnostics().Add(types::Severity::kWarning, static_cast<ErrorCode>(3651),
-                            fmt::format("Resource Group '{}' does not exist.", name));
+  session.diagnostics().Warn(ErrorCode::kResourceGroupNotExists, name);
 }
 
 }  // namespace

@@ -348,10 +348,7 @@ void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr&
                              types::Value row_id, Arena* arena) {
   int depth = 0;
   for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) ++depth;
-  if (depth > kMaxCascadeDepth) {
-    throw SqlError(static_cast<ErrorCode>(3008), "HY000",
-                   "Foreign key cascade delete/update exceeds max depth of 15.");
-  }
+  if (depth > kMaxCascadeDepth) throw MakeError(ErrorCode::kFkDepthExceeded, kMaxCascadeDepth);
   CascadeStep cause = parent;
   cause.acting = &key;
   VolumeTableWriter writer(transaction_, child, &cause);

@@ -8,6 +8,7 @@
 #include "core/plan/session_context.h"
 #include "core/types/diagnostics.h"
 #include "core/types/sql_error.h"
+#include "core/types/without_blanks.h"
 
 namespace sixfold::exec {
 namespace {
@@ -23,15 +24,9 @@ std::string Quoted(const AccountName& name) {
   return fmt::format("`{}`@`{}`", name.first, name.second);
 }
 
-std::string_view Trimmed(std::string_view text) {
-  while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-  return text;
-}
-
 /// Without the quotes around it, if any.
 std::string Unquoted(std::string_view text) {
-  text = Trimmed(text);
+  text = types::WithoutBlanks(text);
   const bool quoted = text.size() >= 2 && text.front() == text.back() &&
                       (text.front() == '`' || text.front() == '\'' || text.front() == '"');
   return std::string(quoted ? text.substr(1, text.size() - 2) : text);
@@ -41,7 +36,7 @@ std::string Unquoted(std::string_view text) {
 
 std::vector<AccountName> ParseRoleNames(std::string_view text) {
   std::vector<AccountName> names;
-  while (!Trimmed(text).empty()) {
+  while (!types::WithoutBlanks(text).empty()) {
     const size_t comma = text.find(',');
     const std::string_view item = text.substr(0, comma);
     const size_t at = item.rfind('@');

@@ -16,7 +16,6 @@ namespace sixfold::exec {
 namespace {
 
 using types::DateTime;
-using types::Interval;
 using types::IntervalUnit;
 using types::TypeId;
 using types::Value;
@@ -88,7 +87,7 @@ Value EvalUtcTime(const FunctionCall& call, EvalContext& context) {
 
 /// The amount of an INTERVAL; false: NULL.
 bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalContext& context,
-                 Interval* interval) {
+                 types::Interval* interval) {
   if (types::IsCompositeUnit(unit)) {
     std::string_view text;
     if (!AsciiArg(call, i, context, &text)) return false;
@@ -157,7 +156,7 @@ Value EvalDateAdd(const FunctionCall& call, EvalContext& context) {
   int64_t micros;
   if (is_time ? !TimeArg(call, 0, context, &micros) : !RealDateArg(call, 0, context, &t))
     return Value::Null();
-  Interval interval;
+  types::Interval interval;
   if (!IntervalArg(call, 1, unit, context, &interval)) return Value::Null();
   if (subtract) interval.negative = !interval.negative;
   if (is_time ? !types::AddIntervalToTime(&micros, interval)

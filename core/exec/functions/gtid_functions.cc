@@ -9,6 +9,7 @@
 #include "core/exec/functions/tables.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
+#include "core/types/without_blanks.h"
 
 namespace sixfold::exec {
 namespace {
@@ -22,17 +23,9 @@ struct GtidRange {
 using GtidRanges = std::vector<GtidRange>;
 using GtidSet = std::map<std::string, GtidRanges>;  // by the server's UUID
 
-std::string_view Trimmed(std::string_view text) {
-  while (!text.empty() && std::isspace(static_cast<unsigned char>(text.front())))
-    text.remove_prefix(1);
-  while (!text.empty() && std::isspace(static_cast<unsigned char>(text.back())))
-    text.remove_suffix(1);
-  return text;
-}
-
 std::string_view TakeUntil(char separator, std::string_view* text) {
   const size_t at = std::min(text->find(separator), text->size());
-  const std::string_view taken = Trimmed(text->substr(0, at));
+  const std::string_view taken = types::WithoutBlanks(text->substr(0, at));
   text->remove_prefix(std::min(at + 1, text->size()));
   return taken;
 }
@@ -47,7 +40,7 @@ bool ReadRange(std::string_view text, GtidRange* range) {
   const std::string_view first = TakeUntil('-', &text);
   if (!ReadNumber(first, &range->first)) return false;
   range->last = range->first;
-  return text.empty() || ReadNumber(Trimmed(text), &range->last);
+  return text.empty() || ReadNumber(types::WithoutBlanks(text), &range->last);
 }
 
 GtidRanges Joined(GtidRanges ranges) {

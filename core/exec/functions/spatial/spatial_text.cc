@@ -11,6 +11,7 @@
 #include "core/types/geometry/wkt.h"
 #include "core/types/names.h"
 #include "core/types/sql_error.h"
+#include "core/types/without_blanks.h"
 
 namespace sixfold::exec::spatial {
 namespace {
@@ -19,20 +20,14 @@ using types::Value;
 
 enum class AxisOrder : uint8_t { kDefined, kLatLong, kLongLat };
 
-std::string_view Trimmed(std::string_view text) {
-  while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-  return text;
-}
-
 AxisOrder ParseOptions(const FunctionCall& call, std::string_view options) {
-  const std::string_view trimmed = Trimmed(options);
+  const std::string_view trimmed = types::WithoutBlanks(options);
   if (trimmed.empty()) return AxisOrder::kDefined;
   const size_t equals = trimmed.find('=');
   if (equals == std::string_view::npos || trimmed.find(',') != std::string_view::npos)
     throw MakeError(ErrorCode::kInvalidOptionKeyValuePair, trimmed, '=', call.def().name);
-  const std::string key = LowerName(Trimmed(trimmed.substr(0, equals)));
-  const std::string_view value = Trimmed(trimmed.substr(equals + 1));
+  const std::string key = LowerName(types::WithoutBlanks(trimmed.substr(0, equals)));
+  const std::string_view value = types::WithoutBlanks(trimmed.substr(equals + 1));
   if (key != "axis-order") throw MakeError(ErrorCode::kInvalidOptionKey, key, call.def().name);
   if (types::EqualsIgnoreAsciiCase(value, "lat-long")) return AxisOrder::kLatLong;
   if (types::EqualsIgnoreAsciiCase(value, "long-lat")) return AxisOrder::kLongLat;

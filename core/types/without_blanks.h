@@ -1,0 +1,16 @@
+// Small texts that statements and functions take apart: lists of names, options.
+#pragma once
+
+#include <string_view>
+
+namespace sixfold::types {
+
+/// Less the ASCII white space at both of its ends.
+inline std::string_view WithoutBlanks(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\n\v\f\r";
+  const size_t begin = text.find_first_not_of(kBlanks);
+  if (begin == std::string_view::npos) return text.substr(text.size());
+  return text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin);
+}
+
+}  // namespace sixfold::types
