@@ -1,6 +1,6 @@
 # The face of the project: `make help` lists the habits. CMake and Ninja do the work underneath.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test build programs build-single run check test model sim soak fuzz fuzz-short fuzz-sql sanitize lint format bench bench-insights bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+.PHONY: help deps deps-test deps-drivers build programs build-single run check test model sim soak fuzz fuzz-short fuzz-sql sanitize lint format bench bench-insights bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -22,6 +22,12 @@ deps: ## install the Debian packages needed to build and run (root or sudo)
 deps-test: deps
 	@packaging/install_packages.sh test
 
+# Without npm, or where it fails, the stories that need its packages are skipped and say so.
+deps-drivers:
+	@packaging/install_packages.sh drivers
+	@mkdir -p build/node && cp test/integration/applications/package.json build/node
+	-@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
+
 build: deps ## compile everything into build/release
 	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 	@ninja -C $(RELEASE) -j$(JOBS)
@@ -40,7 +46,7 @@ run: programs ## start the cluster of conf/sixfold.yaml here; Ctrl-C stops it
 check: deps-test build ## the fast tests (under 3 minutes)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier check
 
-test: deps-test build fuzz-short ## build and run every test
+test: deps-test deps-drivers build fuzz-short ## build and run every test
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier all
 
 model: deps-test ## search the models of the quorum with SPIN (SOAK=1: larger ones too, many minutes)

@@ -11,8 +11,8 @@ import tempfile
 from story import Story
 
 APPLICATIONS = pathlib.Path(__file__).parent / "applications"
-NODE_PATHS = (*filter(None, os.environ.get("NODE_PATH", "").split(":")), "/usr/share/nodejs", "/usr/local/lib/node_modules",
-              "/usr/lib/node_modules")
+NODE_PATHS = (*filter(None, os.environ.get("NODE_PATH", "").split(":")), pathlib.Path(__file__).resolve().parents[2] / "build/node/node_modules",
+              "/usr/share/nodejs", "/usr/local/lib/node_modules", "/usr/lib/node_modules")
 
 SHOP = """
 CREATE TABLE parent (id INT PRIMARY KEY, code CHAR(3) UNIQUE);
@@ -89,7 +89,7 @@ class Applications(Story):
                     continue
                 with self.subTest(library=library):
                     out = self.run_program("node", APPLICATIONS / "node_app.js", library, "127.0.0.1", cluster.port(), "admin", "secret",
-                                           env={"NODE_PATH": home, "PATH": "/usr/bin:/bin:/usr/local/bin"})
+                                           env={"NODE_PATH": str(home), "PATH": os.environ["PATH"]})
                     self.assertEqual(out.strip(), "ok")
         self.need(not missing, "npm's " + ", ".join(missing))
 
