@@ -27,6 +27,13 @@ bool HasNoOptions(const sql::AlterUserStatement& tree) {
          options.failed_login_attempts < 0 && !options.lock_time_written;
 }
 
+/// IDENTIFIED WITH, which can give a hash and so get round the password policy.
+bool NamesPlugin(const sql::Statement& tree) {
+  return tree.kind == Kind::kAlterUser &&
+         std::ranges::any_of(sql::As<sql::AlterUserStatement>(tree).users,
+                             [](const auto& user) { return !user.auth.plugin.empty(); });
+}
+
 void RequireRights(SessionContext& session, const sql::Statement& tree) {
   switch (tree.kind) {
     case Kind::kGrant:
@@ -45,7 +52,7 @@ void RequireRights(SessionContext& session, const sql::Statement& tree) {
       break;
     }
     default:
-      if (ChangesOwnPasswordOnly(session, tree)) return;
+      if (ChangesOwnPasswordOnly(session, tree) && !NamesPlugin(tree)) return;
   }
   session.RequirePrivilege("CREATE USER", "", "", "");
 }
