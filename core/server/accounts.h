@@ -67,8 +67,7 @@ class Accounts {
   void RequireDynamic(Session& session, std::string_view privilege);
   bool HasDynamic(Session& session, std::string_view privilege);
   bool HasGlobal(Session& session, catalog::Privilege privilege);
-  /// By what was granted, also in performance_schema, where Require() lets all read and nobody
-  /// write.
+  /// By what was granted, also in performance_schema, where Require() lets nobody write.
   bool WasGranted(Session& session, catalog::Privilege privilege, std::string_view schema,
                   std::string_view table);
   bool SeesSchema(Session& session, std::string_view schema);

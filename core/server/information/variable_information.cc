@@ -1,7 +1,6 @@
 // performance_schema's tables over the variables of all sessions, and over where values come from.
 #include <set>
 
-#include "core/server/accounts.h"
 #include "core/server/information/table_text.h"
 #include "core/server/information/visible_sessions.h"
 #include "core/server/instance.h"
@@ -11,13 +10,9 @@
 namespace sixfold::server {
 namespace {
 
-/// They may hold anything: those of other sessions take SELECT on this table.
 void FillUserVariables(Session& session, const VirtualHints&, VirtualRow& row) {
-  const bool others = session.server().accounts().WasGranted(
-      session, catalog::Privilege::kSelect, "performance_schema", "user_variables_by_thread");
   const auto of = [](Session& other) { return other.user_variables().Texts(); };
   for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
-    if (!others && thread != session.connection_id().value()) continue;
     for (const auto& [name, text] : variables) {
       row.Uint(thread).Text(name);
       text ? row.Text(*text) : row.Null();
