@@ -11,6 +11,15 @@ namespace {
 constexpr size_t kPooledStates = 256;
 constexpr size_t kSpareSlots = 64;
 
+StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) {
+  if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
+  auto places = std::make_shared<ReadPlaces>();
+  places->generation = named.generation;
+  ASSIGN_OR_RETURN(places->recent, RecentEnv::OpenToRead(named.recent_folder));
+  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
+  return places;
+}
+
 }  // namespace
 
 bool ReadPlaces::faulted() const { return recent->faulted() || base->faulted(); }
@@ -54,14 +63,16 @@ StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
     places_.reset();
   }
   if (places_ != nullptr && places_->generation == page().generation.load()) return places_;
-  ASSIGN_OR_RETURN(auto named, progress_.ReadPlaces());
-  if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
-  auto places = std::make_shared<ReadPlaces>();
-  places->generation = named.generation;
-  ASSIGN_OR_RETURN(places->recent, RecentEnv::OpenToRead(named.recent_folder));
-  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
+  ASSIGN_OR_RETURN(Progress::Places named, progress_.AwaitPlaces());
+  auto places = OpenPlaces(named);
+  // What a generation names may be removed as soon as there is a later one.
+  if (!places.ok() && page().generation.load() != named.generation) {
+    ASSIGN_OR_RETURN(named, progress_.AwaitPlaces());
+    places = OpenPlaces(named);
+  }
+  RETURN_IF_ERROR(places.status());
   pool_.clear();
-  places_ = places;
+  places_ = *std::move(places);
   return places_;
 }
 

@@ -28,7 +28,9 @@ Status MappedReadView::Renew(Lsn lsn) {
   if (state_ == nullptr || state_->az != az || !az->IsCurrent(*state_)) {
     for (MergedCursor* cursor : cursors_) cursor->Detach();
     GiveBackState();
-    ASSIGN_OR_RETURN(state_, az->TakeState());
+    auto state = az->TakeState();
+    if (!state.ok()) reader_.NoteFailure(*az, state.status());
+    ASSIGN_OR_RETURN(state_, std::move(state));
   }
   lsn_ = lsn;
   RETURN_IF_ERROR(Noted(state_->Renew(lsn)));

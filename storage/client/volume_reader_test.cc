@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <thread>
 
 #include "core/base/log.h"
 #include "storage/copy/base_store.h"
@@ -219,6 +220,35 @@ TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
   EXPECT_EQ(row.value, "rebuilt");
   ASSERT_TRUE(cursor->SeekForward("").ok());
   EXPECT_EQ(cursor->row().value, "rebuilt");
+}
+
+/// As after each split of a group.
+TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
+  Put(0, Lsn(10), "1");
+  OpenReader();
+  const auto view = *reader_->OpenView(Lsn(10));
+  const std::jthread daemon([this](const std::stop_token& stop) {
+    for (; !stop.stop_requested(); std::this_thread::yield())
+      azs_[0].recent->ServeBase(root_ + "/base-0");
+  });
+  const ProgressPage& page = azs_[0].recent->progress().page();
+  for (int changes = 0; changes < 500;) {
+    const uint64_t generation = page.generation.load();
+    const Status renewed = view->Renew(Lsn(10));
+    ASSERT_TRUE(renewed.ok()) << renewed;
+    changes += page.generation.load() != generation;
+  }
+}
+
+TEST_F(TwoAzTest, NobodyWaitsForADaemonThatDiedAmidNamingItsPlaces) {
+  Put(0, Lsn(10), "1");
+  OpenReader();
+  ProgressPage& page = azs_[0].recent->progress().page();
+  page.generation.fetch_add(1);
+  page.daemon_start.store(page.daemon_start.load() - 1);
+  EXPECT_EQ(reader_->OpenView(Lsn(10)).status().code(), StatusCode::kUnavailable);
+  Put(1, Lsn(10), "2");
+  EXPECT_EQ(Get(Lsn(10)), "2");
 }
 
 /// Its base was rebuilt at 20 from a peer's rows: what was replaced before is not kept in it.

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <sched.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -20,6 +21,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr int kSpins = 200;  // about 2 us of pauses: two cores have no time to burn
+constexpr uint64_t kChangeMaxUs = 1'000'000;
 
 uint64_t NowMicros() {
   timespec now;
@@ -187,6 +189,17 @@ StatusOr<Progress::Places> Progress::ReadPlaces() const {
   std::atomic_thread_fence(std::memory_order_seq_cst);
   if (p.generation.load() != places.generation) {
     return Unavailable("the storage daemon is changing what it serves");
+  }
+  return places;
+}
+
+StatusOr<Progress::Places> Progress::AwaitPlaces() const {
+  auto places = ReadPlaces();
+  if (places.ok() || page().generation.load() == 0) return places;
+  const uint64_t deadline = NowMicros() + kChangeMaxUs;
+  while (!places.ok() && DaemonLives(page()) && NowMicros() < deadline) {
+    ::sched_yield();
+    places = ReadPlaces();
   }
   return places;
 }

@@ -100,8 +100,11 @@ class Progress {
   };
   /// Daemon: names the environments of the next generation.
   void PublishPlaces(std::string_view recent_folder, std::string_view base_folder);
-  /// Reader: a consistent copy; Unavailable while the daemon is changing them.
+  /// A consistent copy; Unavailable while the daemon is changing them.
   StatusOr<Places> ReadPlaces() const;
+  /// Reader: waits for a change to end, which takes microseconds unless the daemon loses its
+  /// processor amid it. Unavailable where the daemon has died there, or stands still for a second.
+  StatusOr<Places> AwaitPlaces() const;
 
  private:
   explicit Progress(SharedMapping mapping) : mapping_(std::move(mapping)) {}

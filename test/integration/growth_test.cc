@@ -107,14 +107,15 @@ TEST(Growth, groups_split_while_writers_write_and_readers_read) {
   auto reader = OpenVolumeReader(cluster.Options('b'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   ASSERT_TRUE((*reader)->WaitApplied(first, 20'000'000));
-  auto hold = (*reader)->Hold((*reader)->Progress().applied, ConnectionId(1));
+  auto hold = (*reader)->Hold(std::max(first, (*reader)->Progress().applied), ConnectionId(1));
   ASSERT_TRUE(hold.ok()) << hold.status();
   std::atomic<bool> stop = false;
   std::thread reading([&] {
     auto view = (*reader)->OpenView((*hold)->lsn());
     ASSERT_TRUE(view.ok()) << view.status();
     while (!stop && !testing::Test::HasFailure()) {
-      ASSERT_TRUE((*view)->Renew((*hold)->lsn()).ok());
+      const Status renewed = (*view)->Renew((*hold)->lsn());
+      ASSERT_TRUE(renewed.ok()) << renewed;
       ExpectGrowthRows(**view, kFirst);
       (*view)->Release();
     }
@@ -263,7 +264,7 @@ class ReadingAlong {
   ReadingAlong(const StorageCluster& cluster, Lsn from, uint64_t rows)
       : reader_(*OpenVolumeReader(cluster.Options('b'))) {
     EXPECT_TRUE(reader_->WaitApplied(from, 20'000'000));
-    thread_ = std::thread([this, rows] { Read(rows); });
+    thread_ = std::thread([this, from, rows] { Read(from, rows); });
   }
   ~ReadingAlong() {
     stop_ = true;
@@ -272,13 +273,15 @@ class ReadingAlong {
   }
 
  private:
-  void Read(uint64_t rows) {
-    const auto hold = reader_->Hold(reader_->Progress().applied, ConnectionId(1));
+  void Read(Lsn from, uint64_t rows) {
+    // Its own AZ may be behind the one that ended the wait.
+    const auto hold = reader_->Hold(std::max(from, reader_->Progress().applied), ConnectionId(1));
     ASSERT_TRUE(hold.ok()) << hold.status();
     auto view = reader_->OpenView((*hold)->lsn());
     ASSERT_TRUE(view.ok()) << view.status();
     for (; !stop_ && !testing::Test::HasFailure(); ++rounds_) {
-      ASSERT_TRUE((*view)->Renew((*hold)->lsn()).ok());
+      const Status renewed = (*view)->Renew((*hold)->lsn());
+      ASSERT_TRUE(renewed.ok()) << renewed;
       ExpectGrowthRows(**view, rows, GrowthKey(rows));
       (*view)->Release();
       std::this_thread::sleep_for(std::chrono::milliseconds(20));  // a client thinks, too
