@@ -29,6 +29,7 @@ Channel::ReadResult Channel::Read() {
   char* to = in_.Room(kReadBytes, &room);
   const ssize_t count = ::recv(fd(), to, room, 0);
   if (count > 0) {
+    traffic_.received += static_cast<size_t>(count);
     in_.Filled(static_cast<size_t>(count));
     return ReadResult::kData;
   }
@@ -41,6 +42,7 @@ Channel::ReadResult Channel::ReadLayered() {
   const ssize_t count = ::recv(fd(), bytes, sizeof(bytes), 0);
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return ReadResult::kWouldBlock;
   if (count <= 0) return ReadResult::kClosed;
+  traffic_.received += static_cast<size_t>(count);
   const Status status = Unwrap({bytes, static_cast<size_t>(count)});
   // Handshake bytes and alerts go out even when the session ends here.
   if (!wire_out_.empty()) Flush();
@@ -71,6 +73,7 @@ bool Channel::WriteSome(std::string_view bytes, size_t* written) {
     const ssize_t count =
         ::send(fd(), bytes.data() + *written, bytes.size() - *written, MSG_NOSIGNAL);
     if (count > 0) {
+      traffic_.sent += static_cast<size_t>(count);
       *written += static_cast<size_t>(count);
     } else if (count < 0 && errno == EINTR) {
       continue;

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
@@ -38,6 +39,11 @@ class Channel {
   /// Writes what it can: false when the rest must wait for the socket. A broken socket drops the
   /// rest and sets broken().
   bool Flush();
+  /// Bytes that went through the socket since the last call.
+  struct Traffic {
+    uint64_t received = 0, sent = 0;
+  };
+  Traffic TakeTraffic() { return std::exchange(traffic_, {}); }
   bool broken() const { return broken_; }
   /// Nothing of a packet is here, read or to be sent: what the client sends next is in the socket.
   bool idle() const;
@@ -72,6 +78,7 @@ class Channel {
   std::unique_ptr<protocol::Compression> compression_;
   std::string wire_out_;  // what the layers made of out_
   size_t sent_ = 0;       // of the buffer being written
+  Traffic traffic_;
   bool broken_ = false;
 };
 

@@ -404,13 +404,13 @@ CommandRunner::Outcome CommandRunner::SetOption(std::string_view body) {
 CommandRunner::Outcome CommandRunner::Statistics() {
   const StatusCounters& c = server_.counters();
   const uint64_t uptime_s = (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000;
-  const uint64_t questions = c.questions.load();
+  const uint64_t questions = c.Get(Counted::kQuestions);
   auto& out = connection_.channel().out();
   out.BeginPacket();
   out.PutBytes(fmt::format(
       "Uptime: {}  Threads: {}  Questions: {}  Slow queries: {}  Opens: 0  Flush tables: 0  "
       "Open tables: 0  Queries per second avg: {:.3f}",
-      uptime_s, server_.connection_count(), questions, c.slow_queries.load(),
+      uptime_s, server_.connection_count(), questions, c.Get(Counted::kSlowQueries),
       uptime_s == 0 ? 0.0 : static_cast<double>(questions) / static_cast<double>(uptime_s)));
   out.EndPacket();
   return Outcome::kReplied;

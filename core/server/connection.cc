@@ -21,6 +21,7 @@
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/session_state.h"
+#include "core/server/status_counters.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -155,6 +156,7 @@ void Connection::OnWritable() {
 void Connection::Run() {
   session_->set_last_active_ms(server_.clock().MonotonicMillis());
   if (arrival_ != nullptr) return Restore();
+  CountTraffic();
   std::string_view payload;
   switch (channel_.in().Next(&payload)) {
     case PacketStream::Result::kPacket:
@@ -183,6 +185,7 @@ void Connection::Run() {
         ChangeUser(payload.substr(1));
         break;
       }
+      said_goodbye_ = payload.starts_with(static_cast<char>(protocol::Command::kQuit));
       switch (commands_->Run(payload)) {
         case CommandRunner::Outcome::kReplied:
           break;
@@ -219,6 +222,7 @@ void Connection::Finished() {
       session_->killed() == static_cast<int>(KillKind::kConnection)) {
     return Close();
   }
+  CountTraffic();
   if (server_.leaving()) ConsiderLeaving();
   ResumeReading();
   if (channel_.in().HasPacket()) NoticePacket();
@@ -264,7 +268,16 @@ void Connection::Close() {
   End();
 }
 
+void Connection::CountTraffic() {
+  const Channel::Traffic traffic = channel_.TakeTraffic();
+  session_->counters().Add(Counted::kBytesReceived, traffic.received);
+  session_->counters().Add(Counted::kBytesSent, traffic.sent);
+}
+
 void Connection::End() {
+  CountTraffic();
+  if (logged_in() && !said_goodbye_ && !in_transit_)
+    StatusCounters::Add(server_.counters().aborted_clients);
   if (logged_in() && server_.audit_log().wants(AuditLog::kConnect))
     server_.audit_log().NoteConnection(*session_, "DISCONNECT", 0);
   readable_.Cancel();

@@ -119,6 +119,7 @@ class Connection final : public Task {
   void PauseReading();
   void ResumeReading();
   bool TakeProxyHeader();
+  void CountTraffic();
   void Close();
   void End();
   Hold LookForHold() const;
@@ -169,6 +170,7 @@ class Connection final : public Task {
   bool parked_ = false;  // a commit is outstanding
   bool commit_arrived_ = false;
   bool closing_ = false;
+  bool said_goodbye_ = false;  // by COM_QUIT
   uint64_t last_active_ms_ = 0;
   uint64_t abandoned_since_ms_ = 0;  // its client left while it waits; 0: no
 };

@@ -118,16 +118,16 @@ std::string ControlRequests::Counters() const {
   const StatusCounters& counters = server_.counters();
   json counted{{"ok", true},
                {"uptime_s", (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000}};
-  const std::pair<const char*, const StatusCounters::Counter&> named[] = {
-      {"queries", counters.questions},
-      {"slow_queries", counters.slow_queries},
+  const std::pair<const char*, uint64_t> named[] = {
+      {"queries", counters.Get(Counted::kQuestions)},
+      {"slow_queries", counters.Get(Counted::kSlowQueries)},
       {"connections", counters.connections},
       {"aborted_connects", counters.aborted_connects},
       {"aborted_clients", counters.aborted_clients},
       {"errors", counters.errors},
-      {"bytes_received", counters.bytes_received},
-      {"bytes_sent", counters.bytes_sent}};
-  for (const auto& [name, counter] : named) counted[name] = counter.load();
+      {"bytes_received", counters.Get(Counted::kBytesReceived)},
+      {"bytes_sent", counters.Get(Counted::kBytesSent)}};
+  for (const auto& [name, count] : named) counted[name] = count;
   if (auto* transactions = server_.instance().transactions(); transactions != nullptr) {
     counted["deadlocks"] = transactions->locks().deadlocks();
     counted["lock_waits"] = transactions->locks().waits();

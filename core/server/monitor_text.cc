@@ -153,8 +153,8 @@ std::string MonitorOutput(Server& server) {
   text += Heading("ROW OPERATIONS");
   text += fmt::format("{} queries inside InnoDB, 0 queries in queue\n", running);
   text += fmt::format("Number of rows inserted {}, updated {}, deleted {}, read {}\n",
-                      counters.rows_inserted.load(), counters.rows_updated.load(),
-                      counters.rows_deleted.load(), counters.rows_read.load());
+                      counters.Get(Counted::kRowsInserted), counters.Get(Counted::kRowsUpdated),
+                      counters.Get(Counted::kRowsDeleted), counters.Get(Counted::kRowsRead));
   return text + "----------------------------\nEND OF INNODB MONITOR OUTPUT\n" +
          "============================\n";
 }

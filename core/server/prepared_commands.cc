@@ -47,7 +47,7 @@ void PreparedCommands::Complete(Prepared* prepared) {
 // ---- COM_STMT_PREPARE ----
 
 void PreparedCommands::Prepare(std::string_view text) {
-  StatusCounters::Add(server_.counters().com_stmt_prepare);
+  session_.counters().Add(Counted::kPrepares);
   session_.SetCommand("Prepare", text, true);
   session_.BeginStatement(text, /*keep_diagnostics=*/false);
   statements_->RequireRoom(
@@ -83,7 +83,7 @@ void PreparedCommands::WriteParameters(uint32_t count) {
 // ---- COM_STMT_EXECUTE and cursors ----
 
 StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
-  StatusCounters::Add(server_.counters().com_stmt_execute);
+  session_.counters().Add(Counted::kExecutes);
   Prepared& prepared = Find(body, "mysqld_stmt_execute");
   Complete(&prepared);
   prepared.cursor.reset();
@@ -138,7 +138,7 @@ StatementRunner::Outcome PreparedCommands::OpenCursor(Prepared& prepared,
 }
 
 void PreparedCommands::Fetch(std::string_view body) {
-  StatusCounters::Add(server_.counters().com_stmt_fetch);
+  session_.counters().Add(Counted::kFetches);
   if (body.size() < 8) throw MakeError(ErrorCode::kMalformedPacket);
   const uint32_t wanted = protocol::StatementIdOf(body.substr(4));
   Prepared& prepared = Find(body, "mysqld_stmt_fetch");
@@ -162,7 +162,7 @@ void PreparedCommands::Fetch(std::string_view body) {
 // ---- small commands ----
 
 void PreparedCommands::Reset(std::string_view body) {
-  StatusCounters::Add(server_.counters().com_stmt_reset);
+  session_.counters().Add(Counted::kResets);
   Prepared& prepared = Find(body, "mysqld_stmt_reset");
   prepared.cursor.reset();
   prepared.ForgetLongData();
@@ -170,12 +170,12 @@ void PreparedCommands::Reset(std::string_view body) {
 }
 
 void PreparedCommands::Close(std::string_view body) {
-  StatusCounters::Add(server_.counters().com_stmt_close);
+  session_.counters().Add(Counted::kCloses);
   statements_->Close(protocol::StatementIdOf(body));
 }
 
 void PreparedCommands::AddLongData(std::string_view body) {
-  StatusCounters::Add(server_.counters().com_stmt_send_long_data);
+  session_.counters().Add(Counted::kLongData);
   if (body.size() < 6) return;
   Prepared* const prepared = statements_->Find(protocol::StatementIdOf(body));
   if (prepared == nullptr) return;

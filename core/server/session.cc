@@ -20,6 +20,7 @@
 #include "core/server/logs/past_waits.h"
 #include "core/server/logs/statement_profiles.h"
 #include "core/server/server.h"
+#include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/xa_branch.h"
 #include "core/txn/instance_lock.h"
@@ -56,6 +57,7 @@ Session::Session(Server& server, ConnectionId id, ClientAddress client)
       variables_(server.globals().Snapshot()),
       user_variables_(server.statement_memory_bytes(), &server.memory_pool()),
       diagnostics_(std::make_unique<types::Diagnostics>()),
+      counters_(std::make_unique<SessionCounters>(server.counters())),
       profiles_(std::make_unique<StatementProfiles>(server.clock())),
       traces_(std::make_unique<OptimizerTraces>()),
       waits_(server.clock()) {
@@ -391,6 +393,7 @@ void Session::Reset() {
   temporary_tables_.reset();
   variables_.Reset(server_.globals().Snapshot());
   user_variables_.Clear();
+  counters_->Clear();
   profiles_->Clear();
   next_transaction_ = {};
   diagnostics_->Clear();

@@ -45,6 +45,7 @@ namespace sixfold::server {
 
 class OptimizerTraces;
 class Server;
+class SessionCounters;
 class StatementProfiles;
 struct BoundAccount;
 struct SessionState;
@@ -149,6 +150,7 @@ class Session final : public plan::SessionContext {
   void set_schema(std::string schema, const types::Collation* collation);
 
   // What it keeps of its statements for itself.
+  SessionCounters& counters() { return *counters_; }
   StatementProfiles& profiles() { return *profiles_; }
   OptimizerTraces& traces() { return *traces_; }
 
@@ -366,6 +368,7 @@ class Session final : public plan::SessionContext {
   std::vector<txn::TableUse> table_uses_;  // of the statement, too
   FinishedStatement finished_;             // until history_ has it
   uint64_t finished_count_ = 0;
+  const std::unique_ptr<SessionCounters> counters_;
   const std::unique_ptr<StatementProfiles> profiles_;
   const std::unique_ptr<OptimizerTraces> traces_;
   bool changes_refused_ = false;

@@ -374,7 +374,7 @@ exec::StatementResult StatementRunner::ExecutePrepared(const Request& request,
   const uint32_t outdated = request.prepared->outdated_plans();
   exec::StatementResult result = ExecutePlan(*request.prepared, request, sink);
   if (request.prepared->outdated_plans() != outdated) {
-    StatusCounters::Add(server_.counters().com_stmt_reprepare);
+    session_.counters().Add(Counted::kReprepares);
   }
   return result;
 }

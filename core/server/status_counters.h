@@ -1,4 +1,6 @@
-// StatusCounters: what SHOW GLOBAL STATUS counts. Relaxed atomics; thread-safe.
+// What SHOW STATUS counts. StatusCounters are the instance's: relaxed atomics, thread-safe.
+// SessionCounters are one session's, on the thread that has the session; what they count, the
+// instance's count too.
 #pragma once
 
 #include <array>
@@ -11,6 +13,54 @@ struct StatementWork;
 
 namespace sixfold::server {
 
+/// The status variables that a session has a value of its own of.
+enum class Counted : uint8_t {
+  kQuestions,
+  kSlowQueries,
+  kBytesReceived,  // on the wire: compressed and encrypted
+  kBytesSent,
+  kSelects,
+  kInserts,
+  kReplaces,
+  kUpdates,
+  kDeletes,
+  kLoads,
+  kBegins,
+  kCommits,
+  kRollbacks,
+  kSets,
+  kShows,
+  kPrepares,
+  kReprepares,
+  kExecutes,
+  kFetches,
+  kLongData,
+  kResets,
+  kCloses,
+  // Of txn::StatementWork, from the statements that are over.
+  kRowsRead,
+  kRowsInserted,
+  kRowsUpdated,
+  kRowsDeleted,
+  kWholeScans,
+  kSorts,
+  kSortedRows,
+  kSortsOnDisk,
+  kInternalTables,
+  kInternalTablesOnDisk,
+  kFirstShow,                              // one for each sql::ShowKind
+  kFirstOtherStatement = kFirstShow + 64,  // one for each sql::Statement::Kind that has none above
+  kCount = kFirstOtherStatement + 128,
+};
+constexpr size_t kCountedCount = static_cast<size_t>(Counted::kCount);
+
+constexpr Counted CountedShow(size_t kind) {
+  return static_cast<Counted>(static_cast<size_t>(Counted::kFirstShow) + kind);
+}
+constexpr Counted CountedOtherStatement(size_t kind) {
+  return static_cast<Counted>(static_cast<size_t>(Counted::kFirstOtherStatement) + kind);
+}
+
 class StatusCounters {
  public:
   using Counter = std::atomic<uint64_t>;
@@ -19,37 +69,48 @@ class StatusCounters {
   Counter aborted_connects{0};
   Counter aborted_clients{0};
   Counter max_used_connections{0};
-  Counter questions{0};
   Counter queries{0};
-  Counter slow_queries{0};
-  Counter bytes_received{0};
-  Counter bytes_sent{0};
-  Counter threads_running{0};
-  Counter com_select{0}, com_insert{0}, com_update{0}, com_delete{0}, com_replace{0};
-  Counter com_commit{0}, com_rollback{0}, com_begin{0}, com_set_option{0}, com_show{0};
-  Counter com_ddl{0}, com_load{0}, com_other{0};
-  std::array<Counter, 128> other_statements{};  // by sql::Statement::Kind, those of com_other
-  std::array<Counter, 64> shows{};              // by sql::ShowKind
-  Counter com_stmt_prepare{0}, com_stmt_execute{0}, com_stmt_close{0}, com_stmt_reset{0};
-  Counter com_stmt_fetch{0}, com_stmt_send_long_data{0}, com_stmt_reprepare{0};
   Counter prepared_statements{0};
   Counter adopted_plans{0};
   Counter errors{0};
-
-  // Of txn::StatementWork, from the statements that are over.
-  Counter rows_read{0}, rows_inserted{0}, rows_updated{0}, rows_deleted{0};
-  Counter whole_scans{0}, sorts{0}, sorted_rows{0}, sorts_on_disk{0};
-  Counter internal_tables{0}, internal_tables_on_disk{0};
-  void AddWork(const txn::StatementWork& work);
+  Counter flushes{0};
+  Counter flushed_status_ms{0};  // monotonic, of the last FLUSH STATUS; 0: none
 
   /// What metrics tell apart.
   enum class Work : uint8_t { kSelect, kInsert, kUpdate, kDelete, kDdl, kCommit, kOther, kCount };
   static constexpr size_t kWorks = static_cast<size_t>(Work::kCount);
   std::array<Counter, kWorks> work_count{}, work_us{};
 
+  /// Of all sessions, past ones too.
+  uint64_t Get(Counted what) const { return of_sessions_[static_cast<size_t>(what)].load(); }
+
   static void Add(Counter& counter, uint64_t by = 1) {
     counter.fetch_add(by, std::memory_order_relaxed);
   }
+
+ private:
+  friend class SessionCounters;
+  std::array<Counter, kCountedCount> of_sessions_{};
+};
+
+class SessionCounters {
+ public:
+  explicit SessionCounters(StatusCounters& instance) : instance_(instance) {}
+
+  /// Most statements have few of the figures: the others cost no access to shared memory.
+  void Add(Counted what, uint64_t by = 1) {
+    if (by == 0) return;
+    own_[static_cast<size_t>(what)] += by;
+    StatusCounters::Add(instance_.of_sessions_[static_cast<size_t>(what)], by);
+  }
+  void AddWork(const txn::StatementWork& work);
+  uint64_t Get(Counted what) const { return own_[static_cast<size_t>(what)]; }
+  /// The instance's go on.
+  void Clear() { own_.fill(0); }
+
+ private:
+  StatusCounters& instance_;
+  std::array<uint64_t, kCountedCount> own_{};
 };
 
 }  // namespace sixfold::server

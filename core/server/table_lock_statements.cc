@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/arena.h"
+#include "core/base/clock.h"
 #include "core/exec/ddl.h"
 #include "core/exec/handler.h"
 #include "core/exec/statement.h"
@@ -16,6 +17,7 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/with_catalog.h"
 #include "core/sql/parser.h"
@@ -243,6 +245,14 @@ void AddFlushed(Session& session, const FullName& name, bool for_export,
   wanted->push_back({name.first, name.second, name.second, false});
 }
 
+/// What metrics are made of goes on counting.
+void FlushStatus(Session& session) {
+  Server& server = session.server();
+  session.counters().Clear();
+  server.counters().max_used_connections = server.connection_count();
+  server.counters().flushed_status_ms = server.clock().MonotonicMillis();
+}
+
 }  // namespace
 
 exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement) {
@@ -250,6 +260,8 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
   context.server.accounts().RequireGlobal(session, catalog::Privilege::kReload);
   for (const sql::FlushKind kind : statement.kinds) {
     if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
+    if (kind == sql::FlushKind::kStatus) FlushStatus(session);
+    if (kind == sql::FlushKind::kTables) StatusCounters::Add(context.server.counters().flushes);
     if (kind == sql::FlushKind::kLogs) {
       context.server.query_log().Reopen();
       context.server.audit_log().Reopen();

@@ -68,6 +68,11 @@ class Clients(Story):
             self.assertEqual(value("sixfold_instance_writer", instance="db-1"), 1)
             self.assertGreaterEqual(value("sixfold_statements_total", instance="db-1", kind="select"), 5)
             self.assertGreater(value("sixfold_statement_seconds_total", instance="db-1", kind="select"), 0)
+            for name in ("sixfold_NetworkSent_bytes_total", "sixfold_NetworkReceived_bytes_total"):
+                self.assertGreater(value(name, instance="db-1"), 5 * len("SELECT 1"))
+            aborted = value("sixfold_AbortedClients_total", instance="db-1")
+            cluster.connect()._force_close()  # without COM_QUIT
+            eventually(lambda: value("sixfold_AbortedClients_total", instance="db-1") > aborted, what="an aborted client")
             self.assertGreaterEqual(value("sixfold_endpoint_accepted_total", endpoint="main"), 5)
             self.assertGreater(value("sixfold_process_resident_bytes", process="storage-az-a"), 1 << 20)
             self.assertEqual(sum(name.startswith("sixfold_copy_healthy") for name in metrics()), 6)

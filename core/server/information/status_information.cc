@@ -25,50 +25,61 @@ constexpr VirtualColumn kStatusColumns[] = {
     {"VARIABLE_VALUE", VirtualColumn::Type::kText, 1024}};
 
 using NamedCounter = std::pair<std::string_view, const StatusCounters::Counter StatusCounters::*>;
+using NamedCount = std::pair<std::string_view, Counted>;
 
-constexpr NamedCounter kCounters[] = {
+constexpr NamedCounter kOfInstance[] = {
     {"Aborted_clients", &StatusCounters::aborted_clients},
     {"Aborted_connects", &StatusCounters::aborted_connects},
-    {"Bytes_received", &StatusCounters::bytes_received},
-    {"Bytes_sent", &StatusCounters::bytes_sent},
-    {"Com_begin", &StatusCounters::com_begin},
-    {"Com_commit", &StatusCounters::com_commit},
-    {"Com_delete", &StatusCounters::com_delete},
-    {"Com_insert", &StatusCounters::com_insert},
-    {"Com_load", &StatusCounters::com_load},
-    {"Com_replace", &StatusCounters::com_replace},
-    {"Com_rollback", &StatusCounters::com_rollback},
-    {"Com_select", &StatusCounters::com_select},
-    {"Com_set_option", &StatusCounters::com_set_option},
-    {"Com_show", &StatusCounters::com_show},
-    {"Com_stmt_close", &StatusCounters::com_stmt_close},
-    {"Com_stmt_execute", &StatusCounters::com_stmt_execute},
-    {"Com_stmt_fetch", &StatusCounters::com_stmt_fetch},
-    {"Com_stmt_prepare", &StatusCounters::com_stmt_prepare},
-    {"Com_stmt_reprepare", &StatusCounters::com_stmt_reprepare},
-    {"Com_stmt_reset", &StatusCounters::com_stmt_reset},
-    {"Com_stmt_send_long_data", &StatusCounters::com_stmt_send_long_data},
-    {"Com_update", &StatusCounters::com_update},
     {"Connections", &StatusCounters::connections},
-    {"Created_tmp_disk_tables", &StatusCounters::internal_tables_on_disk},
-    {"Created_tmp_tables", &StatusCounters::internal_tables},
-    {"Innodb_rows_deleted", &StatusCounters::rows_deleted},
-    {"Innodb_rows_inserted", &StatusCounters::rows_inserted},
-    {"Innodb_rows_read", &StatusCounters::rows_read},
-    {"Innodb_rows_updated", &StatusCounters::rows_updated},
+    {"Flush_commands", &StatusCounters::flushes},
     {"Max_used_connections", &StatusCounters::max_used_connections},
     {"Prepared_stmt_count", &StatusCounters::prepared_statements},
     {"Queries", &StatusCounters::queries},
-    {"Questions", &StatusCounters::questions},
     {"Sixfold_plans_adopted", &StatusCounters::adopted_plans},
-    {"Select_scan", &StatusCounters::whole_scans},
-    {"Slow_queries", &StatusCounters::slow_queries},
-    {"Sort_merge_passes", &StatusCounters::sorts_on_disk},
-    {"Sort_rows", &StatusCounters::sorted_rows},
-    {"Sort_scan", &StatusCounters::sorts},
 };
 
-// What has no counterpart here, or is not counted: there are no pages, no pool, no handlers.
+constexpr NamedCount kOfAllSessions[] = {
+    {"Innodb_rows_deleted", Counted::kRowsDeleted},
+    {"Innodb_rows_inserted", Counted::kRowsInserted},
+    {"Innodb_rows_read", Counted::kRowsRead},
+    {"Innodb_rows_updated", Counted::kRowsUpdated},
+};
+
+constexpr NamedCount kOfEitherScope[] = {
+    {"Bytes_received", Counted::kBytesReceived},
+    {"Bytes_sent", Counted::kBytesSent},
+    {"Com_begin", Counted::kBegins},
+    {"Com_commit", Counted::kCommits},
+    {"Com_delete", Counted::kDeletes},
+    {"Com_insert", Counted::kInserts},
+    {"Com_load", Counted::kLoads},
+    {"Com_replace", Counted::kReplaces},
+    {"Com_rollback", Counted::kRollbacks},
+    {"Com_select", Counted::kSelects},
+    {"Com_set_option", Counted::kSets},
+    {"Com_show", Counted::kShows},
+    {"Com_stmt_close", Counted::kCloses},
+    {"Com_stmt_execute", Counted::kExecutes},
+    {"Com_stmt_fetch", Counted::kFetches},
+    {"Com_stmt_prepare", Counted::kPrepares},
+    {"Com_stmt_reprepare", Counted::kReprepares},
+    {"Com_stmt_reset", Counted::kResets},
+    {"Com_stmt_send_long_data", Counted::kLongData},
+    {"Com_update", Counted::kUpdates},
+    {"Created_tmp_disk_tables", Counted::kInternalTablesOnDisk},
+    {"Created_tmp_tables", Counted::kInternalTables},
+    {"Handler_delete", Counted::kRowsDeleted},
+    {"Handler_update", Counted::kRowsUpdated},
+    {"Handler_write", Counted::kRowsInserted},
+    {"Questions", Counted::kQuestions},
+    {"Select_scan", Counted::kWholeScans},
+    {"Slow_queries", Counted::kSlowQueries},
+    {"Sort_merge_passes", Counted::kSortsOnDisk},
+    {"Sort_rows", Counted::kSortedRows},
+    {"Sort_scan", Counted::kSorts},
+};
+
+// What has no counterpart here, or is not counted: there are no pages, no pool, no table cache.
 constexpr std::string_view kZeroStatus[] = {
     "Acl_cache_items_count",
     "Binlog_cache_disk_use",
@@ -119,10 +130,8 @@ constexpr std::string_view kZeroStatus[] = {
     "Delayed_insert_threads",
     "Delayed_writes",
     "Error_log_expired_events",
-    "Flush_commands",
     "Global_connection_memory",
     "Handler_commit",
-    "Handler_delete",
     "Handler_discover",
     "Handler_external_lock",
     "Handler_mrr_init",
@@ -137,8 +146,6 @@ constexpr std::string_view kZeroStatus[] = {
     "Handler_rollback",
     "Handler_savepoint",
     "Handler_savepoint_rollback",
-    "Handler_update",
-    "Handler_write",
     "Innodb_available_undo_logs",
     "Innodb_buffer_pool_bytes_data",
     "Innodb_buffer_pool_bytes_dirty",
@@ -274,20 +281,26 @@ constexpr std::string_view kZeroStatus[] = {
     "Tc_log_page_waits",
 };
 
-void FillStatus(Session& session, const VirtualHints&, VirtualRow& row) {
+using StatusLines = std::vector<std::pair<std::string, std::string>>;
+
+/// `counters`: the instance's, or a session's.
+void AddCounts(const auto& counters, StatusLines* lines) {
+  const auto add = [&](std::string name, Counted what) {
+    lines->emplace_back(std::move(name), fmt::format("{}", counters.Get(what)));
+  };
+  for (const auto& [name, what] : kOfEitherScope) add(std::string(name), what);
+  for (const auto& [name, kind] : OtherStatementNames())
+    add(fmt::format("Com_{}", name), CountedOtherStatement(kind));
+  for (const auto& [name, kind] : ShowNames()) add(fmt::format("Com_{}", name), CountedShow(kind));
+}
+
+/// Adds what is the same in both scopes to `lines`, and sends all.
+void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   Server& server = session.server();
-  std::vector<std::pair<std::string, std::string>> lines;
-  for (const auto& [name, counter] : kCounters) {
+  for (const auto& [name, counter] : kOfInstance)
     lines.emplace_back(name, fmt::format("{}", (server.counters().*counter).load()));
-  }
-  for (const auto& [name, kind] : OtherStatementNames()) {
-    lines.emplace_back(fmt::format("Com_{}", name),
-                       fmt::format("{}", server.counters().other_statements[kind].load()));
-  }
-  for (const auto& [name, kind] : ShowNames()) {
-    lines.emplace_back(fmt::format("Com_{}", name),
-                       fmt::format("{}", server.counters().shows[kind].load()));
-  }
+  for (const auto& [name, what] : kOfAllSessions)
+    lines.emplace_back(name, fmt::format("{}", server.counters().Get(what)));
   uint64_t running = 0, waiting = 0;
   server.ForEachConnection([&](Connection& connection) {
     if (connection.session().Describe().has_info) ++running;
@@ -306,9 +319,11 @@ void FillStatus(Session& session, const VirtualHints&, VirtualRow& row) {
   lines.emplace_back("Threads_running", fmt::format("{}", running));
   lines.emplace_back("Threads_created", fmt::format("{}", server.pool().threads()));
   lines.emplace_back("Threads_cached", "0");
-  const uint64_t uptime_s = (server.clock().MonotonicMillis() - server.started_ms()) / 1000;
-  lines.emplace_back("Uptime", fmt::format("{}", uptime_s));
-  lines.emplace_back("Uptime_since_flush_status", fmt::format("{}", uptime_s));
+  const uint64_t flushed_ms =
+      std::max(server.started_ms(), server.counters().flushed_status_ms.load());
+  const uint64_t now_ms = server.clock().MonotonicMillis();
+  lines.emplace_back("Uptime", fmt::format("{}", (now_ms - server.started_ms()) / 1000));
+  lines.emplace_back("Uptime_since_flush_status", fmt::format("{}", (now_ms - flushed_ms) / 1000));
   lines.emplace_back("Sixfold_epoch", fmt::format("{}", progress.epoch));
   lines.emplace_back("Sixfold_durable_lsn", fmt::format("{}", progress.durable));
   lines.emplace_back("Sixfold_applied_lsn", fmt::format("{}", progress.applied));
@@ -327,11 +342,23 @@ void FillStatus(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [name, value] : lines) row.Text(name).Text(value).Send();
 }
 
+void FillSessionStatus(Session& session, const VirtualHints&, VirtualRow& row) {
+  StatusLines lines;
+  AddCounts(session.counters(), &lines);
+  SendStatus(session, std::move(lines), row);
+}
+
+void FillGlobalStatus(Session& session, const VirtualHints&, VirtualRow& row) {
+  StatusLines lines;
+  AddCounts(session.server().counters(), &lines);
+  SendStatus(session, std::move(lines), row);
+}
+
 constexpr VirtualTableSpec kStatusTables[] = {
-    {"performance_schema", "session_status", kStatusColumns, FillStatus},
-    {"performance_schema", "global_status", kStatusColumns, FillStatus},
-    {"information_schema", "SESSION_STATUS", kStatusColumns, FillStatus},
-    {"information_schema", "GLOBAL_STATUS", kStatusColumns, FillStatus},
+    {"performance_schema", "session_status", kStatusColumns, FillSessionStatus},
+    {"performance_schema", "global_status", kStatusColumns, FillGlobalStatus},
+    {"information_schema", "SESSION_STATUS", kStatusColumns, FillSessionStatus},
+    {"information_schema", "GLOBAL_STATUS", kStatusColumns, FillGlobalStatus},
 };
 
 }  // namespace

@@ -32,7 +32,7 @@ struct StatementName {
   std::string_view name;  // behind "Com_" and "statement/sql/"
   uint8_t kind;
 };
-/// By sql::Statement::Kind: those that StatusCounters counts among the other statements.
+/// By sql::Statement::Kind: those that are counted by CountedOtherStatement().
 std::span<const StatementName> OtherStatementNames();
 /// By sql::ShowKind.
 std::span<const StatementName> ShowNames();

@@ -97,6 +97,34 @@ std::string_view AuditedDefinition(const Statement& tree) {
 }
 
 /// What log_slow_admin_statements is about.
+Counted CountedOf(const Statement& tree) {
+  using Kind = Statement::Kind;
+  switch (tree.kind) {
+    case Kind::kSelect:
+      return Counted::kSelects;
+    case Kind::kInsert:
+      return sql::As<sql::InsertStatement>(tree).replace ? Counted::kReplaces : Counted::kInserts;
+    case Kind::kUpdate:
+      return Counted::kUpdates;
+    case Kind::kDelete:
+      return Counted::kDeletes;
+    case Kind::kCommit:
+      return Counted::kCommits;
+    case Kind::kRollback:
+      return Counted::kRollbacks;
+    case Kind::kStartTransaction:
+      return Counted::kBegins;
+    case Kind::kSetVariables:
+      return Counted::kSets;
+    case Kind::kLoadData:
+      return Counted::kLoads;
+    case Kind::kShow:
+      return CountedShow(static_cast<size_t>(sql::As<sql::ShowStatement>(tree).show));
+    default:
+      return CountedOtherStatement(static_cast<size_t>(tree.kind));
+  }
+}
+
 bool IsAdministrative(const Statement& tree) {
   switch (tree.kind) {
     case Statement::Kind::kAlterTable:
@@ -130,8 +158,15 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   const bool audited = server_.audit_log().wants(~0u);
   audit_events_ = audited ? AuditEventsOf(tree) : 0;
   if (audited) audit_query_ = server_.audit_log().NextQuery();
-  StatusCounters::Add(server_.counters().questions);
+  const auto* show = sql::TryAs<sql::ShowStatement>(&tree);
+  shows_status_ = show != nullptr && show->show == sql::ShowKind::kStatus;
+  session_.counters().Add(Counted::kQuestions);
   Count(tree);
+}
+
+void StatementMeasures::Count(const Statement& tree) const {
+  session_.counters().Add(CountedOf(tree));
+  if (tree.kind == Statement::Kind::kShow) session_.counters().Add(Counted::kShows);
 }
 
 void StatementMeasures::LogBegun(const StatementRequest& request) const {
@@ -194,7 +229,7 @@ void StatementMeasures::Finish(const Answer& answer) {
   run.rows_sent = answer.rows_sent;
   run.work = session_.work();
   digest_->Add(session_.connection_id(), run);
-  server_.counters().AddWork(run.work);
+  if (!shows_status_) session_.counters().AddWork(run.work);
   server_.instance().transactions()->table_uses().Add(session_.connection_id(),
                                                       session_.table_uses());
   session_.AddTransactionRows(run.work.rows_inserted + run.work.rows_updated +
@@ -211,7 +246,7 @@ void StatementMeasures::Finish(const Answer& answer) {
     server_.audit_log().NoteQuery(
         session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), answer.error);
   const bool slow = run.elapsed_us > session_.long_statement_us() + run.work.lock_wait_us;
-  if (slow) StatusCounters::Add(server_.counters().slow_queries);
+  if (slow) session_.counters().Add(Counted::kSlowQueries);
   if (server_.query_log().wants_slow_statements()) LogSlow(run, slow);
 }
 
@@ -230,38 +265,6 @@ void StatementMeasures::LogSlow(const StatementRun& run, bool slow) const {
   if (run.work.rows_examined < static_cast<uint64_t>(least_rows)) return;
   if (administers_ && !is_on(vars::LogSlowAdminStatements())) return;
   server_.query_log().NoteSlow(session_, run, LoggedText(text_, parameters_, session_.sql_mode()));
-}
-
-void StatementMeasures::Count(const Statement& tree) const {
-  using Kind = Statement::Kind;
-  StatusCounters& c = server_.counters();
-  switch (tree.kind) {
-    case Kind::kSelect:
-      return StatusCounters::Add(c.com_select);
-    case Kind::kInsert:
-      return StatusCounters::Add(sql::As<sql::InsertStatement>(tree).replace ? c.com_replace
-                                                                             : c.com_insert);
-    case Kind::kUpdate:
-      return StatusCounters::Add(c.com_update);
-    case Kind::kDelete:
-      return StatusCounters::Add(c.com_delete);
-    case Kind::kCommit:
-      return StatusCounters::Add(c.com_commit);
-    case Kind::kRollback:
-      return StatusCounters::Add(c.com_rollback);
-    case Kind::kStartTransaction:
-      return StatusCounters::Add(c.com_begin);
-    case Kind::kSetVariables:
-      return StatusCounters::Add(c.com_set_option);
-    case Kind::kShow:
-      StatusCounters::Add(c.shows[static_cast<size_t>(sql::As<sql::ShowStatement>(tree).show)]);
-      return StatusCounters::Add(c.com_show);
-    case Kind::kLoadData:
-      return StatusCounters::Add(c.com_load);
-    default:
-      StatusCounters::Add(c.other_statements[static_cast<size_t>(tree.kind)]);
-      return StatusCounters::Add(c.com_other);
-  }
 }
 
 }  // namespace sixfold::server

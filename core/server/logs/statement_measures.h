@@ -62,6 +62,7 @@ class StatementMeasures {
   Session& session_;
   bool begun_ = false;
   bool may_have_passwords_ = false, administers_ = false;
+  bool shows_status_ = false;  // looking at the counters does not move those of work
   StatusCounters::Work work_ = StatusCounters::Work::kOther;
   std::string_view text_;
   std::span<const plan::Parameter> parameters_;
