@@ -262,6 +262,7 @@ CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
     types::ConvertCharset(text, *client->charset, types::kUtf8mb4Charset, &text_);
   }
   rest_ = text_;
+  may_have_hints_.reset();
   session_.SetCommand(CommandName(Command::kQuery), text_, true);
   const auto cached = RunCached();
   return cached ? OutcomeOf(*cached) : RunStatements();
@@ -287,10 +288,12 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
 }
 
 CommandRunner::Outcome CommandRunner::RunStatements() {
+  if (!may_have_hints_) may_have_hints_ = sql::MayHaveHints(text_);
   for (bool more = true; more;) {
     Arena arena;
     sql::ParseOptions options;
     options.sql_mode = session_.sql_mode();
+    options.may_have_hints = may_have_hints_;
     sql::ParseResult parsed;
     const std::string_view source = rest_;
     try {

@@ -76,6 +76,7 @@ class CommandRunner {
   std::unique_ptr<PlanCache> plans_;
   std::string text_;                         // of the command being run; trees point into it
   std::string_view rest_;                    // of text_, statements not run yet
+  std::optional<bool> may_have_hints_;       // of text_, once it is parsed
   std::vector<plan::Parameter> parameters_;  // reused
 };
 

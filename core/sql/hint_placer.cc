@@ -206,8 +206,9 @@ void HintPlacer::NameBlock(const OptimizerHint& hint, Block* block) {
 
 void HintPlacer::Keep(const OptimizerHint& hint, OptimizerHints** hints) {
   if (*hints == nullptr) *hints = arena_->New<OptimizerHints>();
-  for (const OptimizerHint& earlier : (*hints)->all) {
-    if (!HintsConflict(earlier, hint)) continue;
+  constexpr size_t kHintsMax = 512;  // of a block: each is compared with all others
+  const auto conflicts = [&](const OptimizerHint& earlier) { return HintsConflict(earlier, hint); };
+  if ((*hints)->all.size() >= kHintsMax || std::ranges::any_of((*hints)->all, conflicts)) {
     constexpr ErrorCode kCode = ErrorCode::kWarnConflictingHint;
     return Warn(kCode, FormatError(kCode, HintText(hint)));
   }

@@ -22,7 +22,7 @@ Parser::Parser(std::string_view text, const ParseOptions& options, Arena* arena)
     : lexer_(text, options.sql_mode),
       options_(options),
       arena_(arena),
-      may_have_hints_(text.find("/*+") != std::string_view::npos) {
+      may_have_hints_(options.may_have_hints ? *options.may_have_hints : MayHaveHints(text)) {
   token_ = lexer_.Next();
 }
 

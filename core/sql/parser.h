@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "core/sql/ast_node.h"
@@ -25,12 +26,20 @@ inline constexpr uint64_t kModeIgnoreSpace = 1ull << 3;
 inline constexpr uint64_t kModeNoBackslashEscapes = 1ull << 20;
 inline constexpr uint64_t kModeHighNotPrecedence = 1ull << 29;
 
+/// False where the text has no comment of optimizer hints.
+inline bool MayHaveHints(std::string_view text) {
+  return text.find("/*+") != std::string_view::npos;
+}
+
 struct ParseOptions {
   uint64_t sql_mode = 0;
   /// `?` is a parameter; otherwise it is a syntax error.
   bool allow_parameters = false;
   /// Its literals come out as Parameters; made from the same text. See parameterize.h.
   const ParameterizedText* parameterized = nullptr;
+  /// MayHaveHints() of the text or of more, where that is known: who parses one statement after the
+  /// other spares each the search through all that follow.
+  std::optional<bool> may_have_hints;
 };
 
 struct ParseResult {
