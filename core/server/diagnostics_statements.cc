@@ -179,8 +179,7 @@ exec::StatementResult Signal(StatementContext& context, const sql::SignalStateme
     raised = statement.has_sqlstate
                  ? SqlError(raised.code(), raised.sqlstate(), handled->error.message())
                  : handled->error;
-    stays_warning = !statement.has_sqlstate && !handled->conditions.empty() &&
-                    handled->conditions.back().severity != types::Severity::kError;
+    stays_warning = !statement.has_sqlstate && handled->severity != types::Severity::kError;
     RestoreConditions(session, *handled, statement.has_sqlstate);
   }
   raised = WithItems(context, statement, raised);

@@ -72,7 +72,7 @@ bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
   const Match match = FindHandler(error.sqlstate(), error.number(), Severity::kError);
   if (match.handler == nullptr) return false;
   session_.diagnostics().Add(Severity::kError, error);
-  Begin(match, error, resume);
+  Begin(match, error, Severity::kError, resume);
   return true;
 }
 
@@ -85,18 +85,18 @@ void ProgramRun::HandleWarnings(size_t first, uint32_t resume) {
     const Match match =
         FindHandler(condition.sqlstate, static_cast<uint32_t>(condition.code), condition.severity);
     if (match.handler == nullptr) continue;
-    return Begin(match, condition.AsError(), resume);
+    return Begin(match, condition.AsError(), condition.severity, resume);
   }
 }
 
-void ProgramRun::Begin(const Match& match, SqlError error, uint32_t resume) {
+void ProgramRun::Begin(const Match& match, SqlError error, Severity severity, uint32_t resume) {
   running_.push_back(std::make_unique<RunningHandler>(
       RunningHandler{match.handler,
                      match.group,
                      groups_.size(),
                      resume,
                      cleared_,
-                     {std::move(error), session_.diagnostics().conditions()}}));
+                     {std::move(error), severity, session_.diagnostics().conditions()}}));
   next_ = match.handler->entry;
 }
 

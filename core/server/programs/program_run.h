@@ -80,6 +80,7 @@ class ProgramRun {
   /// The condition for which the innermost handler runs; null: none does.
   struct Handled {
     SqlError error;
+    types::Severity severity;
     std::vector<types::Condition> conditions;  // the diagnostics area as the handler found it
   };
   const Handled* handled() const;
@@ -118,7 +119,7 @@ class ProgramRun {
   };
   Match FindHandler(std::string_view sqlstate, uint32_t number, types::Severity severity) const;
   bool IsHidden(uint32_t group) const;
-  void Begin(const Match& match, SqlError error, uint32_t resume);
+  void Begin(const Match& match, SqlError error, types::Severity severity, uint32_t resume);
   void EndHandler();
 
   StatementRunner& runner_;
