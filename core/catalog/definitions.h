@@ -353,4 +353,9 @@ using RoutinePtr = std::shared_ptr<const RoutineDef>;
 using TablespacePtr = std::shared_ptr<const TablespaceDef>;
 using SchemaPtr = std::shared_ptr<const SchemaDef>;
 
+/// What has the table's rows: its partitions' stores, or itself.
+inline std::vector<TablePtr> StoresOrWhole(const TablePtr& table) {
+  return table->stores.empty() ? std::vector{table} : table->stores;
+}
+
 }  // namespace sixfold::catalog

@@ -305,7 +305,7 @@ void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& 
   }
   if (stored.empty()) return;
   std::deque<StoreBuild> builds;
-  for (const catalog::TablePtr& store : table->stores.empty() ? std::vector{table} : table->stores)
+  for (const catalog::TablePtr& store : catalog::StoresOrWhole(table))
     builds.emplace_back(transaction, NewEntries(store, stored), options.log_bytes_max);
   if (table->temporary) return builds.front().Fill();
   std::vector<std::string> prefixes;

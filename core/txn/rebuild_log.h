@@ -31,13 +31,15 @@ class RebuildLog final : public ChangeLog {
   void AddOpen(Keys* keys) const;
 
  private:
+  using Changers = std::map<std::string, std::weak_ptr<const TransactionCore>>;
+
   const uint64_t bytes_max_;
   std::atomic<bool> overflowed_{false};
 
   mutable std::mutex mutex_;
   /// The core of a transaction lives until its commit is known to the manager, or for ever where
   /// that is undecided.
-  std::map<std::string, std::weak_ptr<const TransactionCore>> changers_;
+  Changers changers_;
   uint64_t bytes_ = 0;
 };
 

@@ -25,10 +25,6 @@ constexpr size_t kRowsOfLastRound = 256;
 /// Others may change rows as fast as rounds follow them.
 constexpr int kRoundsMax = 16;
 
-std::vector<TablePtr> StoresOrWhole(const TablePtr& table) {
-  return table->stores.empty() ? std::vector{table} : table->stores;
-}
-
 /// The values of those keys that are of this store's rows.
 std::vector<std::string> SuffixesIn(const catalog::TableDef& store, const RebuildLog::Keys& keys) {
   const std::string prefix = IndexPrefix(store.id, store.indexes[0].id);
@@ -44,7 +40,7 @@ class TableRebuild {
   TableRebuild(VolumeTransaction& transaction, const TablePtr& from, const TablePtr& to,
                RowConversion& conversion, uint64_t log_bytes_max)
       : transaction_(transaction),
-        stores_(StoresOrWhole(from)),
+        stores_(catalog::StoresOrWhole(from)),
         conversion_(conversion),
         log_(std::make_shared<RebuildLog>(log_bytes_max)),
         shadow_(transaction, to),
@@ -176,7 +172,8 @@ uint64_t RebuildRows(VolumeTransaction& transaction, const TablePtr& from, const
   CHECK(options.lock != LockMode::kIntendExclusive || from->implicit_row_id || !to->implicit_row_id,
         "rows that get their ids here cannot be found again");
   std::vector<std::string> prefixes;
-  for (const TablePtr& store : StoresOrWhole(to)) prefixes.push_back(TablePrefix(store->id));
+  for (const TablePtr& store : catalog::StoresOrWhole(to))
+    prefixes.push_back(TablePrefix(store->id));
   UnfinishedKeys unfinished(transaction, *to, std::move(prefixes));
   TableRebuild rebuild(transaction, from, to, conversion, options.log_bytes_max);
   transaction.LetOthersIn(*from, options.lock);

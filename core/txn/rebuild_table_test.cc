@@ -33,15 +33,19 @@ class RebuildTest : public TxnTest {
   RebuildTest() : from_(CreateTable("t")) { InsertRows(from_, {1, 2, 3}); }
 
   /// Into a table where k is unique.
-  uint64_t Rebuild() {
-    auto ddl = Begin();
+  uint64_t RebuildIn(Transaction* ddl) {
     catalog::TableDef def = *from_;
     def.name = "rebuilt";
     def.indexes = {Index("PRIMARY", catalog::IndexKind::kPrimary, {0}),
                    Index("k", catalog::IndexKind::kUnique, {1})};
     to_ = ddl->catalog_writer().CreateTable(def);
-    const uint64_t rows = ddl->catalog_writer().Rebuild(from_, to_, conversion_,
-                                                        {LockMode::kIntendExclusive, 1 << 20});
+    return ddl->catalog_writer().Rebuild(from_, to_, conversion_,
+                                         {LockMode::kIntendExclusive, 1 << 20});
+  }
+
+  uint64_t Rebuild() {
+    auto ddl = Begin();
+    const uint64_t rows = RebuildIn(ddl.get());
     EXPECT_EQ(CommitNow(*ddl), CommitResult::kOk);
     return rows;
   }
@@ -100,6 +104,15 @@ TEST_F(RebuildTest, WhatIsPublishedOutlivesItsWriter) {
 TEST_F(RebuildTest, AFailureLeavesNothing) {
   conversion_.before[1] = [&] { SetK(1, 20); };
   EXPECT_THROW(Rebuild(), SqlError);
+  EXPECT_FALSE(HasKeysUnder(TablePrefix(to_->id)));
+  EXPECT_FALSE(HasKeysUnder(UnfinishedKey("")));
+}
+
+TEST_F(RebuildTest, ARollbackAfterItLeavesNothing) {
+  auto ddl = Begin();
+  RebuildIn(ddl.get());
+  ASSERT_TRUE(HasKeysUnder(TablePrefix(to_->id)));
+  ddl->Rollback();
   EXPECT_FALSE(HasKeysUnder(TablePrefix(to_->id)));
   EXPECT_FALSE(HasKeysUnder(UnfinishedKey("")));
 }

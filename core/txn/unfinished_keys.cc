@@ -20,7 +20,6 @@ void AddCountersOf(std::string_view prefix, std::vector<std::string>* keys) {
   keys->push_back(SequenceKey(SequenceKind::kDocumentId, table));
 }
 
-/// Where this commit fails the next writer does it again.
 void DropUnder(TransactionManager& manager, storage::VolumeWriter& writer,
                std::vector<std::string> prefixes) {
   if (prefixes.empty()) return;
@@ -50,14 +49,17 @@ UnfinishedKeys::UnfinishedKeys(VolumeTransaction& transaction, const catalog::Ta
 }
 
 UnfinishedKeys::~UnfinishedKeys() {
-  TransactionManager& manager = transaction_.manager();
-  if (storage::VolumeWriter* writer = manager.writer(); writer != nullptr)
-    DropUnder(manager, *writer, std::move(prefixes_));
+  AbandonUnfinished(transaction_.manager(), std::move(prefixes_));
 }
 
 void UnfinishedKeys::Finish() {
   for (const std::string& prefix : prefixes_) transaction_.Delete(UnfinishedKey(prefix));
-  prefixes_.clear();
+  transaction_.Publishes(std::exchange(prefixes_, {}));
+}
+
+void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes) {
+  if (storage::VolumeWriter* writer = manager.writer(); writer != nullptr)
+    DropUnder(manager, *writer, std::move(prefixes));
 }
 
 void CommitUnfinished(VolumeTransaction& part) {

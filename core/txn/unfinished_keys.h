@@ -41,6 +41,9 @@ class UnfinishedKeys {
   std::vector<std::string> prefixes_;
 };
 
+/// Drops the keys without waiting. Where that fails, the next writer does it.
+void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes);
+
 /// Commits a part of such keys and waits. Throws 1836 unless it is durable: what is undecided does
 /// no harm there, so the statement may simply be repeated.
 void CommitUnfinished(VolumeTransaction& part);

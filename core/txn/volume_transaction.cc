@@ -10,6 +10,7 @@
 #include "core/txn/partitioned_table.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
+#include "core/txn/unfinished_keys.h"
 #include "core/txn/volume_catalog_view.h"
 #include "core/txn/volume_catalog_writer.h"
 #include "core/txn/volume_table_reader.h"
@@ -129,7 +130,16 @@ void VolumeTransaction::Rollback() {
   Close();
   changes_.Clear();
   temporary_changes_.Clear();
+  AbandonPublished();
   manager_.locks().ReleaseAll(core_->owner);
+}
+
+void VolumeTransaction::AbandonPublished() {
+  if (!published_.empty()) AbandonUnfinished(manager_, std::move(published_));
+}
+
+void VolumeTransaction::Publishes(const std::vector<std::string>& prefixes) {
+  published_.insert(published_.end(), prefixes.begin(), prefixes.end());
 }
 
 void VolumeTransaction::BeginStatement() {
@@ -530,6 +540,7 @@ void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
   CommitTemporary();
   if (changes_.empty()) {
     Close();
+    AbandonPublished();
     manager_.locks().ReleaseAll(core_->owner);
     done(CommitResult::kOk);
     return;

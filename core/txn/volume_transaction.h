@@ -213,6 +213,8 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   LockPatience Patience(LockWait wait);
   /// Throws 1290 on readers, 1792 in read-only transactions.
   void RequireWritable();
+  /// Keys that were committed ahead of it (unfinished_keys.h): they go if it rolls back.
+  void Publishes(const std::vector<std::string>& prefixes);
   void RequireChangesAllowed();  // by read_only
   void RequireWriter();
   /// 3989 where it is READ ONLY. Asked under a lock that ALTER DATABASE waits for.
@@ -299,6 +301,7 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   Mark MarkNow() const { return {changes_.Mark(), temporary_changes_.Mark()}; }
   void Undo(const Mark& mark);
   void CommitTemporary();
+  void AbandonPublished();
   void KeepStatementRows();
   void VerifyDefinitions();
   void LookUpAnew();
@@ -321,6 +324,7 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
     std::vector<std::pair<TableId, int64_t>> rows;  // statement_rows_ when the inner one began
   };
   std::vector<Outer> outer_;
+  std::vector<std::string> published_;  // prefixes
   bool closed_ = false;
   bool announced_ = false;        // this statement's changes
   bool fresh_for_scans_ = false;  // by this statement
