@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/txn/catalog_store.h"
+#include "core/txn/catalog_view.h"
 #include "core/txn/row_values.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error_codes.h"
@@ -46,9 +47,14 @@ void DocumentIds::Take(std::span<const types::Value> row, std::span<const types:
     return;
   }
   if (!copies_) {
-    const uint64_t highest = CatalogReader(transaction_.NewestView(), nullptr)
-                                 .Sequence(SequenceKind::kDocumentId, table_.id.value());
-    if (id <= highest || (old_row.empty() && id - highest > kDocumentIdStepMax))
+    if (!highest_) {
+      highest_ = CatalogReader(transaction_.NewestView(), nullptr)
+                     .Sequence(SequenceKind::kDocumentId, table_.id.value());
+    }
+    // Of rows that are older than the FULLTEXT key no value is known.
+    const bool steps =
+        old_row.empty() && (*highest_ != 0 || transaction_.catalog().EstimatedRows(table_) == 0);
+    if (id <= *highest_ || (steps && id - *highest_ > kDocumentIdStepMax))
       throw MakeError(ErrorCode::kInvalidFtsDocId);
   }
   transaction_.changes().Max(SequenceKey(SequenceKind::kDocumentId, table_.id.value()),

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 
 #include "core/catalog/definitions.h"
@@ -33,7 +34,8 @@ class DocumentIds {
   VolumeTransaction& transaction_;
   const catalog::TableDef& table_;
   const uint32_t column_;
-  const bool copies_;  // rows that were let in before, in whatever order
+  const bool copies_;                // rows that were let in before, in whatever order
+  std::optional<uint64_t> highest_;  // committed when the statement's first row came; 0: none
 };
 
 }  // namespace sixfold::txn
