@@ -235,11 +235,9 @@ void ForeignKeys::CheckParents(std::span<const types::Value> row,
                                std::span<const types::Value> old_row, const CascadeStep* cause) {
   for (const catalog::ForeignKeyDef& key : table_.foreign_keys) {
     if (cause != nullptr && cause->acting == &key) continue;
-    std::vector<types::Value> values;
     bool changed = old_row.empty();
     bool has_null = false;
     for (const uint32_t column : key.columns) {
-      values.push_back(row[column]);
       has_null |= row[column].is_null();
       changed |= !old_row.empty() && !IdenticalValues(row[column], old_row[column]);
     }
@@ -250,9 +248,9 @@ void ForeignKeys::CheckParents(std::span<const types::Value> row,
     if (parent != nullptr && parent->id == table_.id) {
       // A row may be its own parent.
       const std::vector<uint32_t> columns = ColumnsByName(*parent, key.parent_columns);
-      found = columns.size() == values.size();
+      found = columns.size() == key.columns.size();
       for (size_t i = 0; i < columns.size() && found; ++i) {
-        found = IdenticalValues(row[columns[i]], values[i]);
+        found = IdenticalValues(row[columns[i]], row[key.columns[i]]);
       }
     }
     if (!found && parent != nullptr) found = ParentExists(parent, key, row);

@@ -45,7 +45,7 @@ class ForeignKeys {
   /// the one whose action this is (`cause`; null: none): its parent is not written yet.
   void CheckParents(std::span<const types::Value> row, std::span<const types::Value> old_row,
                     const CascadeStep* cause);
-  /// Of a row of this table. Where it throws, no child has changed.
+  /// Of a row of this table. Where it throws 1451 or 1452, no child has changed.
   void ActOnChildren(const CascadeStep& parent, Arena* arena);
 
  private:

@@ -9,10 +9,19 @@
 namespace sixfold::txn {
 namespace {
 
+/// Of the types that keys mostly have.
+bool HoldsAllOf(const types::DataType& to, const types::DataType& from) {
+  if (to.id != from.id) return false;
+  if (to.IsInteger()) return to.is_unsigned == from.is_unsigned;
+  using enum types::TypeId;
+  return (to.id == kChar || to.id == kVarchar || to.id == kBinary || to.id == kVarbinary) &&
+         to.collation == from.collation && to.length == from.length;
+}
+
 std::optional<types::Value> ValueFor(const types::DataType& to, const types::DataType& from,
                                      const types::Value& value, Arena* arena) {
   if (value.is_null()) return to.nullable ? std::optional(value) : std::nullopt;
-  if (to.IsInteger() && to.id == from.id && to.is_unsigned == from.is_unsigned) return value;
+  if (HoldsAllOf(to, from)) return value;
   types::Diagnostics conditions;
   types::StoreContext store{.ignore = true};
   store.conversion.sql_mode = types::kSqlModeAllowInvalidDates;
