@@ -120,6 +120,7 @@ class UserVariableExpr final : public Expression {
   UserVariableExpr(std::string name, types::DataType type)
       : Expression(std::move(type)), name_(std::move(name)) {}
   types::Value Eval(EvalContext& context) const override;
+  const std::string& name() const { return name_; }
 
  private:
   std::string name_;
@@ -131,6 +132,7 @@ class AssignVariableExpr final : public Expression {
   AssignVariableExpr(std::string name, Expression* value, types::DataType type)
       : Expression(std::move(type)), name_(std::move(name)), value_(value) {}
   types::Value Eval(EvalContext& context) const override;
+  const std::string& name() const { return name_; }
   void ForEachChild(const ChildVisitor& visit) override { visit(value_); }
 
  private:

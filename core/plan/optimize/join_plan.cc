@@ -6,8 +6,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
-#include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/index_merge.h"
+#include "core/plan/optimize/join_variables.h"
 #include "core/plan/optimize/match_access.h"
 #include "core/plan/optimize/or_factors.h"
 #include "core/plan/optimize/selectivity.h"
@@ -39,18 +39,6 @@ TableMask LateralTables(const TableRef& table) {
     }
   }
   return mask;
-}
-
-/// In its conditions, or in a table like (SELECT @n := 0).
-bool SetsVariablesWhileJoining(const QueryBlock& block) {
-  const auto assigns = [](Expression* e) { return HasNode<AssignVariableExpr>(e); };
-  const auto is_initializer = [&](const TableRef& table) {
-    if (table.derived == nullptr || table.derived->blocks.empty()) return false;
-    const QueryBlock& select = table.derived->blocks.front();
-    return select.tables.empty() && std::ranges::any_of(select.output, assigns);
-  };
-  return std::ranges::any_of(block.conditions, assigns) ||
-         std::ranges::any_of(block.tables, is_initializer);
 }
 
 }  // namespace
@@ -166,12 +154,11 @@ void JoinPlanner::AddConstantsThroughEquality(Nest* nest) {
 
 const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   std::vector<Conjunct> conjuncts;
-  const bool sets_variables = SetsVariablesWhileJoining(*block_);
+  const JoinVariables variables(*block_);
   for (Expression* e : block_->conditions) {
     Conjunct conjunct = MakeConjunct(e, block_);
     // Conditions on such variables are tested last, together, for one row after the other.
-    if ((conjunct.tables == 0 && !conjunct.is_volatile) ||
-        (sets_variables && HasNode<AssignVariableExpr, UserVariableExpr>(e))) {
+    if ((conjunct.tables == 0 && !conjunct.is_volatile) || variables.UsedBy(e)) {
       rest->push_back(e);
       continue;
     }
@@ -525,7 +512,6 @@ void JoinPlanner::UseExtreme(Nest* nest) {
   Step& step = nest->steps[0];
   const ColumnExpr* column = ColumnOf(aggregate.args[0], block_);
   if (column == nullptr || step.table == nullptr || step.table->kind != TableKind::kBase) return;
-  if (step.table->lock != txn::LockMode::kNone) return;
   // Labels are ordered by their texts here, and by their numbers in an index.
   if (column->type().id == types::TypeId::kEnum || column->type().id == types::TypeId::kSet) return;
   std::vector<uint32_t> used{column->ordinal()};
