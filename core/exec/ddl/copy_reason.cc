@@ -20,6 +20,11 @@ using catalog::TableDef;
 using types::DataType;
 using types::TypeId;
 
+/// Rows and keys have the numbers of the labels.
+bool IsLabelled(const DataType& type) {
+  return type.id == TypeId::kEnum || type.id == TypeId::kSet;
+}
+
 /// Text that becomes bytes, with room for all of them.
 bool BecomesItsBytes(const DataType& from, const DataType& to) {
   if (types::IsLargeObject(from) && types::IsLargeObject(to))
@@ -35,10 +40,12 @@ bool WidensText(const DataType& from, DataType to) {
   if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {  // a BLOB's bytes may be none
     return from.id == to.id && geometry::Takes(geometry::KindOf(to), geometry::KindOf(from));
   }
-  if (to.collation->IsBinary()) return BecomesItsBytes(from, to);
+  if (to.collation->IsBinary() && !IsLabelled(from)) return BecomesItsBytes(from, to);
   const std::string_view old_set = from.collation->charset->name,
                          new_set = to.collation->charset->name;
-  if (old_set != new_set && (old_set != "utf8mb3" || new_set != "utf8mb4")) return false;
+  const bool contained = old_set == new_set || to.collation->IsBinary() ||
+                         (old_set == "utf8mb3" && new_set == "utf8mb4");
+  if (!contained) return false;
   to.collation = from.collation;
   return SameStoredValues(from, to);
 }
@@ -55,7 +62,8 @@ bool IsIndexed(const TableDef& table, const ColumnDef& column) {
 bool KeepsType(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
   if (column.auto_increment && !old.auto_increment) return false;
   if (SameStoredValues(old.type, column.type)) return true;
-  const bool reordered = old.type.collation != column.type.collation && IsIndexed(next, column);
+  const bool reordered = old.type.collation != column.type.collation && !IsLabelled(old.type) &&
+                         IsIndexed(next, column);
   return !reordered && WidensText(old.type, column.type);
 }
 
