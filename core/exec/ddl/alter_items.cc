@@ -61,6 +61,8 @@ void ItemWork::RenameKeys(AlterItems items) {
   std::vector<std::pair<DraftKey*, std::string_view>> renamed;
   for (const sql::AlterItem* item : items) {
     if (item->action != AlterAction::kRenameKey) continue;
+    if (SameName(item->old_name, "PRIMARY"))
+      throw MakeError(ErrorCode::kWrongNameForIndex, item->old_name);
     auto& keys = draft_.keys();
     const auto key = std::find_if(keys.begin(), keys.end(), [item](const DraftKey& k) {
       return SameName(k.index.name, item->old_name);

@@ -164,8 +164,7 @@ void ReserveNewName(SessionContext& session, const Alteration& change) {
   CheckTableName(name.table);
   RequireSchema(session, name.schema);
   if (!change.table->temporary) transaction.catalog_writer().LockTable(name.schema, name.table);
-  const TablePtr taken = transaction.catalog().FindTable(name.schema, name.table);
-  if (taken != nullptr && taken->temporary == change.table->temporary)
+  if (IsNameTaken(session, name, change.table->temporary))
     throw MakeError(ErrorCode::kTableExistsError, name.table);
 }
 
@@ -194,7 +193,9 @@ StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterIte
   RebuildKeysOfNullables(*table, &change.next);
   if (Renames(change)) ReserveNewName(session, change);
   RequireFreeCheckNames(session, table.get(), change.next);
+  RequireKeptForChildren(session, *table, change.next);
   LinkForeignKeys(session, table.get(), change.next);
+  RequireKeptKeyValues(session, *table, change.next);
   FollowRenamedColumns(session, *table, change.next);
   return AlterWork(session, change, PlanAlteration(session, change)).Run();
 }

@@ -241,15 +241,10 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       return;
     case Kind::kUnionTables:
       table_.merge.tables.clear();
-      for (const sql::TableName& name : option.tables) {
-        const DdlName member{name.schema.empty() ? table_.schema : std::string(name.schema),
-                             std::string(name.table)};
-        // Whoever uses this table is not asked about its members.
-        for (const std::string_view privilege : {"SELECT", "UPDATE", "DELETE"})
-          RequireTablePrivilege(session_, privilege, member);
-        table_.merge.tables.emplace_back(member.schema, member.table);
-      }
-      return;
+      for (const sql::TableName& name : option.tables)
+        table_.merge.tables.emplace_back(name.schema.empty() ? table_.schema : name.schema,
+                                         name.table);
+      return RequireToMerge(session_, table_);
     case Kind::kInsertMethod:
       table_.merge.insert = SameName(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
                             : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast

@@ -214,6 +214,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   LinkForeignKeys(session, nullptr, table);
   const catalog::TablePtr made =
       session.transaction().catalog_writer().CreateTable(std::move(table));
+  RequireFitForNewChildren(session, nullptr, *made);
   if (made->temporary) prepared->LookPast(made->id);
   std::vector<int> targets;
   for (const std::string& column : names) targets.push_back(made->ColumnOrdinal(column));

@@ -47,6 +47,7 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
   table.name = name.table;
   table.temporary = tree.temporary;
   ResetIds(&table);
+  RequireToMerge(session, table);
   if (table.temporary && table.partitioning.active())
     throw MakeError(ErrorCode::kPartitionNoTemporary);
   table.foreign_keys.clear();
@@ -92,16 +93,6 @@ void AskForSource(txn::Transaction& transaction, const DdlName& source) {
   transaction.AskForTables(std::span(&used, 1));
 }
 
-bool IsTaken(txn::Transaction& transaction, const DdlName& name, bool temporary) {
-  txn::CatalogView& catalog = transaction.catalog();
-  if (temporary) {  // may hide another table, not another temporary one
-    const catalog::TablePtr existing = catalog.FindTable(name.schema, name.table);
-    return existing != nullptr && existing->temporary;
-  }
-  return catalog.FindPermanentTable(name.schema, name.table) != nullptr ||
-         catalog.FindView(name.schema, name.table) != nullptr;
-}
-
 }  // namespace
 
 StatementResult CreateTable(SessionContext& session, const sql::CreateTableStatement& tree,
@@ -122,10 +113,10 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
     AskForSource(transaction, source);
   }
   // Who creates tables only where they are missing waits for no one who uses them.
-  bool taken = IsTaken(transaction, name, tree.temporary);
+  bool taken = IsNameTaken(session, name, tree.temporary);
   if (!taken && !tree.temporary) {
     transaction.catalog_writer().LockTable(name.schema, name.table);
-    taken = IsTaken(transaction, name, false);
+    taken = IsNameTaken(session, name, false);
   }
   const catalog::SchemaPtr schema = RequireSchema(session, name.schema);
   if (taken) {
@@ -140,7 +131,8 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
   WarnAboutUnusedKeys(session, table);
   RequireFreeCheckNames(session, nullptr, table);
   LinkForeignKeys(session, nullptr, table);
-  transaction.catalog_writer().CreateTable(std::move(table));
+  RequireFitForNewChildren(session, nullptr,
+                           *transaction.catalog_writer().CreateTable(std::move(table)));
   return {};
 }
 

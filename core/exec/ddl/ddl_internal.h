@@ -40,6 +40,12 @@ void LockToChange(SessionContext& session, const DdlName& name);
 /// Temporary tables are their session's own: it needs no privileges for them.
 void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
                            const DdlName& name);
+/// Tables and views share their names, also with the server's own. A temporary table may hide one,
+/// but not another temporary one.
+bool IsNameTaken(SessionContext& session, const DdlName& name, bool temporary);
+/// SELECT, UPDATE and DELETE on the members of a MERGE table, whichever table has their names
+/// later: whoever uses it is not asked about them.
+void RequireToMerge(SessionContext& session, const catalog::TableDef& table);
 /// ALTER and DROP under the old name, CREATE and INSERT under the new one.
 void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to);
 
@@ -88,10 +94,21 @@ bool ChangesHistograms(const sql::Statement& tree);
 StatementResult ChangeHistograms(SessionContext& session, const sql::MaintainTableStatement& tree,
                                  ResultSink& sink);
 
-/// Checks new or changed foreign keys against their parents (1822, 1824, 3780 … unless
+/// Checks new or changed foreign keys against their parents (1822, 3734, 3780; 1824 unless
 /// foreign_key_checks is off) and keeps TableDef::referenced_by of the parents right.
 void LinkForeignKeys(SessionContext& session, const catalog::TableDef* old_table,
                      const catalog::TableDef& new_table);
+/// An ALTER TABLE leaves the keys that refer to the table their columns (1829), of a type that fits
+/// (3780), an index over them (1553), and an engine that has such keys (3776).
+void RequireKeptForChildren(SessionContext& session, const catalog::TableDef& old_table,
+                            const catalog::TableDef& new_table);
+/// Unless foreign_key_checks is off, it converts no values on either side of a key (1832, 1833).
+void RequireKeptKeyValues(SessionContext& session, const catalog::TableDef& old_table,
+                          const catalog::TableDef& new_table);
+/// A table that has just got its name fits the keys that have waited for one of that name (1822,
+/// 3734, 3780). `old_table`: before it was renamed; null: it is new.
+void RequireFitForNewChildren(SessionContext& session, const catalog::TableDef* old_table,
+                              const catalog::TableDef& table);
 /// The foreign keys that an ALTER TABLE adds: those that the rows have to be checked against.
 std::vector<catalog::ForeignKeyDef> NewForeignKeys(const catalog::TableDef& old_table,
                                                    const catalog::TableDef& new_table);

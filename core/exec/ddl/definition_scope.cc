@@ -79,16 +79,24 @@ constexpr std::string_view kOnlyInDefaults[] = {"connection_id",
                                                 "uuid",
                                                 "uuid_short"};
 
+const FunctionDef* BuiltinOf(const sql::FunctionCall& call) {
+  return call.schema.empty() ? BuiltinFunctions().Find(call.name) : nullptr;
+}
+
 bool MayStand(const sql::FunctionCall& call, bool in_default) {
   const auto is_it = [&call](std::string_view name) { return call.name == name; };
   if (std::ranges::any_of(kNeverInDefinitions, is_it)) return false;
-  if (in_default) return true;
-  const FunctionDef* def = BuiltinFunctions().Find(call.name);
-  return std::ranges::none_of(kOnlyInDefaults, is_it) && (def == nullptr || def->deterministic);
+  const FunctionDef* def = BuiltinOf(call);
+  if (def == nullptr) return false;  // a stored one can be changed or dropped under the table
+  return in_default || (std::ranges::none_of(kOnlyInDefaults, is_it) && def->deterministic);
 }
 
 /// As MySQL's messages have it.
-std::string CalledInMessages(std::string_view function) {
+std::string CalledInMessages(const sql::FunctionCall& call) {
+  if (BuiltinOf(call) == nullptr)
+    return call.schema.empty() ? fmt::format("`{}`", call.written_name)
+                               : fmt::format("`{}`.`{}`", call.schema, call.written_name);
+  const std::string_view function = call.name;
   if (function == "version" || function == "icu_version") return std::string(function) + "()";
   if (function == "session_user") return "user";
   if (function == "master_pos_wait") return "source_pos_wait";
@@ -127,7 +135,7 @@ Findings Examine(const sql::Expression& root, bool in_default = false) {
         const auto& call = sql::As<sql::FunctionCall>(node);
         if (call.name == "name_const") found.unnamed = true;
         if (found.function.empty() && !MayStand(call, in_default))
-          found.function = CalledInMessages(call.name);
+          found.function = CalledInMessages(call);
         return;
       }
       default:

@@ -45,6 +45,9 @@ void TableDraft::ResolveHidden() {
     if (!column.hidden) continue;
     const bool partitions = partitions_.UsesHidden(column.name);
     if (!partitions) scope.CheckKeyPart(*column.generated, KeyWith(column.name));
+    const int numbered = table_.AutoIncrementColumn();
+    if (!partitions && numbered >= 0 && Reads(*column.generated, table_.columns[numbered].name))
+      throw MakeError(ErrorCode::kFunctionalIndexRefAutoIncrement, KeyWith(column.name));
     column.elements = partitions ? std::nullopt : scope.ElementsOf(*column.generated);
     if (column.elements) {
       column.type = types::KeyArrayType();
@@ -80,6 +83,8 @@ void TableDraft::CheckGoneColumns() {
         throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, gone.name);
     }
     for (const ColumnDef& column : table_.columns) {
+      if (column.default_expression && Reads(*column.default_expression, gone.name))
+        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, gone.name, table_.name);
       if (!column.generated || !Reads(*column.generated, gone.name)) continue;
       if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, gone.name);
       if (!partitions_.UsesHidden(column.name))

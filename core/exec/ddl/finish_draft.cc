@@ -1,6 +1,7 @@
 // TableDraft::Finish(): names, checks and order of keys.
 #include <algorithm>
 
+#include "core/exec/ddl/foreign_key_columns.h"
 #include "core/exec/ddl/fulltext_keys.h"
 #include "core/exec/ddl/stopword_tables.h"
 #include "core/exec/ddl/table_draft.h"
@@ -105,9 +106,9 @@ uint64_t ColumnBytes(const types::DataType& type) {
   return bytes + (fixed ? 0 : bytes > 255 ? 2 : 1);
 }
 
-uint64_t RowBytes(const TableDef& table) {
+uint64_t RowBytes(const std::vector<ColumnDef>& columns) {
   uint64_t bytes = 0, nullable = 0;
-  for (const ColumnDef& column : table.columns) {
+  for (const ColumnDef& column : columns) {
     bytes += ColumnBytes(column.type);
     nullable += column.type.nullable ? 1 : 0;
   }
@@ -118,7 +119,6 @@ void CheckSpatialPart(const DraftKey& key, const ColumnDef& column) {
   if (key.parts.size() > 1) throw MakeError(ErrorCode::kTooManyKeyParts, 1);
   if (column.type.id != TypeId::kGeometry) throw MakeError(ErrorCode::kSpatialMustHaveGeomCol);
   if (column.type.nullable) throw MakeError(ErrorCode::kSpatialCantHaveNull);
-  if (key.parts[0].descending) throw MakeError(ErrorCode::kWrongUsage, "spatial index", "DESC");
 }
 
 }  // namespace
@@ -264,14 +264,7 @@ void TableDraft::CheckAutoIncrement() {
 void TableDraft::AddForeignKeyIndexes() {
   for (const DraftForeignKey& foreign_key : foreign_keys_) {
     for (const std::string& name : foreign_key.columns) {
-      const int ordinal = FindColumn(name);
-      if (ordinal < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
-      const bool sets_null =
-          foreign_key.definition.on_delete == catalog::ReferentialAction::kSetNull ||
-          foreign_key.definition.on_update == catalog::ReferentialAction::kSetNull;
-      if (sets_null && HasForeignKeys() && !table_.columns[ordinal].type.nullable) {
-        throw MakeError(ErrorCode::kFkColumnNotNull, name, foreign_key.definition.name);
-      }
+      if (FindColumn(name) < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
     }
     const bool covered = std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
       return Covers(k, foreign_key.columns);
@@ -322,6 +315,8 @@ void TableDraft::ChooseClusteredIndex() {
     table_.implicit_row_id = keys_.front().index.kind != IndexKind::kPrimary && !usable;
   }
   if (table_.merge.active) table_.implicit_row_id = true;
+  if (!table_.implicit_row_id && !keys_.front().index.visible)
+    throw MakeError(ErrorCode::kIndexWrongPkVisibility);
 }
 
 bool TableDraft::HasPrimaryKey() const {
@@ -344,18 +339,24 @@ void TableDraft::GeneratePrimaryKey() {
   AddColumn(id, 0);
 }
 
+/// A table that is too wide already can still be changed, as long as it does not grow.
+void TableDraft::CheckRowBytes() const {
+  constexpr uint64_t kMaxRowBytes = 65535;
+  if (RowBytes(table_.columns) > std::max(kMaxRowBytes, RowBytes(old_columns_)))
+    throw MakeError(ErrorCode::kTooBigRowsize, kMaxRowBytes);
+}
+
 TableDef TableDraft::Finish() {
-  if (table_.columns.empty()) throw MakeError(ErrorCode::kTableMustHaveAVisibleColumn);
+  const auto is_visible = [](const ColumnDef& c) { return !c.invisible && !c.hidden; };
+  if (std::ranges::none_of(table_.columns, is_visible))
+    throw MakeError(ErrorCode::kTableMustHaveAVisibleColumn);
   FinishRenames();
   DropUnusedHidden();
   CheckGoneColumns();
   partitions_.AddHiddenColumns(&table_);
   ResolveHidden();
   if (table_.columns.size() > kMaxColumns) throw MakeError(ErrorCode::kTooManyFields);
-  // Older tables may be wider.
-  constexpr uint64_t kMaxRowBytes = 65535;
-  if (table_.id == TableId() && RowBytes(table_) > kMaxRowBytes)
-    throw MakeError(ErrorCode::kTooBigRowsize, kMaxRowBytes);
+  CheckRowBytes();
   NameChecks();
   CheckConditions();
   for (DraftKey& key : keys_) CheckKey(key);
@@ -402,6 +403,7 @@ TableDef TableDraft::Finish() {
       foreign_key.columns.push_back(static_cast<uint32_t>(FindColumn(name)));
     table.foreign_keys.push_back(std::move(foreign_key));
   }
+  CheckForeignKeyColumns(table);
   partitions_.Resolve(session_, &table);
   CheckTablespace(session_, table);
   CheckFulltextTable(table);

@@ -1,64 +1,84 @@
 #include <algorithm>
 
 #include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/table_changes.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
 #include "core/txn/transaction.h"
+#include "core/types/collation.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 namespace {
 
+using catalog::ColumnDef;
 using catalog::ForeignKeyDef;
 using catalog::TableDef;
 
-bool Compatible(const types::DataType& child, const types::DataType& parent) {
+/// With foreign_key_checks off, two tables can be converted one after the other.
+enum class Charsets : uint8_t { kEqual, kMayDiffer };
+
+Charsets CharsetsOfKeptKeys(SessionContext& session) {
+  return session.UnsignedVariable("foreign_key_checks") != 0 ? Charsets::kEqual
+                                                             : Charsets::kMayDiffer;
+}
+
+bool Compatible(const types::DataType& child, const types::DataType& parent, Charsets charsets) {
   if (child.IsInteger() || parent.IsInteger())
     return child.id == parent.id && child.is_unsigned == parent.is_unsigned;
-  if (child.collation != nullptr && parent.collation != nullptr)
-    return child.collation == parent.collation;
-  return child.id == parent.id;
+  if (child.collation == nullptr || parent.collation == nullptr) return child.id == parent.id;
+  return child.collation == parent.collation ||
+         (charsets == Charsets::kMayDiffer && !child.collation->IsBinary() &&
+          !parent.collation->IsBinary());
+}
+
+void RequireCompatible(const ForeignKeyDef& key, const ColumnDef& child, const ColumnDef& parent,
+                       Charsets charsets) {
+  if (!Compatible(child.type, parent.type, charsets))
+    throw MakeError(ErrorCode::kFkIncompatibleColumns, child.name, parent.name, key.name);
 }
 
 /// The parent needs an index that begins with exactly these columns. The clustered key's columns
-/// stand behind those of every other index.
-bool HasIndexOver(const TableDef& parent, const std::vector<std::string>& columns) {
-  return std::any_of(
-      parent.indexes.begin(), parent.indexes.end(), [&](const catalog::IndexDef& index) {
-        if (!index.stored()) return false;
-        std::vector<catalog::KeyPart> parts = index.parts;
-        for (const catalog::KeyPart& part : parent.indexes[0].parts) {
-          const bool known = std::any_of(parts.begin(), parts.end(), [&](const auto& other) {
-            return other.column == part.column;
-          });
-          if (!known) parts.push_back(part);
-        }
-        if (parts.size() < columns.size()) return false;
-        for (size_t i = 0; i < columns.size(); ++i) {
-          const catalog::KeyPart& part = parts[i];
-          if (part.prefix_length != 0 || !SameName(parent.columns[part.column].name, columns[i]))
-            return false;
-        }
-        return true;
+/// stand behind those of every other index. Null: it has none.
+const catalog::IndexDef* IndexOver(const TableDef& parent,
+                                   const std::vector<std::string>& columns) {
+  const auto found = std::ranges::find_if(parent.indexes, [&](const catalog::IndexDef& index) {
+    if (!index.stored()) return false;
+    std::vector<catalog::KeyPart> parts = index.parts;
+    for (const catalog::KeyPart& part : parent.indexes[0].parts) {
+      const bool known = std::any_of(parts.begin(), parts.end(), [&](const auto& other) {
+        return other.column == part.column;
       });
+      if (!known) parts.push_back(part);
+    }
+    if (parts.size() < columns.size()) return false;
+    for (size_t i = 0; i < columns.size(); ++i) {
+      const catalog::KeyPart& part = parts[i];
+      if (part.prefix_length != 0 || !SameName(parent.columns[part.column].name, columns[i]))
+        return false;
+    }
+    return true;
+  });
+  return found == parent.indexes.end() ? nullptr : &*found;
 }
 
-void CheckAgainstParent(const TableDef& child, const ForeignKeyDef& key, const TableDef& parent) {
+void CheckAgainstParent(const TableDef& child, const ForeignKeyDef& key, const TableDef& parent,
+                        Charsets charsets) {
+  if (parent.partitioning.active()) throw MakeError(ErrorCode::kForeignKeyOnPartitioned);
   for (size_t i = 0; i < key.columns.size(); ++i) {
     const catalog::ColumnDef* column = parent.FindColumn(key.parent_columns[i]);
     if (column == nullptr) {
       throw MakeError(ErrorCode::kFkNoColumnParent, key.parent_columns[i], key.name,
                       key.parent_table);
     }
-    if (!Compatible(child.columns[key.columns[i]].type, column->type)) {
-      throw MakeError(ErrorCode::kFkIncompatibleColumns, child.columns[key.columns[i]].name,
-                      column->name, key.name);
-    }
+    if (column->generated && !column->generated_stored)
+      throw MakeError(ErrorCode::kFkCannotUseVirtualColumn, key.name, column->name);
+    RequireCompatible(key, child.columns[key.columns[i]], *column, charsets);
   }
-  if (!HasIndexOver(parent, key.parent_columns)) {
+  if (IndexOver(parent, key.parent_columns) == nullptr) {
     throw MakeError(ErrorCode::kFkNoIndexParent, key.name, key.parent_table);
   }
 }
@@ -96,7 +116,9 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
                       const TableDef& new_table) {
   std::vector<const ForeignKeyDef*> added;
   for (const ForeignKeyDef& key : new_table.foreign_keys) {
-    if (old_table == nullptr || !HasKeyCalledAs(*old_table, key)) added.push_back(&key);
+    if (old_table == nullptr || old_table->schema != new_table.schema ||
+        !HasKeyCalledAs(*old_table, key))
+      added.push_back(&key);
   }
   if (added.empty()) return;
   for (const catalog::TablePtr& table :
@@ -110,7 +132,92 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
   }
 }
 
+/// The keys that refer to the table, its own too, each with the table that has it.
+void ForEachReferringKey(SessionContext& session, const TableDef& parent, const auto& visit) {
+  const auto visit_keys = [&](const TableDef& child) {
+    for (const ForeignKeyDef& key : child.foreign_keys) {
+      if (key.parent_schema == parent.schema && key.parent_table == parent.name) visit(child, key);
+    }
+  };
+  visit_keys(parent);
+  for (const auto& [schema, name] : parent.referenced_by) {
+    const catalog::TablePtr child =
+        session.transaction().catalog().FindPermanentTable(schema, name);
+    if (child != nullptr && child->id != parent.id) visit_keys(*child);
+  }
+}
+
+/// Whether rows may come to hold other values in it, which nobody would check against the key.
+bool ChangesValues(const ColumnDef& old, const ColumnDef& column) {
+  return !SameStoredValues(old.type, column.type) || (column.auto_increment && !old.auto_increment);
+}
+
+void RequireKeptForKey(SessionContext& session, const TableDef& old_parent, const TableDef& parent,
+                       const TableDef& child, const ForeignKeyDef& key) {
+  std::vector<std::string> names;
+  for (size_t i = 0; i < key.parent_columns.size(); ++i) {
+    const ColumnDef* old = old_parent.FindColumn(key.parent_columns[i]);
+    if (old == nullptr) return;  // the key was broken before
+    const ColumnDef* column = ColumnWithStorage(parent, old->storage_id);
+    if (column == nullptr)
+      throw MakeError(ErrorCode::kFkColumnCannotDropChild, old->name, key.name, child.name);
+    if (&child != &old_parent)
+      RequireCompatible(key, child.columns[key.columns[i]], *column, CharsetsOfKeptKeys(session));
+    names.push_back(column->name);
+  }
+  const catalog::IndexDef* had = IndexOver(old_parent, key.parent_columns);
+  if (had != nullptr && IndexOver(parent, names) == nullptr)
+    throw MakeError(ErrorCode::kDropIndexFk, had->name);
+}
+
 }  // namespace
+
+void RequireKeptForChildren(SessionContext& session, const TableDef& old_table,
+                            const TableDef& new_table) {
+  const bool has_keys = !new_table.foreign_keys.empty() || !old_table.referenced_by.empty();
+  if (has_keys && old_table.engine == "InnoDB" && new_table.engine != old_table.engine)
+    throw MakeError(ErrorCode::kFkCannotChangeEngine);
+  ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
+    if (&child != &old_table || HasKeyCalledAs(new_table, key))
+      RequireKeptForKey(session, old_table, new_table, child, key);
+  });
+}
+
+void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
+                          const TableDef& new_table) {
+  if (session.UnsignedVariable("foreign_key_checks") == 0) return;
+  const auto changes = [&](const ColumnDef* old) {
+    const ColumnDef* column =
+        old == nullptr ? nullptr : ColumnWithStorage(new_table, old->storage_id);
+    return column != nullptr && ChangesValues(*old, *column);
+  };
+  ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
+    if (&child == &old_table && !HasKeyCalledAs(new_table, key)) return;
+    for (const std::string& name : key.parent_columns) {
+      if (changes(old_table.FindColumn(name)))
+        throw MakeError(ErrorCode::kFkColumnCannotChangeChild, name, key.name,
+                        child.schema + "." + child.name);
+    }
+  });
+  for (const ForeignKeyDef& key : old_table.foreign_keys) {
+    for (const uint32_t c : key.columns) {
+      if (HasKeyCalledAs(new_table, key) && changes(&old_table.columns[c]))
+        throw MakeError(ErrorCode::kFkColumnCannotChange, old_table.columns[c].name, key.name);
+    }
+  }
+}
+
+void RequireFitForNewChildren(SessionContext& session, const TableDef* old_table,
+                              const TableDef& table) {
+  if (table.temporary || table.engine != "InnoDB") return;
+  ForEachReferringKey(session, table, [&](const TableDef& child, const ForeignKeyDef& key) {
+    const bool known =
+        &child == &table ||
+        (old_table != nullptr &&
+         std::ranges::count(old_table->referenced_by, std::pair{child.schema, child.name}) > 0);
+    if (!known) CheckAgainstParent(child, key, table, Charsets::kEqual);
+  });
+}
 
 std::vector<ForeignKeyDef> NewForeignKeys(const TableDef& old_table, const TableDef& new_table) {
   std::vector<ForeignKeyDef> keys = new_table.foreign_keys;
@@ -134,16 +241,18 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
     const catalog::TablePtr found =
         session.transaction().catalog().FindPermanentTable(key.parent_schema, key.parent_table);
     const TableDef* parent = to_itself ? &new_table : found.get();
+    const bool kept = renamed || (old_table != nullptr && HasKeyCalledAs(*old_table, key));
     if (parent == nullptr) {
       // A table whose parent was dropped, while nobody checked, can still be changed.
-      const bool kept = renamed || (old_table != nullptr && HasKeyCalledAs(*old_table, key));
       if (checks && !kept) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
       continue;
     }
     const bool known =
         old_table != nullptr && NamesParent(*old_table, key.parent_schema, key.parent_table);
     if (!known) session.RequirePrivilege("REFERENCES", key.parent_schema, key.parent_table, "");
-    if (checks) CheckAgainstParent(new_table, key, *parent);
+    if (!renamed && (checks || parent->engine == "InnoDB"))
+      CheckAgainstParent(new_table, key, *parent,
+                         kept ? CharsetsOfKeptKeys(session) : Charsets::kEqual);
     const std::pair child{new_table.schema, new_table.name};
     if (known && std::ranges::count(parent->referenced_by, child) > 0) {
       // Nothing of the parent changes: its rows stay open to others.

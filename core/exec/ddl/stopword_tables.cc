@@ -20,13 +20,19 @@ catalog::TablePtr ChosenStopwordTable(SessionContext& session) {
   const auto find = [&session](std::string_view schema, std::string_view table) {
     return session.transaction().catalog().FindPermanentTable(schema, table);
   };
-  for (const char* variable :
-       {"innodb_ft_user_stopword_table", "innodb_ft_server_stopword_table"}) {
+  constexpr std::string_view kOwn = "innodb_ft_user_stopword_table";
+  for (const std::string_view variable :
+       {kOwn, std::string_view("innodb_ft_server_stopword_table")}) {
     Arena arena;
     types::DataType type;
     const types::Value name =
         session.SystemVariable(variable, plan::VariableScope::kDefault, &type, &arena);
-    if (name.is_string()) return FindStopwordTable(name.bytes(), find);
+    if (!name.is_string()) continue;
+    catalog::TablePtr table = FindStopwordTable(name.bytes(), find);
+    // Searches would tell which words it has.
+    if (table != nullptr && variable == kOwn)
+      session.RequirePrivilege("SELECT", table->schema, table->name, "value");
+    return table;
   }
   return nullptr;
 }

@@ -69,7 +69,7 @@ TableDraft::TableDraft(SessionContext& session, std::string_view schema, std::st
 }
 
 TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
-    : session_(session), table_(existing), partitions_(existing) {
+    : session_(session), table_(existing), old_columns_(existing.columns), partitions_(existing) {
   for (const ColumnDef& column : existing.columns) {
     if (!column.hidden) originals_.emplace_back(column.name, column.storage_id);
   }
@@ -262,6 +262,9 @@ void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
     throw MakeError(ErrorCode::kWrongNameForIndex, key.index.name);
   }
   for (const sql::KeyPart& part : syntax.parts) {
+    if (part.order_written && (key.index.is_fulltext() || key.index.is_spatial()))
+      throw MakeError(ErrorCode::kWrongUsage, "spatial/fulltext/hash index",
+                      "explicit index order");
     if (part.expression == nullptr) {
       key.parts.push_back({std::string(part.column), part.prefix_length, part.descending});
       continue;

@@ -109,6 +109,7 @@ class TableDraft {
   void CheckArrayPart(const DraftKey& key, size_t ordinal) const;
   bool HasPrimaryKey() const;
   void CheckAutoIncrement();
+  void CheckRowBytes() const;
   void AddForeignKeyIndexes();
   void OrderKeys();
   void ChooseClusteredIndex();
@@ -116,7 +117,8 @@ class TableDraft {
   bool Covers(const DraftKey& key, const std::vector<std::string>& columns) const;
 
   SessionContext& session_;
-  catalog::TableDef table_;  // indexes and foreign_keys filled by Finish()
+  catalog::TableDef table_;                      // indexes and foreign_keys filled by Finish()
+  std::vector<catalog::ColumnDef> old_columns_;  // none for a new table
   std::vector<DraftKey> keys_;
   std::vector<DraftForeignKey> foreign_keys_;
   PartitionDraft partitions_;

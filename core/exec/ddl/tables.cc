@@ -3,6 +3,7 @@
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/plan/session_context.h"
+#include "core/plan/virtual_table.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
 #include "core/txn/transaction.h"
@@ -72,10 +73,8 @@ void RenameOneTable(SessionContext& session, const DdlName& from, const DdlName&
   CheckTableName(to.table);
   RequireSchema(session, to.schema);
   txn::CatalogView& catalog = transaction.catalog();
-  if (catalog.FindPermanentTable(to.schema, to.table) != nullptr ||
-      catalog.FindView(to.schema, to.table) != nullptr) {
+  if (IsNameTaken(session, to, /*temporary=*/false))
     throw MakeError(ErrorCode::kTableExistsError, to.table);
-  }
   if (const catalog::ViewPtr view = catalog.FindView(from.schema, from.table); view != nullptr) {
     if (to.schema != from.schema)
       throw MakeError(ErrorCode::kForbidSchemaChange, from.schema, to.schema);
@@ -85,7 +84,10 @@ void RenameOneTable(SessionContext& session, const DdlName& from, const DdlName&
     transaction.catalog_writer().PutView(std::move(renamed));
     return;
   }
-  RenameDefinition(session, RequireTable(session, from), to);
+  const TablePtr table = RequireTable(session, from);
+  if (IsNameTaken(session, to, table->temporary))
+    throw MakeError(ErrorCode::kTableExistsError, to.table);
+  RenameDefinition(session, table, to);
 }
 
 }  // namespace
@@ -123,7 +125,21 @@ void RenameDefinition(SessionContext& session, const TablePtr& table, const DdlN
   }
   RequireFreeCheckNames(session, table.get(), renamed);
   LinkForeignKeys(session, table.get(), renamed);
-  transaction.catalog_writer().ReplaceTable(*table, std::move(renamed));
+  RequireFitForNewChildren(session, table.get(),
+                           *transaction.catalog_writer().ReplaceTable(*table, std::move(renamed)));
+}
+
+bool IsNameTaken(SessionContext& session, const DdlName& name, bool temporary) {
+  txn::CatalogView& catalog = session.transaction().catalog();
+  if (temporary) {
+    const TablePtr existing = catalog.FindTable(name.schema, name.table);
+    return existing != nullptr && existing->temporary;
+  }
+  const plan::VirtualTables& own = session.virtual_tables();
+  return catalog.FindPermanentTable(name.schema, name.table) != nullptr ||
+         catalog.FindView(name.schema, name.table) != nullptr ||
+         own.Find(name.schema, name.table) != nullptr ||
+         own.FindView(name.schema, name.table) != nullptr;
 }
 
 void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
@@ -131,6 +147,13 @@ void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
   const TablePtr table = session.transaction().catalog().FindTable(name.schema, name.table);
   if (table != nullptr && table->temporary) return;
   session.RequirePrivilege(privilege, name.schema, name.table, "");
+}
+
+void RequireToMerge(SessionContext& session, const TableDef& table) {
+  for (const auto& [schema, member] : table.merge.tables) {
+    for (const std::string_view privilege : {"SELECT", "UPDATE", "DELETE"})
+      session.RequirePrivilege(privilege, schema, member, "");
+  }
 }
 
 void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to) {

@@ -90,7 +90,7 @@ StatementResult CreateView(SessionContext& session, const sql::CreateViewStateme
   transaction.catalog_writer().LockTable(name.schema, name.table);
   RequireSchema(session, name.schema);
   const catalog::ViewPtr existing = transaction.catalog().FindView(name.schema, name.table);
-  if (transaction.catalog().FindPermanentTable(name.schema, name.table) != nullptr) {
+  if (existing == nullptr && IsNameTaken(session, name, /*temporary=*/false)) {
     if (tree.alter || tree.or_replace)
       throw MakeError(ErrorCode::kWrongObject, name.schema, name.table, "VIEW");
     throw MakeError(ErrorCode::kTableExistsError, name.table);
