@@ -9,8 +9,8 @@
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 #include "core/types/error_codes.h"
-#include "core/types/result_type.h"
 #include "core/types/sql_error.h"
+#include "core/types/store.h"
 
 namespace sixfold::exec {
 
@@ -86,14 +86,21 @@ class RecursiveUnionCursor final : public Cursor {
     next_part_++;
   }
 
+  /// Later rows are stored in the columns that the first ones have made: 1406 and its like.
+  Value Fitted(const Value& value, uint32_t column) {
+    const types::DataType &from = (*source_types_)[column], &to = op_.types[column];
+    if (value.is_null() || source_ == seed_.get() || to.id == types::TypeId::kNull) return value;
+    return StoreValue(value, from, to, op_.names[column],
+                      {.conversion = execution_.Conversion(batch_.arena())});
+  }
+
   void TakeNew(const RowBatch& from) {
     batch_.Reset();
     if (batch_.capacity() < from.rows()) batch_.Reserve(from.rows());
     uint32_t rows = 0;
     for (uint32_t r = 0; r < from.rows(); r++) {
       for (uint32_t c = 0; c < Width(); c++) {
-        row_[c] = ConvertToType(from.at(c, r), (*source_types_)[c], op_.types[c],
-                                execution_.Conversion(batch_.arena()));
+        row_[c] = Fitted(from.at(c, r), c);
         batch_.at(c, rows) = row_[c];
       }
       if (!op_.distinct || IsNew()) rows++;

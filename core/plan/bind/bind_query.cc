@@ -425,9 +425,11 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
   entry->working = nullptr;
   std::vector<types::DataType> types;
   for (const OutputColumn& column : bound->columns) types.push_back(column.type);
-  bound->root =
+  auto* root =
       arena()->New<RecursiveUnion>(seed.root, std::move(recursive_roots), std::move(part_types),
                                    types, distinct, working->state_id);
+  for (const OutputColumn& column : bound->columns) root->names.push_back(column.info.name);
+  bound->root = root;
   open_queries_.pop_back();
   if (!entry->cte->query->order_by.empty() || entry->cte->query->has_limit) {
     auto wrapped = std::make_shared<BoundQuery>();

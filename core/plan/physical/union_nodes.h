@@ -58,7 +58,8 @@ struct RecursiveUnion final : PlanNode {
   const PlanNode* seed;
   std::vector<const PlanNode*> parts;
   std::vector<std::vector<types::DataType>> part_types;
-  std::vector<types::DataType> types;
+  std::vector<types::DataType> types;  // the seed's
+  std::vector<std::string> names;      // of the columns, for errors
   bool distinct;
   uint32_t state_id;
 };
