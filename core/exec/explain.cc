@@ -233,6 +233,7 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
   auto plan = std::make_unique<ExplainPlan>();
   plan->inner_ = MakePlan(session, *explain.statement, text, types);
   plan->memory.privileges = plan->inner_->memory.privileges;
+  plan->memory.shown = true;
   plan->memory.used_tables = plan->inner_->memory.used_tables;
   plan->memory.blocks = plan->inner_->memory.blocks;
   plan->memory.unresolved_hints = plan->inner_->memory.unresolved_hints;

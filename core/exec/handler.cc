@@ -291,6 +291,7 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
   handler.hold = session.transaction().HoldTable(schema, tree.table.table);
   const catalog::TablePtr table = catalog.FindTable(schema, tree.table.table);
   if (table == nullptr) {
+    session.RequireSight("SELECT", schema, tree.table.table);
     if (catalog.FindView(schema, tree.table.table) != nullptr) {
       Raise(1347, schema, std::string(tree.table.table), "BASE TABLE");
     }

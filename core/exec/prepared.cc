@@ -58,7 +58,7 @@ class PreparedPlan final : public PreparedStatement {
       if (outdated) ++outdated_plans_;
       AskForDefinitions(session);
     }
-    plan_->memory.RequirePrivileges(session);
+    RequirePrivileges(session);
     RequireFitting(parameters);
     for (const std::string& text : plan_->memory.unresolved_hints)
       session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
@@ -68,6 +68,10 @@ class PreparedPlan final : public PreparedStatement {
     const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
     const types::StrictScope scope(&session.diagnostics(), strict);
     return plan_->Run(execution, sink);
+  }
+
+  void RequirePrivileges(SessionContext& session) const override {
+    plan_->memory.RequirePrivileges(session);
   }
 
   uint32_t plans_made() const override { return plans_made_; }

@@ -38,6 +38,8 @@ class PreparedStatement {
   virtual std::span<const ResultColumn> columns() const = 0;
   virtual StatementResult Execute(SessionContext& session, std::span<const Parameter> parameters,
                                   ResultSink& sink) = 0;
+  /// Throws what Execute() would for a privilege that the session lacks.
+  virtual void RequirePrivileges(SessionContext& session) const = 0;
   /// True while every table it uses still has the version it was planned for.
   virtual bool IsCurrent(SessionContext& session) const = 0;
   /// The temporary table was made after the plan: where the statement means a permanent one of the

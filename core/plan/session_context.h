@@ -107,6 +107,11 @@ class SessionContext {
                               bool /*wildcard*/) {
     RequirePrivilege(privilege, schema, table, "");
   }
+  /// The same for any privilege on the table or a column of it; `command` is what is denied.
+  virtual void RequireSight(std::string_view /*command*/, std::string_view /*schema*/,
+                            std::string_view /*table*/) {}
+  /// The same for UPDATE, DELETE or LOCK TABLES.
+  virtual void RequireToLockRows(std::string_view /*schema*/, std::string_view /*table*/) {}
   /// The same (1044) for every schema that a pattern of GRANT stands for.
   virtual void RequireOnSchemas(std::string_view privilege, std::string_view pattern) {
     RequirePrivilege(privilege, pattern, "", "");

@@ -34,6 +34,15 @@ catalog::RoutineName GrantedNameOf(const catalog::RoutineDef& routine) {
 
 std::string PlainName(const Account& account) { return account.user + "@" + account.host; }
 
+bool HasOnSomeColumn(const BoundAccount& bound, Privilege privilege, std::string_view schema,
+                     std::string_view table) {
+  const Account all = bound.set->WithRoles(bound.account, bound.active_roles);
+  const auto grant = all.tables.find({std::string(schema), std::string(table)});
+  return grant != all.tables.end() &&
+         std::ranges::any_of(grant->second.columns,
+                             [&](const auto& column) { return column.second.Has(privilege); });
+}
+
 }  // namespace
 
 Account Accounts::Master() {
@@ -105,6 +114,14 @@ void Accounts::RequireTransport(Session& session, const Account& account) const 
   }
 }
 
+std::vector<AccountName> Accounts::RolesAtLogin(const Account& account) const {
+  if (!account.all_roles_default && !server_.globals_flag("activate_all_roles_on_login"))
+    return account.default_roles;
+  std::vector<AccountName> roles;
+  for (const auto& [role, admin] : GrantedRoles(account)) roles.push_back(role);
+  return roles;
+}
+
 void Accounts::Admit(Session& session) {
   BoundAccount& bound = *session.bound_account;
   CHECK(bound.exists);
@@ -121,12 +138,7 @@ void Accounts::Admit(Session& session) {
   }
   const auto most = server_.globals().Get(FindVariable("max_user_connections")).integer;
   bound.seat = usage_.Connect(bound.account, static_cast<uint64_t>(most), NowSeconds());
-  if (bound.account.all_roles_default || server_.globals_flag("activate_all_roles_on_login")) {
-    for (const auto& [role, admin] : GrantedRoles(bound.account))
-      bound.active_roles.push_back(role);
-  } else {
-    bound.active_roles = bound.account.default_roles;
-  }
+  bound.active_roles = RolesAtLogin(bound.account);
   session.set_account(PlainName(bound.account));
 }
 
@@ -221,7 +233,7 @@ std::unique_ptr<BoundAccount> Accounts::Definer(std::string_view user_at_host) {
   const Account* account = bound->set->Find(user, host);
   if (account == nullptr) throw MakeError(ErrorCode::kNoSuchUser, user, host);
   bound->account = *account;
-  bound->active_roles = account->default_roles;
+  bound->active_roles = RolesAtLogin(*account);
   bound->exists = true;
   return bound;
 }
@@ -271,6 +283,24 @@ bool Accounts::SeesTable(Session& session, std::string_view schema, std::string_
   return bound.set->SeesTable(bound.account, bound.active_roles, schema, table);
 }
 
+void Accounts::DenyOnTable(Session& session, std::string_view command, std::string_view table) {
+  throw MakeError(ErrorCode::kTableaccessDeniedError, command, Refreshed(session).account.user,
+                  session.host(), table);
+}
+
+void Accounts::RequireSight(Session& session, std::string_view command, std::string_view schema,
+                            std::string_view table) {
+  if (!SeesTable(session, schema, table)) DenyOnTable(session, command, table);
+}
+
+void Accounts::RequireToLockRows(Session& session, std::string_view schema,
+                                 std::string_view table) {
+  using enum Privilege;
+  if (!HasAny(session, {kUpdate, kDelete, kLockTables}, schema, table, "") &&
+      !HasOnSomeColumn(Refreshed(session), kUpdate, schema, table))
+    DenyOnTable(session, "SELECT with locking clause", table);
+}
+
 bool Accounts::HasAny(Session& session, std::initializer_list<Privilege> privileges,
                       std::string_view schema, std::string_view table, std::string_view column) {
   const BoundAccount& bound = Refreshed(session);
@@ -288,8 +318,7 @@ void Accounts::RequireOnTable(Session& session, std::string_view command, std::s
               kCreateView, kShowView, kTrigger},
              schema, table, ""))
     return;
-  throw MakeError(ErrorCode::kTableaccessDeniedError, command, Refreshed(session).account.user,
-                  session.host(), table);
+  DenyOnTable(session, command, table);
 }
 
 bool Accounts::SeesColumn(Session& session, std::string_view schema, std::string_view table,
@@ -335,8 +364,7 @@ void Accounts::RequireToRead(Session& session, std::string_view schema, std::str
   if (std::ranges::count(kForAll, table) > 0 ||
       HasAny(session, {Privilege::kSelect}, schema, table, ""))
     return;
-  throw MakeError(ErrorCode::kTableaccessDeniedError, "SELECT", Refreshed(session).account.user,
-                  session.host(), table);
+  DenyOnTable(session, "SELECT", table);
 }
 
 void Accounts::RequireGlobal(Session& session, Privilege privilege) {
@@ -364,8 +392,7 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
     if (*privilege == Privilege::kSelect) return RequireToRead(session, schema, table);
     if (table.empty() || types::EqualsIgnoreAsciiCase(schema, "information_schema"))
       throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
-    throw MakeError(ErrorCode::kTableaccessDeniedError, catalog::PrivilegeName(*privilege),
-                    account.user, session.host(), table);
+    DenyOnTable(session, catalog::PrivilegeName(*privilege), table);
   }
   if (account.global.Has(*privilege) && account.restrictions.empty()) return;
   if (schema.empty()) {
@@ -380,8 +407,7 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
     throw MakeError(ErrorCode::kColumnaccessDeniedError, catalog::PrivilegeName(*privilege),
                     account.user, session.host(), column, table);
   }
-  throw MakeError(ErrorCode::kTableaccessDeniedError, catalog::PrivilegeName(*privilege),
-                  account.user, session.host(), table);
+  DenyOnTable(session, catalog::PrivilegeName(*privilege), table);
 }
 
 void Accounts::RequireColumns(Session& session, std::string_view name, std::string_view schema,
@@ -395,12 +421,8 @@ void Accounts::RequireColumns(Session& session, std::string_view name, std::stri
     return bound.set->Has(bound.account, bound.active_roles, *privilege, schema, table, column);
   };
   if (IsVirtualSchema(schema) || has("")) return Require(session, name, schema, table, "");
-  const Account all = bound.set->WithRoles(bound.account, bound.active_roles);
-  const auto grant = all.tables.find({std::string(schema), std::string(table)});
-  const bool any = grant != all.tables.end() &&
-                   std::any_of(grant->second.columns.begin(), grant->second.columns.end(),
-                               [&](const auto& column) { return column.second.Has(*privilege); });
-  if (!any) return Require(session, name, schema, table, "");
+  if (!HasOnSomeColumn(bound, *privilege, schema, table))
+    return Require(session, name, schema, table, "");
   for (const std::string& column : columns) {
     if (!has(column)) Require(session, name, schema, table, wildcard ? std::string_view() : column);
   }

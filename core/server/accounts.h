@@ -74,6 +74,11 @@ class Accounts {
   /// 1044 unless the session sees the schema.
   void RequireVisible(Session& session, std::string_view schema);
   bool SeesTable(Session& session, std::string_view schema, std::string_view table);
+  /// 1142, of `command`, unless the session sees the table.
+  void RequireSight(Session& session, std::string_view command, std::string_view schema,
+                    std::string_view table);
+  /// What SELECT … FOR UPDATE takes beside SELECT. Throws 1142.
+  void RequireToLockRows(Session& session, std::string_view schema, std::string_view table);
   /// Some privilege on the table as a whole, not on columns alone. Throws 1142, of `command`.
   void RequireOnTable(Session& session, std::string_view command, std::string_view schema,
                       std::string_view table);
@@ -104,6 +109,8 @@ class Accounts {
 
  private:
   BoundAccount& Refreshed(Session& session);
+  std::vector<catalog::AccountName> RolesAtLogin(const catalog::Account& account) const;
+  [[noreturn]] void DenyOnTable(Session& session, std::string_view command, std::string_view table);
   bool HasAny(Session& session, std::initializer_list<catalog::Privilege> privileges,
               std::string_view schema, std::string_view table, std::string_view column);
   /// Of information_schema or performance_schema.

@@ -7,6 +7,7 @@
 #include "core/server/accounts.h"
 #include "core/server/connection.h"
 #include "core/server/constant_expression.h"
+#include "core/server/information/visible_tables.h"
 #include "core/server/instance.h"
 #include "core/server/persisted_variables.h"
 #include "core/server/result_rows.h"
@@ -51,10 +52,8 @@ std::string_view MaintenanceName(sql::MaintainKind kind) {
 }
 
 bool IsBroken(Session& session, const catalog::ViewDef& view) {
-  Arena arena;
   try {
-    const sql::ParseResult parsed = sql::Parse(view.select_text, {}, &arena);
-    exec::Prepare(session, *parsed.statement, view.select_text);
+    WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
   } catch (const SqlError&) {
     return true;
   }

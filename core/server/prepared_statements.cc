@@ -237,6 +237,7 @@ std::unique_ptr<Prepared> PrepareText(Session& session, std::string_view text) {
   prepared->schema = session.current_schema();
   prepared->sql_mode = session.sql_mode();
   ParseAndPlan(session, prepared.get());
+  if (prepared->plan != nullptr) prepared->plan->RequirePrivileges(session);
   WarnOfSyntax(session, *prepared->tree);
   prepared->ForgetLongData();
   return prepared;
@@ -300,7 +301,10 @@ void PreparedStatements::RequireRoom(uint64_t most) const {
 void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
   open_.fetch_add(1);
   prepared->instance = ++last_instance_;
-  const std::string text = LoggedText(prepared->text, {}, prepared->sql_mode);
+  std::string without_passwords;
+  std::string_view text = prepared->text;
+  if (prepared->plan == nullptr)  // what has a plan has none
+    text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
   PreparedFigures figures{prepared->id, std::string(name),
                           std::string(BeginningOf(text, StatementHistory::kMostTextBytes))};
   session_.WithHistory([&](StatementHistory& history) {

@@ -141,6 +141,15 @@ void Session::RunAs(std::string_view account, const std::function<void()>& work)
   work();
 }
 
+void Session::RequireSight(std::string_view command, std::string_view schema,
+                           std::string_view table) {
+  server_.accounts().RequireSight(*this, command, schema, table);
+}
+
+void Session::RequireToLockRows(std::string_view schema, std::string_view table) {
+  server_.accounts().RequireToLockRows(*this, schema, table);
+}
+
 void Session::RequireOnSchemas(std::string_view privilege, std::string_view pattern) {
   server_.accounts().RequireOnSchemas(*this, catalog::FindPrivilege(privilege).value(), pattern);
 }

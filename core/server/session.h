@@ -126,6 +126,9 @@ class Session final : public plan::SessionContext {
                         std::string_view column) override;
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table,
                       const std::set<std::string, std::less<>>& columns, bool wildcard) override;
+  void RequireSight(std::string_view command, std::string_view schema,
+                    std::string_view table) override;
+  void RequireToLockRows(std::string_view schema, std::string_view table) override;
   void RequireOnSchemas(std::string_view privilege, std::string_view pattern) override;
   plan::VirtualTables& virtual_tables() override;
   std::string ReadLocalInfile(std::string_view name, bool first) override;

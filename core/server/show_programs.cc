@@ -36,7 +36,10 @@ exec::StatementResult ShowCreateTrigger(StatementContext& context, std::string_v
     for (const catalog::TablePtr& table : catalog.ListTables(schema)) {
       for (const catalog::TriggerDef& trigger : table->triggers) {
         if (trigger.name != name) continue;
-        context.session.RequirePrivilege("TRIGGER", schema, table->name, "");
+        // Another error would name its table.
+        if (!context.server.accounts().WasGranted(context.session, catalog::Privilege::kTrigger,
+                                                  schema, table->name))
+          throw MakeError(ErrorCode::kSpecificAccessDeniedError, "TRIGGER");
         const std::string text = exec::ShowCreateTrigger(*table, trigger);
         const std::string modes = types::PrintSqlMode(trigger.sql_mode);
         ResultRows rows(context.sink,

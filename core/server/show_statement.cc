@@ -98,15 +98,6 @@ void RequireVisibleSchema(StatementContext& context, std::string_view schema) {
   context.server.accounts().RequireVisible(session, schema);
 }
 
-/// Some privilege on the table; `command` is what the error says is denied.
-void RequireSight(StatementContext& context, std::string_view schema, std::string_view table,
-                  std::string_view command) {
-  Session& session = context.session;
-  if (context.server.accounts().SeesTable(session, schema, table)) return;
-  throw MakeError(ErrorCode::kTableaccessDeniedError, command, session.bound_account->account.user,
-                  session.host(), table);
-}
-
 /// The name a table has: those of information_schema can be written in any case.
 std::string ExistingTable(StatementContext& context, std::string_view schema,
                           std::string_view table) {
@@ -116,7 +107,7 @@ std::string ExistingTable(StatementContext& context, std::string_view schema,
                catalog.FindView(schema, table) != nullptr;
       });
   if (exists) {
-    RequireSight(context, schema, table, "SELECT");
+    context.session.RequireSight("SELECT", schema, table);
     return std::string(table);
   }
   const plan::VirtualTables& made_up = context.server.virtual_tables();
@@ -315,6 +306,8 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context, const Sho
   const std::string table(show.name.table);
   catalog::TablePtr definition;
   catalog::ViewPtr view;
+  if (show.show == ShowKind::kCreateTable && !session.HasTemporaryTable(schema, table))
+    session.RequireSight("SHOW", schema, table);
   if (IsVirtualSchema(schema)) {
     const plan::VirtualTable* found = context.server.virtual_tables().Find(schema, table);
     if (found != nullptr) definition = found->definition();
@@ -588,6 +581,8 @@ exec::StatementResult Show(StatementContext& context, const ShowStatement& show)
                       QuotedText(SchemaOf(context, show.schema))),
           "Table");
     case ShowKind::kEvents:
+      if (const std::string schema = SchemaOf(context, show.schema); !IsVirtualSchema(schema))
+        context.session.RequirePrivilege("EVENT", schema, "", "");
       RequireVisibleSchema(context, SchemaOf(context, show.schema));
       return query.Run(
           fmt::format("SELECT EVENT_SCHEMA AS `Db`, EVENT_NAME AS `Name`, DEFINER AS `Definer`, "

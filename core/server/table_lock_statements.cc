@@ -10,6 +10,7 @@
 #include "core/exec/handler.h"
 #include "core/exec/statement.h"
 #include "core/server/accounts.h"
+#include "core/server/information/visible_tables.h"
 #include "core/server/instance.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
@@ -41,30 +42,18 @@ FullName Resolved(Session& session, const sql::TableName& name) {
   return {std::string(schema), std::string(name.table)};
 }
 
-std::string Backquoted(std::string_view name) {
-  std::string quoted = "`";
-  for (char c : name) {
-    if (c == '`') quoted += c;
-    quoted += c;
-  }
-  return quoted += '`';
-}
-
 /// The view and what is behind it, which has no name of its own; the privileges on the view are
 /// checked.
 void AddView(Session& session, const FullName& view, std::string_view alias, bool write,
              std::vector<TableLocks::Wanted>* wanted) {
-  const std::string text =
-      fmt::format("SELECT * FROM {}.{}", Backquoted(view.first), Backquoted(view.second));
-  Arena arena;
-  const sql::ParseResult parsed = sql::Parse(text, {}, &arena);
-  const auto prepared = exec::Prepare(session, *parsed.statement, text);
-  for (const auto& used : prepared->tables()) {
-    const bool itself = !used.alias.empty();
-    wanted->push_back({std::string(used.schema), std::string(used.table),
-                       std::string(itself && !alias.empty() ? alias : used.alias),
-                       write && !used.is_view, used.is_view});
-  }
+  WithPlan(session, QueryOver(view.first, view.second), [&](const exec::PreparedStatement& plan) {
+    for (const auto& used : plan.tables()) {
+      const bool itself = !used.alias.empty();
+      wanted->push_back({std::string(used.schema), std::string(used.table),
+                         std::string(itself && !alias.empty() ? alias : used.alias),
+                         write && !used.is_view, used.is_view});
+    }
+  });
 }
 
 /// Adds what one item names; a temporary table is the session's own and needs no lock.

@@ -40,6 +40,12 @@ LockMode VolumeTableReader::EffectiveLock(LockMode asked) const {
   return asked;
 }
 
+/// Who locks rows for a change must be allowed to make one.
+void VolumeTableReader::RequireMayLock() const {
+  if (lock_ == LockMode::kExclusive) return transaction_.RequireWritable();
+  transaction_.RequireWriter();
+}
+
 ViewSlot& VolumeTableReader::Slot() {
   return lock_ != LockMode::kNone || latest_ ? store_.Latest() : store_.Snapshot();
 }
@@ -113,7 +119,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   locked_clustered_.clear();
   statement_limit_ = StatementLimit();
   if (lock_ != LockMode::kNone) {
-    transaction_.RequireWriter();
+    RequireMayLock();
     transaction_.UseTable(table_, IntentionOf(lock_));
     transaction_.FreshenForScan();
   }
@@ -562,7 +568,7 @@ bool VolumeTableReader::Get(uint32_t index, std::span<const types::Value> key,
   if (lock_ == LockMode::kNone) {
     found = GetConsistent(begin_, index == 0, columns, row, arena);
   } else {
-    transaction_.RequireWriter();
+    RequireMayLock();
     transaction_.UseTable(table_, IntentionOf(lock_));
     found = GetLocking(begin_, index == 0, columns, row, arena);
   }
@@ -611,6 +617,7 @@ void VolumeTableReader::LockMissingGap(std::string_view key) {
 bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
                                    std::span<const uint32_t> columns, types::Value* row,
                                    Arena* arena) {
+  locked_clustered_.clear();
   LockTable& locks = transaction_.manager().locks();
   LockOwner& owner = transaction_.lock_owner();
   owner.set_weight(transaction_.changes().changes());

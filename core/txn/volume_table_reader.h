@@ -82,14 +82,15 @@ class VolumeTableReader final : public TableReader {
   /// The stored clustered row an entry of the secondary index leads to; false: gone.
   bool FollowSecondary(storage::ReadView& view, std::string_view key, std::string_view entry,
                        std::string_view* stored);
+  void RequireMayLock() const;
   /// The row at hand was not given before.
   bool IsNew() { return given_ == nullptr || given_->insert(clustered_key_).second; }
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
-  /// Columns of a stored row into row[i], strings into the arena.
   types::Value DecodeExternal(std::string_view cell, const types::DataType& type,
                               std::string_view clustered_key, Arena* arena,
                               storage::ReadView& view);
+  /// Columns of a stored row into row[i], strings into the arena.
   void Decode(std::string_view stored, std::string_view clustered_key,
               std::span<const uint32_t> columns, types::Value* row, Arena* arena,
               storage::ReadView& view);

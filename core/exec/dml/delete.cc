@@ -149,7 +149,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   binder.set_scope(scope);
   if (!statement.with.empty())
     scope->ctes = binder.AddCtes(statement.with, statement.recursive, nullptr, nullptr);
-  binder.BindChangedTables(*statement.tables, statement.hints, scope, &block->joins);
+  binder.BindChangedTables(*statement.tables, statement.hints, "DELETE", scope, &block->joins);
   plan->single_ = statement.targets.empty();
   plan->ignore_ = statement.ignore;
   plan->strict = !statement.ignore;

@@ -164,6 +164,8 @@ class InsertBinder {
                                  ? std::string_view(session_.current_schema())
                                  : insert_.table.schema);
     if (schema.empty()) Raise(kErNoDatabase);
+    binder_.RequireSight(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
+                         insert_.table.table);
     catalog::TablePtr table =
         binder_.FindTable(schema, insert_.table.table, insert_.table.table, /*writes=*/true);
     if (table == nullptr) {

@@ -202,6 +202,7 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
                                                : name.schema);
   if (schema.empty()) Raise(kErNoDatabase);
   ViewTarget target;
+  binder.RequireSight("INSERT", schema, name.table);
   target.table = binder.FindTable(schema, name.table, name.table, /*writes=*/true);
   if (target.table != nullptr) {
     binder.memory().UseTable(schema, name.table, *target.table, name.table, /*writes=*/true);

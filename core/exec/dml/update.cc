@@ -325,7 +325,7 @@ class UpdateBinder {
     binder_.set_scope(scope);
     if (!update_.with.empty())
       scope->ctes = binder_.AddCtes(update_.with, update_.recursive, nullptr, nullptr);
-    binder_.BindChangedTables(*update_.tables, update_.hints, scope, &block->joins);
+    binder_.BindChangedTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
     plan_->single_ = update_.tables->kind == sql::TableReference::Kind::kBase &&
                      scope->tables.size() == 1 && scope->tables[0].merged == nullptr &&
                      block->tables.size() == 1;

@@ -111,7 +111,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   if (programs == nullptr) return nullptr;
   // A view means the functions of its own database, whichever is its reader's.
   const std::string_view schema =
-      call.schema.empty() && InView() ? std::string_view(open_views_.back().first) : call.schema;
+      call.schema.empty() && InView() ? std::string_view(inner_view_->schema) : call.schema;
   std::shared_ptr<StoredFunction> function;
   const bool has_definer = definer_view_ != nullptr && definer_view_->version != 0;
   RunAsDefinerOf(has_definer ? definer_view_.get() : nullptr, session_,

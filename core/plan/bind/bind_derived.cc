@@ -105,7 +105,9 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
 }
 
 void Binder::BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
-                               Scope* scope, JoinNest* nest) {
+                               std::string_view command, Scope* scope, JoinNest* nest) {
+  // Of several tables it is not known yet which are only read.
+  changing_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
   const Deeper within(&changed_depth_);
   BindTables(from, hints, scope, nest);
 }
@@ -126,6 +128,8 @@ bool Binder::MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpr
   PlanMemory memory;
   Binder trial(session_, functions_, memory, {}, view.select_text);
   trial.open_views_ = open_views_;
+  trial.inner_view_ = inner_view_;
+  trial.definer_view_ = definer_view_;
   trial.BindTopQuery(query);
   return !trial.has_dependent_item_;
 }
@@ -136,7 +140,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   UseView(*view, InView() ? "" : alias);
   const std::string_view text = arena()->Copy(view->select_text);
   sql::QueryExpression* query = sql::ParseQuery(text, {}, arena());
-  if (!InView()) {
+  if (open_views_.empty()) {
     named_view_ = view.get();
     named_view_alias_ = arena()->Copy(alias);
   }
@@ -176,7 +180,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     throw;
   }
   open_views_.pop_back();
-  if (!InView()) named_view_ = nullptr;
+  if (open_views_.empty()) named_view_ = nullptr;
 }
 
 bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,

@@ -171,6 +171,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   const std::string schema(base.name.schema.empty() ? std::string_view(session_.current_schema())
                                                     : base.name.schema);
   if (schema.empty()) Raise(kErNoDatabase);
+  RequireSight(changed_depth_ > 0 ? changing_command_ : "SELECT", schema, base.name.table);
   if (resolved != nullptr && !InView()) resolved->AddTable(base, arena()->Copy(schema));
   txn::CatalogView& catalog = session_.transaction().catalog();
   const catalog::TablePtr known = InView() ? catalog.FindPermanentTable(schema, base.name.table)

@@ -7,10 +7,12 @@
 
 namespace sixfold::plan {
 
-std::vector<FromColumn> Binder::ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope) {
+std::vector<FromColumn> Binder::ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope,
+                                               bool read) {
   std::vector<FromColumn> columns =
       wildcard.table.empty() ? scope.columns : ColumnsOfTable(wildcard, scope);
   if (resolved != nullptr && !InView()) resolved->AddWildcard(wildcard, columns);
+  if (!read) return columns;
   for (const FromColumn& column : columns) ReadColumn(column, true);
   return columns;
 }

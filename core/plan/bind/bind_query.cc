@@ -110,6 +110,7 @@ std::shared_ptr<BoundQuery> Binder::BindQuery(const sql::QueryExpression& query,
   bound->select_number = select_count_ + 1;
   open_queries_.push_back({level, bound.get()});
   if (!query.with.empty()) ctes = AddCtes(query.with, query.recursive, ctes, parent);
+  NoteLocksOfLast(query);
   if (query.body->kind == sql::QueryBody::Kind::kSpecification ||
       query.body->kind == sql::QueryBody::Kind::kTable) {
     BindBody(*query.body, &query, parent, level, ctes, bound.get());

@@ -16,23 +16,6 @@ namespace sixfold::plan {
 
 namespace {
 
-txn::LockMode LockOf(sql::LockStrength strength) {
-  return strength == sql::LockStrength::kUpdate ? txn::LockMode::kExclusive
-                                                : txn::LockMode::kShared;
-}
-
-txn::LockWait WaitOf(sql::LockWait wait) {
-  switch (wait) {
-    case sql::LockWait::kNoWait:
-      return txn::LockWait::kNoWait;
-    case sql::LockWait::kSkipLocked:
-      return txn::LockWait::kSkipLocked;
-    case sql::LockWait::kWait:
-      break;
-  }
-  return txn::LockWait::kWait;
-}
-
 const sql::Literal* IntegerLiteral(const sql::Expression& expression) {
   const auto* literal = sql::TryAs<sql::Literal>(&expression);
   return literal != nullptr && literal->type == sql::LiteralType::kInteger ? literal : nullptr;
@@ -85,7 +68,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   if (!select.windows.empty()) CheckNamedWindows(select);
   block->joins.straight = select.straight_join;
   if (select.from != nullptr) BindTables(*select.from, select.hints, scope, &block->joins);
-  if (owner != nullptr) ApplyLocks(owner->locking, *scope);
+  ApplyLocks(owner, *scope);
   BindOutput(select, owner, scope, query);
   if (select.where != nullptr) {
     block->aggregates_allowed = false;
@@ -139,6 +122,12 @@ const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const Select
   return name == nullptr ? nullptr : binder.FindColumn(scope, *name, storage);
 }
 
+/// Whether the select list may count for more than the values that are sent.
+bool NamesItsOutput(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
+  return !select.group_by.empty() || select.having != nullptr || !owner.order_by.empty() ||
+         (select.distinct && owner.has_limit);
+}
+
 bool IsAnyValue(const sql::Expression* written) {
   const auto* call = written == nullptr ? nullptr : sql::TryAs<sql::AggregateCall>(written);
   return call != nullptr && call->function == sql::AggregateFunction::kAnyValue;
@@ -153,16 +142,19 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   auto* aliases = arena()->New<std::vector<SelectAlias>>();
   for (const sql::SelectItem& item : select.items) {
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {
-      if (select.from == nullptr) {
-        if (UseOf(owner) != SubqueryUse::kExistence) Raise(1096);
+      const bool for_existence = UseOf(owner) == SubqueryUse::kExistence;
+      if (select.from == nullptr && !for_existence) Raise(1096);
+      const bool read = !for_existence || NamesItsOutput(select, *owner);
+      std::vector<FromColumn> columns;
+      if (select.from != nullptr) columns = ExpandWildcard(*wildcard, *scope, read);
+      if (select.from == nullptr || !read) {
         auto* one = arena()->New<sql::Literal>();
         one->type = sql::LiteralType::kInteger;
         one->integer = 1;
         aliases->push_back({"1", one, {}, false});
         continue;
       }
-      for (const FromColumn& column : ExpandWildcard(*wildcard, *scope))
-        aliases->push_back({column.name, nullptr, column});
+      for (const FromColumn& column : columns) aliases->push_back({column.name, nullptr, column});
       continue;
     }
     aliases->push_back({ResultName(*scope, item), item.expression, {}, item.has_alias});
@@ -246,28 +238,6 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
   if (block->grouped) RewriteGrouped(*this, block);
   query->at_most_one_row = block->single_group;
   return true;
-}
-
-void Binder::ApplyLocks(const sql::List<sql::LockingClause>& locking, const Scope& scope) {
-  for (const sql::LockingClause& clause : locking) {
-    for (const FromTable& table : scope.tables) {
-      bool wanted = clause.of.empty();
-      for (const sql::TableName& name : clause.of) wanted |= table.alias == name.table;
-      if (!wanted) continue;
-      if (table.merged != nullptr) {
-        for (TableRef& ref : scope.block->tables) {
-          if (ref.kind == TableKind::kBase && clause.of.empty()) {
-            ref.lock = LockOf(clause.strength);
-            ref.wait = WaitOf(clause.wait);
-          }
-        }
-        continue;
-      }
-      if (table.ref->kind != TableKind::kBase) continue;
-      if (table.ref->lock < LockOf(clause.strength)) table.ref->lock = LockOf(clause.strength);
-      table.ref->wait = WaitOf(clause.wait);
-    }
-  }
 }
 
 /// The key, and the output that it is by its ordinal or name; -1: none.
@@ -375,6 +345,7 @@ void Binder::InheritOrder(Scope* scope, QueryBlock* block) {
       const auto ordinal = static_cast<uint32_t>(literal->integer - 1);
       key = BindFromColumn({"", &scope->tables[0], ordinal});
     } else {
+      const BehindView rights(this, view.view);
       key = Scalar(BindIn(*item.expression, view.scope, Clause::kOrderBy));
     }
     AddOrderKey(key, item.descending, block);

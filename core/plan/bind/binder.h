@@ -118,8 +118,9 @@ class Binder {
                   JoinNest* nest);
   /// The same for the tables of UPDATE and DELETE. To be changed, a view is read as its tables
   /// even where its select list has subqueries, unless those depend on its rows (as in MySQL).
+  /// `command`: what is denied where the session has no privilege on a table.
   void BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
-                         Scope* scope, JoinNest* nest);
+                         std::string_view command, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal);
   Expression* BindFromColumn(const FromColumn& column);
   /// Null: no such column in this scope (parents are not searched). Throws 1052.
@@ -128,6 +129,9 @@ class Binder {
   const FromColumn* FindColumn(const Scope& scope, const sql::ColumnReference& name,
                                FromColumn* storage);
 
+  /// Throws 1142 at once where the session has no privilege at all on a table that it names: no
+  /// other error tells it whether the table is there, or what columns it has.
+  void RequireSight(std::string_view command, std::string_view schema, std::string_view table);
   void RequirePrivilege(std::string_view privilege, std::string_view schema,
                         std::string_view table);
   /// The privilege on those columns of the table that UseColumn() names.
@@ -140,8 +144,8 @@ class Binder {
   /// The table takes new rows: SELECT is needed on those of its columns that are named, if any.
   void MayReadColumns(std::string_view schema, std::string_view table);
 
-  /// While it lives, privileges are those of the view's definer, unless the view runs with its
-  /// invoker's. `view` may be null: a derived table, which changes nothing.
+  /// While it lives, names are those of the view's text, and privileges those of its definer
+  /// unless it runs with its invoker's. `view` may be null: a derived table, which changes nothing.
   class BehindView {
    public:
     BehindView(Binder* binder, const catalog::ViewPtr& view);
@@ -150,8 +154,7 @@ class Binder {
 
    private:
     Binder& binder_;
-    catalog::ViewPtr outer_;
-    uint32_t outer_depth_;
+    catalog::ViewPtr outer_view_, outer_definer_view_;
   };
   /// A table that a subquery reads in place, not a copy of it as a derived table's rows are.
   struct ReadInPlace {
@@ -186,7 +189,7 @@ class Binder {
                   Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query);
 
  private:
-  bool InView() const { return !open_views_.empty(); }
+  bool InView() const { return inner_view_ != nullptr; }
   /// Of a table's definition: neither the session's sql_mode nor its privileges count.
   Expression* BindDefined(const sql::Expression& tree, Scope* scope, Clause clause);
 
@@ -306,7 +309,9 @@ class Binder {
   void BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest);
   void BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
                  std::vector<FromColumn> right, std::vector<Expression*>* on);
-  std::vector<FromColumn> ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope);
+  /// `read`: false where no value of the columns is looked at, which then take no privilege.
+  std::vector<FromColumn> ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope,
+                                         bool read = true);
   Expression* BindViewItem(const MergedView& merged, const sql::Expression& item);
   std::vector<FromColumn> ColumnsOfTable(const sql::Wildcard& wildcard, const Scope& scope);
   void BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope, JoinNest* nest);
@@ -320,6 +325,13 @@ class Binder {
   bool MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query);
   TableRef* NewTableRef(Scope* scope, TableKind kind);
 
+  // locking_clauses.cc
+  /// Throws 3568, 3569.
+  void ApplyLocks(const sql::QueryExpression* owner, const Scope& scope);
+  /// The clauses behind a set operation are those of its last SELECT.
+  void NoteLocksOfLast(const sql::QueryExpression& query);
+  void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
+
   // bind_select.cc, bind_query.cc
   void BindGroupBy(const sql::QuerySpecification& select, Scope* scope, QueryBlock* block);
   Expression* BindGroupKey(const sql::Expression& written, Scope* scope, int* output);
@@ -332,7 +344,6 @@ class Binder {
              QueryBlock* block, BoundQuery* query);
   SubqueryUse UseOf(const sql::QueryExpression* query) const;
   void BindLimit(const sql::Limit& limit, Scope* scope, QueryBlock* block);
-  void ApplyLocks(const sql::List<sql::LockingClause>& locking, const Scope& scope);
   void BindBody(const sql::QueryBody& body, const sql::QueryExpression* owner, Scope* parent,
                 uint32_t level, const CteEntry* ctes, BoundQuery* query);
   types::DataType SetColumnType(const OutputColumn& left, const OutputColumn& right,
@@ -367,6 +378,7 @@ class Binder {
   uint32_t outer_results_ = 0;
   bool trusted_ = false;  // inside ANY_VALUE
   std::vector<std::pair<const sql::QueryExpression*, SubqueryUse>> subquery_uses_;
+  std::vector<std::pair<const sql::QueryBody*, const sql::QueryExpression*>> last_selects_;
   /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.
   JoinNest* semi_joins_ = nullptr;
   /// The subquery that will be a join if it can.
@@ -388,12 +400,13 @@ class Binder {
   std::string_view named_view_alias_;
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
+  std::string_view changing_command_;
   uint32_t changed_depth_ = 0;       // within BindChangedTables()
   bool has_dependent_item_ = false;  // a subquery of the outermost select list reads its row
   std::vector<ReadInPlace> read_by_subqueries_;
   uint32_t definition_depth_ = 0;  // expressions of a table's definition
-  uint32_t behind_views_ = 0;      // BehindView objects
-  catalog::ViewPtr definer_view_;  // the innermost of them that runs with its definer's rights
+  catalog::ViewPtr inner_view_;    // of the innermost BehindView
+  catalog::ViewPtr definer_view_;  // the innermost that runs with its definer's rights
   uint32_t select_count_ = 0;
   std::vector<OpenQuery> open_queries_;
 };

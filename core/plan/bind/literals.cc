@@ -235,7 +235,7 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   std::string_view text = arena()->Copy(literal.text);
   if (!literal.introducer.empty() && literal.type == sql::LiteralType::kString) {
     // Text of the catalog is in UTF-8, whoever runs it.
-    const bool kept = behind_views_ > 0 || definition_depth_ > 0;
+    const bool kept = InView() || definition_depth_ > 0;
     text = TextAsSent(text, kept ? nullptr : session_.client_collation(), arena());
   }
   if (!literal.introducer.empty()) text = IntroducedText(text, *collation->charset, arena());

@@ -8,6 +8,8 @@ namespace sixfold::plan {
 namespace {
 
 void RequireOf(SessionContext& session, const PlanMemory::Privilege& p) {
+  if (p.by_column && !p.needs_column && p.columns.empty()) return;
+  if (p.privilege == PlanMemory::kLockRows) return session.RequireToLockRows(p.schema, p.table);
   if (!p.by_column) return session.RequirePrivilege(p.privilege, p.schema, p.table, "");
   session.RequireColumns(p.privilege, p.schema, p.table, p.columns, p.wildcard);
 }
@@ -16,6 +18,20 @@ bool IsDenial(ErrorCode code) {
   return code == ErrorCode::kTableaccessDeniedError ||
          code == ErrorCode::kColumnaccessDeniedError || code == ErrorCode::kProcaccessDeniedError ||
          code == ErrorCode::kDbaccessDeniedError;
+}
+
+void RequireToShow(const PlanMemory& plan, SessionContext& session) {
+  try {
+    for (const PlanMemory::UsedTable& used : plan.used_tables) {
+      if (used.is_view) session.RequirePrivilege("SHOW VIEW", used.schema, used.name, "");
+    }
+    for (const PlanMemory::Privilege& p : plan.privileges) {
+      if (p.of_view != nullptr) RequireOf(session, p);
+    }
+  } catch (const SqlError& error) {
+    if (!IsDenial(error.code())) throw;
+    throw MakeError(ErrorCode::kViewNoExplain);
+  }
 }
 
 }  // namespace
@@ -32,10 +48,18 @@ void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
 }
 
 void PlanMemory::RequirePrivileges(SessionContext& session) const {
-  for (const Privilege& p : privileges) {
-    if (p.by_column && !p.needs_column && p.columns.empty()) continue;
-    RunAsDefinerOf(p.of_view.get(), session, [&] { RequireOf(session, p); });
+  // Becoming a definer costs more than a check: it is done once for those that follow each other.
+  for (auto next = privileges.begin(); next != privileges.end();) {
+    const catalog::ViewDef* const view = next->of_view.get();
+    if (view == nullptr) {
+      RequireOf(session, *next++);
+      continue;
+    }
+    RunAsDefinerOf(view, session, [&] {
+      while (next != privileges.end() && next->of_view.get() == view) RequireOf(session, *next++);
+    });
   }
+  if (shown) RequireToShow(*this, session);
 }
 
 }  // namespace sixfold::plan

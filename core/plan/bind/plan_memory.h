@@ -55,6 +55,8 @@ struct PlanMemory {
   };
   std::vector<UsedFunction> used_functions;  // stored ones
 
+  /// In place of a privilege's name: what SELECT … FOR UPDATE takes beside SELECT.
+  static constexpr std::string_view kLockRows = "SELECT with locking clause";
   struct Privilege {
     std::string_view privilege;
     std::string schema, table;
@@ -66,7 +68,11 @@ struct PlanMemory {
     catalog::ViewPtr of_view;  // whose definer needs it; null: the session does
   };
   std::vector<Privilege> privileges;
-  /// Throws 1142, 1143; for what a view's definer lacks 1356, or 1449.
+  /// The plan is shown, and with it what views hide: that takes SHOW VIEW, and the session's own
+  /// privileges on what is behind them.
+  bool shown = false;
+  /// Throws 1142, 1143; for what a view's definer lacks 1356, or 1449; for a plan that is shown
+  /// 1345.
   void RequirePrivileges(SessionContext& session) const;
 
   /// A text parameter that meets texts of another set, and the error (1267 …) for a value with

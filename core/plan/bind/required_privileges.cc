@@ -6,25 +6,32 @@
 namespace sixfold::plan {
 
 Binder::BehindView::BehindView(Binder* binder, const catalog::ViewPtr& view)
-    : binder_(*binder), outer_(binder->definer_view_), outer_depth_(binder->behind_views_) {
+    : binder_(*binder),
+      outer_view_(binder->inner_view_),
+      outer_definer_view_(binder->definer_view_) {
   if (view == nullptr) return;
-  ++binder_.behind_views_;
+  binder_.inner_view_ = view;
   if (!view->security_invoker) binder_.definer_view_ = view;
 }
 
 Binder::BehindView::~BehindView() {
-  binder_.definer_view_ = std::move(outer_);
-  binder_.behind_views_ = outer_depth_;
+  binder_.definer_view_ = std::move(outer_definer_view_);
+  binder_.inner_view_ = std::move(outer_view_);
 }
 
 bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) const {
   // Who writes a row need not be allowed to read it for the table's own expressions.
   if (definition_depth_ > 0) return false;
   if (definer_view_ != nullptr && definer_view_->version == 0) return false;  // the server's own
-  if (behind_views_ > 0) return true;
+  if (InView()) return true;
   // A temporary table is its session's own.
   const catalog::TablePtr found = session_.transaction().catalog().FindTable(schema, table);
   return found == nullptr || !found->temporary;
+}
+
+void Binder::RequireSight(std::string_view command, std::string_view schema,
+                          std::string_view table) {
+  if (!InView() && NeedsPrivileges(schema, table)) session_.RequireSight(command, schema, table);
 }
 
 void Binder::RequirePrivilege(std::string_view privilege, std::string_view schema,

@@ -80,8 +80,11 @@ constexpr Column kColumnsExtensions[] = {Name("TABLE_CATALOG"),
 
 void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
-               [&row](const TableDef& table, bool) {
+               [&](const TableDef& table, bool) {
                  for (const auto& column : table.columns) {
+                   if (!session.server().accounts().SeesColumn(session, table.schema, table.name,
+                                                               column.name))
+                     continue;
                    row.Text("def").Text(table.schema).Text(table.name).Text(column.name);
                    row.Nulls(1).TextOrNull(column.secondary_engine_attribute).Send();
                  }
@@ -149,6 +152,7 @@ UsedNames FunctionsNamedBy(const catalog::ViewDef& view, const exec::PreparedSta
 template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&)>
 void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
+    if (!session.server().accounts().SeesBodyOf(session, view)) return;
     UsedNames names;
     try {
       std::string database = view.schema;

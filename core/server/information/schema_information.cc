@@ -140,7 +140,7 @@ void FillBaseTable(Session& session, const TableDef& table, VirtualRow& row) {
 std::string ViewComment(Session& session, const catalog::ViewDef& view) {
   if (view.version == 0 || session.transaction().AsksForTables()) return "VIEW";
   try {
-    WithPlan(session, QueryOver(view), [](const exec::PreparedStatement&) {});
+    WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
   } catch (const SqlError& error) {
     if (error.code() != ErrorCode::kViewInvalid) return "VIEW";
     session.diagnostics().Add(types::Severity::kWarning, error);
@@ -310,9 +310,10 @@ void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
 std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view) {
   std::vector<plan::ResultColumn> columns;
   try {
-    WithPlan(session, QueryOver(view), [&columns](const exec::PreparedStatement& plan) {
-      columns.assign(plan.columns().begin(), plan.columns().end());
-    });
+    WithPlan(session, QueryOver(view.schema, view.name),
+             [&columns](const exec::PreparedStatement& plan) {
+               columns.assign(plan.columns().begin(), plan.columns().end());
+             });
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kViewInvalid)
       session.diagnostics().Add(types::Severity::kWarning, error);

@@ -35,9 +35,9 @@ void WithPlan(Session& session, const std::string& query,
   look(*exec::Prepare(session, *sql::Parse(query, {}, &arena).statement, query));
 }
 
-std::string QueryOver(const catalog::ViewDef& view) {
-  return fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(view.schema),
-                     sql::PrintIdentifier(view.name));
+std::string QueryOver(std::string_view schema, std::string_view view) {
+  return fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(schema),
+                     sql::PrintIdentifier(view));
 }
 
 }  // namespace sixfold::server

@@ -30,7 +30,7 @@ std::vector<std::string> SchemaNames(Session& session, std::string_view wanted);
 void WithPlan(Session& session, const std::string& query,
               const std::function<void(const exec::PreparedStatement&)>& look);
 /// SELECT * FROM the view.
-std::string QueryOver(const catalog::ViewDef& view);
+std::string QueryOver(std::string_view schema, std::string_view view);
 
 /// Calls with each table the session sees; virtual ones too. `wanted`: hints, may be empty.
 template <typename Visit>

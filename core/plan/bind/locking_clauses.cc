@@ -1,0 +1,92 @@
+// FOR UPDATE and FOR SHARE: which tables of a SELECT are read with locks. As in MySQL, they are
+// those of its own FROM and those behind its merged views, not those of derived tables and
+// subqueries.
+#include <algorithm>
+
+#include "core/plan/bind/binder.h"
+#include "core/sql/printer.h"
+#include "core/types/error_codes.h"
+
+namespace sixfold::plan {
+namespace {
+
+txn::LockMode LockOf(sql::LockStrength strength) {
+  return strength == sql::LockStrength::kUpdate ? txn::LockMode::kExclusive
+                                                : txn::LockMode::kShared;
+}
+
+txn::LockWait WaitOf(sql::LockWait wait) {
+  switch (wait) {
+    case sql::LockWait::kNoWait:
+      return txn::LockWait::kNoWait;
+    case sql::LockWait::kSkipLocked:
+      return txn::LockWait::kSkipLocked;
+    case sql::LockWait::kWait:
+      break;
+  }
+  return txn::LockWait::kWait;
+}
+
+std::string QuotedLockName(const sql::TableName& name) {
+  const std::string table = sql::PrintIdentifier(name.table);
+  return name.schema.empty() ? table : sql::PrintIdentifier(name.schema) + "." + table;
+}
+
+const FromTable& TableToLock(const Scope& scope, const sql::TableName& name) {
+  const auto found = std::ranges::find_if(scope.tables, [&](const FromTable& table) {
+    return table.alias == name.table && (name.schema.empty() || table.schema == name.schema);
+  });
+  if (found == scope.tables.end())
+    throw MakeError(ErrorCode::kUnresolvedTableLock, QuotedLockName(name));
+  return *found;
+}
+
+void LockBehind(const sql::LockingClause& clause, const FromTable& table) {
+  if (ViewOf(table) != nullptr) {
+    for (const FromTable& inner : table.merged->scope->tables) LockBehind(clause, inner);
+  } else if (table.ref != nullptr && table.ref->kind == TableKind::kBase) {
+    table.ref->lock = std::max(table.ref->lock, LockOf(clause.strength));
+    table.ref->wait = WaitOf(clause.wait);
+  }
+}
+
+}  // namespace
+
+void Binder::ApplyLock(const sql::LockingClause& clause, const FromTable& table) {
+  LockBehind(clause, table);
+  if (clause.strength != sql::LockStrength::kUpdate) return;
+  if (const catalog::ViewDef* view = table.view != nullptr ? table.view.get() : ViewOf(table)) {
+    RequirePrivilege(PlanMemory::kLockRows, view->schema, view->name);
+  } else if (table.ref != nullptr && table.ref->kind == TableKind::kBase) {
+    RequirePrivilege(PlanMemory::kLockRows, table.ref->schema, table.ref->name);
+  }
+}
+
+void Binder::NoteLocksOfLast(const sql::QueryExpression& query) {
+  const sql::QueryBody* last = query.body;
+  while (const auto* operation = sql::TryAs<sql::SetOperation>(last)) last = operation->right;
+  if (last != query.body && !query.locking.empty()) last_selects_.emplace_back(last, &query);
+}
+
+void Binder::ApplyLocks(const sql::QueryExpression* owner, const Scope& scope) {
+  for (const auto& [select, query] : last_selects_) {
+    if (select == scope.specification) owner = query;
+  }
+  if (owner == nullptr) return;
+  std::vector<const FromTable*> locked;
+  const auto lock = [&](const sql::LockingClause& clause, const FromTable& table,
+                        std::string_view name) {
+    if (std::ranges::count(locked, &table) > 0)
+      throw MakeError(ErrorCode::kDuplicateTableLock, name);
+    locked.push_back(&table);
+    ApplyLock(clause, table);
+  };
+  for (const sql::LockingClause& clause : owner->locking) {
+    for (const sql::TableName& name : clause.of)
+      lock(clause, TableToLock(scope, name), QuotedLockName(name));
+    if (!clause.of.empty()) continue;
+    for (const FromTable& table : scope.tables) lock(clause, table, table.alias);
+  }
+}
+
+}  // namespace sixfold::plan
