@@ -23,7 +23,8 @@ name (opened on first use). `@name send STATEMENT;` does not wait for the answer
 takes it. `@name wait lock;` waits until the statement sent on that connection shows up as waiting.
 `@name login USER [PASSWORD];` opens that connection anew as another user, without a current database.
 Each file runs in a database of its own, `t_<area>_<file>`, which is dropped afterwards; accounts and
-global variables are a file's own business to put back. What LOAD … LOCAL INFILE names is a path from
+global variables are a file's own business to put back; one that would disturb others meanwhile has
+a line `# alone`, and runs by itself after them. What LOAD … LOCAL INFILE names is a path from
 this folder. NULL prints as NULL, bytes that are not UTF-8 as 0x…, the empty string as '', a '|' or
 newline inside a value with a backslash. A blank line ends a list of rows.
 
@@ -35,6 +36,7 @@ Exit status 0 if all passed. The last line is `N passed, N failed, N skipped`.
 """
 import argparse
 import concurrent.futures
+import itertools
 import os
 import pathlib
 import re
@@ -200,10 +202,10 @@ class FileRun:
         return ["--> ok"]
 
     def wait_for_lock(self, connection):
-        """Until the server says that the connection's sent statement waits, for a row or for a definition."""
+        """Until the server says that the connection's sent statement waits, for a row, a definition or a named lock."""
         waits = (f"SELECT 1 FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = {connection.id} "
                  f"AND trx_state = 'LOCK WAIT' UNION ALL SELECT 1 FROM information_schema.PROCESSLIST "
-                 f"WHERE ID = {connection.id} AND STATE LIKE 'Waiting for%'")
+                 f"WHERE ID = {connection.id} AND (STATE LIKE 'Waiting for%' OR STATE = 'User lock')")
         if "_watcher" not in self.connections:  # in no database: a process list may be asked for those in the test's
             self.connections["_watcher"] = Connection(self.options, None)
         watcher = self.connections["_watcher"]
@@ -308,8 +310,10 @@ def main():
             run.failures.append(f"{path}: {type(error).__name__}: {error}")
         return run
 
+    alone = [path for path in files if "# alone" in path.read_text().split("\n")]
+    together = [path for path in files if path not in alone]
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for path, run in zip(files, pool.map(one, files)):
+        for path, run in zip(together + alone, itertools.chain(pool.map(one, together), map(one, alone))):
             if run is None:
                 skipped += 1
             elif run.failures:
