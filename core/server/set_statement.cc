@@ -19,6 +19,7 @@
 #include "core/txn/transaction_manager.h"
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
+#include "core/types/names.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
 
@@ -207,10 +208,19 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
   if (persists) server.persisted().Persist(session, index, value);
 }
 
+/// Before a dot stands a component, or the name of one of MyISAM's key caches, which are all one.
+VariableIndex VariableOf(const sql::SetItem& item) {
+  const bool plain = item.base.empty() || LowerName(item.name).starts_with("key_");
+  const std::string name =
+      plain ? std::string(item.name) : fmt::format("{}.{}", item.base, item.name);
+  const VariableIndex index = FindVariable(name);
+  if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
+  return index;
+}
+
 void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   Session& session = context.session;
-  const VariableIndex index = FindVariable(item.name);
-  if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, item.name);
+  const VariableIndex index = VariableOf(item);
   const VariableDef& def = AllVariables()[index];
   const bool global = IsGlobalScope(item.scope);
   RequireSettable(def, item.scope);

@@ -156,9 +156,8 @@ Statement* Parser::ParseStatementByKeyword() {
     case K::kImport:
       return Unsupported("IMPORT TABLE");
     case K::kInstall:
-      return Unsupported("INSTALL PLUGIN");
     case K::kUninstall:
-      return Unsupported("UNINSTALL PLUGIN");
+      return ParseInstall();
     case K::kPurge:
       return Unsupported("PURGE BINARY LOGS");
     case K::kReset:

@@ -80,6 +80,23 @@ Statement* Parser::ParseSet() {
   return statement;
 }
 
+// No code is loaded. The one component that there is, is switched by a variable.
+Statement* Parser::ParseInstall() {
+  const bool installs = Is(K::kInstall);
+  const bool is_known = PeekIs(1, K::kComponent) && PeekIs(2, T::kString) &&
+                        lexer_.Value(Peek(2), arena_) == "file://component_validate_password";
+  if (!is_known) return Unsupported(installs ? "INSTALL PLUGIN" : "UNINSTALL PLUGIN");
+  SetVariablesStatement* set = New<SetVariablesStatement>();
+  Literal* value = New<Literal>();
+  value->type = LiteralType::kString;
+  value->text = installs ? "ON" : "OFF";
+  for (int words = 0; words < 3; ++words) Advance();
+  Add(&set->items, SetItem{.scope = VariableScope::kPersist,
+                           .name = "sixfold_validate_password",
+                           .value = Finish(value)});
+  return Finish(set);
+}
+
 // [base.]name; in a stored program also a local variable, or NEW.column.
 void Parser::ParseSetVariableName(SetItem* item) {
   ColumnReference name;

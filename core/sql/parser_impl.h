@@ -396,6 +396,7 @@ class Parser {
   void ParseSetItem(SetVariablesStatement* set, VariableScope* scope);
   bool ParseScope(VariableScope* scope);
   Expression* ParseSetValue();
+  Statement* ParseInstall();
   void ParseSetVariableName(SetItem* item);
   Statement* ParseSetPassword();
   Statement* ParseSetRole();

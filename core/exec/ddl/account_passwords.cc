@@ -4,6 +4,7 @@
 
 #include "core/base/random.h"
 #include "core/exec/ddl/account_work.h"
+#include "core/exec/ddl/password_strength.h"
 #include "core/plan/session_context.h"
 #include "core/protocol/password.h"
 #include "core/types/sql_error.h"
@@ -127,6 +128,8 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
     account->old_passwords.clear();
   }
   account->password_expired = false;
+  const bool may_have_none = is_new && !auth.has_hash && !auth.random_password;
+  if (auth.has_password || may_have_none) RequireStrongPassword(session_, auth.password);
   if (auth.has_password) {
     SetNewPassword(auth.password, account);
   } else if (auth.has_hash) {

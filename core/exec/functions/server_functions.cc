@@ -1,9 +1,10 @@
 // What only a server can tell: its threads and roles, how strong a password is, and where it is in
-// the log of another server. There is none: replication does not exist here, GTIDs are off, and no
-// component judges passwords, so these answer as MySQL does then.
+// the log of another server. There is none: replication does not exist here and GTIDs are off, so
+// these answer as MySQL does then.
 #include <map>
 
 #include "core/exec/ddl/account_work.h"
+#include "core/exec/ddl/password_strength.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
@@ -42,7 +43,9 @@ Value EvalThread(const FunctionCall& call, EvalContext& context) {
 }
 
 Value EvalStrength(const FunctionCall& call, EvalContext& context) {
-  return call.EvalArg(0, context).is_null() ? Value::Null() : Value::Int(0);
+  std::string_view password;
+  if (!AsciiArg(call, 0, context, &password)) return Value::Null();
+  return Value::Int(PasswordStrength(*context.session, password));
 }
 
 std::string XmlText(std::string_view text) {
@@ -129,7 +132,7 @@ constexpr FunctionDef kServerTable[] = {
     {"ps_thread_id", 1, 1, BindThread, EvalThread, false},
     {"roles_graphml", 0, 0, BindGraph, EvalRolesGraph, false},
     {"source_pos_wait", 2, 4, BindPosition, EvalPositionWait, false},
-    {"validate_password_strength", 1, 1, BindStrength, EvalStrength},
+    {"validate_password_strength", 1, 1, BindStrength, EvalStrength, false},
     {"wait_for_executed_gtid_set", 1, 2, BindPosition, EvalGtidWait, false},
 };
 

@@ -47,6 +47,10 @@ void FillVariablesOf(Session& session, bool global, bool capitals, const Virtual
     if (!wanted.empty() && index != only) continue;
     const VariableDef& def = all[index];
     if (global && !def.has_global()) continue;
+    // By these, tools tell whether passwords are judged.
+    if (def.name.starts_with("validate_password.") &&
+        session.UnsignedVariable("sixfold_validate_password") == 0)
+      continue;
     const VariableValue value = session.CurrentValue(index, global);
     row.Text(capitals ? InCapitals(def.name) : std::string(def.name));
     row.Text(value.null ? std::string() : VariableText(def, value)).Send();
