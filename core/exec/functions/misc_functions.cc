@@ -1,4 +1,6 @@
 // Information, locking, UUID and miscellaneous functions.
+#include <absl/cleanup/cleanup.h>
+
 #include <map>
 #include <mutex>
 
@@ -181,6 +183,26 @@ class NamedLocks {
     ++entry.count;
     return true;
   }
+  /// From here to EndWait(). False, and nothing is noted: the lock's holder waits for `waiter`,
+  /// itself or through others.
+  bool BeginWait(const std::string& name, uint64_t waiter) {
+    std::lock_guard guard(mutex_);
+    const std::string* wanted = &name;
+    for (size_t steps = 0; steps <= waits_.size(); ++steps) {
+      const auto lock = locks_.find(*wanted);
+      if (lock == locks_.end()) break;
+      if (lock->second.owner == waiter) return false;
+      const auto wait = waits_.find(lock->second.owner);
+      if (wait == waits_.end()) break;
+      wanted = &wait->second;
+    }
+    waits_[waiter] = name;
+    return true;
+  }
+  void EndWait(uint64_t waiter) {
+    std::lock_guard guard(mutex_);
+    waits_.erase(waiter);
+  }
   /// 1 released, 0 somebody else's, -1 nobody's.
   int Unlock(const std::string& name, uint64_t owner) {
     std::lock_guard guard(mutex_);
@@ -220,7 +242,8 @@ class NamedLocks {
     uint64_t count = 0;
   };
   std::mutex mutex_;
-  std::map<std::string, Entry> locks_;  // guarded by mutex_
+  std::map<std::string, Entry> locks_;     // guarded by mutex_
+  std::map<uint64_t, std::string> waits_;  // by waiter; guarded too
 };
 
 NamedLocks& Locks() {
@@ -247,6 +270,9 @@ Value EvalGetLock(const FunctionCall& call, EvalContext& context) {
   // A negative timeout waits without end.
   const uint64_t timeout_ms = seconds < 0 ? UINT64_MAX / 2 : static_cast<uint64_t>(seconds * 1000);
   if (Locks().TryLock(name, owner)) return Value::Int(1);
+  if (timeout_ms == 0) return Value::Int(0);
+  if (!Locks().BeginWait(name, owner)) throw MakeError(ErrorCode::kUserLockDeadlock);
+  const absl::Cleanup waited = [owner] { Locks().EndWait(owner); };
   return Value::Bool(
       context.session->WaitFor([&] { return Locks().TryLock(name, owner); }, timeout_ms));
 }
