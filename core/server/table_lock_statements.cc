@@ -64,9 +64,14 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
   txn::CatalogView& catalog = session.transaction().catalog();
   const catalog::TablePtr table = catalog.FindTable(name.first, name.second);
   if (table == nullptr) {
-    if (catalog.FindView(name.first, name.second) == nullptr)
-      txn::ThrowMissingTable(catalog, name.first, name.second);
-    return AddView(session, name, alias, write, wanted);
+    if (catalog.FindView(name.first, name.second) != nullptr)
+      return AddView(session, name, alias, write, wanted);
+    // The server's own are read without a lock; dump programs ask for one all the same.
+    const plan::VirtualTables& own = session.virtual_tables();
+    if (own.Find(name.first, name.second) != nullptr ||
+        own.FindView(name.first, name.second) != nullptr)
+      return;
+    txn::ThrowMissingTable(catalog, name.first, name.second);
   }
   if (table->temporary) {
     for (const auto& [schema, part] : table->merge.tables)

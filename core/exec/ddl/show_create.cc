@@ -258,7 +258,7 @@ class TableText {
 
   void Options() {
     Placement();
-    out_ += fmt::format(" ENGINE={}", table_.engine);
+    if (!table_.engine.empty()) out_ += fmt::format(" ENGINE={}", table_.engine);
     if (next_auto_increment_ > 1) out_ += fmt::format(" AUTO_INCREMENT={}", next_auto_increment_);
     const types::Collation& collation = *table_.collation;
     out_ += fmt::format(" DEFAULT CHARSET={}", collation.charset->name);
