@@ -189,9 +189,10 @@ void BuildLabels(const TypeSyntax& syntax, const TypeContext& context, DataType*
 
 void BuildBit(const TypeSyntax& syntax, const TypeContext& context, DataType* type) {
   if (syntax.length > 64) throw MakeError(ErrorCode::kTooBigDisplaywidth, context.column, 64);
+  if (syntax.length == 0) throw MakeError(ErrorCode::kInvalidFieldSize, context.column);
   type->id = TypeId::kBit;
   type->is_unsigned = true;
-  type->length = syntax.length <= 0 ? 1 : static_cast<uint32_t>(syntax.length);
+  type->length = syntax.length < 0 ? 1 : static_cast<uint32_t>(syntax.length);
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ struct TypeContext {
   types::Diagnostics* notes = nullptr;
 };
 
-/// Throws 1074, 1097, 1115, 1253, 1273, 1291, 1367, 1425, 1426, 1427, 1439.
+/// Throws 1074, 1097, 1115, 1253, 1273, 1291, 1367, 1425, 1426, 1427, 1439, 3013.
 types::DataType BuildType(const sql::TypeSyntax& syntax, const TypeContext& context);
 
 /// CONVERT TO CHARACTER SET: a TEXT type becomes the one that holds as many characters as before.

@@ -204,6 +204,8 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
                     "your MySQL server version for the right syntax to use",
                     std::string_view(prepared->text).substr(parsed.consumed), 1);
   }
+  // The protocol tells their number in two bytes.
+  if (parsed.parameter_count > UINT16_MAX) throw MakeError(ErrorCode::kPsManyParam);
   prepared->tree = parsed.statement;
   prepared->parameter_count = parsed.parameter_count;
   if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);

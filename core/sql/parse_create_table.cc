@@ -294,6 +294,7 @@ List<KeyPart> Parser::ParseKeyParts() {
       part.column = Identifier();
       if (Accept(T::kLeftParen)) {
         part.prefix_length = static_cast<uint32_t>(UnsignedInteger());
+        if (part.prefix_length == 0) throw MakeError(ErrorCode::kKeyPart0, part.column);
         Expect(T::kRightParen);
       }
     }
