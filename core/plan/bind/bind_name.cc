@@ -127,6 +127,10 @@ const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name) 
 Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   if (alias.expression == nullptr) return BindFromColumn(alias.column);
   if (binding_alias_ > 16) Raise(kErIllegalReference, alias.name, "forward reference in item list");
+  // Windows are computed last: only the query's own ORDER BY sees them.
+  const bool sorts_by_it = clause_ == Clause::kOrderBy && scope.block->level == level_;
+  if (!sorts_by_it && ContainsWindowCall(*alias.expression))
+    throw MakeError(ErrorCode::kWindowInvalidWindowFuncAliasUse, alias.name);
   binding_alias_++;
   const bool aliases_before = aliases_visible_;
   aliases_visible_ = false;
@@ -252,6 +256,10 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
       if (alias != nullptr && here) return BindAlias(*scope, *alias);
       if (alias != nullptr) {
         // An alias of an enclosing query: bound with that query's names, seen from this depth.
+        if (clause_ != Clause::kHaving && alias->expression != nullptr &&
+            ContainsAggregate(*alias->expression))
+          Raise(kErIllegalReference, alias->name, "reference to group function");
+        const Deeper within(&named_items_);
         Scope* saved = scope_;
         scope_ = scope;
         outer_results_++;
@@ -300,6 +308,7 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
   const MergedView::Item& item = table.merged->items[column.ordinal];
   const BehindView rights(this, table.merged->view);
   if (item.expression == nullptr) return BindFromColumn(item.column);
+  const Deeper within(&named_items_);
   Scope* saved_scope = scope_;
   const bool saved_aliases = aliases_visible_;
   const Clause saved_clause = clause_;
@@ -343,7 +352,8 @@ Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
   // Every query between here and the table depends on its outer row.
   for (auto open = open_queries_.rbegin();
        open != open_queries_.rend() && open->level > table_level; ++open) {
-    open->query->outer_references.push_back({column, nullptr, table_level});
+    open->query->outer_references.push_back(
+        {column, nullptr, table_level, trusted_ || named_items_ > 0});
   }
   return column;
 }

@@ -247,8 +247,12 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
   level_ = level;
   for (const sql::RowExpression* row : values.rows) {
     std::vector<Expression*> bound;
-    for (const sql::Expression* item : row->items)
-      bound.push_back(Scalar(BindIn(*item, scope, Clause::kSelect)));
+    for (const sql::Expression* item : row->items) {
+      if (const auto* word = sql::TryAs<sql::Default>(item);
+          word != nullptr && word->column == nullptr)
+        throw MakeError(ErrorCode::kValuesClauseCannotUseDefaultValues);
+      bound.push_back(Scalar(BindIn(*item, scope, Clause::kValues)));
+    }
     if (!rows.empty() && rows[0].size() != bound.size()) Raise(kErWrongValueCount, rows.size() + 1);
     rows.push_back(std::move(bound));
   }

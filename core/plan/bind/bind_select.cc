@@ -70,14 +70,14 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   if (select.from != nullptr) BindTables(*select.from, select.hints, scope, &block->joins);
   ApplyLocks(owner, *scope);
   BindOutput(select, owner, scope, query);
+  block->aggregates_allowed = false;
   if (select.where != nullptr) {
-    block->aggregates_allowed = false;
     if (forced_lock == txn::LockMode::kNone && select.from != nullptr) semi_joins_ = &block->joins;
     BindConjuncts(*select.where, scope, Clause::kWhere, &block->conditions);
     semi_joins_ = nullptr;
-    block->aggregates_allowed = true;
   }
   BindGroupBy(select, scope, block);
+  block->aggregates_allowed = true;
   if (select.having != nullptr)
     BindConjuncts(*select.having, scope, Clause::kHaving, &block->having);
   block->distinct = select.distinct;
@@ -126,6 +126,18 @@ const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const Select
 bool NamesItsOutput(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
   return !select.group_by.empty() || select.having != nullptr || !owner.order_by.empty() ||
          (select.distinct && owner.has_limit);
+}
+
+/// Whether a subquery in it has an aggregate of the block.
+bool ReadsResultsOf(const QueryBlock& block, Expression* item) {
+  bool reads = false;
+  WalkExpression(item, [&](Expression* node) {
+    const auto* subquery = dynamic_cast<SubqueryExpr*>(node);
+    if (subquery == nullptr) return;
+    for (const OuterReference& reference : subquery->query().outer_references)
+      reads |= reference.slot != nullptr && reference.level == block.level;
+  });
+  return reads;
 }
 
 bool IsAnyValue(const sql::Expression* written) {
@@ -266,10 +278,12 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
     }
   }
   if (alias == nullptr) return BindIn(written, scope, Clause::kGroupBy);
-  if (alias->expression != nullptr && ContainsAggregate(*alias->expression))
+  if (alias->expression != nullptr &&
+      (ContainsAggregate(*alias->expression) || ContainsWindowCall(*alias->expression)))
     Raise(1056, alias->name);
   *output = static_cast<int>(alias - scope->aliases->data());
   Expression* item = block.output[static_cast<size_t>(*output)];
+  if (ReadsResultsOf(block, item)) Raise(1056, alias->name);
   if (dynamic_cast<ColumnExpr*>(item) == nullptr) return item;
   clause_ = Clause::kGroupBy;
   return BindAlias(*scope, *alias);

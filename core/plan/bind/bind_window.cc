@@ -95,8 +95,12 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   window.function = call.function;
   window.is_aggregate = call.function < F::kRowNumber;
   if (window.is_aggregate) window.aggregate = AggregateKindOf(call.function, call.star);
+  QueryBlock* block = scope_->block;
+  const auto index = static_cast<uint32_t>(block->windows.size());
   for (const sql::Expression* argument : call.arguments)
     window.args.push_back(BindScalar(*argument));
+  if (block->windows.size() > index)
+    Raise(kErWindowMisuse, std::string(sql::AggregateName(block->windows[index].function)));
   CheckCount(window);
   window.name = call.over->is_reference ? call.over->base_name : kUnnamed;
   BindWindowSpecification(*call.over, &window, 0);
@@ -109,8 +113,6 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   }
   window.type = window.is_aggregate ? AggregateType(window.aggregate, window.args, session_)
                                     : WindowType(call.function, window.args);
-  QueryBlock* block = scope_->block;
-  const auto index = static_cast<uint32_t>(block->windows.size());
   auto* slot = arena()->New<SlotExpr>(index, 0, window.type);
   slot->set_coercibility(window.type.collation != nullptr ? 2 : 5);
   window.references.push_back(slot);
@@ -133,7 +135,12 @@ void Binder::BindWindowSpecification(const sql::WindowSpecification& over, Windo
     const auto* literal = sql::TryAs<sql::Literal>(&written);
     if (literal != nullptr && literal->type == sql::LiteralType::kInteger)
       throw MakeError(ErrorCode::kWindowIllegalOrderBy, window->name);
-    return BindScalar(written);
+    // As in MySQL an expression can name the select list's items, a name alone cannot.
+    const bool is_name = written.kind == sql::Expression::Kind::kColumnReference;
+    const bool aliases = std::exchange(aliases_visible_, aliases_visible_ || !is_name);
+    Expression* bound = BindScalar(written);
+    aliases_visible_ = aliases;
+    return bound;
   };
   for (const sql::Expression* e : over.partition_by) window->partition_by.push_back(key(*e));
   for (const sql::OrderItem& item : over.order_by)

@@ -107,6 +107,10 @@ bool ContainsAggregate(const sql::Expression& expression) {
   });
 }
 
+bool ContainsWindowCall(const sql::Expression& expression) {
+  return AnyNode(expression, [](const sql::Expression& e) { return IsWindowCall(&e); });
+}
+
 bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
                  bool with_subqueries) {
   return !AnyNode(expression, [&](const sql::Expression& e) {

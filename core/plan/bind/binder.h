@@ -1,7 +1,7 @@
 // Binder: resolves names and types of one statement and makes its plan. Lives only while a plan is
 // made; what it makes lives in PlanMemory.
 //
-// Files: bind_expression (operators, literals), bind_call (functions, casts, aggregates),
+// Files: bind_expression (operators, literals), bind_call (functions, casts), bind_aggregate,
 // bind_window, bind_name (columns), bind_from (tables, joins, views), bind_select (one SELECT),
 // bind_query (set operations, ORDER BY, LIMIT, CTEs), bind_subquery, semi_join (EXISTS as a join).
 #pragma once
@@ -20,6 +20,7 @@ namespace sixfold::plan {
 class FunctionLibrary;
 class ResolvedNames;
 class SessionContext;
+class SlotExpr;
 class SubqueryExpr;
 struct FunctionDef;
 struct Parameter;
@@ -244,8 +245,6 @@ class Binder {
   // bind_call.cc
   Expression* BindFunction(const sql::FunctionCall& call);
   Expression* BindStoredFunction(const sql::FunctionCall& call);  // null: there is none
-  Expression* BindAggregate(const sql::AggregateCall& call);
-  Expression* BindAnyValue(const sql::AggregateCall& call);
   Expression* BindCast(const sql::Cast& cast);
   Expression* BindConvertUsing(const sql::ConvertUsing& convert);
   Expression* BindExtract(const sql::Extract& extract);
@@ -258,8 +257,17 @@ class Binder {
   Expression* BindJsonValue(const sql::JsonValue& node);
   std::string_view session_function_schema() const;
   types::DataType session_text_type() const;
+
+  // bind_aggregate.cc
+  Expression* BindAggregate(const sql::AggregateCall& call);
+  Aggregate BindArgumentsOf(const sql::AggregateCall& call);
   void PrepareArguments(Aggregate* aggregate);
-  void MoveReferences(const std::vector<ColumnExpr*>& columns, uint32_t up, uint32_t owner_level);
+  /// Null: it belongs to the query that it stands in. `may_stay`: its clause can have aggregates.
+  Scope* EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay);
+  SlotExpr* BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner);
+  /// Its result, as the current query reads it.
+  SlotExpr* AddAggregate(Aggregate aggregate, QueryBlock* block);
+  Expression* BindAnyValue(const sql::AggregateCall& call);
 
   // bind_window.cc
   Expression* BindWindow(const sql::AggregateCall& call);
@@ -395,6 +403,7 @@ class Binder {
   bool within_and_ = false;
   bool aliases_visible_ = false;
   uint32_t binding_alias_ = 0;
+  uint32_t named_items_ = 0;  // of enclosing queries and merged views, which are being bound
   std::vector<std::pair<std::string, std::string>> open_views_;  // whose bodies are being bound
   const catalog::ViewDef* named_view_ = nullptr;                 // the outermost one
   std::string_view named_view_alias_;
@@ -422,6 +431,7 @@ bool HasRowsOfItsTables(const sql::QueryExpression& query);
 bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
                  bool with_subqueries);
 bool ContainsAggregate(const sql::Expression& expression);
+bool ContainsWindowCall(const sql::Expression& expression);
 AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);
 /// The subquery that the condition consists of, where it might become a join; else null.
 const sql::QueryExpression* JoinCandidate(const sql::Expression& condition);

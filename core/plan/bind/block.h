@@ -50,6 +50,9 @@ struct OuterReference {
   ColumnExpr* column = nullptr;
   const SlotExpr* slot = nullptr;
   uint32_t level = 0;
+  /// ONLY_FULL_GROUP_BY asks nothing of the column: it is in ANY_VALUE, or a part of an item that
+  /// is named, and may be a key of the groups as a whole.
+  bool trusted = false;
 };
 
 struct BoundQuery {

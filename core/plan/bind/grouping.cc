@@ -3,6 +3,7 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
+#include "core/types/error_codes.h"
 #include "core/types/raise.h"
 
 namespace sixfold::plan {
@@ -91,11 +92,24 @@ class GroupRewriter {
   QueryBlock* block_;
 };
 
+/// GROUPING() tells of keys alone.
+void RequireGroupKeys(const QueryBlock& block, const Aggregate& aggregate) {
+  if (aggregate.kind != AggregateKind::kGrouping) return;
+  for (size_t i = 0; i < aggregate.args.size(); i++) {
+    const auto is_it = [&](const Expression* key) {
+      return SameExpression(key, aggregate.args[i]);
+    };
+    if (std::ranges::none_of(block.group_by, is_it))
+      throw MakeError(ErrorCode::kInvalidUseOfGrouping, i + 1);
+  }
+}
+
 }  // namespace
 
 void RewriteGrouped(Binder& binder, QueryBlock* block) {
   const auto keys = static_cast<uint32_t>(block->group_by.size());
   for (uint32_t a = 0; a < block->aggregates.size(); a++) {
+    RequireGroupKeys(*block, block->aggregates[a]);
     for (SlotExpr* slot : block->aggregates[a].references) slot->set_slot(keys + a);
   }
   GroupRewriter rewriter(binder, block);

@@ -21,7 +21,7 @@ class DependencyChecker {
       if (const auto* column = dynamic_cast<const ColumnExpr*>(Unpadded(key)))
         known_.insert({column->table(), column->ordinal()});
     }
-    Close();
+    if (!block.rollup) Close();  // the NULL of a total determines nothing
   }
 
   void Check(Expression* expression, size_t number, const char* clause) {
@@ -31,20 +31,31 @@ class DependencyChecker {
     for (const Expression* key : block_.group_by) {
       if (SameExpression(expression, key)) return;
     }
-    auto* column = dynamic_cast<ColumnExpr*>(expression);
-    if (column != nullptr && column->depth() == 0 && column->table() != nullptr &&
-        column->table()->kind == TableKind::kBase && column->table()->block == &block_ &&
-        !known_.contains({column->table(), column->ordinal()})) {
-      const TableRef& table = *column->table();
-      const std::string name =
-          table.schema + "." + table.alias + "." + table.columns[column->ordinal()].info.name;
-      Raise(block_.single_group ? kErMixOfGroup : kErWrongFieldWithGroup, number, clause, name);
+    if (const auto* column = dynamic_cast<ColumnExpr*>(expression))
+      CheckColumn(*column, number, clause);
+    if (const auto* subquery = dynamic_cast<SubqueryExpr*>(expression)) {
+      for (const OuterReference& reference : subquery->query().outer_references) {
+        if (reference.column != nullptr && !reference.trusted)
+          CheckColumn(*reference.column, number, clause);
+      }
+      for (Expression* operand : subquery->left()) Check(operand, number, clause);
+      return;
     }
     expression->ForEachChild([&](Expression*& child) { Check(child, number, clause); });
   }
 
  private:
   using Column = std::pair<const TableRef*, uint32_t>;
+
+  void CheckColumn(const ColumnExpr& column, size_t number, const char* clause) const {
+    const TableRef* table = column.table();
+    if (table == nullptr || table->kind != TableKind::kBase || table->block != &block_ ||
+        known_.contains({table, column.ordinal()}))
+      return;
+    const std::string name =
+        table->schema + "." + table->alias + "." + table->columns[column.ordinal()].info.name;
+    Raise(block_.single_group ? kErMixOfGroup : kErWrongFieldWithGroup, number, clause, name);
+  }
 
   bool Known(Expression* e) const {
     const ColumnExpr* column = ColumnOf(e, &block_);
@@ -125,9 +136,9 @@ void CheckOnlyFullGroupBy(const QueryBlock& block) {
   for (size_t i = 0; i < block.output.size(); i++) {
     const bool visible = i < block.visible;
     checker.Check(block.output[i], visible ? i + 1 : i - block.visible + 1,
-                  visible ? "SELECT list" : "ORDER BY");
+                  visible ? "SELECT list" : "ORDER BY clause");
   }
-  for (Expression* condition : block.having) checker.Check(condition, 1, "HAVING");
+  for (Expression* condition : block.having) checker.Check(condition, 1, "HAVING clause");
 }
 
 }  // namespace sixfold::plan
