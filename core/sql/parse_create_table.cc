@@ -1,5 +1,6 @@
 // CREATE TABLE: columns, keys, constraints, table options.
 #include "core/sql/parser_impl.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::sql {
 

@@ -347,7 +347,11 @@ Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
   auto* column = arena()->New<ColumnExpr>(table, ordinal, depth, std::move(type));
   const bool is_text =
       column->type().collation != nullptr || column->type().id == types::TypeId::kBit;
-  column->set_coercibility(is_text ? 2 : 5);
+  // The texts of a derived table are as ready to take another collation as what they were made of.
+  const bool is_computed =
+      table->kind == TableKind::kDerived || table->kind == TableKind::kRecursive;
+  const uint8_t of_text = is_computed ? table->columns[ordinal].coercibility : 2;
+  column->set_coercibility(is_text ? of_text : 5);
   table->references.push_back(column);
   // Every query between here and the table depends on its outer row.
   for (auto open = open_queries_.rbegin();

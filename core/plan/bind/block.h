@@ -41,7 +41,7 @@ inline constexpr uint32_t kMaxTablesPerBlock = 61;
 struct OutputColumn {
   ResultColumn info;
   types::DataType type;
-  uint8_t coercibility = 2;  // of the expression behind it, for who compares a subquery's rows
+  uint8_t coercibility = 2;  // of the expression behind it
   Expression* constant = nullptr;  // that expression, where it is one
 };
 
