@@ -5,6 +5,7 @@
 #include "core/exec/operators/scan_cursor.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
+#include "core/types/decimal.h"
 
 namespace sixfold::exec {
 
@@ -42,6 +43,7 @@ class DerivedScanCursor final : public ScanCursor {
     while (true) {
       batch_.Reset();
       if (!(kept_ ? ReadKeptRows(&*kept_, output_, &batch_) : FromPlan())) return nullptr;
+      RoundDecimals();
       if (FilterRows()) return &batch_;
     }
   }
@@ -58,6 +60,17 @@ class DerivedScanCursor final : public ScanCursor {
     DerivedRows& filled = *rows;
     execution_.set_state(op_.state_id, std::move(rows));
     return filled;
+  }
+
+  void RoundDecimals() {
+    for (const auto& [slot, scale] : op_.decimals) {
+      for (Value& value : std::span(batch_.column(slot), batch_.rows())) {
+        if (value.kind() != types::ValueKind::kDecimal) continue;
+        const types::Decimal rounded = value.decimal().Rounded(scale);
+        if (rounded != value.decimal())
+          value = Value::DecimalRef(batch_.arena()->New<types::Decimal>(rounded));
+      }
+    }
   }
 
   bool FromPlan() {

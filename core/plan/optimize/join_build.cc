@@ -96,10 +96,21 @@ TableAccess JoinPlanner::AccessOf(const Step& step) const {
   return access;
 }
 
+DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expression*> filters,
+                                        uint32_t state_id) {
+  auto* scan = binder_.arena()->New<DerivedScan>(table.derived->root,
+                                                 static_cast<uint32_t>(table.columns.size()),
+                                                 OutputOf(table, std::move(filters)), state_id);
+  for (uint32_t i = 0; i < table.used.size(); i++) {
+    const types::DataType& type = table.columns[table.used[i]].type;
+    if (type.id == types::TypeId::kDecimal)
+      scan->decimals.push_back({table.slot_begin + i, type.scale});
+  }
+  return scan;
+}
+
 const PlanNode* JoinPlanner::LateralScan(const TableRef& table) {
-  return binder_.arena()->New<DerivedScan>(table.derived->root,
-                                           static_cast<uint32_t>(table.columns.size()),
-                                           OutputOf(table, {}), UINT32_MAX);
+  return ScanOfDerived(table, {}, UINT32_MAX);
 }
 
 const PlanNode* JoinPlanner::MergedScan(const Step& step, std::vector<Expression*> filters) {
@@ -158,9 +169,8 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
     case TableKind::kDerived: {
       const bool again = block_->level > 0 && !table.derived->volatile_result;
       const bool keep = table.derived->outer_references.empty() && (again || table.shared);
-      auto* scan = arena->New<DerivedScan>(
-          table.derived->root, static_cast<uint32_t>(table.columns.size()),
-          OutputOf(table, std::move(filters)), keep ? table.temporary_id : UINT32_MAX);
+      DerivedScan* scan =
+          ScanOfDerived(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);
       scan->estimated_rows = TableRows(table);
       return scan;
     }

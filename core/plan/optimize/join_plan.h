@@ -18,6 +18,7 @@
 namespace sixfold::plan {
 
 class Binder;
+struct DerivedScan;
 struct ScanOutput;
 
 /// The sides of an equality that can be a hash key between `left` tables and `right` tables.
@@ -90,6 +91,8 @@ class JoinPlanner {
   TableAccess AccessOf(const Step& step) const;
   const PlanNode* MergedScan(const Step& step, std::vector<Expression*> filters);
   const PlanNode* LateralScan(const TableRef& table);
+  DerivedScan* ScanOfDerived(const TableRef& table, std::vector<Expression*> filters,
+                             uint32_t state_id);
   ScanOutput OutputOf(const TableRef& table, std::vector<Expression*> filters) const;
   const PlanNode* BuildLeaf(const Step& step, std::vector<Expression*> filters);
   const PlanNode* BuildStep(Nest* nest, size_t ordinal, const PlanNode* left, TableMask before);

@@ -87,6 +87,12 @@ struct DerivedScan final : PlanNode {
   uint32_t plan_width;
   ScanOutput output;
   uint32_t state_id;
+  /// A quotient carries more digits than its type shows. In a table's column it does not.
+  struct DecimalSlot {
+    uint32_t slot;
+    int scale;
+  };
+  std::vector<DecimalSlot> decimals;
 };
 
 /// The last round's rows of a recursive common table expression, kept in state `state_id`.
