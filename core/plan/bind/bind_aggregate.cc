@@ -170,10 +170,8 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
     Raise(kErInvalidGroupFunc);
   // A subquery has named an enclosing query's item by its alias.
   if (scope_->block->level < level_) return BindEnclosingAggregate(call, scope_);
-  const bool nested = inside_aggregate_ && !is_grouping;
-  if (nested && binding_alias_ > 0) Raise(kErInvalidGroupFunc);
-  const bool allowed = clause_ == Clause::kSelect || clause_ == Clause::kHaving ||
-                       clause_ == Clause::kOrderBy || clause_ == Clause::kWindow;
+  if (inside_aggregate_ && binding_alias_ > 0) Raise(kErInvalidGroupFunc);
+  const bool allowed = scope_->block->aggregates_allowed;
 
   std::vector<size_t> references;
   for (const OpenQuery& open : open_queries_)
@@ -181,14 +179,15 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   const size_t blocks = memory_.blocks.size();
   const uint32_t outer_results = outer_results_;
   Aggregate aggregate = BindArgumentsOf(call);
-  if (Scope* owner =
-          outer_results_ == outer_results ? EnclosingOwnerOf(aggregate, allowed) : nullptr) {
+  if (Scope* owner = outer_results_ == outer_results
+                         ? EnclosingOwnerOf(aggregate, allowed || inside_aggregate_)
+                         : nullptr) {
     for (size_t i = 0; i < references.size(); i++)
       open_queries_[i].query->outer_references.resize(references[i]);
     memory_.blocks.resize(blocks);
     return BindEnclosingAggregate(call, owner);
   }
-  if (!allowed || nested) Raise(kErInvalidGroupFunc);
+  if (!allowed) Raise(kErInvalidGroupFunc);
   return AddAggregate(std::move(aggregate), scope_->block);
 }
 

@@ -317,6 +317,7 @@ void Binder::WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpres
   }
   block->visible = static_cast<uint32_t>(block->output.size());
   scope->aliases = aliases;
+  block->windows_allowed = true;
   CheckOuterOrder(owner, /*outermost=*/level == 0);
   BindOrderBy(owner.order_by, scope, block);
   if (owner.has_limit) BindLimit(owner.limit, scope, block);

@@ -186,7 +186,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
       block->grouped_syntax = true;
     }
   }
-  block->aggregates_allowed = true;
+  block->aggregates_allowed = block->windows_allowed = true;
   scope->aliases = aliases;
   for (const SelectAlias& alias : *aliases) {
     clause_ = Clause::kSelect;

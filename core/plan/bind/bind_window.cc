@@ -85,8 +85,9 @@ void CheckNamedWindows(const sql::QuerySpecification& select) {
 }
 
 Expression* Binder::BindWindow(const sql::AggregateCall& call) {
-  const bool allowed = clause_ == Clause::kSelect || clause_ == Clause::kOrderBy;
-  if (!allowed || inside_aggregate_)
+  QueryBlock* block = scope_ == nullptr ? nullptr : scope_->block;
+  const bool in_query = block != nullptr && block->windows_allowed && !inside_aggregate_;
+  if (!in_query || (clause_ != Clause::kSelect && clause_ != Clause::kOrderBy))
     Raise(kErWindowMisuse, std::string(sql::AggregateName(call.function)));
   using F = sql::AggregateFunction;
   if (IsAggregateWithoutWindow(call)) Raise(kErNotSupported, "group_concat as window function");
@@ -95,7 +96,6 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   window.function = call.function;
   window.is_aggregate = call.function < F::kRowNumber;
   if (window.is_aggregate) window.aggregate = AggregateKindOf(call.function, call.star);
-  QueryBlock* block = scope_->block;
   const auto index = static_cast<uint32_t>(block->windows.size());
   for (const sql::Expression* argument : call.arguments)
     window.args.push_back(BindScalar(*argument));

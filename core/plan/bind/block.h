@@ -41,7 +41,7 @@ inline constexpr uint32_t kMaxTablesPerBlock = 61;
 struct OutputColumn {
   ResultColumn info;
   types::DataType type;
-  uint8_t coercibility = 2;  // of the expression behind it
+  uint8_t coercibility = 2;        // of the expression behind it
   Expression* constant = nullptr;  // that expression, where it is one
 };
 
@@ -205,8 +205,10 @@ struct QueryBlock {
   JoinNest joins;
   std::vector<Expression*> conditions;  // conjuncts of WHERE and inner ON
 
-  bool grouped_syntax = false;      // has GROUP BY, or aggregates by syntax
-  bool aggregates_allowed = false;  // its select list, HAVING or ORDER BY is being bound
+  bool grouped_syntax = false;  // has GROUP BY, or aggregates by syntax
+  /// It is a SELECT whose list, HAVING or ORDER BY is being bound, outside of its aggregates.
+  bool aggregates_allowed = false;
+  bool windows_allowed = false;  // its rows are a query's, not those of an UPDATE or a single one
   bool grouped = false;
   bool rollup = false;
   std::vector<Expression*> group_by;
