@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/exec/ddl.h"
+#include "core/plan/bind/plan_memory.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/password.h"
 #include "core/protocol/tls_session.h"
@@ -298,7 +299,7 @@ void Accounts::RequireToLockRows(Session& session, std::string_view schema,
   using enum Privilege;
   if (!HasAny(session, {kUpdate, kDelete, kLockTables}, schema, table, "") &&
       !HasOnSomeColumn(Refreshed(session), kUpdate, schema, table))
-    DenyOnTable(session, "SELECT with locking clause", table);
+    DenyOnTable(session, plan::PlanMemory::kLockRows, table);
 }
 
 bool Accounts::HasAny(Session& session, std::initializer_list<Privilege> privileges,

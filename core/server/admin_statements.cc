@@ -1,6 +1,5 @@
 // USE, KILL, table maintenance, roles and the rest of administration, and the switch over all
 // statements the server executes itself.
-#include "core/base/arena.h"
 #include "core/base/log.h"
 #include "core/exec/statement.h"
 #include "core/plan/virtual_table.h"
@@ -17,7 +16,6 @@
 #include "core/server/statements.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/server/with_catalog.h"
-#include "core/sql/parser.h"
 #include "core/txn/table_locks.h"
 #include "core/txn/transaction.h"
 #include "core/types/collation.h"

@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "core/base/arena.h"
 #include "core/base/clock.h"
 #include "core/exec/ddl.h"
 #include "core/exec/handler.h"
@@ -21,7 +20,6 @@
 #include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/with_catalog.h"
-#include "core/sql/parser.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/instance_lock.h"
 #include "core/txn/missing_table.h"

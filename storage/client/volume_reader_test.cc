@@ -231,12 +231,11 @@ TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
     for (; !stop.stop_requested(); std::this_thread::yield())
       azs_[0].recent->ServeBase(root_ + "/base-0");
   });
-  const ProgressPage& page = azs_[0].recent->progress().page();
-  for (int changes = 0; changes < 500;) {
-    const uint64_t generation = page.generation.load();
+  constexpr uint64_t kGenerations = 20'000;
+  for (const ProgressPage& page = azs_[0].recent->progress().page();
+       page.generation.load() < kGenerations; std::this_thread::yield()) {
     const Status renewed = view->Renew(Lsn(10));
     ASSERT_TRUE(renewed.ok()) << renewed;
-    changes += page.generation.load() != generation;
   }
 }
 

@@ -27,6 +27,11 @@ Charsets CharsetsOfKeptKeys(SessionContext& session) {
 }
 
 bool Compatible(const types::DataType& child, const types::DataType& parent, Charsets charsets) {
+  const auto both = [&](types::TypeId one, types::TypeId other) {
+    return (child.id == one || child.id == other) && (parent.id == one || parent.id == other);
+  };
+  using enum types::TypeId;
+  if (both(kEnum, kSet) || both(kDatetime, kTimestamp)) return true;
   if (child.IsInteger() || parent.IsInteger())
     return child.id == parent.id && child.is_unsigned == parent.is_unsigned;
   if (child.collation == nullptr || parent.collation == nullptr) return child.id == parent.id;

@@ -9,6 +9,7 @@
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 #include "core/types/error_codes.h"
+#include "core/types/result_type.h"
 #include "core/types/sql_error.h"
 #include "core/types/store.h"
 
@@ -90,8 +91,12 @@ class RecursiveUnionCursor final : public Cursor {
   Value Fitted(const Value& value, uint32_t column) {
     const types::DataType &from = (*source_types_)[column], &to = op_.types[column];
     if (value.is_null() || source_ == seed_.get() || to.id == types::TypeId::kNull) return value;
-    return StoreValue(value, from, to, op_.names[column],
-                      {.conversion = execution_.Conversion(batch_.arena())});
+    const types::ConversionContext conversion = execution_.Conversion(batch_.arena());
+    if (!op_.columns[column].any_size)
+      return StoreValue(value, from, to, op_.columns[column].name, {.conversion = conversion});
+    return from.id == to.id && from.collation == to.collation
+               ? value
+               : ConvertToType(value, from, to, conversion);
   }
 
   void TakeNew(const RowBatch& from) {

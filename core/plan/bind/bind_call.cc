@@ -10,7 +10,6 @@
 #include "core/types/names.h"
 #include "core/types/raise.h"
 #include "core/types/result_type.h"
-#include "core/types/sql_mode.h"
 
 namespace sixfold::plan {
 

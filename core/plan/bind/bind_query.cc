@@ -201,6 +201,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn& column = query->columns[c];
+    column.any_size = sides[0].columns[c].any_size || sides[1].columns[c].any_size;
     types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c], &column.coercibility));
     ResultColumn info;
     info.name = info.original_name = column.info.name;
@@ -266,6 +267,7 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
     column.info.source = ColumnSource::kStored;
     column.info.name = "column_" + std::to_string(c);
     column.coercibility = rows[0][c]->coercibility();
+    column.any_size = HasAnySize(rows[0][c]);
     query->columns.push_back(column);
     types.push_back(type);
   }
@@ -434,7 +436,8 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
   auto* root =
       arena()->New<RecursiveUnion>(seed.root, std::move(recursive_roots), std::move(part_types),
                                    types, distinct, working->state_id);
-  for (const OutputColumn& column : bound->columns) root->names.push_back(column.info.name);
+  for (const OutputColumn& column : bound->columns)
+    root->columns.push_back({column.info.name, column.any_size});
   bound->root = root;
   open_queries_.pop_back();
   if (!entry->cte->query->order_by.empty() || entry->cte->query->has_limit) {

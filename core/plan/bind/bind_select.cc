@@ -207,6 +207,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
     column.info.name = alias.name;
     column.type = bound->type();
     column.coercibility = bound->coercibility();
+    column.any_size = HasAnySize(bound);
     if (bound->IsConstant()) column.constant = bound;
     query->columns.push_back(std::move(column));
     block->output.push_back(CacheConstant(bound));

@@ -3,9 +3,11 @@
 //
 // Files: bind_expression (operators, literals), bind_call (functions, casts), bind_aggregate,
 // bind_window, bind_name (columns), bind_from (tables, joins, views), bind_select (one SELECT),
-// bind_query (set operations, ORDER BY, LIMIT, CTEs), bind_subquery, semi_join (EXISTS as a join).
+// bind_query (set operations, ORDER BY, LIMIT, CTEs), bind_subquery, semi_join (EXISTS as a join),
+// locking_clauses, required_privileges.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -336,8 +338,9 @@ class Binder {
   // locking_clauses.cc
   /// Throws 3568, 3569.
   void ApplyLocks(const sql::QueryExpression* owner, const Scope& scope);
-  /// The clauses behind a set operation are those of its last SELECT.
+  /// The clauses behind a set operation or parentheses are those of its last SELECT.
   void NoteLocksOfLast(const sql::QueryExpression& query);
+  void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
 
   // bind_select.cc, bind_query.cc
@@ -386,7 +389,7 @@ class Binder {
   uint32_t outer_results_ = 0;
   bool trusted_ = false;  // inside ANY_VALUE
   std::vector<std::pair<const sql::QueryExpression*, SubqueryUse>> subquery_uses_;
-  std::vector<std::pair<const sql::QueryBody*, const sql::QueryExpression*>> last_selects_;
+  std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;  // and whose locks
   /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.
   JoinNest* semi_joins_ = nullptr;
   /// The subquery that will be a join if it can.
@@ -451,6 +454,8 @@ void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view w
 /// The column itself where the sql_mode pads it; else the expression.
 Expression* Unpadded(Expression* expression);
 const Expression* Unpadded(const Expression* expression);
+/// For OutputColumn::any_size.
+bool HasAnySize(Expression* expression);
 /// A result column named as MySQL names it.
 ResultColumn ColumnInfo(const Expression& expression);
 /// Says of a result's column that it is this one of FROM: of a table, a view or a derived table.

@@ -43,6 +43,9 @@ struct OutputColumn {
   types::DataType type;
   uint8_t coercibility = 2;        // of the expression behind it
   Expression* constant = nullptr;  // that expression, where it is one
+  /// It is made of variables or parameters: the length and scale of its type are only those of the
+  /// values that they had at planning.
+  bool any_size = false;
 };
 
 /// A use of an enclosing block's row: its slot (column or aggregate) and that block's level.

@@ -41,6 +41,13 @@ const FromTable& TableToLock(const Scope& scope, const sql::TableName& name) {
   return *found;
 }
 
+/// Null: it has no parts.
+const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
+  if (const auto* operation = sql::TryAs<sql::SetOperation>(&body)) return operation->right;
+  const auto* parenthesized = sql::TryAs<sql::ParenthesizedQuery>(&body);
+  return parenthesized == nullptr ? nullptr : parenthesized->query->body;
+}
+
 void LockBehind(const sql::LockingClause& clause, const FromTable& table) {
   if (ViewOf(table) != nullptr) {
     for (const FromTable& inner : table.merged->scope->tables) LockBehind(clause, inner);
@@ -64,14 +71,18 @@ void Binder::ApplyLock(const sql::LockingClause& clause, const FromTable& table)
 
 void Binder::NoteLocksOfLast(const sql::QueryExpression& query) {
   const sql::QueryBody* last = query.body;
-  while (const auto* operation = sql::TryAs<sql::SetOperation>(last)) last = operation->right;
-  if (last != query.body && !query.locking.empty()) last_selects_.emplace_back(last, &query);
+  while (const sql::QueryBody* inner = LastPartOf(*last)) last = inner;
+  if (last != query.body && !query.locking.empty()) last_selects_[last] = &query;
 }
 
 void Binder::ApplyLocks(const sql::QueryExpression* owner, const Scope& scope) {
-  for (const auto& [select, query] : last_selects_) {
-    if (select == scope.specification) owner = query;
+  if (const auto outer = last_selects_.find(scope.specification); outer != last_selects_.end()) {
+    ApplyLocksOf(outer->second, scope);
   }
+  ApplyLocksOf(owner, scope);
+}
+
+void Binder::ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope) {
   if (owner == nullptr) return;
   std::vector<const FromTable*> locked;
   const auto lock = [&](const sql::LockingClause& clause, const FromTable& table,

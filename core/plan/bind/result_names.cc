@@ -9,6 +9,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/expression/user_variable.h"
+#include "core/plan/optimize/has_node.h"
 #include "core/sql/ast_select.h"
 #include "core/types/collation.h"
 #include "core/types/metadata.h"
@@ -77,6 +78,18 @@ types::DataType KeptType(types::DataType type) {
 }
 
 }  // namespace
+
+bool HasAnySize(Expression* expression) {
+  bool any = HasNode<UserVariableExpr, AssignVariableExpr, ParameterExpr>(expression);
+  WalkExpression(expression, [&any](Expression* node) {
+    if (const auto* column = dynamic_cast<ColumnExpr*>(node);
+        column != nullptr && column->table() != nullptr)
+      any |= column->table()->columns[column->ordinal()].any_size;
+    if (const auto* subquery = dynamic_cast<SubqueryExpr*>(node))
+      any |= std::ranges::any_of(subquery->query().columns, &OutputColumn::any_size);
+  });
+  return any;
+}
 
 ResultColumn ColumnInfo(const Expression& expression) {
   ResultColumn info;

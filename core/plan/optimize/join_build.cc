@@ -102,9 +102,9 @@ DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expre
                                                  static_cast<uint32_t>(table.columns.size()),
                                                  OutputOf(table, std::move(filters)), state_id);
   for (uint32_t i = 0; i < table.used.size(); i++) {
-    const types::DataType& type = table.columns[table.used[i]].type;
-    if (type.id == types::TypeId::kDecimal)
-      scan->decimals.push_back({table.slot_begin + i, type.scale});
+    const OutputColumn& column = table.columns[table.used[i]];
+    if (column.type.id == types::TypeId::kDecimal && !column.any_size)
+      scan->decimals.push_back({table.slot_begin + i, column.type.scale});
   }
   return scan;
 }

@@ -59,7 +59,11 @@ struct RecursiveUnion final : PlanNode {
   std::vector<const PlanNode*> parts;
   std::vector<std::vector<types::DataType>> part_types;
   std::vector<types::DataType> types;  // the seed's
-  std::vector<std::string> names;      // of the columns, for errors
+  struct Column {
+    std::string name;  // for errors
+    bool any_size;     // as in OutputColumn
+  };
+  std::vector<Column> columns;
   bool distinct;
   uint32_t state_id;
 };

@@ -158,8 +158,12 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
       std::string database = view.schema;
       session.SwapSchema(&database);
       const absl::Cleanup back = [&] { session.SwapSchema(&database); };
-      WithPlan(session, view.select_text,
-               [&](const exec::PreparedStatement& plan) { names = kNamedBy(view, plan); });
+      // What is behind a view need not be in its reader's sight.
+      session.RunAs(
+          view.security_invoker || view.version == 0 ? session.account() : view.definer, [&] {
+            WithPlan(session, view.select_text,
+                     [&](const exec::PreparedStatement& plan) { names = kNamedBy(view, plan); });
+          });
     } catch (const SqlError&) {
       return;
     }

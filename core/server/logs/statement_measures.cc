@@ -96,7 +96,6 @@ std::string_view AuditedDefinition(const Statement& tree) {
   }
 }
 
-/// What log_slow_admin_statements is about.
 Counted CountedOf(const Statement& tree) {
   using Kind = Statement::Kind;
   switch (tree.kind) {
@@ -125,6 +124,7 @@ Counted CountedOf(const Statement& tree) {
   }
 }
 
+/// What log_slow_admin_statements is about.
 bool IsAdministrative(const Statement& tree) {
   switch (tree.kind) {
     case Statement::Kind::kAlterTable:
