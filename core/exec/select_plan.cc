@@ -202,6 +202,16 @@ double RowsExamined(const BoundQuery& query) {
   return most;
 }
 
+/// (SELECT item): DO is a SELECT whose row nobody gets.
+sql::Expression* SelectOf(sql::Expression* item, Arena* arena) {
+  auto* select = arena->New<sql::QuerySpecification>();
+  select->items.Add(arena, {.expression = item});
+  auto* subquery = arena->New<sql::Subquery>();
+  subquery->query = arena->New<sql::QueryExpression>();
+  subquery->query->body = select;
+  return subquery;
+}
+
 }  // namespace
 
 std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& tree,
@@ -234,7 +244,9 @@ std::unique_ptr<Plan> PlanDo(SessionContext& session, const sql::Statement& tree
   auto* scope = binder.arena()->New<Scope>();
   scope->block = binder.arena()->New<QueryBlock>();
   const auto& statement = sql::As<sql::DoStatement>(tree);
-  for (const sql::Expression* e : statement.expressions) {
+  for (sql::Expression* e : statement.expressions) {
+    const bool needs_query = plan::ContainsAggregate(*e) || plan::ContainsWindowCall(*e);
+    if (needs_query && !statement.gives_values) e = SelectOf(e, binder.arena());
     plan->expressions_.push_back(binder.BindScalarIn(*e, scope, plan::Clause::kSelect));
     if (!statement.gives_values) continue;
     ResultColumn column;
