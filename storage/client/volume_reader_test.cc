@@ -241,13 +241,13 @@ TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
 
 TEST_F(TwoAzTest, NobodyWaitsForADaemonThatDiedAmidNamingItsPlaces) {
   Put(0, Lsn(10), "1");
+  Put(1, Lsn(10), "2");
   OpenReader();
   ProgressPage& page = azs_[0].recent->progress().page();
   page.generation.fetch_add(1);
   page.daemon_start.store(page.daemon_start.load() - 1);
   EXPECT_EQ(reader_->OpenView(Lsn(10)).status().code(), StatusCode::kUnavailable);
-  Put(1, Lsn(10), "2");
-  EXPECT_EQ(Get(Lsn(10)), "2");
+  EXPECT_EQ(Get(Lsn(10)), "2");  // the next one reads elsewhere
 }
 
 /// Its base was rebuilt at 20 from a peer's rows: what was replaced before is not kept in it.
