@@ -171,6 +171,9 @@ sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_on
 sixfold_module(core/topology DEPS core_base nlohmann_json::nlohmann_json)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)
 sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
+set(target ${CMAKE_BINARY_DIR}/weight_table_text.cc)
+include(core/types/weights/embed.cmake)
+target_sources(core_types PRIVATE ${target})
 # Boost.Geometry compiles slowly: alone, beside the others, and without the debug information and
 # late optimisations that would double it. What GCC warns of in its headers is nothing of ours.
 set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geometry/transform.cc PROPERTIES

@@ -13,6 +13,6 @@ static_assert(std::string_view(kServerVersion).ends_with(kVersion));
 /// All that a cluster keeps on disk, under one number. It goes up with a change of any format that
 /// the releases before would refuse or misread: sixfoldd and the packages refuse data of a higher
 /// one.
-inline constexpr int kDataFormat = 1;
+inline constexpr int kDataFormat = 2;
 
 }  // namespace sixfold

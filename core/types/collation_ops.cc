@@ -7,8 +7,8 @@
 #include "core/base/checksum.h"
 #include "core/types/collation.h"
 #include "core/types/eight_bit.h"
-#include "core/types/unicode_weights.h"
 #include "core/types/weight_keys.h"
+#include "core/types/weights/uca_weights.h"
 
 namespace sixfold::types {
 namespace {
@@ -184,12 +184,23 @@ class PhonebookCursor {
   uint32_t second_ = 0;
 };
 
+const UcaWeights& GeneralTable() {
+  static const UcaWeights& weights = SharedTableWeights("general");
+  return weights;
+}
+
+const UcaWeights& GeneralByIcu() {
+  static const UcaWeights& weights = *new UcaWeights(OpenIcuCapitals());
+  return weights;
+}
+
+template <const UcaWeights& (*kWeights)()>
 class GeneralCursor {
  public:
   static constexpr int kBytes = 2;
   GeneralCursor(const Collation& collation, std::string_view text)
       : charset_(*collation.charset),
-        weights_(SharedGeneralWeights()),
+        weights_(kWeights()),
         at_(text.data()),
         end_(at_ + text.size()) {}
   bool Next(uint32_t* weight) {
@@ -200,18 +211,24 @@ class GeneralCursor {
       *weight = kAsciiUpper[c];
       return true;
     }
-    *weight = weights_.Of(DecodeChar(charset_, &at_, end_));
+    *weight = WeightOf(weights_, DecodeChar(charset_, &at_, end_));
     return true;
   }
   static uint32_t Space(const Collation&) { return ' '; }
   static bool SameChar(const Collation&, uint32_t a, uint32_t b) {
-    const GeneralWeights& weights = SharedGeneralWeights();
-    return weights.Of(a) == weights.Of(b);
+    return WeightOf(kWeights(), a) == WeightOf(kWeights(), b);
   }
 
  private:
+  static uint32_t WeightOf(const UcaWeights& weights, uint32_t code_point) {
+    if (code_point < 0x80) return kAsciiUpper[code_point];
+    if (code_point > 0xFFFF) return 0xFFFD;
+    const auto own = weights.Of(code_point, 0);
+    return own.empty() ? code_point : own[0];  // UCS-2 may hold surrogates
+  }
+
   const Charset& charset_;
-  const GeneralWeights& weights_;
+  const UcaWeights& weights_;
   const char* at_;
   const char* end_;
 };
@@ -389,7 +406,8 @@ constexpr CollationOps kLatin1GeneralCiOps = CursorOps<TableCursor<kLatin1Genera
 constexpr CollationOps kLatin1GeneralCsOps = CursorOps<TableCursor<kLatin1GeneralCs>>::Table();
 constexpr CollationOps kByteOrderOps = CursorOps<ByteOrderCursor>::Table();
 constexpr CollationOps kPhonebookOps = CursorOps<PhonebookCursor>::Table();
-constexpr CollationOps kGeneralOps = CursorOps<GeneralCursor>::Table();
+constexpr CollationOps kGeneralOps = CursorOps<GeneralCursor<GeneralTable>>::Table();
+constexpr CollationOps kIcuCapitalsOps = CursorOps<GeneralCursor<GeneralByIcu>>::Table();
 constexpr CollationOps kMultiByteCiOps = MultiByteOps();
 
 }  // namespace sixfold::types

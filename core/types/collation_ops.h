@@ -25,9 +25,22 @@ extern const CollationOps kLatin1GeneralCiOps;
 extern const CollationOps kLatin1GeneralCsOps;
 extern const CollationOps kByteOrderOps;
 extern const CollationOps kPhonebookOps;
-extern const CollationOps kGeneralOps;      // *_general_ci by Unicode upper case
+extern const CollationOps kGeneralOps;      // *_general_ci of Unicode: capitals without accents
 extern const CollationOps kMultiByteCiOps;  // *_chinese_ci …: ASCII letters alike, bytes decide
-extern const CollationOps kUcaOps;          // UCA weights, all of the collation's levels
-extern const CollationOps kContractingOps;  // the same where letters of several characters exist
+extern const CollationOps kUcaOps;          // UCA, by the table that Collation::locale names
+
+// By ICU's data (weights/weight_source.h).
+extern const CollationOps kIcuCapitalsOps;
+extern const CollationOps kIcuOps;
+extern const CollationOps kIcuContractingOps;  // with letters of several characters
+
+inline bool IsUca(const CollationOps* ops) {
+  return ops == &kUcaOps || ops == &kIcuOps || ops == &kIcuContractingOps;
+}
+
+/// Letters of several characters: the weights of a text need not begin with those of its beginning.
+bool HasContractions(const Collation& collation);
+
+inline constexpr uint16_t kLastCollationId = 323;
 
 }  // namespace sixfold::types

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <span>
 
 namespace sixfold::types {
 namespace {
@@ -82,16 +83,28 @@ TEST(CollationTest, ComparesAsMySqlDoes) {
   }
 }
 
+TEST(CollationTest, AllHaveTheirWeights) {
+  size_t count;
+  const Collation* all = AllCollations(&count);
+  for (const Collation& collation : std::span(all, count)) {
+    std::string a, b;
+    ConvertCharset("a", kUtf8mb4Charset, *collation.charset, &a);
+    ConvertCharset("b", kUtf8mb4Charset, *collation.charset, &b);
+    EXPECT_LT(collation.Compare(a, b), 0) << collation.name;
+  }
+}
+
 // Keys order as Compare does, no key is a prefix of another, and equal strings hash alike.
 TEST(CollationTest, KeysAndHashesAgreeWithCompare) {
-  const char* const pieces[] = {" ", "  ", "a",    "A", "b", "\t", "é",  "E",
-                                "ß", "s",  "\x01", "😀", "z", "~",  "中", "\xFF"};
+  const char* const pieces[] = {" ", "  ",   "a", "A", "b", "\t", "é",    "E", "ß",
+                                "s", "\x01", "😀", "z", "~", "中", "\xFF", "c", "h"};
   std::mt19937 random(7);
   size_t count;
   const Collation* all = AllCollations(&count);
   for (size_t c = 0; c < count; ++c) {
     const Collation& collation = all[c];
-    if (collation.locale[0] != '\0') continue;
+    // A language is the same in each of its sets.
+    if (collation.locale[0] != '\0' && collation.charset != &kUtf8mb4Charset) continue;
     std::vector<std::string> texts;
     for (int i = 0; i < 60; ++i) {
       std::string text;
@@ -180,8 +193,24 @@ TEST(StoredCollations, KeepTheOrderTheirKeysHave) {
   EXPECT_STREQ(former.name, czech.name);
   EXPECT_GT(czech.Compare("chata", "hrad"), 0);
   EXPECT_LT(former.Compare("chata", "hrad"), 0);
-  const Collation& unchanged = *FindCollation("utf8mb4_0900_ai_ci");
+  const Collation& unchanged = *FindCollation("utf8mb4_bin");
   EXPECT_EQ(CollationOfStoredId(unchanged.id), &unchanged);
+}
+
+TEST(StoredCollations, HaveANumberForEachOfTheirForms) {
+  size_t count;
+  const Collation* all = AllCollations(&count);
+  for (const Collation& current : std::span(all, count)) {
+    const uint32_t newest = StoredCollationId(current);
+    for (uint32_t id = current.id; id <= newest; id += 1024) {
+      ASSERT_NE(CollationOfStoredId(id), nullptr) << id;
+      EXPECT_EQ(StoredCollationId(*CollationOfStoredId(id)), id);
+    }
+    EXPECT_EQ(CollationOfStoredId(newest), &current);
+    EXPECT_EQ(CollationOfStoredId(newest + 1024), nullptr);
+  }
+  EXPECT_EQ(StoredCollationId(kUtf8mb4Collation), 255u + 1024);
+  EXPECT_EQ(StoredCollationId(Named("utf8mb4_czech_ci")), 234u + 2048);
 }
 
 }  // namespace

@@ -28,7 +28,10 @@ bool HashComparable(const DataType& a, const DataType& b) {
     case CompareKind::kDouble:
       return a.IsNumeric() && b.IsNumeric();
     case CompareKind::kString:
-      return a.IsString() && b.IsString() && a.collation == b.collation;
+      // By id: one may have an earlier form of the collation.
+      return a.IsString() && b.IsString() &&
+             (a.collation == b.collation || (a.collation != nullptr && b.collation != nullptr &&
+                                             a.collation->id == b.collation->id));
     case CompareKind::kDatetime:
     case CompareKind::kTime:
       return a.IsTemporal() && b.IsTemporal() && (a.id == TypeId::kTime) == (b.id == TypeId::kTime);

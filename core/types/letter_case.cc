@@ -42,7 +42,8 @@ uint32_t MappedOf(uint32_t c, CaseMapping mapping, int unicode, bool is_turkish)
 void MapCase(const Collation& collation, std::string_view text, CaseMapping mapping,
              std::string* out) {
   const Charset& charset = *collation.charset;
-  const bool is_turkish = collation.pad_space && std::string_view(collation.locale) == "tr";
+  const std::string_view locale = collation.locale;
+  const bool is_turkish = collation.pad_space && (locale == "turkish" || locale == "tr");
   if (charset.kind < CharsetKind::kUtf8mb3 || (IsAscii(text) && charset.IsUtf8() && !is_turkish))
     return MapCase(charset, text, mapping, out);
   const int unicode = UnicodeOf(collation);

@@ -5,40 +5,47 @@
 
 #include "core/types/collation.h"
 #include "core/types/collation_ops.h"
-#include "core/types/unicode_weights.h"
 #include "core/types/weight_keys.h"
+#include "core/types/weights/uca_weights.h"
 
 namespace sixfold::types {
 namespace {
-
-const UcaWeights& UcaWeightsOf(const Collation& collation) {
-  // The root order is by far the most used: no lock on its way.
-  static const UcaWeights& root = SharedUcaWeights("", 3);
-  if (*collation.locale == '\0') return root;
-  thread_local const char* last_locale = nullptr;
-  thread_local const UcaWeights* last = nullptr;
-  if (collation.locale != last_locale) {
-    last = &SharedUcaWeights(collation.locale, 3);
-    last_locale = collation.locale;
-  }
-  return *last;
-}
 
 // Collations made before supplementary characters had weights (UCA 5.2.0) give them all one.
 bool FoldsSupplementary(const Collation& collation) {
   return collation.pad_space && collation.sortlen == 8 && collation.locale[0] != '5';
 }
 
+const UcaWeights& IcuWeightsOf(const Collation& collation) {
+  thread_local const Collation* last_collation = nullptr;
+  thread_local const UcaWeights* last = nullptr;
+  if (&collation != last_collation) {
+    last = &SharedIcuWeights({.locale = collation.locale,
+                              .contracts = collation.ops == &kIcuContractingOps,
+                              .folds_supplementary = FoldsSupplementary(collation)});
+    last_collation = &collation;
+  }
+  return *last;
+}
+
+const UcaWeights& UcaWeightsOf(const Collation& collation) {
+  if (collation.ops != &kUcaOps) return IcuWeightsOf(collation);
+  static std::array<std::atomic<const UcaWeights*>, kLastCollationId + 1> by_id{};
+  const UcaWeights* weights = by_id[collation.id].load(std::memory_order_acquire);
+  if (weights == nullptr) [[unlikely]] {
+    weights = &SharedTableWeights(collation.locale);
+    by_id[collation.id].store(weights, std::memory_order_release);
+  }
+  return *weights;
+}
+
 class UcaCursor {
  public:
   static constexpr int kBytes = 2;
-  static constexpr bool kByCharacter = true;  // the weights of one do not depend on the next
-  UcaCursor(const Collation& collation, std::string_view text, int level = 0)
-      : UcaCursor(collation, UcaWeightsOf(collation), text, level) {}
+  static constexpr bool kIsPlain = true;  // see UcaWeights::is_plain
   UcaCursor(const Collation& collation, const UcaWeights& weights, std::string_view text, int level)
       : charset_(collation.charset),
         weights_(&weights),
-        folds_supplementary_(FoldsSupplementary(collation)),
         level_(level),
         at_(text.data()),
         end_(at_ + text.size()) {}
@@ -46,10 +53,10 @@ class UcaCursor {
     while (pending_.empty()) {
       if (at_ == end_) return false;
       const uint32_t code_point = DecodeChar(*charset_, &at_, end_);
-      if (code_point < kInvalidBase && !(folds_supplementary_ && code_point > 0xFFFF)) {
+      if (code_point < kInvalidBase) {
         pending_ = weights_->Of(code_point, level_);
       } else if (level_ == 0) {
-        *weight = code_point < kInvalidBase ? 0xFFFD : 0xFF00 + (code_point & 0xFF);
+        *weight = 0xFF00 + (code_point & 0xFF);
         return true;
       }
     }
@@ -57,23 +64,21 @@ class UcaCursor {
     pending_ = pending_.subspan(1);
     return true;
   }
-  static uint32_t Space(const Collation& collation) { return UcaWeightsOf(collation).space(); }
 
  private:
   const Charset* charset_;
   const UcaWeights* weights_;
-  bool folds_supplementary_;
   int level_;
   std::span<const uint16_t> pending_;
   const char* at_;
   const char* end_;
 };
 
-/// The same for languages that have letters of several characters.
+/// The same for any language, also one that has letters of several characters.
 class ContractingCursor {
  public:
   static constexpr int kBytes = 2;
-  static constexpr bool kByCharacter = false;
+  static constexpr bool kIsPlain = false;
   ContractingCursor(const Collation& collation, const UcaWeights& weights, std::string_view text,
                     int level)
       : collation_(collation),
@@ -96,14 +101,14 @@ class ContractingCursor {
   void TakeLetter() {
     const char* at = rest_.data();
     const char* const end = at + rest_.size();
-    char32_t letter[UcaWeights::kMostCharacters];
-    const char* ends[UcaWeights::kMostCharacters];
+    char32_t letter[kLongestContraction];
+    const char* ends[kLongestContraction];
     letter[0] = DecodeChar(*collation_.charset, &at, end);
     ends[0] = at;
     size_t characters = 1;
     if (weights_.BeginsContraction(letter[0])) {
       size_t read = 1;
-      for (; read < UcaWeights::kMostCharacters && at != end; ++read) {
+      for (; read < kLongestContraction && at != end; ++read) {
         letter[read] = DecodeChar(*collation_.charset, &at, end);
         ends[read] = at;
       }
@@ -147,12 +152,12 @@ bool CompareAsciiPrefix(const UcaWeights& weights, std::string_view* a, std::str
 }
 
 template <typename Cursor>
-int CompareUca(const Collation& collation, std::string_view a, std::string_view b) {
-  const UcaWeights& weights = UcaWeightsOf(collation);
+int CompareUca(const Collation& collation, const UcaWeights& weights, std::string_view a,
+               std::string_view b) {
   std::string_view rest_a = a;
   std::string_view rest_b = b;
   int order = 0;
-  if (Cursor::kByCharacter && collation.charset->IsUtf8() &&
+  if (Cursor::kIsPlain && collation.charset->IsUtf8() &&
       CompareAsciiPrefix(weights, &rest_a, &rest_b, &order))
     return order;
   order =
@@ -170,11 +175,10 @@ int CompareUca(const Collation& collation, std::string_view a, std::string_view 
 }
 
 template <typename Cursor>
-uint64_t HashUca(const Collation& collation, std::string_view text) {
-  const UcaWeights& weights = UcaWeightsOf(collation);
+uint64_t HashUca(const Collation& collation, const UcaWeights& weights, std::string_view text) {
   WeightHash hash(collation.pad_space, weights.space());
   size_t i = 0;
-  if (Cursor::kByCharacter && collation.charset->IsUtf8()) {
+  if (Cursor::kIsPlain && collation.charset->IsUtf8()) {
     for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
       if (const uint16_t weight = weights.ascii(text[i])) hash.Add(weight);
     }
@@ -185,15 +189,15 @@ uint64_t HashUca(const Collation& collation, std::string_view text) {
 }
 
 template <typename Cursor>
-void AppendUcaKey(const Collation& collation, std::string_view text, std::string* out) {
-  const UcaWeights& weights = UcaWeightsOf(collation);
+void AppendUcaKey(const Collation& collation, const UcaWeights& weights, std::string_view text,
+                  std::string* out) {
   if (collation.pad_space) {
     AppendPaddedKey(Cursor(collation, weights, text, 0), weights.space(), out);
     return;
   }
   for (int level = 0; level < collation.levels; ++level) {
     size_t i = 0;
-    if (Cursor::kByCharacter && level == 0 && collation.charset->IsUtf8()) {
+    if (Cursor::kIsPlain && level == 0 && collation.charset->IsUtf8()) {
       for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
         if (const uint16_t weight = weights.ascii(text[i])) PutWeight<2>(weight, out);
       }
@@ -205,61 +209,42 @@ void AppendUcaKey(const Collation& collation, std::string_view text, std::string
 }
 
 template <typename Cursor>
-void AppendUcaWeights(const Collation& collation, std::string_view text, std::string* out) {
-  const UcaWeights& weights = UcaWeightsOf(collation);
+void AppendUcaWeights(const Collation& collation, const UcaWeights& weights, std::string_view text,
+                      std::string* out) {
   for (int level = 0; level < collation.levels; ++level) {
     if (level > 0) PutWeight<2>(0, out);
     AppendBareWeights(Cursor(collation, weights, text, level), out);
   }
 }
 
-bool HaveSameWeights(const UcaWeights& weights, int levels, uint32_t a, uint32_t b) {
-  for (int level = 0; level < levels; ++level) {
-    if (!std::ranges::equal(weights.Of(a, level), weights.Of(b, level))) return false;
-  }
-  return true;
-}
-
-/// For each ASCII character the first one with its weights in the root order, by the levels that
-/// count.
-class AsciiClasses {
- public:
-  AsciiClasses() {
-    const UcaWeights& root = SharedUcaWeights("", 3);
-    for (int levels = 1; levels <= 3; ++levels)
-      for (uint8_t c = 0; c < 128; ++c)
-        for (uint8_t& same = first_[levels - 1][c]; !HaveSameWeights(root, levels, same, c);)
-          ++same;
-  }
-  bool AreSame(int levels, uint32_t a, uint32_t b) const {
-    return first_[levels - 1][a] == first_[levels - 1][b];
-  }
-
- private:
-  uint8_t first_[3][128] = {};
-};
-
 bool SameUcaChar(const Collation& collation, uint32_t a, uint32_t b) {
   if (a == b) return true;
-  const std::string_view locale = collation.locale;
-  if ((a | b) < 128 && (locale.empty() || locale == "4:" || locale == "5:")) {
-    static const AsciiClasses classes;
-    return classes.AreSame(collation.levels, a, b);
-  }
   if (a >= kInvalidBase || b >= kInvalidBase) return false;
-  if (FoldsSupplementary(collation) && (a > 0xFFFF || b > 0xFFFF)) return a > 0xFFFF && b > 0xFFFF;
-  return HaveSameWeights(UcaWeightsOf(collation), collation.levels, a, b);
+  return UcaWeightsOf(collation).AreAlike(a, b, collation.levels);
 }
 
-template <typename Cursor>
-constexpr CollationOps UcaOps() {
-  return {CompareUca<Cursor>, HashUca<Cursor>, AppendUcaKey<Cursor>, SameUcaChar,
-          AppendUcaWeights<Cursor>};
+/// Calls the one of two functions that suits the collation's weights.
+template <auto kPlain, auto kAny, typename... Args>
+auto WithWeights(const Collation& collation, Args... args) {
+  const UcaWeights& weights = UcaWeightsOf(collation);
+  return (weights.is_plain() ? kPlain : kAny)(collation, weights, args...);
 }
+
+constexpr CollationOps kAnyUcaOps = {
+    WithWeights<CompareUca<UcaCursor>, CompareUca<ContractingCursor>>,
+    WithWeights<HashUca<UcaCursor>, HashUca<ContractingCursor>>,
+    WithWeights<AppendUcaKey<UcaCursor>, AppendUcaKey<ContractingCursor>>, SameUcaChar,
+    WithWeights<AppendUcaWeights<UcaCursor>, AppendUcaWeights<ContractingCursor>>};
 
 }  // namespace
 
-constexpr CollationOps kUcaOps = UcaOps<UcaCursor>();
-constexpr CollationOps kContractingOps = UcaOps<ContractingCursor>();
+bool HasContractions(const Collation& collation) {
+  return IsUca(collation.ops) && !UcaWeightsOf(collation).contractions().empty();
+}
+
+// They differ in where UcaWeightsOf looks.
+constexpr CollationOps kUcaOps = kAnyUcaOps;
+constexpr CollationOps kIcuOps = kAnyUcaOps;
+constexpr CollationOps kIcuContractingOps = kAnyUcaOps;
 
 }  // namespace sixfold::types

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/types/collation_ops.h"
 #include "core/types/letter_case.h"
 #include "core/types/stopwords.h"
 
@@ -101,7 +102,7 @@ std::string WordRules::KeyOf(std::string_view text) const {
 }
 
 bool WordRules::KeysShareBeginnings() const {
-  return collation->levels <= 1 && *collation->locale == '\0';
+  return collation->levels <= 1 && !HasContractions(*collation);
 }
 
 }  // namespace sixfold::types

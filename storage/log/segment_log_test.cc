@@ -391,7 +391,7 @@ TEST(SuperblockSlot, OneThatNobodyCouldHaveWrittenIsRefused) {
 }
 
 /// Whoever changes one of these formats raises kDataFormat, too, and then these numbers.
-static_assert(kDataFormat == 1 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
+static_assert(kDataFormat == 2 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
               kRecordVersion == 1);
 
 TEST(SuperblockSlot, ANewerFormatIsRefused) {

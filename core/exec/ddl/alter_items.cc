@@ -35,6 +35,8 @@ class ItemWork {
   bool IsAdded(std::string_view column) const;
   void RenameKeys(AlterItems items);
   void ConvertCharset(const sql::AlterItem& item);
+  /// Columns that have an earlier form of their collation get today's.
+  void RenewCollations();
   /// Throws 1054 for a second change of one column.
   void ChangeOnce(std::string_view column);
   /// False: not a change of a column that is there.
@@ -90,6 +92,14 @@ void ItemWork::ConvertCharset(const sql::AlterItem& item) {
     catalog::ConvertTextType(collation, &column.type);
     if (column.type.labels) types::SetLabels(labels, &column.type);
   }
+}
+
+void ItemWork::RenewCollations() {
+  const auto renew = [](const types::Collation*& collation) {
+    if (collation != nullptr) collation = types::FindCollation(collation->id);
+  };
+  renew(draft_.table().collation);
+  for (ColumnDef& column : draft_.table().columns) renew(column.type.collation);
 }
 
 bool ItemWork::IsAdded(std::string_view column) const {
@@ -221,7 +231,7 @@ void ItemWork::Apply(const sql::AlterItem& item) {
       return ConvertCharset(item);
     case AlterAction::kForce:
       change_.force = true;
-      return;
+      return RenewCollations();
     case AlterAction::kEnableKeys:
     case AlterAction::kDisableKeys:  // keys are always kept up
       if (table_->engine == "InnoDB")

@@ -35,7 +35,7 @@ bool Compatible(const types::DataType& child, const types::DataType& parent, Cha
   if (child.IsInteger() || parent.IsInteger())
     return child.id == parent.id && child.is_unsigned == parent.is_unsigned;
   if (child.collation == nullptr || parent.collation == nullptr) return child.id == parent.id;
-  return child.collation == parent.collation ||
+  return child.collation->id == parent.collation->id ||
          (charsets == Charsets::kMayDiffer && !child.collation->IsBinary() &&
           !parent.collation->IsBinary());
 }

@@ -82,7 +82,7 @@ class TableText {
     const bool text = (id >= TypeId::kChar && id <= TypeId::kLongText) || id == TypeId::kEnum ||
                       id == TypeId::kSet;
     if (!text || collation == nullptr) return;
-    const bool differs = collation != table_.collation;
+    const bool differs = table_.collation == nullptr || collation->id != table_.collation->id;
     if (differs || column.collation_written)
       out_ += fmt::format(" CHARACTER SET {}", collation->charset->name);
     // Older servers have another default for utf8mb4.

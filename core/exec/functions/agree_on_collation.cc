@@ -226,6 +226,13 @@ const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t 
   }
   // Numbers alone make text of the connection.
   *coercibility = all.strength == kNumeric ? kCoercible : all.strength;
+  // A column is compared as its indexes are ordered, be it by an earlier form of its collation.
+  for (size_t i = 0; i < operands.size(); ++i) {
+    const Collation* own = call.arg(from + i).type().collation;
+    if (own != nullptr && own->id == all.collation->id && operands[i].strength == all.strength &&
+        own != all.collation)
+      return own;
+  }
   return all.collation;
 }
 

@@ -1,6 +1,5 @@
-// Weight pages from ICU's collation elements and case and decomposition data.
-#include "core/types/unicode_weights.h"
-
+// Weights out of ICU's collation elements and its case and decomposition data: for Japanese and
+// Chinese, and for the earlier forms of all other Unicode collations (earlier_collations.cc).
 #include <unicode/uchar.h>
 #include <unicode/ucol.h>
 #include <unicode/ucoleitr.h>
@@ -12,12 +11,14 @@
 #include <iterator>
 
 #include "core/base/check.h"
+#include "core/types/weights/weight_source.h"
 
 namespace sixfold::types {
 namespace {
 
 // ICU's iterator splits a 64-bit collation element into two orders; the second carries these bits.
 constexpr int32_t kContinuationBits = 0xC0;
+constexpr uint16_t kWeightOfSupplementary = 0xFFFD;
 
 uint16_t GeneralWeight(uint32_t code_point) {
   constexpr uint32_t kSharpS = 0xDF;
@@ -62,11 +63,46 @@ UCollator* OpenCollator(std::string_view locale) {
   return collator;
 }
 
-}  // namespace
+class IcuCapitals final : public WeightSource {
+ public:
+  void AppendWeights(char32_t character, LevelWeights* out) const override {
+    (*out)[0].push_back(character > 0xFFFF ? kWeightOfSupplementary : GeneralWeight(character));
+  }
+  Contractions ReadContractions() const override { return {}; }
+};
 
-template <typename Add>
-void UcaWeights::ForEachWeight(std::u32string_view text, const Add& add) const {
-  UChar units[2 * kMostCharacters] = {};
+class IcuWeights final : public WeightSource {
+ public:
+  explicit IcuWeights(const IcuOrder& order)
+      : order_(order), collator_(OpenCollator(order.locale)) {
+    if (!order.locale.starts_with('0')) LoadOrderOfScripts();
+    ucol_setStrength(collator_, UCOL_TERTIARY);
+  }
+  ~IcuWeights() override { ucol_close(collator_); }
+
+  void AppendWeights(char32_t character, LevelWeights* out) const override {
+    if (order_.folds_supplementary && character > 0xFFFF)
+      return (*out)[0].push_back(kWeightOfSupplementary);
+    AppendWeightsOfText({&character, 1}, out);
+  }
+  Contractions ReadContractions() const override;
+
+ private:
+  void AppendWeightsOfText(std::u32string_view text, LevelWeights* out) const;
+  void LoadOrderOfScripts();
+  uint16_t InOrderOfScripts(uint16_t weight) const;
+
+  const IcuOrder order_;
+  UCollator* const collator_;
+  /// What a language wants read first (Cyrillic) changes places with what stands before it. Lead
+  /// bytes of weights: [latin, cyrillic) and [cyrillic, end); all zero: nothing does.
+  struct {
+    uint8_t latin = 0, cyrillic = 0, end = 0;
+  } swapped_;
+};
+
+void IcuWeights::AppendWeightsOfText(std::u32string_view text, LevelWeights* out) const {
+  UChar units[2 * kLongestContraction] = {};
   int32_t length = 0;
   UBool failed = false;
   for (const char32_t c : text)
@@ -80,67 +116,31 @@ void UcaWeights::ForEachWeight(std::u32string_view text, const Add& add) const {
     const uint16_t secondary = order >> 8 & 0xFF;
     const uint16_t tertiary = order & 0xFF;
     const bool continuation = (tertiary & kContinuationBits) == kContinuationBits;
-    if (primary != 0) add(0, continuation ? primary : InOrderOfScripts(primary));
-    if (secondary != 0) add(1, secondary);
-    if (tertiary != 0 && !continuation) add(2, tertiary);
+    if (primary != 0) (*out)[0].push_back(continuation ? primary : InOrderOfScripts(primary));
+    if (secondary != 0) (*out)[1].push_back(secondary);
+    if (tertiary != 0 && !continuation) (*out)[2].push_back(tertiary);
   }
   ucol_closeElements(elements);
 }
 
-UcaWeights::UcaWeights(const char* locale, int levels) : levels_(levels) {
-  collator_ = OpenCollator(locale);
-  if (*locale != '0') LoadOrderOfScripts();
-  ucol_setStrength(collator_, UCOL_TERTIARY);
-  for (uint32_t c = 0; c < ascii_.size(); ++c) {
-    const auto weights = Of(c, 0);
-    CHECK_LE(weights.size(), 1u);
-    ascii_[c] = weights.empty() ? 0 : weights[0];
-  }
-  if (*locale != '\0') LoadContractions();
-}
-
-UcaWeights::~UcaWeights() {
-  for (auto& page : pages_) delete page.load();
-  ucol_close(collator_);
-}
-
-const UcaWeights::Page* UcaWeights::BuildPage(uint32_t number) const {
-  std::lock_guard lock(mutex_);
-  if (const Page* page = pages_[number].load(std::memory_order_relaxed)) return page;
-  auto page = std::make_unique<Page>();
-  for (uint32_t i = 0; i < 256; ++i) {
-    for (Level& level : page->levels) level.offsets[i] = level.values.size();
-    const char32_t code_point = number * 256 + i;
-    if (U_IS_SURROGATE(code_point)) continue;
-    ForEachWeight({&code_point, 1}, [&](int level, uint16_t weight) {
-      page->levels[level].values.push_back(weight);
-    });
-  }
-  for (Level& level : page->levels) level.offsets[256] = level.values.size();
-  pages_[number].store(page.get(), std::memory_order_release);
-  return page.release();
-}
-
 /// ICU applies it to whole keys only.
-void UcaWeights::LoadOrderOfScripts() {
+void IcuWeights::LoadOrderOfScripts() {
   UErrorCode status = U_ZERO_ERROR;
   int32_t codes[8];
   const int32_t count = ucol_getReorderCodes(collator_, codes, std::size(codes), &status);
   if (U_FAILURE(status) || std::find(codes, codes + count, USCRIPT_CYRILLIC) == codes + count)
     return;
   const auto lead_of = [this](char32_t letter) {
-    uint8_t lead = 0;
-    ForEachWeight({&letter, 1}, [&](int level, uint16_t weight) {
-      if (level == 0 && lead == 0) lead = weight >> 8;
-    });
-    return lead;
+    LevelWeights weights;
+    AppendWeightsOfText({&letter, 1}, &weights);
+    return static_cast<uint8_t>(weights[0].front() >> 8);
   };
   // A script has its lead bytes for itself; Glagolitic comes next.
   const uint8_t latin = lead_of(U'a'), cyrillic = lead_of(U'а'), end = lead_of(U'ⰰ');
   swapped_ = {latin, cyrillic, end};
 }
 
-uint16_t UcaWeights::InOrderOfScripts(uint16_t weight) const {
+uint16_t IcuWeights::InOrderOfScripts(uint16_t weight) const {
   const uint8_t lead = weight >> 8;
   if (lead < swapped_.latin || lead >= swapped_.end) return weight;
   const int moved = lead < swapped_.cyrillic ? swapped_.end - swapped_.cyrillic
@@ -150,7 +150,9 @@ uint16_t UcaWeights::InOrderOfScripts(uint16_t weight) const {
 
 /// Those of the tailoring: ICU tells of the root's, too, which are for scripts that are written in
 /// another order than read.
-void UcaWeights::LoadContractions() {
+Contractions IcuWeights::ReadContractions() const {
+  Contractions contractions;
+  if (!order_.contracts) return contractions;
   const auto all_of = [](const UCollator* collator) {
     USet* const set = uset_openEmpty();
     UErrorCode status = U_ZERO_ERROR;
@@ -166,7 +168,7 @@ void UcaWeights::LoadContractions() {
   uset_removeAll(own, roots);
   for (int32_t i = 0; i < uset_getItemCount(own); ++i) {
     UChar32 first = 0, last = 0;
-    UChar units[2 * kMostCharacters];
+    UChar units[2 * kLongestContraction];
     const int32_t length = uset_getItem(own, i, &first, &last, units, std::size(units), &status);
     std::u32string text;
     for (int32_t at = 0; U_SUCCESS(status) && at < length;) {
@@ -175,53 +177,21 @@ void UcaWeights::LoadContractions() {
       text.push_back(static_cast<char32_t>(c));
     }
     status = U_ZERO_ERROR;  // a longer one than any language has
-    if (text.size() < 2 || text.size() > kMostCharacters) continue;
-    Contraction& weights = contractions_[text];
-    ForEachWeight(text, [&](int level, uint16_t weight) { weights[level].push_back(weight); });
-    if (begins_.size() <= text[0]) begins_.resize(text[0] + 1);
-    begins_[text[0]] = true;
+    if (text.size() < 2 || text.size() > kLongestContraction) continue;
+    AppendWeightsOfText(text, &contractions[text]);
   }
   uset_close(roots);
   uset_close(own);
   ucol_close(root);
+  return contractions;
 }
 
-const UcaWeights::Contraction* UcaWeights::FindContraction(std::u32string_view text,
-                                                           size_t* characters) const {
-  for (size_t length = text.size(); length >= 2; --length) {
-    const auto found = contractions_.find(text.substr(0, length));
-    if (found == contractions_.end()) continue;
-    *characters = length;
-    return &found->second;
-  }
-  return nullptr;
+}  // namespace
+
+std::unique_ptr<WeightSource> OpenIcuOrder(const IcuOrder& order) {
+  return std::make_unique<IcuWeights>(order);
 }
 
-GeneralWeights::~GeneralWeights() {
-  for (auto& page : pages_) delete page.load();
-}
-
-const GeneralWeights::Page* GeneralWeights::BuildPage(uint32_t number) const {
-  std::lock_guard lock(mutex_);
-  if (const Page* page = pages_[number].load(std::memory_order_relaxed)) return page;
-  auto page = std::make_unique<Page>();
-  for (uint32_t i = 0; i < 256; ++i) (*page)[i] = GeneralWeight(number * 256 + i);
-  pages_[number].store(page.get(), std::memory_order_release);
-  return page.release();
-}
-
-const GeneralWeights& SharedGeneralWeights() {
-  static const GeneralWeights& weights = *new GeneralWeights;
-  return weights;
-}
-
-const UcaWeights& SharedUcaWeights(const char* locale, int levels) {
-  static std::mutex mutex;
-  static auto& all = *new std::map<std::string, std::unique_ptr<UcaWeights>>;
-  std::lock_guard lock(mutex);
-  auto& weights = all[locale];
-  if (weights == nullptr) weights = std::make_unique<UcaWeights>(locale, levels);
-  return *weights;
-}
+std::unique_ptr<WeightSource> OpenIcuCapitals() { return std::make_unique<IcuCapitals>(); }
 
 }  // namespace sixfold::types
