@@ -227,11 +227,11 @@ void SetTraditionalColumns(Plan* plan) {
 }  // namespace
 
 std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement& tree,
-                                  std::string_view text, std::span<const types::DataType> types) {
+                                  std::string_view text, const plan::KnownParameters& known) {
   const auto& explain = sql::As<sql::ExplainStatement>(tree);
   if (explain.statement == nullptr) Raise(kErNotSupported, "EXPLAIN FOR CONNECTION");
   auto plan = std::make_unique<ExplainPlan>();
-  plan->inner_ = MakePlan(session, *explain.statement, text, types);
+  plan->inner_ = MakePlan(session, *explain.statement, text, known);
   plan->memory.privileges = plan->inner_->memory.privileges;
   plan->memory.shown = true;
   plan->memory.used_tables = plan->inner_->memory.used_tables;

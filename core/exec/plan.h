@@ -10,6 +10,7 @@
 #include "core/exec/result_sink.h"
 #include "core/plan/bind/plan_memory.h"
 #include "core/plan/execution.h"
+#include "core/plan/known_parameters.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::sql {
@@ -33,23 +34,23 @@ class Plan {
   bool strict = false;
 };
 
-/// Throws SqlError; `types`: of the parameters known so far.
+/// Throws SqlError.
 std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tree,
-                               std::string_view text, std::span<const types::DataType> types);
+                               std::string_view text, const plan::KnownParameters& known);
 
 std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types);
+                                 std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanInsert(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types);
+                                 std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanUpdate(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types);
+                                 std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanDelete(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types);
+                                 std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanDo(SessionContext& session, const sql::Statement& tree,
-                             std::string_view text, std::span<const types::DataType> types);
+                             std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement& tree,
-                                   std::string_view text, std::span<const types::DataType> types);
+                                   std::string_view text, const plan::KnownParameters& known);
 std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement& tree,
-                                  std::string_view text, std::span<const types::DataType> types);
+                                  std::string_view text, const plan::KnownParameters& known);
 
 }  // namespace sixfold::exec

@@ -1,6 +1,7 @@
 // PreparedStatement: keeps the plan, and makes it anew when a table changed or parameters came with
 // other types than it was made for.
 #include "core/exec/explain_json.h"
+#include "core/exec/index_dives.h"
 #include "core/exec/plan.h"
 #include "core/exec/statement.h"
 #include "core/exec/subquery_run.h"
@@ -39,7 +40,7 @@ class PreparedPlan final : public PreparedStatement {
   PreparedPlan(SessionContext& session, const sql::Statement& tree, std::string_view text,
                std::span<const types::DataType> types)
       : tree_(tree), text_(text), types_(types.begin(), types.end()) {
-    plan_ = NewPlan(session, types);
+    plan_ = NewPlan(session, types, {});
     plans_made_ = 1;
     parameter_count_ = plan_->memory.parameter_count;
     columns_ = plan_->columns;
@@ -128,8 +129,10 @@ class PreparedPlan final : public PreparedStatement {
   PreparedPlan(const PreparedPlan&) = default;
 
   std::shared_ptr<const Plan> NewPlan(SessionContext& session,
-                                      std::span<const types::DataType> types) const {
-    std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, types);
+                                      std::span<const types::DataType> types,
+                                      std::span<const Parameter> values) const {
+    const IndexDives dives(session, values);
+    std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, {types, &dives});
     for (const PlanMemory::UsedTable& used : plan->memory.used_tables)
       plan->tables.push_back({used.schema, used.name, used.alias, used.writes, used.is_view});
     return plan;
@@ -174,7 +177,7 @@ class PreparedPlan final : public PreparedStatement {
                         types_[i].id != types::TypeId::kNull;
       types.push_back(keep ? types_[i] : parameters[i].type);
     }
-    plan_ = NewPlan(session, types);
+    plan_ = NewPlan(session, types, parameters);
     ++plans_made_;
     types_ = std::move(types);
     types_known_ = true;
@@ -196,23 +199,23 @@ class PreparedPlan final : public PreparedStatement {
 }  // namespace
 
 std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tree,
-                               std::string_view text, std::span<const types::DataType> types) {
+                               std::string_view text, const plan::KnownParameters& known) {
   using Kind = sql::Statement::Kind;
   switch (tree.kind) {
     case Kind::kSelect:
-      return PlanSelect(session, tree, text, types);
+      return PlanSelect(session, tree, text, known);
     case Kind::kInsert:
-      return PlanInsert(session, tree, text, types);
+      return PlanInsert(session, tree, text, known);
     case Kind::kUpdate:
-      return PlanUpdate(session, tree, text, types);
+      return PlanUpdate(session, tree, text, known);
     case Kind::kDelete:
-      return PlanDelete(session, tree, text, types);
+      return PlanDelete(session, tree, text, known);
     case Kind::kDo:
-      return PlanDo(session, tree, text, types);
+      return PlanDo(session, tree, text, known);
     case Kind::kLoadData:
-      return PlanLoadData(session, tree, text, types);
+      return PlanLoadData(session, tree, text, known);
     case Kind::kExplain:
-      return PlanExplain(session, tree, text, types);
+      return PlanExplain(session, tree, text, known);
     default:
       Raise(kErNotSupported, "this statement");
   }

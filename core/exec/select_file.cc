@@ -144,9 +144,9 @@ class SelectIntoFilePlan final : public Plan {
 
 std::unique_ptr<Plan> PlanSelectIntoFile(SessionContext& session, const sql::QueryExpression& query,
                                          std::string_view text,
-                                         std::span<const types::DataType> types) {
+                                         const plan::KnownParameters& known) {
   auto plan = std::make_unique<SelectIntoFilePlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   plan->query_ = binder.BindTopQuery(query);
   plan->path_ = std::string(query.into.file);
   plan->format_ = query.into.format;

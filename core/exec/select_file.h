@@ -12,7 +12,6 @@ struct QueryExpression;
 namespace sixfold::exec {
 
 std::unique_ptr<Plan> PlanSelectIntoFile(SessionContext& session, const sql::QueryExpression& query,
-                                         std::string_view text,
-                                         std::span<const types::DataType> types);
+                                         std::string_view text, const plan::KnownParameters& known);
 
 }  // namespace sixfold::exec

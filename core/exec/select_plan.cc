@@ -215,17 +215,17 @@ sql::Expression* SelectOf(sql::Expression* item, Arena* arena) {
 }  // namespace
 
 std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types) {
+                                 std::string_view text, const plan::KnownParameters& known) {
   const sql::QueryExpression& query = *sql::As<sql::SelectStatement>(tree).query;
   if (query.into.kind == sql::IntoKind::kOutfile || query.into.kind == sql::IntoKind::kDumpfile)
-    return PlanSelectIntoFile(session, query, text, types);
+    return PlanSelectIntoFile(session, query, text, known);
   if (query.into.kind != sql::IntoKind::kNone) {
     auto plan = std::make_unique<SelectIntoPlan>();
-    Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+    Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
     return PlanSelectInto(binder, std::move(plan), query);
   }
   auto plan = std::make_unique<SelectPlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   plan->query_ = binder.BindTopQuery(query);
   plan->limited_ = query.has_limit;
   plan->examined_ = RowsExamined(*plan->query_);
@@ -238,9 +238,9 @@ std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& 
 }
 
 std::unique_ptr<Plan> PlanDo(SessionContext& session, const sql::Statement& tree,
-                             std::string_view text, std::span<const types::DataType> types) {
+                             std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<DoPlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   auto* scope = binder.arena()->New<Scope>();
   scope->block = binder.arena()->New<QueryBlock>();
   const auto& statement = sql::As<sql::DoStatement>(tree);

@@ -3,6 +3,7 @@
 // lower_case_table_names=0 does: case-sensitively.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -12,6 +13,8 @@
 #include "core/types/geometry/reference_systems.h"
 
 namespace sixfold::txn {
+
+struct KeyBound;
 
 class CatalogView {
  public:
@@ -48,6 +51,9 @@ class CatalogView {
   /// Estimated rows that are equal in the first `parts` columns of an index; 0: unknown.
   virtual double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                             size_t parts) = 0;
+  /// Estimated entries of an index (its ordinal) between the bounds; nothing: unknown.
+  virtual std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
+                                            const KeyBound& lower, const KeyBound& upper) = 0;
   /// How the column's values spread; null: nobody has asked for it, or the column has another type
   /// since.
   virtual std::shared_ptr<const catalog::Histogram> Histogram(const catalog::TableDef& table,

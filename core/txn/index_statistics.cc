@@ -21,6 +21,38 @@ constexpr double kLargeGroup = 0.05;  // of the table: a value with more rows th
 constexpr uint64_t kAgeMs = 60'000;
 constexpr size_t kMostIndexes = 10'000;  // then all is sampled anew
 
+constexpr int kMostCountedInRange = 128;
+
+/// Keys as numbers: the eight bytes behind those that the first and the last have in common.
+class KeyScale {
+ public:
+  KeyScale(std::string_view first, std::string_view last)
+      : common_(first.begin(), std::ranges::mismatch(first, last).in1),
+        low_(Word(first)),
+        width_(static_cast<double>(Word(last) - low_)) {}
+
+  /// How far it is on the way from the first to the last, and the other way round.
+  double PartAt(std::string_view key) const {
+    return width_ == 0 ? 1 : static_cast<double>(Word(key) - low_) / width_;
+  }
+  std::string KeyAt(double part) const {
+    std::string key = common_;
+    PutBigEndian64(&key, low_ + static_cast<uint64_t>(width_ * part));
+    return key;
+  }
+
+ private:
+  uint64_t Word(std::string_view key) const {
+    std::string word(key.substr(std::min(common_.size(), key.size()), 8));
+    word.resize(8, '\0');
+    return LoadBigEndian64(word.data());
+  }
+
+  const std::string common_;
+  const uint64_t low_;
+  const double width_;
+};
+
 /// The index's keys through one cursor.
 class KeyWalk {
  public:
@@ -37,18 +69,15 @@ class KeyWalk {
     first_ = cursor_.key();
     cursor_.SeekBackward({});
     last_ = cursor_.key();
-    const auto differ = std::mismatch(first_.begin(), first_.end(), last_.begin(), last_.end());
-    common_ = static_cast<size_t>(differ.first - first_.begin());
     return true;
   }
 
-  /// The first key behind the given part of the way from the first to the last.
-  std::string KeyAt(double part) {
-    const uint64_t low = Word(first_), high = Word(last_);
-    std::string target = first_.substr(0, common_);
-    PutBigEndian64(&target, low + static_cast<uint64_t>(static_cast<double>(high - low) * part));
-    cursor_.SeekForward(target);
-    return cursor_.Valid() ? std::string(cursor_.key()) : last_;
+  /// The key before, or behind, the given part of the way from the first to the last.
+  std::string KeyAt(double part, bool before) {
+    const std::string target = KeyScale(first_, last_).KeyAt(part);
+    before ? cursor_.SeekBackward(target) : cursor_.SeekForward(target);
+    if (cursor_.Valid()) return std::string(cursor_.key());
+    return before ? first_ : last_;
   }
 
   /// Rows with the key's first columns; kMostNeighbours where there are that many or more.
@@ -69,18 +98,11 @@ class KeyWalk {
   }
 
  private:
-  uint64_t Word(const std::string& key) const {
-    std::string word = key.substr(std::min(common_, key.size()), 8);
-    word.resize(8, '\0');
-    return LoadBigEndian64(word.data());
-  }
-
   const catalog::TableDef& table_;
   const catalog::IndexDef& index_;
   const std::string prefix_;
   MergedCursor cursor_;
   std::string first_, last_;
-  size_t common_ = 0;  // bytes that all keys begin with
 };
 
 }  // namespace
@@ -94,7 +116,8 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
   if (!walk.FindEnds()) return rows;
   for (double& sum : rows) sum = 0;
   for (int place = 0; place < kPlaces; ++place) {
-    const std::string key = walk.KeyAt((place + 0.5) / kPlaces);
+    // Where there are few values, all places lie between them: both neighbours have to be seen.
+    const std::string key = walk.KeyAt((place + 0.5) / kPlaces, place % 2 == 0);
     for (size_t parts = 1; parts <= rows.size(); ++parts) {
       const int count = walk.CountEqual(key, parts);
       rows[parts - 1] +=
@@ -108,6 +131,22 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
 bool IndexStatistics::IsFresh(const Sampled& sampled, uint64_t now_ms, double table_rows) {
   return now_ms - sampled.at_ms < kAgeMs && table_rows <= 2 * sampled.table_rows &&
          sampled.table_rows <= 2 * table_rows;
+}
+
+double IndexStatistics::KeysBetween(std::string_view begin, std::string_view end) {
+  const auto view = reader_.OpenView(newest_());
+  if (!view.ok()) ThrowStorageError(view.status());
+  MergedCursor cursor(**view, nullptr, kSeeAllStatements, begin, end);
+  cursor.SeekForward(begin);
+  if (!cursor.Valid()) return 0;
+  const std::string first(cursor.key());
+  int count = 0;
+  for (; count < kMostCountedInRange && cursor.Valid(); ++count) cursor.Next();
+  if (!cursor.Valid()) return count;
+  const std::string reached(cursor.key());
+  cursor.SeekBackward({});
+  const double part = KeyScale(first, cursor.key()).PartAt(reached);
+  return count / std::max(part, 1e-12);
 }
 
 double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,

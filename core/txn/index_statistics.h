@@ -1,4 +1,5 @@
-// IndexStatistics: how many rows share a value of an index, for the planner. Found by looking at a
+// IndexStatistics: how many rows share a value of an index, or lie in a range, for the planner. The
+// first is found by looking at a
 // few places of the index, spread evenly over its keys, and counting the neighbours that are equal;
 // kept for a minute or until the table is half or twice as large. An estimate: the values between
 // the places are not seen.
@@ -10,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -38,6 +40,9 @@ class IndexStatistics {
   /// `table_rows` bounds what could not be counted to its end. Not for temporary tables.
   double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index, size_t parts,
                     double table_rows);
+  /// Of the keys [begin, end) the first few are counted. The others are taken to lie as close
+  /// together as those, up to the last.
+  double KeysBetween(std::string_view begin, std::string_view end);
 
  private:
   struct Sampled {

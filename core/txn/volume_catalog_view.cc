@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/txn/catalog_store.h"
+#include "core/txn/index_range.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
@@ -143,6 +144,23 @@ double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catal
   }
   const auto rows = static_cast<double>(manager.EstimatedRows(table));
   return manager.index_statistics().RowsPerKey(table, index, parts, rows);
+}
+
+std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& table, uint32_t index,
+                                                     const KeyBound& lower, const KeyBound& upper) {
+  constexpr size_t kMostStores = 32;
+  if (table.temporary || table.merge.active || table.stores.size() > kMostStores)
+    return std::nullopt;
+  const auto count = [&](const catalog::TableDef& store) {
+    std::string begin, end;
+    if (EncodeRange(store, store.indexes[index], lower, upper, &begin, &end) == RangeShape::kEmpty)
+      return 0.0;
+    return transaction_.manager().index_statistics().KeysBetween(begin, end);
+  };
+  if (table.stores.empty()) return count(table);
+  double rows = 0;
+  for (const catalog::TablePtr& store : table.stores) rows += count(*store);
+  return rows;
 }
 
 std::shared_ptr<const catalog::Histogram> VolumeCatalogView::Histogram(

@@ -36,6 +36,8 @@ class VolumeCatalogView final : public CatalogView {
   uint64_t EstimatedRows(const catalog::TableDef& table) override;
   double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                     size_t parts) override;
+  std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
+                                    const KeyBound& lower, const KeyBound& upper) override;
   std::shared_ptr<const catalog::Histogram> Histogram(const catalog::TableDef& table,
                                                       const catalog::ColumnDef& column) override;
 

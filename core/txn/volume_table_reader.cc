@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/txn/external_values.h"
 #include "core/txn/freshness.h"
+#include "core/txn/index_range.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/row_codec.h"
 #include "core/txn/secondary_entry.h"
@@ -56,50 +57,6 @@ uint32_t VolumeTableReader::StatementLimit() const {
 
 // ---- ranges ----
 
-/// False: it is NULL for a column that has none, and left out from there on.
-bool VolumeTableReader::AppendBound(const KeyBound& bound, std::string* out,
-                                    bool* prefix_part) const {
-  CHECK_LE(bound.values.size(), index().parts.size());
-  for (size_t i = 0; i < bound.values.size(); ++i) {
-    const catalog::KeyPart& part = index().parts[i];
-    if (bound.values[i].is_null() && !table_->columns[part.column].type.nullable) return false;
-    AppendKeyPart(out, *table_, part, bound.values[i]);
-    *prefix_part |= part.prefix_length != 0;
-  }
-  return true;
-}
-
-void VolumeTableReader::EncodeRange(const ScanRequest& request) {
-  KeyBound lower = request.lower;
-  KeyBound upper = request.upper;
-  const size_t parts = std::max(lower.values.size(), upper.values.size());
-  // Bounds are in terms of values; in a descending key part the larger value comes first.
-  const bool descending = parts > 0 && index().parts[parts - 1].descending;
-  if (descending) std::swap(lower, upper);
-
-  begin_.clear();
-  AppendIndexPrefix(&begin_, table_->id, index().id);
-  end_ = begin_;
-  bool prefix_part = false;
-  // All values are above NULL, none is at or below it.
-  if (!AppendBound(lower, &begin_, &prefix_part)) {
-    done_ = descending;
-  } else if (!lower.values.empty() && !lower.inclusive && !prefix_part) {
-    MakePrefixEnd(&begin_);
-  }
-  prefix_part = false;
-  const bool whole = !AppendBound(upper, &end_, &prefix_part);
-  if (whole && !descending) done_ = true;
-  if (whole || upper.values.empty() || upper.inclusive || prefix_part) MakePrefixEnd(&end_);
-  if (!end_.empty() && begin_ >= end_) done_ = true;
-
-  unique_point_ = index().unique() && !table_->implicit_row_id &&
-                  lower.values.size() == index().parts.size() &&
-                  upper.values.size() == index().parts.size() && lower.inclusive &&
-                  upper.inclusive && PrefixEnd(begin_) == end_ && !prefix_part;
-  for (const types::Value& value : lower.values) unique_point_ &= !value.is_null();
-}
-
 bool VolumeTableReader::InRange(std::string_view key) const {
   return key >= begin_ && (end_.empty() || key < end_);
 }
@@ -130,7 +87,12 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   next_row_ = 0;
   row_.resize(columns_.size());
   if (rows_ != nullptr) return;
-  EncodeRange(request);
+  const RangeShape shape =
+      EncodeRange(*table_, index(), request.lower, request.upper, &begin_, &end_);
+  done_ = shape == RangeShape::kEmpty;
+  unique_point_ = shape == RangeShape::kUniquePoint;
+  bounds_rows_ =
+      std::max(request.lower.values.size(), request.upper.values.size()) > index().parts.size();
   if (request.lower.values.empty() && request.upper.values.empty()) {
     transaction_.NoteWholeScan();
     whole_table_ = index_ == 0;
@@ -299,9 +261,9 @@ std::string VolumeTableReader::NeighbourBelow(std::string_view key) {
 
 /// Where the gap before the range's first record begins: at the range itself, so that nobody waits
 /// for rows that come and go beside it. Intervals are open there, and only an index whose entries
-/// end with the clustered key has none at the bound.
+/// end with the clustered key has none at a bound that does not.
 std::string VolumeTableReader::GapBegin() {
-  const bool above_bound = index_ != 0 && !index().unique();
+  const bool above_bound = index_ != 0 && !index().unique() && !bounds_rows_;
   if (begin_ == IndexPrefixOf(begin_)) return "";
   return above_bound ? begin_ : NeighbourBelow(begin_);
 }

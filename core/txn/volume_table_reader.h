@@ -47,8 +47,6 @@ class VolumeTableReader final : public TableReader {
   enum class Locked : uint8_t { kReady, kSkip, kGapOnly, kStale };
 
   LockMode EffectiveLock(LockMode asked) const;
-  void EncodeRange(const ScanRequest& request);
-  bool AppendBound(const KeyBound& bound, std::string* out, bool* prefix_part) const;
   /// Fills covering_ when the index holds all columns wanted.
   void PlanCovering();
   void DecodeCovering(std::string_view key, types::Value* row, Arena* arena);
@@ -118,6 +116,7 @@ class VolumeTableReader final : public TableReader {
   LockWait wait_ = LockWait::kWait;
   const RowTest* worth_waiting_ = nullptr;
   bool unique_point_ = false;  // the range is one value of all columns of a unique index
+  bool bounds_rows_ = false;   // a bound goes on into the clustered key
   bool is_covering_ = false;
   std::vector<CoveringPart> covering_;  // up to the last part wanted
   std::vector<uint32_t> row_id_targets_;

@@ -1,6 +1,7 @@
 // LIKE and substring search under a collation, character by character.
 #include "core/types/collation.h"
 #include "core/types/collation_ops.h"
+#include "core/types/text_beginning.h"
 
 namespace sixfold::types {
 namespace {
@@ -33,6 +34,34 @@ class PatternCursor {
 };
 
 }  // namespace
+
+std::string LikeBeginning(const Charset& charset, std::string_view pattern, uint32_t escape) {
+  std::string beginning;
+  PatternCursor cursor(charset, pattern, escape);
+  while (cursor.Next() == PatternCursor::Token::kChar) {
+    const uint32_t character = cursor.character();
+    if (character >= kInvalidBase || !EncodeChar(charset, character, &beginning)) break;
+  }
+  return beginning;
+}
+
+// All forms of keys (weight_keys.h) have the first level's weights first, and then what ends them.
+void AppendSortKeyBeginning(const Collation& collation, std::string_view beginning,
+                            std::string* out) {
+  beginning = BeforeContractions(
+      collation, beginning.substr(0, WellFormedBytes(*collation.charset, beginning)));
+  if (!collation.pad_space && IsUca(collation.ops)) {
+    const size_t start = out->size();
+    collation.AppendSortKey(beginning, out);
+    size_t end = start;
+    while ((*out)[end] != 0 || (*out)[end + 1] != 0) end += 2;
+    return out->resize(end);
+  }
+  std::string empty_key;
+  collation.AppendSortKey("", &empty_key);
+  collation.AppendSortKey(beginning, out);
+  out->resize(out->size() - empty_key.size());
+}
 
 bool Collation::Like(std::string_view text, std::string_view pattern, uint32_t escape) const {
   using Token = PatternCursor::Token;

@@ -40,6 +40,8 @@ inline bool IsUca(const CollationOps* ops) {
 
 /// Letters of several characters: the weights of a text need not begin with those of its beginning.
 bool HasContractions(const Collation& collation);
+/// The characters before the first that may be part of one, in any text that begins like this.
+std::string_view BeforeContractions(const Collation& collation, std::string_view beginning);
 
 inline constexpr uint16_t kLastCollationId = 323;
 

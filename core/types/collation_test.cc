@@ -5,6 +5,8 @@
 #include <random>
 #include <span>
 
+#include "core/types/text_beginning.h"
+
 namespace sixfold::types {
 namespace {
 
@@ -211,6 +213,35 @@ TEST(StoredCollations, HaveANumberForEachOfTheirForms) {
   }
   EXPECT_EQ(StoredCollationId(kUtf8mb4Collation), 255u + 1024);
   EXPECT_EQ(StoredCollationId(Named("utf8mb4_czech_ci")), 234u + 2048);
+}
+
+TEST(CollationTest, KeysOfTextsThatMatchAPatternBeginAlike) {
+  const char* const pieces[] = {" ", "a", "A", "\t", "é", "ß", "s", "c", "h", "😀", "\u0308", "_"};
+  std::mt19937 random(11);
+  size_t count;
+  const Collation* all = AllCollations(&count);
+  for (const Collation& collation : std::span(all, count)) {
+    if (collation.locale[0] != '\0' && collation.charset != &kUtf8mb4Charset) continue;
+    const auto in_set = [&](const std::string& text) {
+      std::string converted;
+      ConvertCharset(text, kUtf8mb4Charset, *collation.charset, &converted);
+      return converted;
+    };
+    const auto some_text = [&](int most) {
+      std::string text;
+      for (int n = random() % most; n >= 0; --n) text += pieces[random() % std::size(pieces)];
+      return text;
+    };
+    for (int i = 0; i < 200; ++i) {
+      const std::string pattern = some_text(2), text = some_text(4);
+      if (!collation.Like(in_set(text), in_set(pattern + "%"))) continue;
+      std::string beginning;
+      AppendSortKeyBeginning(
+          collation, LikeBeginning(*collation.charset, in_set(pattern + "%"), '\\'), &beginning);
+      ASSERT_TRUE(Key(collation, in_set(text)).starts_with(beginning))
+          << collation.name << " '" << text << "' LIKE '" << pattern << "%'";
+    }
+  }
 }
 
 }  // namespace

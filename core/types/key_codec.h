@@ -62,6 +62,10 @@ inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartForma
   internal::AppendOtherKeyPart(value, type, format, out);
 }
 
+/// Of a text column: what the parts of all values begin with that begin like this text.
+void AppendKeyPartBeginning(std::string_view text, const DataType& type, KeyPartFormat format,
+                            std::string* out);
+
 /// Whether the part holds all of the value: not where a sort key or a prefix stands for it.
 bool KeyPartIsInvertible(const DataType& type, KeyPartFormat format);
 /// Reads an invertible part from the front of *key and moves behind it; bytes go to the arena.

@@ -242,6 +242,23 @@ bool HasContractions(const Collation& collation) {
   return IsUca(collation.ops) && !UcaWeightsOf(collation).contractions().empty();
 }
 
+std::string_view BeforeContractions(const Collation& collation, std::string_view beginning) {
+  if (!HasContractions(collation)) return beginning;
+  const char* const end = beginning.data() + beginning.size();
+  const auto may_stand_at = [&](const char* at, const std::u32string& contraction) {
+    return std::ranges::all_of(contraction, [&](char32_t character) {
+      return at == end ||
+             SameUcaChar(collation, character, DecodeChar(*collation.charset, &at, end));
+    });
+  };
+  for (const char* at = beginning.data(); at != end; DecodeChar(*collation.charset, &at, end)) {
+    for (const auto& [contraction, weights] : UcaWeightsOf(collation).contractions()) {
+      if (may_stand_at(at, contraction)) return {beginning.data(), at};
+    }
+  }
+  return beginning;
+}
+
 // They differ in where UcaWeightsOf looks.
 constexpr CollationOps kUcaOps = kAnyUcaOps;
 constexpr CollationOps kIcuOps = kAnyUcaOps;

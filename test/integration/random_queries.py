@@ -5,13 +5,17 @@ keys and on tables without. Every SELECT with a LIMIT has an ORDER BY that leave
 """
 import random
 
-WORDS = ["", "a", "A", "ab", "Ab", "abc", "b", "B", "ba", "é", "e", "z", "ß", "ss"]
+WORDS = ["", "a", "A", "ab", "Ab", "abc", "b", "B", "ba", "é", "e", "z", "ß", "ss", "c", "ch", "cz", "h", "a b", "a\\tb", "a_", "😀", "a😀"]
+PATTERNS = ["a%", "ab%", "%b", "_", "b_", "ab", "c%", "ch%", "s%", "ß%", "a %", "a\\\\_%", "É%", "a_b", "", "%"]
 COLUMNS = {  # name: (types, values)
     "a": (["INT", "TINYINT", "BIGINT UNSIGNED"], [str(n) for n in range(6)]),
     "b": (["INT", "SMALLINT"], [str(n) for n in range(-3, 5)]),
-    "c": (["DECIMAL(6,2)", "DOUBLE"], ["0", "0.5", "1", "1.5", "2.25", "10", "-0.5"]),
-    "d": (["DATE", "DATETIME"], [f"'20{y}-0{m}-1{d}'" for y in (19, 20) for m in (1, 2) for d in (0, 1, 2)]),
-    "s": (["VARCHAR(8)", "CHAR(5)", "VARCHAR(8) COLLATE utf8mb4_bin", "VARBINARY(9)"], [f"'{word}'" for word in WORDS]),
+    "c": (["DECIMAL(6,2)", "DOUBLE", "FLOAT"], ["0", "0.5", "1", "1.5", "2.25", "10", "-0.5", "'1.5'", "'0.25'", "225e-2", "0.3"]),
+    "d": (["DATE", "DATETIME"], [f"'20{y}-0{m}-1{d}'" for y in (19, 20) for m in (1, 2) for d in (0, 1, 2)] + ["20190211", "200110"]),
+    "s": (["VARCHAR(8)", "CHAR(5)", "VARBINARY(9)"] +
+          [f"VARCHAR(8) COLLATE utf8mb4_{name}" for name in ("bin", "general_ci", "unicode_ci", "czech_ci", "0900_as_cs", "0900_bin")],
+          [f"'{word}'" for word in WORDS]),
+    "e": (["ENUM('z', 'a', 'm')"], ["'a'", "'M'", "'z'"]),
 }
 EXPRESSIONS = {  # that keys and partitions are made of: values to compare them with
     "t.b + t.id": ["0", "3", "7", "30"],
@@ -39,7 +43,7 @@ class Schema:
         self.random = random.Random(seed)
         self.kinds = {name: self.random.choice(types) for name, (types, _) in COLUMNS.items()}
         self.tables = {name: self.table() for name in "tu"}
-        self.rows = {name: [self.row(name, number) for number in range(self.random.choice([5, 40, 120]))] for name in "tu"}
+        self.rows = {name: [self.row(name, number) for number in range(self.random.choice([5, 40, 120, 400]))] for name in "tu"}
 
     def table(self):
         """Which columns may be NULL, the keys, and what parts the rows."""
@@ -91,7 +95,7 @@ class Queries:
         if depth > 0 and pick < 0.5:
             parts = [self.condition(table, depth - 1) for _ in range(self.random.randrange(2, 4))]
             return "(" + self.random.choice([" AND ", " AND ", " OR "]).join(parts) + ")"
-        if depth > 0 and pick < 0.54:
+        if depth > 0 and pick < 0.58:
             return f"NOT {self.condition(table, depth - 1)}"
         if self.random.random() < 0.12:
             expression = self.random.choice(list(EXPRESSIONS))
@@ -103,12 +107,18 @@ class Queries:
         if pick == 0:
             return f"{name} IS {self.random.choice(['', 'NOT '])}NULL"
         if pick == 1:
-            return f"{name} BETWEEN {self.constant(column)} AND {self.constant(column)}"
+            return f"{name} {self.random.choice(['', '', 'NOT '])}BETWEEN {self.constant(column)} AND {self.constant(column)}"
         if pick in (2, 3):
             values = ", ".join(self.constant(column) for _ in range(self.random.randrange(1, 4)))
             return f"{name} {self.random.choice(['', '', 'NOT '])}IN ({values})"
-        if pick == 4 and column == "s":
-            return f"{name} LIKE '{self.random.choice(['a%', 'ab%', '%b', '_', 'b_'])}'"
+        if pick in (4, 6, 7) and column == "s":
+            return f"{name} {self.random.choice(['LIKE', 'LIKE', 'LIKE BINARY', 'NOT LIKE', '= BINARY'])} '{self.random.choice(PATTERNS)}'"
+        if pick == 4 and column in "ab":
+            return f"{name} {self.random.choice(['', 'IS TRUE', 'IS FALSE', 'IS NOT TRUE', 'NOT IN (1, NULL)'])}"
+        if pick == 6:
+            return f"({self.random.choice(['NULL', '1'])} IS NULL OR {name} = {self.constant(column)})"
+        if pick == 7:
+            return f"({name} = {self.constant(column)} AND {table}.id {self.random.choice(COMPARISONS)} {self.random.randrange(40)})"
         if pick == 5:
             return f"{self.constant(column)} {self.random.choice(COMPARISONS)} {name}"
         return f"{name} {self.random.choice(COMPARISONS)} {self.constant(column)}"
@@ -121,10 +131,25 @@ class Queries:
         columns = self.random.sample(list(COLUMNS), self.random.randrange(1, 3))
         return ", ".join([f"{table}.{column}{self.random.choice(['', ' DESC'])}" for column in columns] + [f"{table}.id"])
 
+    def summary(self):
+        """What a few entries of an index may answer, or its order."""
+        where = f" WHERE {self.condition('t', 0)}" if self.random.random() < 0.5 else ""
+        keys = ", ".join(f"t.{name}" for name in self.random.sample("abcde", self.random.randrange(1, 3)))
+        column = f"t.{self.random.choice(['a', 'b', 'c', 'd', 'e', 'id'])}"
+        sums = self.random.choice([f"MIN({column})", f"MAX({column})", f"MIN({column}), MAX({column})", f"COUNT(DISTINCT {column})",
+                                   f"COUNT(*), SUM({column})"])
+        order = f" ORDER BY {keys.replace(',', ' DESC,')} DESC" if self.random.random() < 0.3 else f" ORDER BY {keys}"
+        rest = order + self.random.choice(["", " LIMIT 2"])
+        return self.random.choice([f"SELECT {sums} FROM {{t}} t{where}", f"SELECT DISTINCT {keys} FROM {{t}} t{where}{rest}",
+                                   f"SELECT {keys}, {sums} FROM {{t}} t{where} GROUP BY {keys}{rest}",
+                                   f"SELECT {keys}, {sums} FROM {{t}} t LEFT JOIN {{u}} u ON u.id = t.b{where} GROUP BY {keys}{rest}"])
+
     def select(self):
         """The text, and whether the order of its rows is fixed."""
         where = self.condition("t")
-        pick = self.random.randrange(12)
+        pick = self.random.randrange(17)
+        if pick >= 14:
+            return self.summary(), True
         if pick < 3:
             return f"SELECT t.* FROM {{t}} t WHERE {where}", False
         if pick < 5:
@@ -150,7 +175,10 @@ class Queries:
                     f"(SELECT u.{column} FROM {{u}} u WHERE {self.condition('u', 1)})"), False
         kind = self.random.choice(["JOIN", "LEFT JOIN", "RIGHT JOIN"])
         also = f" AND {self.condition('u', 1)}" if self.random.random() < 0.5 else ""
-        return f"SELECT t.id, u.id FROM {{t}} t {kind} {{u}} u ON {self.join_condition()}{also} WHERE {where}", False
+        join = f"SELECT t.id, u.id FROM {{t}} t {kind} {{u}} u ON {self.join_condition()}{also} WHERE {where}"
+        if pick < 12:
+            return join, False
+        return f"{join} ORDER BY {self.order('t')}, u.id LIMIT {self.random.randrange(1, 9)}", True
 
     def change(self):
         where = self.condition("t")

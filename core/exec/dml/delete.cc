@@ -207,9 +207,9 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
 }  // namespace
 
 std::unique_ptr<Plan> PlanDelete(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types) {
+                                 std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<DeletePlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   BindDelete(session, sql::As<sql::DeleteStatement>(tree), plan.get(), binder);
   return plan;
 }

@@ -398,9 +398,9 @@ class InsertBinder {
 }  // namespace
 
 std::unique_ptr<Plan> PlanInsert(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types) {
+                                 std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<InsertPlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   InsertBinder(session, sql::As<sql::InsertStatement>(tree), plan.get(), &binder).Bind();
   return plan;
 }

@@ -335,9 +335,9 @@ void BindLoadFields(const sql::LoadDataStatement& load, LoadDataPlan* plan, Bind
 }  // namespace
 
 std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement& tree,
-                                   std::string_view text, std::span<const types::DataType> types) {
+                                   std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<LoadDataPlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   const auto& load = sql::As<sql::LoadDataStatement>(tree);
   if (load.from_s3) Raise(kErNotSupported, "LOAD DATA FROM S3");
   BindLoadTarget(session, load, plan.get(), binder);

@@ -468,9 +468,9 @@ class UpdateBinder {
 }  // namespace
 
 std::unique_ptr<Plan> PlanUpdate(SessionContext& session, const sql::Statement& tree,
-                                 std::string_view text, std::span<const types::DataType> types) {
+                                 std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<UpdatePlan>();
-  Binder binder(session, BuiltinFunctions(), plan->memory, types, text);
+  Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   UpdateBinder(session, sql::As<sql::UpdateStatement>(tree), plan.get(), &binder).Bind();
   return plan;
 }

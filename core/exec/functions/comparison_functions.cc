@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/exec/functions/comparison.h"
+#include "core/exec/functions/like_beginning.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal_arguments.h"
 #include "core/plan/session_context.h"
@@ -15,6 +16,7 @@
 #include "core/types/result_type.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text_beginning.h"
 
 namespace sixfold::exec {
 namespace {
@@ -428,6 +430,16 @@ constexpr FunctionDef kComparisonTable[] = {
 };
 
 }  // namespace
+
+std::optional<std::string> BeginningOfLike(const FunctionCall& like, EvalContext& context) {
+  const Value pattern = like.EvalArg(1, context);
+  if (pattern.is_null()) return std::nullopt;
+  const auto& state = *static_cast<const LikeState*>(like.state());
+  const types::Charset& charset = *state.collation->charset;
+  return types::LikeBeginning(
+      charset, types::ToTextIn(pattern, like.arg(1).type(), charset, ConversionOf(context)),
+      EscapeOf(like, state, context));
+}
 
 FunctionTable ComparisonFunctions() { return kComparisonTable; }
 

@@ -12,6 +12,8 @@ AccessReader::AccessReader(const TableAccess& access, Execution& execution)
       reader_(execution.session().transaction().NewReader(access.table)),
       memory_(execution.memory()) {
   if (access.path.unique_point) key_.resize(access.path.parts.size());
+  if (access.path.group_ends)
+    one_row_ = std::make_unique<RowBatch>(static_cast<uint32_t>(access.columns.size()), 1);
   if (!access.stores.empty()) reader_->SelectStores(access.stores);
 }
 
@@ -50,21 +52,26 @@ void AccessReader::Open(EvalContext& context) {
 bool AccessReader::OpenNextRange() {
   if (next_range_ >= ranges_.size()) return false;
   const KeyRange& range = ranges_[next_range_++];
+  OpenRange(range.Lower(), range.Upper(), access_.path.backward);
+  range_open_ = true;
+  return true;
+}
+
+void AccessReader::OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper,
+                             bool backward) {
   txn::ScanRequest request;
   request.rows = rows_;
   if (access_.path.repeats_rows) request.given = &given_;
   request.index = access_.path.index;
-  request.backward = access_.path.backward;
+  request.backward = backward;
   request.ordered = access_.path.ordered;
   request.columns = access_.columns;
   request.lock = access_.lock;
   request.wait = access_.wait;
   if (worth_waiting_) request.worth_waiting = &worth_waiting_;
-  request.lower = {range.lower, range.lower_inclusive};
-  request.upper = {range.upper, range.upper_inclusive};
+  request.lower = lower;
+  request.upper = upper;
   reader_->Open(request);
-  range_open_ = true;
-  return true;
 }
 
 bool AccessReader::NextPoint(RowBatch* batch) {
@@ -87,6 +94,7 @@ bool AccessReader::NextPoint(RowBatch* batch) {
 
 bool AccessReader::Next(RowBatch* batch) {
   if (point_ != PointState::kRanges) return NextPoint(batch);
+  if (access_.path.group_ends) return NextGroupEnds(batch);
   while (true) {
     if (!range_open_ && !OpenNextRange()) return false;
     if (reader_->Next(batch)) {

@@ -27,9 +27,18 @@ class AccessReader {
 
  private:
   bool OpenNextRange();
+  void OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward);
   /// What given_ takes counts as the statement's memory.
   void MeterGiven();
   bool NextPoint(RowBatch* batch);
+
+  // group_ends.cc
+  bool NextGroupEnds(RowBatch* batch);
+  /// False: the range has no further one.
+  bool AppendGroup(const KeyRange& range, RowBatch* batch);
+  /// The first row between the bounds, if any; it stays in one_row_.
+  bool AppendOne(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward,
+                 RowBatch* batch);
 
   const TableAccess& access_;
   std::unique_ptr<txn::TableReader> reader_;
@@ -44,6 +53,10 @@ class AccessReader {
   bool range_open_ = false;
   PointState point_ = PointState::kRanges;
   Arena arena_;
+
+  std::unique_ptr<RowBatch> one_row_;  // for group ends only, as the next two
+  std::vector<Value> group_;           // the last that was read
+  Arena group_arena_;
 };
 
 }  // namespace sixfold::exec

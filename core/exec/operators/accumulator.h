@@ -25,5 +25,11 @@ Accumulator* NewAccumulator(const Aggregate& aggregate, Execution& execution, Ar
 inline size_t AccumulatorInputs(const Aggregate& aggregate) {
   return aggregate.args.size() + aggregate.order_by.size();
 }
+/// Writes as many.
+inline void EvaluateAccumulatorInputs(const Aggregate& aggregate, EvalContext& context,
+                                      types::Value* inputs) {
+  for (Expression* arg : aggregate.args) *inputs++ = arg->Eval(context);
+  for (const SortKey& key : aggregate.order_by) *inputs++ = key.expression->Eval(context);
+}
 
 }  // namespace sixfold::exec

@@ -201,12 +201,9 @@ class HashAggregateCursor final : public Cursor {
   void EvaluateInputs(EvalContext& context) {
     size_t at = 0;
     for (const Aggregate& aggregate : block_.aggregates) {
-      if (aggregate.kind == plan::AggregateKind::kGrouping) {
-        at += AccumulatorInputs(aggregate);
-        continue;
-      }
-      for (Expression* arg : aggregate.args) inputs_[at++] = arg->Eval(context);
-      for (const SortKey& key : aggregate.order_by) inputs_[at++] = key.expression->Eval(context);
+      if (aggregate.kind != plan::AggregateKind::kGrouping)
+        EvaluateAccumulatorInputs(aggregate, context, &inputs_[at]);
+      at += AccumulatorInputs(aggregate);
     }
   }
 
@@ -339,6 +336,7 @@ class HashAggregateCursor final : public Cursor {
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::Aggregation& node, Execution& execution) {
+  if (node.in_order) return MakeOrderedAggregate(node, execution);
   return std::make_unique<HashAggregateCursor>(node, execution);
 }
 

@@ -1,13 +1,17 @@
 // ConvertForIndex: a constant brought into a column's type without changing what the comparison
 // says.
+#include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "core/exec/operators/key_ranges.h"
 #include "core/types/collation.h"
 #include "core/types/compare.h"
 #include "core/types/compare_values.h"
 #include "core/types/decimal.h"
+#include "core/types/format.h"
 #include "core/types/integer_range.h"
+#include "core/types/labels.h"
 #include "core/types/time_zone.h"
 
 namespace sixfold::exec {
@@ -47,6 +51,19 @@ IndexFit DoubleToInteger(double wanted, const DataType& column, Value* out) {
                          floor == wanted ? IndexFit::kExact : IndexFit::kBelow, column, out);
 }
 
+/// A text that is a whole number compares exactly, any other as a double.
+IndexFit TextToInteger(const Value& text, const DataType& from, const DataType& column,
+                       const types::ConversionContext& context, Value* out) {
+  size_t consumed = 0;
+  bool overflow = false;
+  const types::Integer number = types::ParseInteger(text.bytes(), &consumed, &overflow);
+  if (from.IsHexLiteral() || consumed == 0 || consumed != text.bytes().size() || overflow)
+    return DoubleToInteger(types::ToDouble(text, from, context), column, out);
+  const __int128 wanted =
+      number.IsNegative() ? __int128{number.bits} : __int128{static_cast<uint64_t>(number.bits)};
+  return ToIntegerColumn(wanted, IndexFit::kExact, column, out);
+}
+
 IndexFit IntegerFit(const Value& value, const DataType& from, const DataType& column,
                     const types::ConversionContext& context, Value* out) {
   switch (value.kind()) {
@@ -74,13 +91,37 @@ IndexFit IntegerFit(const Value& value, const DataType& from, const DataType& co
       return DoubleToInteger(value.double_value(), column, out);
     case ValueKind::kString:
       if (from.id == TypeId::kEnum || from.id == TypeId::kSet) return IndexFit::kUnusable;
-      return DoubleToInteger(types::ToDouble(value, from, context), column, out);
+      return TextToInteger(value, from, column, context, out);
     default:
       return IndexFit::kUnusable;
   }
 }
 
-IndexFit DecimalFit(const Value& value, const DataType& column,
+IndexFit BitFit(const Value& value, const DataType& from, const DataType& column,
+                const types::ConversionContext& context, Value* out) {
+  const IndexFit fit =
+      IntegerFit(value, from, {.id = TypeId::kBigInt, .is_unsigned = true}, context, out);
+  const uint64_t greatest = UINT64_MAX >> (64 - std::clamp<uint32_t>(column.length, 1, 64));
+  if (fit == IndexFit::kUnusable || out->uint_value() <= greatest) return fit;
+  *out = Value::Uint(greatest);
+  return IndexFit::kBelow;
+}
+
+/// A double, or a text, as the decimal that orders among the column's values as it does. False:
+/// those near it have more digits than doubles tell apart.
+bool AsShortDecimal(const Value& value, const DataType& from, const DataType& column,
+                    const types::ConversionContext& context, Decimal* out) {
+  constexpr int kDigitsOfDouble = 15;
+  types::ConversionContext quiet = context;
+  quiet.diagnostics = nullptr;
+  const double number = types::ToDouble(value, from, quiet);
+  if (!(std::fabs(number) < std::pow(10.0, kDigitsOfDouble - column.scale)) ||
+      Decimal::FromDouble(number, out) != types::DecimalStatus::kOk)
+    return false;
+  return !value.is_string() || types::ToDecimal(value, from, quiet) == *out;
+}
+
+IndexFit DecimalFit(const Value& value, const DataType& from, const DataType& column,
                     const types::ConversionContext& context, Value* out) {
   Decimal wanted;
   if (value.kind() == ValueKind::kInt) {
@@ -89,7 +130,8 @@ IndexFit DecimalFit(const Value& value, const DataType& column,
     wanted = Decimal::FromUint(value.uint_value());
   } else if (value.kind() == ValueKind::kDecimal) {
     wanted = value.decimal();
-  } else {
+  } else if ((value.kind() != ValueKind::kDouble && !from.IsString()) ||
+             !AsShortDecimal(value, from, column, context, &wanted)) {
     return IndexFit::kUnusable;
   }
   Decimal floor;
@@ -107,6 +149,17 @@ IndexFit DecimalFit(const Value& value, const DataType& column,
   floor.set_scale(column.scale);
   *out = Value::DecimalRef(context.arena->New<Decimal>(floor));
   return fit;
+}
+
+IndexFit FloatFit(double wanted, const DataType& column, Value* out) {
+  // FLOAT(M,D) is compared up to its decimals.
+  const bool is_rounded = column.length > 0 && column.scale < types::kNotFixedScale;
+  if (is_rounded || !(std::fabs(wanted) <= std::numeric_limits<float>::max()))
+    return IndexFit::kUnusable;
+  const double nearest = static_cast<float>(wanted);
+  *out = Value::Double(nearest);
+  if (nearest == wanted) return IndexFit::kExact;
+  return nearest < wanted ? IndexFit::kBelow : IndexFit::kAbove;
 }
 
 IndexFit TemporalFit(const Value& value, const DataType& from, const DataType& column,
@@ -165,6 +218,24 @@ IndexFit StringFit(const Value& value, const DataType& from, const DataType& col
   return IndexFit::kExact;
 }
 
+/// For equality only: labels are indexed by their numbers.
+IndexFit LabelFit(const Value& value, const DataType& from, const DataType& column,
+                  const types::ConversionContext& context, Value* out) {
+  Value text;
+  if (column.collation == nullptr ||
+      StringFit(value, from, column, context, &text) != IndexFit::kExact)
+    return IndexFit::kUnusable;
+  IndexFit fit = IndexFit::kNone;
+  for (size_t number = 0; number <= column.labels->size(); ++number) {
+    const Value label = types::EnumValue(column, static_cast<uint16_t>(number));
+    if (!column.collation->Equal(label.bytes(), text.bytes())) continue;
+    if (fit == IndexFit::kExact) return IndexFit::kUnusable;
+    fit = IndexFit::kExact;
+    *out = label;
+  }
+  return fit;
+}
+
 }  // namespace
 
 IndexFit ConvertForIndex(const Value& value, const DataType& from, const DataType& column,
@@ -175,14 +246,18 @@ IndexFit ConvertForIndex(const Value& value, const DataType& from, const DataTyp
   if (column.IsTemporal()) return TemporalFit(value, from, column, context, converted);
   switch (column.id) {
     case TypeId::kDecimal:
-      return DecimalFit(value, column, context, converted);
+      return DecimalFit(value, from, column, context, converted);
+    case TypeId::kEnum:
+      return LabelFit(value, from, column, context, converted);
     case TypeId::kDouble:
-      if (!from.IsNumeric()) return IndexFit::kUnusable;
+      if (!from.IsNumeric() && !from.IsString()) return IndexFit::kUnusable;
       *converted = Value::Double(types::ToDouble(value, from, context));
       return IndexFit::kExact;
+    case TypeId::kFloat:
+      if (!from.IsNumeric() && !from.IsString()) return IndexFit::kUnusable;
+      return FloatFit(types::ToDouble(value, from, context), column, converted);
     case TypeId::kBit:
-      return IntegerFit(value, from, {.id = TypeId::kBigInt, .is_unsigned = true}, context,
-                        converted);
+      return BitFit(value, from, column, context, converted);
     case TypeId::kYear:
       if (value.kind() != ValueKind::kInt && value.kind() != ValueKind::kUint)
         return IndexFit::kUnusable;

@@ -41,6 +41,8 @@ class IndexMergeCursor final : public Cursor {
       FilterBatch(op_.filters, context, &batch_, first_.slot_begin,
                   first_.slot_begin + read_.column_count());
       if (batch_.rows() > 0) return &batch_;
+      // Locking reads give one row a time.
+      if (first_.lock != txn::LockMode::kNone) readers_[next_]->reader().UnlockLast();
     }
     return nullptr;
   }

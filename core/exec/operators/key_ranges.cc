@@ -1,5 +1,7 @@
 #include "core/exec/operators/key_ranges.h"
 
+#include "core/exec/functions/like_beginning.h"
+#include "core/exec/operators/intervals.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/bind/block.h"
 #include "core/plan/expression/subquery.h"
@@ -17,49 +19,22 @@ namespace {
 
 using types::Value;
 
-struct Interval {
-  bool has_lower = false, has_upper = false;
-  bool lower_inclusive = true, upper_inclusive = true;
-  Value lower, upper;
-
-  bool IsPoint(const types::DataType& type) const {
-    return has_lower && has_upper && lower_inclusive && upper_inclusive &&
-           CompareValues(lower, upper, type) == 0;
-  }
-};
-
-using Intervals = std::vector<Interval>;
-
-/// NULL sorts first: an interval without a lower bound begins behind it.
-Interval NotNull() {
-  Interval all;
-  all.has_lower = true;
-  all.lower_inclusive = false;
-  return all;
+/// Adds the one value that an index has for all that equal this one, if any. False: it has none.
+bool AddEqual(const Value& value, const types::DataType& from, const types::DataType& type,
+              EvalContext& context, Arena* arena, Intervals* out) {
+  Value converted;
+  const IndexFit fit =
+      ConvertForIndex(value, from, type, context.execution->Conversion(arena), &converted);
+  if (fit == IndexFit::kExact) out->push_back(Interval::Point(converted));
+  return fit != IndexFit::kUnusable;
 }
 
 void AddPoint(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
               Arena* arena, Intervals* out) {
   const Value value = spec.lower->Eval(context);
-  Interval point;
-  point.has_lower = point.has_upper = true;
-  if (value.is_null()) {
-    if (spec.null_safe) out->push_back(point);
-    return;
-  }
-  Value converted;
-  switch (ConvertForIndex(value, spec.lower->type(), type, context.execution->Conversion(arena),
-                          &converted)) {
-    case IndexFit::kExact:
-      point.lower = point.upper = converted;
-      out->push_back(point);
-      return;
-    case IndexFit::kUnusable:
-      out->push_back(NotNull());
-      return;
-    default:
-      return;
-  }
+  if (value.is_null() && spec.null_safe) out->push_back(Interval::Point(value));
+  if (!AddEqual(value, spec.lower->type(), type, context, arena, out))
+    out->push_back(Interval::NotNull());
 }
 
 void AddSubqueryPoints(const SubqueryExpr& subquery, const types::DataType& type,
@@ -67,19 +42,38 @@ void AddSubqueryPoints(const SubqueryExpr& subquery, const types::DataType& type
   const types::DataType& from = subquery.query().columns[0].type;
   types::DataType stored;
   for (const Value& value : InValues(subquery, context, &stored)) {
-    if (value.is_null()) continue;
-    Value converted;
-    const IndexFit fit = ConvertForIndex(value, subquery.hashable() ? stored : from, type,
-                                         context.execution->Conversion(arena), &converted);
-    if (fit == IndexFit::kUnusable) {
-      out->push_back(NotNull());
-    } else if (fit == IndexFit::kExact) {
-      Interval point;
-      point.has_lower = point.has_upper = true;
-      point.lower = point.upper = converted;
-      out->push_back(point);
-    }
+    if (!AddEqual(value, subquery.hashable() ? stored : from, type, context, arena, out))
+      out->push_back(Interval::NotNull());
   }
+}
+
+void AddAllBut(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
+               Arena* arena, Intervals* out) {
+  Intervals points;
+  for (const Expression* excluded : spec.excluded) {
+    const Value value = excluded->Eval(context);
+    if (value.is_null()) return;
+    AddEqual(value, excluded->type(), type, context, arena, &points);
+  }
+  Normalize(&points, type);
+  const Intervals others = AllBut(points);
+  out->insert(out->end(), others.begin(), others.end());
+}
+
+void AddBeginning(const IntervalSpec& spec, EvalContext& context, Arena* arena, Intervals* out) {
+  const std::optional<std::string> beginning = BeginningOfLike(*spec.like, context);
+  if (!beginning) return;
+  const Interval::Bound bound{
+      .present = true, .begins_texts = true, .value = Value::String(arena->Copy(*beginning))};
+  out->push_back({bound, bound});
+}
+
+void AddAllIf(const IntervalSpec& spec, EvalContext& context, Arena* arena, Intervals* out) {
+  const Value value = spec.all_if->Eval(context);
+  types::ConversionContext quiet = context.execution->Conversion(arena);
+  quiet.diagnostics = nullptr;  // the condition itself is tested, too
+  if (!value.is_null() && types::ToDouble(value, spec.all_if->type(), quiet) != 0)
+    out->push_back({});
 }
 
 /// Of a row that has them all it is enough to look for one; where there is none to look for, that
@@ -91,47 +85,36 @@ void AddElements(const IntervalSpec& spec, const types::DataType& type, EvalCont
   const std::vector<std::string_view> elements = types::UnpackKeyArray(array.bytes());
   if (spec.all_elements && elements.empty()) return out->push_back({});
   for (const std::string_view element : elements) {
-    if (!element.empty()) {
-      Interval point;
-      point.has_lower = point.has_upper = true;
-      point.lower = point.upper = types::ElementValue(element, type, arena);
-      out->push_back(point);
-    }
+    if (!element.empty())
+      out->push_back(Interval::Point(types::ElementValue(element, type, arena)));
     if (spec.all_elements) return;
   }
 }
 
+/// `inward`: the fit of a converted value that lies inside the interval. False: no value does.
+bool SetBound(const Expression* expression, bool inclusive, IndexFit inward,
+              const types::DataType& type, EvalContext& context, Arena* arena,
+              Interval::Bound* bound) {
+  if (expression == nullptr) return true;
+  Value converted;
+  const IndexFit fit = ConvertForIndex(expression->Eval(context), expression->type(), type,
+                                       context.execution->Conversion(arena), &converted);
+  if (fit == IndexFit::kNone) return false;
+  if (fit == IndexFit::kUnusable) return true;
+  *bound = {.present = true,
+            .inclusive = fit == inward || (fit == IndexFit::kExact && inclusive),
+            .value = Keep(converted, arena)};
+  return true;
+}
+
 void AddRange(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
               Arena* arena, Intervals* out) {
-  Interval range = NotNull();
-  if (spec.lower != nullptr) {
-    const Value value = spec.lower->Eval(context);
-    if (value.is_null()) return;
-    Value converted;
-    const IndexFit fit = ConvertForIndex(value, spec.lower->type(), type,
-                                         context.execution->Conversion(arena), &converted);
-    if (fit == IndexFit::kNone) return;
-    if (fit != IndexFit::kUnusable) {
-      range.lower = Keep(converted, arena);
-      range.lower_inclusive =
-          fit == IndexFit::kAbove || (fit == IndexFit::kExact && spec.lower_inclusive);
-    }
-  }
-  if (spec.upper != nullptr) {
-    const Value value = spec.upper->Eval(context);
-    if (value.is_null()) return;
-    Value converted;
-    const IndexFit fit = ConvertForIndex(value, spec.upper->type(), type,
-                                         context.execution->Conversion(arena), &converted);
-    if (fit == IndexFit::kNone) return;
-    if (fit != IndexFit::kUnusable) {
-      range.has_upper = true;
-      range.upper = Keep(converted, arena);
-      range.upper_inclusive =
-          fit == IndexFit::kBelow || (fit == IndexFit::kExact && spec.upper_inclusive);
-    }
-  }
-  out->push_back(range);
+  Interval range = Interval::NotNull();
+  if (SetBound(spec.lower, spec.lower_inclusive, IndexFit::kAbove, type, context, arena,
+               &range.lower) &&
+      SetBound(spec.upper, spec.upper_inclusive, IndexFit::kBelow, type, context, arena,
+               &range.upper))
+    out->push_back(range);
 }
 
 /// The cells of all geometries whose boxes meet the value's. Where the value cannot be compared,
@@ -154,74 +137,9 @@ void AddCells(const IntervalSpec& spec, const types::DataType& type, EvalContext
   };
   for (const geometry::CellRange& range :
        geometry::CellsMeeting(geometry::IndexBoxOf(geometry, srid))) {
-    Interval interval;
-    interval.has_lower = interval.has_upper = true;
-    interval.lower = bound(range.first);
-    interval.upper = bound(range.last);
-    out->push_back(interval);
+    out->push_back({{.present = true, .value = bound(range.first)},
+                    {.present = true, .value = bound(range.last)}});
   }
-}
-
-int CompareLower(const Interval& a, const Interval& b, const types::DataType& type) {
-  if (a.has_lower != b.has_lower) return a.has_lower ? 1 : -1;
-  if (!a.has_lower) return 0;
-  const int c = CompareValues(a.lower, b.lower, type);
-  if (c != 0) return c;
-  return a.lower_inclusive == b.lower_inclusive ? 0 : a.lower_inclusive ? -1 : 1;
-}
-
-int CompareUpper(const Interval& a, const Interval& b, const types::DataType& type) {
-  if (a.has_upper != b.has_upper) return a.has_upper ? -1 : 1;
-  if (!a.has_upper) return 0;
-  const int c = CompareValues(a.upper, b.upper, type);
-  if (c != 0) return c;
-  return a.upper_inclusive == b.upper_inclusive ? 0 : a.upper_inclusive ? 1 : -1;
-}
-
-bool IsEmpty(const Interval& i, const types::DataType& type) {
-  if (!i.has_lower || !i.has_upper) return false;
-  const int c = CompareValues(i.lower, i.upper, type);
-  return c > 0 || (c == 0 && !(i.lower_inclusive && i.upper_inclusive));
-}
-
-/// Sorted by lower bound, overlapping ones joined.
-void Normalize(Intervals* list, const types::DataType& type) {
-  std::erase_if(*list, [&](const Interval& i) { return IsEmpty(i, type); });
-  std::sort(list->begin(), list->end(),
-            [&](const Interval& a, const Interval& b) { return CompareLower(a, b, type) < 0; });
-  Intervals merged;
-  for (const Interval& next : *list) {
-    if (!merged.empty()) {
-      Interval& last = merged.back();
-      const int gap =
-          !last.has_upper || !next.has_lower ? 1 : CompareValues(last.upper, next.lower, type);
-      if (gap > 0 || (gap == 0 && (last.upper_inclusive || next.lower_inclusive))) {
-        if (CompareUpper(last, next, type) < 0) {
-          last.has_upper = next.has_upper;
-          last.upper = next.upper;
-          last.upper_inclusive = next.upper_inclusive;
-        }
-        continue;
-      }
-    }
-    merged.push_back(next);
-  }
-  *list = std::move(merged);
-}
-
-Intervals Intersect(const Intervals& a, const Intervals& b, const types::DataType& type) {
-  Intervals result;
-  for (const Interval& x : a) {
-    for (const Interval& y : b) {
-      Interval both = CompareLower(x, y, type) >= 0 ? x : y;
-      const Interval& upper = CompareUpper(x, y, type) <= 0 ? x : y;
-      both.has_upper = upper.has_upper;
-      both.upper = upper.upper;
-      both.upper_inclusive = upper.upper_inclusive;
-      if (!IsEmpty(both, type)) result.push_back(both);
-    }
-  }
-  return result;
 }
 
 /// The key has beginnings of values only: all that begin like a bound may be meant.
@@ -233,38 +151,34 @@ void CutToPrefix(const KeyPartAccess& part, Interval* i) {
         part.type.collation != nullptr ? *part.type.collation->charset : types::kBinaryCharset;
     *bound = Value::String(bytes.substr(0, types::PrefixBytes(charset, bytes, part.prefix_length)));
   };
-  cut(&i->lower);
-  cut(&i->upper);
-  i->lower_inclusive = i->lower_inclusive || !i->lower.is_null();
-  i->upper_inclusive = true;
+  for (Interval::Bound* bound : {&i->lower, &i->upper}) cut(&bound->value);
+  i->lower.inclusive = i->lower.inclusive || !i->lower.value.is_null();
+  i->upper.inclusive = true;
 }
 
+void AddIntervals(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
+                  Arena* arena, Intervals* out) {
+  if (spec.meets != nullptr) return AddCells(spec, type, context, arena, out);
+  if (spec.elements != nullptr) return AddElements(spec, type, context, arena, out);
+  if (spec.in_subquery != nullptr)
+    return AddSubqueryPoints(*spec.in_subquery, type, context, arena, out);
+  if (spec.is_null) return out->push_back(Interval::Point(Value::Null()));
+  if (spec.not_null) return out->push_back(Interval::NotNull());
+  if (spec.like != nullptr) return AddBeginning(spec, context, arena, out);
+  if (spec.all_if != nullptr) return AddAllIf(spec, context, arena, out);
+  if (!spec.excluded.empty()) return AddAllBut(spec, type, context, arena, out);
+  if (spec.equality()) return AddPoint(spec, type, context, arena, out);
+  AddRange(spec, type, context, arena, out);
+}
+
+/// In the order of the keys.
 Intervals EvaluatePart(const KeyPartAccess& part, EvalContext& context, Arena* arena) {
   Intervals result;
   bool first = true;
   for (const std::vector<IntervalSpec>& predicate : part.predicates) {
     Intervals list;
-    for (const IntervalSpec& spec : predicate) {
-      if (spec.meets != nullptr) {
-        AddCells(spec, part.type, context, arena, &list);
-      } else if (spec.elements != nullptr) {
-        AddElements(spec, part.type, context, arena, &list);
-      } else if (spec.in_subquery != nullptr) {
-        AddSubqueryPoints(*spec.in_subquery, part.type, context, arena, &list);
-      } else if (spec.is_null) {
-        Interval null_point;
-        null_point.has_lower = null_point.has_upper = true;
-        list.push_back(null_point);
-      } else if (spec.not_null) {
-        list.push_back(NotNull());
-      } else if (spec.equality()) {
-        AddPoint(spec, part.type, context, arena, &list);
-      } else {
-        AddRange(spec, part.type, context, arena, &list);
-      }
-    }
-    if (list.size() > 1) Normalize(&list, part.type);
-    std::erase_if(list, [&](const Interval& i) { return IsEmpty(i, part.type); });
+    for (const IntervalSpec& spec : predicate) AddIntervals(spec, part.type, context, arena, &list);
+    Normalize(&list, part.type);
     result = first ? std::move(list) : Intersect(result, list, part.type);
     first = false;
   }
@@ -272,7 +186,22 @@ Intervals EvaluatePart(const KeyPartAccess& part, EvalContext& context, Arena* a
     for (Interval& i : result) CutToPrefix(part, &i);
     Normalize(&result, part.type);  // 'ab' and 'abc' may be one now
   }
+  if (part.descending) std::ranges::reverse(result);
   return result;
+}
+
+KeyRange Extended(KeyRange range, const Interval& i, Arena* arena) {
+  if (i.lower.present) {
+    range.lower.push_back(Keep(i.lower.value, arena));
+    range.lower_inclusive = i.lower.inclusive;
+    range.lower_begins_texts = i.lower.begins_texts;
+  }
+  if (i.upper.present) {
+    range.upper.push_back(Keep(i.upper.value, arena));
+    range.upper_inclusive = i.upper.inclusive;
+    range.upper_begins_texts = i.upper.begins_texts;
+  }
+  return range;
 }
 
 }  // namespace
@@ -281,28 +210,15 @@ void EvaluateRanges(const AccessPath& path, EvalContext& context, Arena* arena,
                     std::vector<KeyRange>* ranges) {
   ranges->clear();
   ranges->emplace_back();
-  for (size_t p = 0; p < path.parts.size(); p++) {
-    const KeyPartAccess& part = path.parts[p];
+  for (const KeyPartAccess& part : path.parts) {
     const Intervals list = EvaluatePart(part, context, arena);
     std::vector<KeyRange> extended;
-    bool points_only = true;
-    for (const Interval& i : list) points_only = points_only && i.IsPoint(part.type);
     for (const KeyRange& base : *ranges) {
-      for (const Interval& i : list) {
-        KeyRange range = base;
-        if (i.has_lower) {
-          range.lower.push_back(Keep(i.lower, arena));
-          range.lower_inclusive = i.lower_inclusive;
-        }
-        if (i.has_upper) {
-          range.upper.push_back(Keep(i.upper, arena));
-          range.upper_inclusive = i.upper_inclusive;
-        }
-        extended.push_back(std::move(range));
-      }
+      for (const Interval& i : list) extended.push_back(Extended(base, i, arena));
     }
     *ranges = std::move(extended);
-    if (!points_only || part.prefix_length != 0) break;
+    const auto is_point = [&](const Interval& i) { return i.IsPoint(part.type); };
+    if (part.prefix_length != 0 || !std::ranges::all_of(list, is_point)) break;
   }
 }
 
@@ -313,7 +229,7 @@ PointState EvaluatePoint(const AccessPath& path, EvalContext& context, Arena* ar
       Intervals element;
       AddElements(part.predicates[0][0], part.type, context, arena, &element);
       if (element.empty()) return PointState::kNoRow;
-      key[p] = element[0].lower;
+      key[p] = element[0].lower.value;
       continue;
     }
     Expression* expression = part.predicates[0][0].lower;

@@ -7,12 +7,17 @@
 #include "core/exec/plan_names.h"
 #include "core/plan/execution.h"
 #include "core/plan/physical/table_access.h"
+#include "core/txn/table_reader.h"
 
 namespace sixfold::exec {
 
 struct KeyRange {
   std::vector<types::Value> lower, upper;
   bool lower_inclusive = true, upper_inclusive = true;
+  bool lower_begins_texts = false, upper_begins_texts = false;
+
+  txn::KeyBound Lower() const { return {lower, lower_inclusive, lower_begins_texts}; }
+  txn::KeyBound Upper() const { return {upper, upper_inclusive, upper_begins_texts}; }
 };
 
 /// Evaluates the bounds; values live in `arena`. No ranges: no row can match.

@@ -28,6 +28,7 @@ std::unique_ptr<Cursor> MakeCursor(const plan::LateralJoin& node, Execution& exe
 std::unique_ptr<Cursor> MakeCursor(const plan::HashJoin& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Filter& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Aggregation& node, Execution& execution);
+std::unique_ptr<Cursor> MakeOrderedAggregate(const plan::Aggregation& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Window& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Project& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Distinct& node, Execution& execution);

@@ -13,11 +13,12 @@
 namespace sixfold::plan {
 
 Binder::Binder(SessionContext& session, const FunctionLibrary& functions, PlanMemory& memory,
-               std::span<const types::DataType> parameter_types, std::string_view text)
+               const KnownParameters& parameters, std::string_view text)
     : session_(session),
       functions_(functions),
       memory_(memory),
-      parameter_types_(parameter_types.begin(), parameter_types.end()),
+      parameter_types_(parameters.types.begin(), parameters.types.end()),
+      range_counter_(parameters.counter),
       text_(text) {}
 
 std::string_view Binder::session_function_schema() const { return session_.current_schema(); }

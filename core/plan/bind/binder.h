@@ -15,6 +15,7 @@
 
 #include "core/plan/bind/plan_memory.h"
 #include "core/plan/bind/scope.h"
+#include "core/plan/known_parameters.h"
 #include "core/sql/ast_select.h"
 
 namespace sixfold::plan {
@@ -55,9 +56,10 @@ class Binder {
  public:
   /// Parameter types beyond `types`' end are not known yet.
   Binder(SessionContext& session, const FunctionLibrary& functions, PlanMemory& memory,
-         std::span<const types::DataType> parameter_types, std::string_view text);
+         const KnownParameters& parameters, std::string_view text);
 
   SessionContext& session() { return session_; }
+  const RangeCounter* range_counter() const { return range_counter_; }
   PlanMemory& memory() { return memory_; }
   const FunctionLibrary& functions() const { return functions_; }
   std::string_view text() const { return text_; }
@@ -378,6 +380,7 @@ class Binder {
   const FunctionLibrary& functions_;
   PlanMemory& memory_;
   std::vector<types::DataType> parameter_types_;
+  const RangeCounter* range_counter_;
   std::string_view text_;
 
   Scope* scope_ = nullptr;

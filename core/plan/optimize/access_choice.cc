@@ -1,5 +1,6 @@
 #include "core/plan/optimize/access_choice.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "core/plan/optimize/cost.h"
@@ -60,6 +61,7 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
     for (const Sarg& sarg : question.sargs) {
       if (sarg.table != question.table || sarg.column != column) continue;
       if ((sarg.depends & ~question.available) != 0 || (sarg.depends != 0 && !dependent)) continue;
+      if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like)) continue;  // no values
       part.predicates.push_back(sarg.intervals);
       part.single_value |= sarg.single_equality;
     }
@@ -68,6 +70,144 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
   }
   return parts;
 }
+
+/// Takes the parts of an index one after the other, as long as there are sargs for them and those
+/// before are single values.
+class PathBuilder {
+ public:
+  PathBuilder(const AccessQuestion& question, uint32_t index, bool dependent)
+      : question_(question),
+        table_(*question.table->table),
+        index_(table_.indexes[index]),
+        dependent_(dependent) {
+    choice_.path.index = index;
+    choice_.path.covering = Covers(question, index);
+  }
+
+  AccessChoice Build() && {
+    const bool has_array = table_.ArrayPart(index_) != nullptr;
+    const bool extends = !index_.unique() && !has_array;
+    for (const catalog::KeyPart& part : EntryParts(table_, choice_.path.index)) {
+      if (!extends && choice_.path.parts.size() == index_.parts.size()) break;
+      if (!Take(part)) break;
+    }
+    if (has_array && !one_element_) {
+      choice_.path.repeats_rows = true;
+      choice_.path.covering = false;
+    }
+    Estimate();
+    if (table_.partitioning.active())
+      choice_.path.partition_parts = PartitionParts(question_, choice_.depends_on_tables);
+    return std::move(choice_);
+  }
+
+ private:
+  bool IsUsable(const Sarg& sarg, uint32_t column) const {
+    return sarg.table == question_.table && sarg.column == column &&
+           (sarg.depends & ~question_.available) == 0 && (sarg.depends == 0 || dependent_) &&
+           (sarg.intervals[0].meets != nullptr) == (index_.kind == catalog::IndexKind::kSpatial);
+  }
+
+  /// False: no further part can be used.
+  bool Take(const catalog::KeyPart& part) {
+    const auto& taken = choice_.path.parts;
+    if (std::ranges::count(taken, part.column, &KeyPartAccess::column) > 0) return false;
+    const Sarg* equality = nullptr;
+    std::vector<const Sarg*> others;
+    for (const Sarg& sarg : question_.sargs) {
+      if (!IsUsable(sarg, part.column)) continue;
+      if (!sarg.single_equality) {
+        others.push_back(&sarg);
+      } else if (equality == nullptr || (sarg.depends == 0 && equality->depends != 0)) {
+        equality = &sarg;
+      }
+    }
+    const bool is_array = table_.columns[part.column].elements.has_value();
+    if (equality != nullptr) {
+      AddPart(part, {&equality, 1}).single_value = true;
+      equal_parts_++;
+      one_element_ |= all_exact_ && is_array;
+      return part.prefix_length == 0;
+    }
+    // What one element is says nothing of the row's others.
+    if (is_array && !others.empty()) others.resize(1);
+    return !others.empty() && TakeIntervals(part, others);
+  }
+
+  bool TakeIntervals(const catalog::KeyPart& part, std::span<const Sarg* const> sargs) {
+    constexpr double kMostRanges = 10'000;
+    double intervals = 0;
+    for (const Sarg* sarg : sargs) intervals = std::max(intervals, IntervalCount(*sarg));
+    if (points_ > 1 && points_ * intervals > kMostRanges) return false;
+    AddPart(part, sargs);
+    if (sargs.size() == 1 && HasPointsOnly(*sargs[0]) && part.prefix_length == 0) {
+      points_ *= intervals;
+      equal_parts_++;
+      return true;
+    }
+    for (const Sarg* sarg : sargs) selectivity_ *= Selectivity(*sarg);
+    return false;
+  }
+
+  KeyPartAccess& AddPart(const catalog::KeyPart& part, std::span<const Sarg* const> sargs) {
+    KeyPartAccess& access = choice_.path.parts.emplace_back(AccessTo(table_, part));
+    for (const Sarg* sarg : sargs) {
+      access.predicates.push_back(sarg->intervals);
+      choice_.depends_on_tables |= sarg->depends != 0;
+      choice_.unpredictable |= sarg->unpredictable;
+      all_exact_ = all_exact_ && sarg->exact;
+      if (all_exact_ && part.prefix_length == 0) choice_.exact_conjuncts.push_back(sarg->conjunct);
+    }
+    return access;
+  }
+
+  static double IntervalCount(const Sarg& sarg) {
+    return std::max(static_cast<double>(sarg.intervals.size()), std::floor(sarg.points));
+  }
+  static bool HasPointsOnly(const Sarg& sarg) {
+    return std::ranges::all_of(sarg.intervals, [](const IntervalSpec& spec) {
+      return spec.equality() || spec.in_subquery != nullptr;
+    });
+  }
+
+  double Selectivity(const Sarg& sarg) const {
+    if (sarg.unpredictable) return 1;
+    const IntervalSpec& first = sarg.intervals[0];
+    const bool both_bounds =
+        (first.lower != nullptr && first.upper != nullptr) || first.like != nullptr;
+    return IntervalSelectivity(static_cast<size_t>(IntervalCount(sarg)), HasPointsOnly(sarg),
+                               both_bounds, question_.table_rows) *
+           (first.meets != nullptr ? kBoxSelectivity : 1);
+  }
+
+  void Estimate() {
+    AccessPath& path = choice_.path;
+    const bool unique_key =
+        index_.unique() && equal_parts_ > 0 && equal_parts_ == index_.parts.size();
+    path.unique_point =
+        unique_key && std::ranges::all_of(path.parts, [](const KeyPartAccess& part) {
+          const IntervalSpec& spec = part.predicates[0][0];
+          return part.single_value && part.prefix_length == 0 && !spec.is_null && !spec.null_safe;
+        });
+    double rows = EqualRows(question_, index_, equal_parts_, unique_key) * points_ * selectivity_;
+    if (!question_.counted_rows.empty() && !choice_.depends_on_tables)
+      rows = question_.counted_rows[path.index].value_or(rows);
+    choice_.rows = path.parts.empty() ? question_.table_rows
+                                      : std::min(std::max(rows, 1.0), question_.table_rows);
+    choice_.cost = ScanCost(choice_.rows, points_, path.index == 0 || path.covering);
+  }
+
+  const AccessQuestion& question_;
+  const catalog::TableDef& table_;
+  const catalog::IndexDef& index_;
+  const bool dependent_;
+  AccessChoice choice_;
+  double points_ = 1;  // ranges that the parts of single values make
+  double selectivity_ = 1;
+  uint32_t equal_parts_ = 0;
+  bool all_exact_ = true;
+  bool one_element_ = false;  // of a multi-valued key: each row is met once
+};
 
 bool AllowedBy(const IndexHints& hints, const catalog::TableDef& table, uint32_t index) {
   const catalog::IndexDef& def = table.indexes[index];
@@ -90,107 +230,22 @@ bool IndexAllowedForOrder(const TableRef& table, uint32_t index) {
   return AllowedBy(table.order_hints, *table.table, index);
 }
 
+std::vector<catalog::KeyPart> EntryParts(const catalog::TableDef& table, uint32_t index) {
+  std::vector<catalog::KeyPart> parts = table.indexes[index].parts;
+  const std::vector<catalog::KeyPart>& clustered = table.indexes[0].parts;
+  if (index != 0) parts.insert(parts.end(), clustered.begin(), clustered.end());
+  return parts;
+}
+
+KeyPartAccess AccessTo(const catalog::TableDef& table, const catalog::KeyPart& part) {
+  return {.column = part.column,
+          .type = table.columns[part.column].key_type(),
+          .prefix_length = part.prefix_length,
+          .descending = part.descending};
+}
+
 AccessChoice AccessThrough(const AccessQuestion& question, uint32_t index, bool dependent) {
-  const catalog::TableDef& table = *question.table->table;
-  const catalog::IndexDef& def = table.indexes[index];
-  AccessChoice choice;
-  choice.path.index = index;
-  choice.path.covering = Covers(question, index);
-  double selectivity = 1;
-  double points = 1;
-  bool all_exact = true;
-  uint32_t equal_parts = 0;
-  bool one_element = false;  // of a multi-valued key: each row is met once
-  for (size_t p = 0; p < def.parts.size(); p++) {
-    const catalog::KeyPart& part = def.parts[p];
-    KeyPartAccess access;
-    access.column = part.column;
-    access.type = table.columns[part.column].key_type();
-    access.prefix_length = part.prefix_length;
-    const Sarg* equality = nullptr;
-    std::vector<const Sarg*> others;
-    for (const Sarg& sarg : question.sargs) {
-      if (sarg.table != question.table || sarg.column != part.column) continue;
-      if ((sarg.depends & ~question.available) != 0) continue;
-      if (sarg.depends != 0 && !dependent) continue;
-      if ((sarg.intervals[0].meets != nullptr) != (def.kind == catalog::IndexKind::kSpatial))
-        continue;
-      if (sarg.single_equality) {
-        if (equality == nullptr || (sarg.depends == 0 && equality->depends != 0)) equality = &sarg;
-      } else if (!part.descending) {
-        others.push_back(&sarg);
-      }
-    }
-    if (equality != nullptr) {
-      access.predicates.push_back(equality->intervals);
-      access.single_value = true;
-      if (equality->depends != 0) choice.depends_on_tables = true;
-      all_exact = all_exact && equality->exact;
-      if (all_exact && access.prefix_length == 0)
-        choice.exact_conjuncts.push_back(equality->conjunct);
-      choice.path.parts.push_back(std::move(access));
-      equal_parts++;
-      one_element |= all_exact && table.columns[part.column].elements;
-      if (part.prefix_length != 0) break;
-      continue;
-    }
-    if (others.empty()) break;
-    // What one element is says nothing of the row's others.
-    if (table.columns[part.column].elements) others.resize(1);
-    double part_selectivity = 1;
-    size_t interval_count = 0;
-    bool points_only = true;
-    for (const Sarg* sarg : others) {
-      access.predicates.push_back(sarg->intervals);
-      if (sarg->depends != 0) choice.depends_on_tables = true;
-      interval_count =
-          std::max({interval_count, sarg->intervals.size(), static_cast<size_t>(sarg->points)});
-      bool sarg_points = true;
-      for (const IntervalSpec& spec : sarg->intervals) {
-        sarg_points = sarg_points && (spec.equality() || spec.in_subquery != nullptr);
-      }
-      points_only = points_only && sarg_points;
-      part_selectivity *= plan::IntervalSelectivity(
-          std::max(sarg->intervals.size(), static_cast<size_t>(sarg->points)), sarg_points,
-          sarg->intervals[0].lower != nullptr && sarg->intervals[0].upper != nullptr,
-          question.table_rows);
-      if (sarg->intervals[0].meets != nullptr) part_selectivity *= kBoxSelectivity;
-      if (all_exact && sarg->exact && access.prefix_length == 0)
-        choice.exact_conjuncts.push_back(sarg->conjunct);
-      all_exact = all_exact && sarg->exact;
-    }
-    if (points * static_cast<double>(interval_count) > 10'000) break;
-    choice.path.parts.push_back(std::move(access));
-    if (points_only && part.prefix_length == 0 && others.size() == 1) {
-      points *= static_cast<double>(interval_count);
-      equal_parts++;
-      continue;
-    }
-    selectivity *= part_selectivity;
-    break;
-  }
-  if (!one_element && table.ArrayPart(def) != nullptr) {
-    choice.path.repeats_rows = true;
-    choice.path.covering = false;
-  }
-  const bool whole_key = equal_parts == def.parts.size() && !def.parts.empty();
-  double rows =
-      EqualRows(question, def, equal_parts, whole_key && def.unique()) * points * selectivity;
-  rows = std::min(std::max(rows, choice.path.parts.empty() ? 0.0 : 1.0), question.table_rows);
-  if (choice.path.parts.empty()) rows = question.table_rows;
-  choice.rows = rows;
-  choice.cost = plan::ScanCost(rows, points, index == 0 || choice.path.covering);
-  if (whole_key && def.unique()) {
-    bool single = true, nullable_equality = false;
-    for (const KeyPartAccess& part : choice.path.parts) {
-      single = single && part.single_value && part.prefix_length == 0;
-      nullable_equality |= part.predicates[0][0].is_null || part.predicates[0][0].null_safe;
-    }
-    choice.path.unique_point = single && !nullable_equality;
-  }
-  if (table.partitioning.active())
-    choice.path.partition_parts = PartitionParts(question, choice.depends_on_tables);
-  return choice;
+  return PathBuilder(question, index, dependent).Build();
 }
 
 AccessChoice ChooseAccess(const AccessQuestion& question, bool dependent) {

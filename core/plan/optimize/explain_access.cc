@@ -110,7 +110,10 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
       bytes += KeyBytes(table.columns[part.column].key_type(), part.prefix_length);
   }
   note->key_length = std::to_string(bytes);
-  if (access.path.parts.empty()) {
+  if (access.path.group_ends) {
+    note->access = "range";
+    note->ref.clear();
+  } else if (access.path.parts.empty()) {
     note->access = "index";
   } else if (access.path.unique_point) {
     note->access = access.depends_on_tables ? "eq_ref" : "const";

@@ -12,13 +12,7 @@ constexpr size_t kMergedPathsMax = 16;
 /// The conditions of one branch, as an index may answer them.
 std::vector<Sarg> SargsOf(Expression* branch, const QueryBlock* block) {
   std::vector<Sarg> sargs;
-  Expression* bare = Unwrap(branch);
-  if (!IsCallOf(bare, "and")) {
-    ExtractSargs(MakeConjunct(branch, block), 0, block, &sargs);
-    return sargs;
-  }
-  for (Expression* part : static_cast<FunctionCall*>(bare)->args())
-    ExtractSargs(MakeConjunct(part, block), 0, block, &sargs);
+  ExtractSargs(MakeConjunct(branch, block), 0, block, &sargs);
   return sargs;
 }
 
@@ -29,6 +23,7 @@ bool MergeBranches(const AccessQuestion& question, FunctionCall& alternatives,
     const std::vector<Sarg> sargs = SargsOf(branch, block);
     AccessQuestion part = question;
     part.sargs = sargs;
+    part.counted_rows = {};
     AccessChoice access = ChooseAccess(part, false);
     if (access.path.parts.empty() || merged->merged.size() == kMergedPathsMax) return false;
     merged->rows += access.rows;
@@ -44,7 +39,7 @@ bool MergeBranches(const AccessQuestion& question, FunctionCall& alternatives,
 void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjunct>& conjuncts,
                         const QueryBlock* block, AccessChoice* choice) {
   const TableRef& table = *question.table;
-  if (!choice->path.parts.empty() || table.lock != txn::LockMode::kNone || table.read_all) return;
+  if (choice->path.unique_point) return;
   for (const Conjunct& conjunct : conjuncts) {
     Expression* condition = Unwrap(conjunct.expression);
     if (conjunct.is_volatile || conjunct.tables != table.mask() || !IsCallOf(condition, "or"))
@@ -52,6 +47,9 @@ void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjun
     AccessChoice merged;
     if (!MergeBranches(question, *static_cast<FunctionCall*>(condition), block, &merged)) continue;
     merged.rows = std::min(merged.rows, question.table_rows);
+    // Branches that one index has are better read as its ranges.
+    const auto is_chosen = [&](const AccessPath& path) { return path.index == choice->path.index; };
+    if (!choice->path.parts.empty() && std::ranges::all_of(merged.merged, is_chosen)) continue;
     if (merged.cost < choice->cost) *choice = std::move(merged);
   }
 }

@@ -7,7 +7,7 @@
 
 namespace sixfold::plan {
 
-/// Replaces `choice`, a read of the whole table, where an OR among the conditions offers something
+/// Replaces `choice` where an OR among the conditions offers something
 /// cheaper. The condition has to be tested all the same.
 void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjunct>& conjuncts,
                         const QueryBlock* block, AccessChoice* choice);

@@ -62,7 +62,9 @@ void JoinPlanner::Explain(const Nest* nest, const Step& step, bool filtered) {
   if (table.kind == TableKind::kBase) ExplainAccess(*table.table, step.access, nest, &note);
   std::vector<std::string_view> extras;
   if (filtered) extras.push_back("Using where");
-  if (step.access.path.covering && note.access != "ALL" && step.access.path.index != 0)
+  if (step.access.path.group_ends)
+    extras.push_back("Using index for group-by");
+  else if (step.access.path.covering && note.access != "ALL" && step.access.path.index != 0)
     extras.push_back("Using index");
   if (step.access.path.match != nullptr && step.access.path.ordered)
     extras.push_back(IsBooleanSearch(*step.access.path.match) ? "Ft_hints: no_ranking"
@@ -232,7 +234,7 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
     joined = arena->New<LateralJoin>(left, right, kind, layout, std::move(conditions));
   } else {
     joined = arena->New<HashJoin>(left, right, kind, layout, std::move(keys), std::move(conditions),
-                                  ordered_);
+                                  ordered_ || groups_in_order_);
   }
   joined->estimated_rows = step.joined_rows;
   joined->estimated_cost =

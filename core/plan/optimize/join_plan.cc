@@ -172,8 +172,8 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   root_ = Simplify(block_->joins, &conjuncts);
   root_->conjuncts = std::move(conjuncts);
   Order(root_.get(), 0);
+  if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseIndexEnds(root_.get());
   UseIndexOrder(root_.get());
-  UseExtreme(root_.get());
   CollectDead(root_.get());
   uint32_t next = 0;
   AssignSlots(root_.get(), &next);
@@ -229,16 +229,19 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
 double JoinPlanner::OrderFrom(Nest* nest, TableMask outside, const TableRef* start) {
   nest->steps.clear();
   nest->outer_of_step.clear();
+  return OrderRest(nest, outside, start, 1, 0);
+}
+
+double JoinPlanner::OrderRest(Nest* nest, TableMask available, const TableRef* start, double rows,
+                              double cost) {
   for (Nest::OuterJoin& join : nest->outer_joins) join.done = false;
-  TableMask available = outside;
-  double rows = 1, cost = 0;
   const size_t step_count = nest->tables.size() + nest->outer_joins.size();
   while (nest->steps.size() < step_count) {
     cost += ChooseNext(nest, available, nest->steps.empty() ? start : nullptr, &rows);
     available |= nest->steps.back().mask;
   }
   nest->rows = rows;
-  return cost;
+  return nest->cost = cost;
 }
 
 double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
@@ -286,14 +289,9 @@ JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<c
   step.table = table;
   step.outer = outer;
   step.mask = table->mask();
-  const double table_rows = TableRows(*table);
-  std::vector<uint32_t> used;
-  for (const ColumnExpr* reference : table->references) {
-    if (reference->table() == table) used.push_back(reference->ordinal());
-  }
+  const AccessQuestion question = QuestionOf(*table, sargs, available);
   AccessChoice leaf;
-  leaf.rows = leaf.cost = table_rows;
-  AccessQuestion question{table, sargs, available, table_rows, used, Statistics(*table)};
+  leaf.rows = leaf.cost = question.table_rows;
   if (table->kind == TableKind::kBase) {
     leaf = ChooseAccess(question, false);
     ConsiderIndexMerge(question, conjuncts, block_, &leaf);
@@ -423,129 +421,6 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   return best_cost;
 }
 
-bool JoinPlanner::ProvidesOrder(const TableRef& table, const AccessPath& path,
-                                bool* backward) const {
-  const catalog::IndexDef& index = table.table->indexes[path.index];
-  auto is_constant = [&](uint32_t column) {
-    for (const KeyPartAccess& part : path.parts) {
-      if (part.column == column && part.single_value && part.prefix_length == 0) return true;
-    }
-    return false;
-  };
-  std::vector<std::pair<uint32_t, bool>> wanted;  // column, descending
-  for (const QueryBlock::OrderColumn& order : block_->order_by) {
-    const ColumnExpr* column = ColumnOf(block_->output[order.output], block_);
-    if (column == nullptr || column->table() != &table) return false;
-    if (!is_constant(column->ordinal())) wanted.push_back({column->ordinal(), order.descending});
-  }
-  std::vector<catalog::KeyPart> parts = index.parts;
-  if (path.index != 0) {
-    const auto& clustered = table.table->indexes[0].parts;
-    parts.insert(parts.end(), clustered.begin(), clustered.end());
-  }
-  size_t next = 0;
-  bool direction_known = false;
-  *backward = false;
-  for (const catalog::KeyPart& part : parts) {
-    if (next == wanted.size()) break;
-    if (part.prefix_length == 0 && part.column == wanted[next].first) {
-      const bool reversed = wanted[next].second != part.descending;
-      if (direction_known && reversed != *backward) return false;
-      *backward = reversed;
-      direction_known = true;
-      next++;
-      continue;
-    }
-    if (is_constant(part.column)) continue;
-    return false;
-  }
-  return next == wanted.size();
-}
-
-void JoinPlanner::UseIndexOrder(Nest* nest) {
-  if (block_->grouped || !block_->windows.empty()) return;
-  Step& first = nest->steps[0];
-  if (first.table == nullptr || first.outer || first.table->kind != TableKind::kBase) return;
-  if (block_->order_by.empty()) {
-    const FunctionCall* match = first.access.path.match;
-    // The best come first where nobody asks for another order.
-    ordered_ = match != nullptr && first.table->lock == txn::LockMode::kNone;
-    first.access.path.ordered |= ordered_;
-    return;
-  }
-  bool backward = false;
-  if (first.access.path.unique_point) {
-    ordered_ = nest->steps.size() == 1;
-    return;
-  }
-  if (!first.access.merged.empty() || first.access.path.match != nullptr) return;
-  if (ProvidesOrder(*first.table, first.access.path, &backward)) {
-    first.access.path.backward = backward;
-    first.access.path.ordered = true;
-    ordered_ = true;
-    return;
-  }
-  const bool forced = !first.table->order_hints.force.empty();
-  if ((block_->limit == nullptr && !forced) || !first.access.path.parts.empty()) return;
-  std::vector<uint32_t> used;
-  for (const ColumnExpr* reference : first.table->references) used.push_back(reference->ordinal());
-  AccessQuestion question{
-      first.table, nest->sargs, 0, TableRows(*first.table), used, Statistics(*first.table)};
-  for (uint32_t i = 0; i < first.table->table->indexes.size(); i++) {
-    if (!IndexAllowedForOrder(*first.table, i)) continue;
-    AccessChoice choice = AccessThrough(question, i, false);
-    if (!ProvidesOrder(*first.table, choice.path, &backward)) continue;
-    first.access = std::move(choice);
-    first.access.path.backward = backward;
-    first.access.path.ordered = true;
-    ordered_ = true;
-    return;
-  }
-}
-
-/// MIN(c) and MAX(c) are the ends of an index whose parts before c have one value each.
-void JoinPlanner::UseExtreme(Nest* nest) {
-  if (!block_->single_group || block_->aggregates.size() != 1 || nest->steps.size() != 1) return;
-  const Aggregate& aggregate = block_->aggregates[0];
-  const bool maximum = aggregate.kind == AggregateKind::kMax;
-  if (!maximum && aggregate.kind != AggregateKind::kMin) return;
-  Step& step = nest->steps[0];
-  const ColumnExpr* column = ColumnOf(aggregate.args[0], block_);
-  if (column == nullptr || step.table == nullptr || step.table->kind != TableKind::kBase) return;
-  // Labels are ordered by their texts here, and by their numbers in an index.
-  if (column->type().id == types::TypeId::kEnum || column->type().id == types::TypeId::kSet) return;
-  std::vector<uint32_t> used{column->ordinal()};
-  AccessQuestion question{
-      step.table, nest->sargs, 0, TableRows(*step.table), used, Statistics(*step.table)};
-  for (uint32_t i = 0; i < step.table->table->indexes.size(); i++) {
-    if (!IndexAllowed(*step.table, i)) continue;
-    AccessChoice choice = AccessThrough(question, i, false);
-    const std::set<size_t> exact(choice.exact_conjuncts.begin(), choice.exact_conjuncts.end());
-    if (exact.size() != nest->conjuncts.size() || choice.path.unique_point) continue;
-    const auto& parts = step.table->table->indexes[i].parts;
-    size_t at = 0;
-    while (at < choice.path.parts.size() && choice.path.parts[at].single_value) at++;
-    if (at >= parts.size() || parts[at].column != column->ordinal() || parts[at].prefix_length != 0)
-      continue;
-    if (at + 1 < choice.path.parts.size() || parts[at].descending) continue;
-    if (at == choice.path.parts.size()) {
-      KeyPartAccess part;
-      part.column = column->ordinal();
-      part.type = step.table->table->columns[column->ordinal()].type;
-      choice.path.parts.push_back(std::move(part));
-    }
-    IntervalSpec not_null;
-    not_null.not_null = true;
-    choice.path.parts[at].predicates.push_back({not_null});
-    choice.path.backward = maximum;
-    choice.path.ordered = true;
-    choice.rows = 1;
-    step.access = std::move(choice);
-    first_row_decides_ = true;
-    return;
-  }
-}
-
 void JoinPlanner::CollectDead(Nest* nest) {
   for (size_t s = 0; s < nest->steps.size(); s++) {
     const Step& step = nest->steps[s];
@@ -585,6 +460,8 @@ void JoinPlanner::AssignSlots(Nest* nest, uint32_t* next) {
         used.insert(static_cast<uint32_t>(table.table->columns.size()));
       for (const catalog::KeyPart& part : table.table->indexes[0].parts) used.insert(part.column);
     }
+    if (const auto& ends = step.access.path.group_ends)
+      used.insert(ends->columns.begin(), ends->columns.end());
     for (const ColumnExpr* reference : table.references) {
       if (reference->table() == &table && !dead_.contains(reference))
         used.insert(reference->ordinal());

@@ -6,6 +6,7 @@
 // their last table known; conditions of WHERE on null-complemented tables above their outer join.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
@@ -33,6 +34,8 @@ class JoinPlanner {
   const PlanNode* Plan(std::vector<Expression*>* rest);
   /// Rows come in the order of these output columns already.
   bool ordered() const { return ordered_; }
+  /// The rows of each group come one after the other.
+  bool groups_in_order() const { return groups_in_order_; }
   double rows() const { return rows_; }
   /// The first row decides MIN or MAX, the block's only aggregate.
   bool first_row_decides() const { return first_row_decides_; }
@@ -65,13 +68,21 @@ class JoinPlanner {
     std::vector<Step> steps;
     std::vector<size_t> outer_of_step;
     uint32_t slot_begin = 0, slot_end = 0;
-    double rows = 1;
+    double rows = 1, cost = 0;
+  };
+  struct WantedOrder;
+  struct TableFacts {
+    std::vector<uint32_t> used_columns;
+    std::vector<std::optional<double>> counted_rows;
   };
 
   std::unique_ptr<Nest> Simplify(JoinNest& nest, std::vector<Conjunct>* conjuncts);
   void AddConstantsThroughEquality(Nest* nest);
   void Order(Nest* nest, TableMask outside);
   double OrderFrom(Nest* nest, TableMask outside, const TableRef* start);
+  /// Behind the steps that there are, which give `rows` at `cost`.
+  double OrderRest(Nest* nest, TableMask available, const TableRef* start, double rows,
+                   double cost);
   static bool PairsAllRows(const Nest& nest, TableMask available, const TableRef& table);
   bool HintedLater(const Nest& nest, TableMask available, const TableRef& table) const;
   /// What it adds to the cost.
@@ -79,9 +90,30 @@ class JoinPlanner {
   Step Consider(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
                 const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
                 bool outer, double* cost, double* fanout);
+
+  // count_ranges.cc
+  /// `sargs`: the same whenever a table is asked about.
+  AccessQuestion QuestionOf(const TableRef& table, std::span<const Sarg> sargs,
+                            TableMask available);
+  std::vector<std::optional<double>> CountRanges(const AccessQuestion& question);
+
+  // index_order.cc
   void UseIndexOrder(Nest* nest);
-  void UseExtreme(Nest* nest);
-  bool ProvidesOrder(const TableRef& table, const AccessPath& path, bool* backward) const;
+  std::optional<WantedOrder> OrderOfRows() const;
+  std::optional<WantedOrder> OrderOfGroups() const;
+  /// Of the joined rows, if they come in that order.
+  double PartUntilLimit(const WantedOrder& wanted, const Nest& nest) const;
+  /// Plans the nest anew from an index that has the order. False: sorting is cheaper.
+  bool ReadInOrder(Nest* nest, const WantedOrder& wanted, double part);
+  bool MayComeFirst(const Nest& nest, const TableRef& table) const;
+  /// As OrderFrom, behind a first table of which only `part` is read.
+  double OrderBehind(Nest* nest, TableRef* table, AccessChoice access, double part);
+
+  // index_ends.cc
+  void UseIndexEnds(Nest* nest);
+  bool UseExtreme(Nest* nest);
+  void UseGroupEnds(Nest* nest);
+
   void CollectDead(Nest* nest);
   void AssignSlots(Nest* nest, uint32_t* next);
   const PlanNode* Build(Nest* nest);
@@ -109,7 +141,9 @@ class JoinPlanner {
   QueryBlock* block_;
   std::unique_ptr<Nest> root_;
   std::set<const Expression*> dead_;
+  std::map<const TableRef*, TableFacts> facts_;
   bool ordered_ = false;
+  bool groups_in_order_ = false;
   bool first_row_decides_ = false;
   double rows_ = 1;
 };

@@ -43,12 +43,13 @@ void AppendExtra(ExplainStep* step, std::string_view text) {
   step->extra += text;
 }
 
-void NoteExtras(QueryBlock* block, bool ordered) {
+void NoteExtras(QueryBlock* block, const JoinPlanner& planner) {
   if (block->steps.empty()) return;
   ExplainStep& first = block->steps[0];
-  const bool temporary = (block->grouped && !block->single_group) || block->distinct;
+  const bool hashes_groups = block->grouped && !block->single_group && !planner.groups_in_order();
+  const bool temporary = hashes_groups || block->distinct;
   if (temporary) AppendExtra(&first, "Using temporary");
-  if (!block->order_by.empty() && !ordered) AppendExtra(&first, "Using filesort");
+  if (!block->order_by.empty() && !planner.ordered()) AppendExtra(&first, "Using filesort");
 }
 
 const PlanNode* PlanLimit(Arena* arena, const PlanNode* root, const QueryBlock* block) {
@@ -125,19 +126,19 @@ const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
       !rest.empty() || block->grouped || !block->having.empty() || !block->windows.empty();
   if (root == nullptr && needs_input) root = arena->New<SingleRow>();
   if (!rest.empty()) root = Stack<Filter>(arena, root, 1, rest, 0, width);
-  if (planner.first_row_decides() && rest.empty()) {
+  if (planner.first_row_decides()) {
     root = Stack<Limit>(arena, root, 0, binder.IntLiteral(1), static_cast<Expression*>(nullptr),
                         false);
   }
   if (block->grouped) {
-    root =
-        Stack<Aggregation>(arena, root, block->single_group ? 0 : 0.1, block, block->single_group);
+    root = Stack<Aggregation>(arena, root, block->single_group ? 0 : 0.1, block,
+                              block->single_group, planner.groups_in_order());
     width = static_cast<uint32_t>(block->group_by.size() + block->aggregates.size() +
                                   block->first_values.size());
   }
   if (!block->having.empty()) root = Stack<Filter>(arena, root, 0.5, block->having, 0, width);
   root = PlanWindows(arena, root, block, &width);
-  NoteExtras(block, planner.ordered());
+  NoteExtras(block, planner);
   // Of rows that LIMIT leaves out nothing is computed: it may take long, or change something.
   const bool ends_early =
       root != nullptr && !block->distinct && (block->order_by.empty() || planner.ordered());

@@ -26,6 +26,8 @@ struct Sarg {
   bool single_equality = false;
   double points = 0;   // IN (subquery): how many values are expected
   bool exact = false;  // the ranges decide alone: the conjunct needs no test
+  /// It may leave next to all rows or next to none, by its values: LIKE, <>, an optional filter.
+  bool unpredictable = false;
 };
 
 /// Tables of the block an expression reads, subqueries included.

@@ -13,6 +13,8 @@ std::string TableAccess::Describe() const {
     return fmt::format("Full-text index search on {} using {}", alias,
                        table->indexes[path.match_index].name);
   const catalog::IndexDef& index = table->indexes[path.index];
+  if (path.group_ends)
+    return fmt::format("Index skip scan for grouping on {} using {}", alias, index.name);
   if (path.unique_point)
     return fmt::format("Single-row index lookup on {} using {}", alias, index.name);
   if (!path.parts.empty()) {

@@ -34,9 +34,14 @@ struct Filter final : PlanNode {
 /// they were met. WITH ROLLUP: groups come out sorted, each followed by its totals.
 struct Aggregation final : PlanNode {
   /// `whole`: without GROUP BY, one row even for no input. `of` keeps the expressions.
-  Aggregation(const PlanNode* rows, const QueryBlock* of, bool whole)
-      : PlanNode(NodeKind::kAggregate), child(rows), block(of), single(whole) {}
+  Aggregation(const PlanNode* rows, const QueryBlock* of, bool whole, bool sorted_input)
+      : PlanNode(NodeKind::kAggregate),
+        child(rows),
+        block(of),
+        single(whole),
+        in_order(sorted_input) {}
   std::string Describe() const override {
+    if (in_order) return "Group aggregate";
     return single ? "Aggregate" : "Aggregate using temporary table";
   }
   std::vector<const PlanNode*> children() const override { return {child}; }
@@ -44,6 +49,7 @@ struct Aggregation final : PlanNode {
   const PlanNode* child;
   const QueryBlock* block;
   bool single;
+  bool in_order;  // the rows of a group come one after the other
 };
 
 /// Appends one slot for each window function of the block.

@@ -8,6 +8,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,12 +34,19 @@ struct IntervalSpec {
   bool not_null = false;   // col IS NOT NULL
   bool null_safe = false;  // col <=> expr
   /// col IN (subquery): its rows are the values.
-  const SubqueryExpr* in_subquery = nullptr;
+  SubqueryExpr* in_subquery = nullptr;
   /// Multi-valued keys: the elements this gives (core/types/key_array.h) are the values.
   Expression* elements = nullptr;
   bool all_elements = false;  // a row has them all, so looking for one is enough
   /// GEOMETRY: the boxes around the column's and this one's value meet. Only through SPATIAL keys.
   Expression* meets = nullptr;
+  /// col LIKE pattern: the texts that begin as the pattern does.
+  FunctionCall* like = nullptr;
+  /// col NOT IN (…), col <> …: all values but NULL and these.
+  std::vector<Expression*> excluded;
+  /// A branch of an OR that names no column: all values, NULL too, where it is true; else none.
+  Expression* all_if = nullptr;
+
   bool equality() const {
     return is_null || elements != nullptr || (lower != nullptr && lower == upper);
   }
@@ -47,9 +56,18 @@ struct KeyPartAccess {
   uint32_t column = 0;
   types::DataType type;
   uint32_t prefix_length = 0;  // catalog::KeyPart's
+  bool descending = false;
   std::vector<std::vector<IntervalSpec>> predicates;
   /// One value: further parts may follow, and order within it is that of the next parts.
   bool single_value = false;
+};
+
+/// Of each group of rows that are equal in the first parts of the index only the first is read, and
+/// where it is asked for those with the least and the greatest value of the next part.
+struct GroupEnds {
+  std::vector<uint32_t> columns;  // of those parts; none: all rows are one group
+  uint32_t next_column = 0;
+  bool least = false, greatest = false;
 };
 
 struct AccessPath {
@@ -65,6 +83,10 @@ struct AccessPath {
   /// Instead of a range: the rows that a FULLTEXT key has for this MATCH; ordered: the best first.
   const FunctionCall* match = nullptr;
   uint32_t match_index = 0;
+  std::optional<GroupEnds> group_ends;
+
+  /// Every expression that is evaluated for the ranges of `parts`.
+  void ForEachBound(const std::function<void(Expression*)>& visit) const;
 };
 
 struct TableAccess {

@@ -1,0 +1,58 @@
+#include "core/exec/index_dives.h"
+
+#include <absl/cleanup/cleanup.h>
+
+#include "core/exec/operators/key_ranges.h"
+#include "core/exec/subquery_run.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog_view.h"
+#include "core/types/diagnostics.h"
+#include "core/types/sql_error.h"
+
+namespace sixfold::exec {
+namespace {
+
+/// Of more ranges so many are counted, evenly spread.
+constexpr size_t kMostDives = 16;
+
+bool HasAllValues(const AccessPath& path, size_t parameter_count) {
+  bool has_all = true;
+  path.ForEachBound([&](Expression* bound) {
+    WalkExpression(bound, [&](Expression* e) {
+      const auto* parameter = dynamic_cast<const plan::ParameterExpr*>(e);
+      if (parameter != nullptr && parameter->ordinal() >= parameter_count) has_all = false;
+    });
+  });
+  return has_all;
+}
+
+}  // namespace
+
+std::optional<double> IndexDives::Rows(const catalog::TableDef& table, const AccessPath& path,
+                                       uint32_t constant_count) const {
+  if (!HasAllValues(path, parameters_.size())) return std::nullopt;
+  // What is wrong with a bound is told by the run, if that comes to it.
+  types::Diagnostics conditions = std::exchange(session_.diagnostics(), {});
+  const absl::Cleanup restore = [&] { session_.diagnostics() = std::move(conditions); };
+  Execution execution(session_, Subqueries(), parameters_, constant_count, 0);
+  EvalContext context = execution.Context(execution.arena());
+  std::vector<KeyRange> ranges;
+  try {
+    EvaluateRanges(path, context, execution.arena(), &ranges);
+  } catch (const SqlError&) {
+    return std::nullopt;
+  }
+  const size_t dives = std::min(ranges.size(), kMostDives);
+  double rows = 0;
+  for (size_t dive = 0; dive < dives; ++dive) {
+    const KeyRange& range = ranges[dive * ranges.size() / dives];
+    const std::optional<double> counted = session_.transaction().catalog().RowsInRange(
+        table, path.index, range.Lower(), range.Upper());
+    if (!counted) return std::nullopt;
+    rows += *counted * static_cast<double>(ranges.size()) / static_cast<double>(dives);
+  }
+  return rows;
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,79 @@
+// When guesses will not do: JoinPlanner has the rows of a table's ranges counted.
+//
+// Counts hold for one set of values, so a plan that is chosen by those of parameters is made anew
+// for each run. That is worth it where the guessed plan is expensive and there is a choice, and
+// where a condition has no usual selectivity (Sarg::unpredictable).
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/subquery.h"
+#include "core/plan/optimize/has_node.h"
+#include "core/plan/optimize/join_plan.h"
+
+namespace sixfold::plan {
+namespace {
+
+/// Reading so many rows takes as long as planning anew and counting.
+constexpr double kRowsWorthCounting = 50;
+
+bool HasConstantBounds(const AccessPath& path) {
+  bool constant = !path.parts.empty();
+  path.ForEachBound([&](Expression* bound) {
+    constant = constant && bound->IsConstant() && !HasNode<SubqueryExpr>(bound);
+  });
+  return constant;
+}
+
+bool HasParameters(const AccessPath& path) {
+  bool has = false;
+  path.ForEachBound([&](Expression* bound) { has = has || HasNode<ParameterExpr>(bound); });
+  return has;
+}
+
+}  // namespace
+
+AccessQuestion JoinPlanner::QuestionOf(const TableRef& table, std::span<const Sarg> sargs,
+                                       TableMask available) {
+  const auto [entry, is_new] = facts_.try_emplace(&table);
+  TableFacts& facts = entry->second;
+  if (is_new) {
+    for (const ColumnExpr* reference : table.references) {
+      if (reference->table() == &table) facts.used_columns.push_back(reference->ordinal());
+    }
+  }
+  AccessQuestion question{&table,           sargs, available, TableRows(table), facts.used_columns,
+                          Statistics(table)};
+  if (is_new && table.kind == TableKind::kBase) facts.counted_rows = CountRanges(question);
+  question.counted_rows = facts.counted_rows;
+  return question;
+}
+
+std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessQuestion& question) {
+  const TableRef& table = *question.table;
+  if (binder_.range_counter() == nullptr || question.sargs.empty()) return {};
+  std::vector<AccessPath> paths;
+  double fewest_rows = question.table_rows;
+  bool unpredictable = false;
+  bool has_choice =
+      block_->tables.size() > 1 || (block_->limit != nullptr && !block_->order_by.empty());
+  for (uint32_t i = 0; i < table.table->indexes.size(); i++) {
+    if (!IndexAllowed(table, i)) continue;
+    AccessChoice guess = AccessThrough(question, i, false);
+    if (guess.path.unique_point) return {};
+    fewest_rows = std::min(fewest_rows, guess.rows);
+    if (!HasConstantBounds(guess.path)) continue;
+    unpredictable |= guess.unpredictable;
+    has_choice |= i > 0;
+    paths.push_back(std::move(guess.path));
+  }
+  const bool is_cheap = fewest_rows < kRowsWorthCounting;
+  const bool is_small = question.table_rows < kRowsWorthCounting;
+  if (!(has_choice && !is_cheap) && !(unpredictable && (is_small || !is_cheap))) return {};
+  std::vector<std::optional<double>> rows(table.table->indexes.size());
+  for (const AccessPath& path : paths) {
+    binder_.memory().volatile_plan |= HasParameters(path);
+    rows[path.index] =
+        binder_.range_counter()->Rows(*table.table, path, binder_.memory().constant_count);
+  }
+  return rows;
+}
+
+}  // namespace sixfold::plan

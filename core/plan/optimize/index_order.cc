@@ -1,0 +1,206 @@
+// JoinPlanner's use of the order of an index: in place of a sort, for grouping without a table of
+// groups, and for stopping at a LIMIT before all rows are read.
+#include <limits>
+
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/optimize/join_plan.h"
+#include "core/types/convert.h"
+
+namespace sixfold::plan {
+
+/// Columns of one table that the joined rows had better be sorted by.
+struct JoinPlanner::WantedOrder {
+  struct Column {
+    uint32_t ordinal;
+    bool descending;
+  };
+  TableRef* table = nullptr;
+  std::vector<Column> columns;
+  bool is_final = false;  // nothing sorts the result once more
+
+  /// False: it is no column of the same table.
+  bool Add(Expression* key, bool descending, const QueryBlock* block) {
+    const ColumnExpr* column = ColumnOf(key, block);
+    if (column == nullptr || column->table()->kind != TableKind::kBase) return false;
+    if (table != nullptr && column->table() != table) return false;
+    if (column->type().id == types::TypeId::kGeometry) return false;  // keys hold cells
+    table = column->table();
+    columns.push_back({column->ordinal(), descending});
+    return true;
+  }
+
+  /// Whether the path gives it, and in which direction it has to be read for that.
+  bool IsProvidedBy(const AccessPath& path, bool* backward) const {
+    const auto is_constant = [&](uint32_t column) {
+      return std::ranges::any_of(path.parts, [&](const KeyPartAccess& part) {
+        return part.column == column && part.single_value && part.prefix_length == 0;
+      });
+    };
+    const std::vector<catalog::KeyPart> parts = EntryParts(*table->table, path.index);
+    auto part = parts.begin();
+    std::optional<bool> reversed;
+    for (const Column& column : columns) {
+      if (is_constant(column.ordinal)) continue;
+      while (part != parts.end() && is_constant(part->column)) ++part;
+      if (part == parts.end() || part->column != column.ordinal || part->prefix_length != 0)
+        return false;
+      const bool own = column.descending != (part++)->descending;
+      if (reversed.value_or(own) != own) return false;
+      reversed = own;
+    }
+    *backward = reversed.value_or(false);
+    return true;
+  }
+};
+
+namespace {
+
+/// Of a row, beside reading it.
+constexpr double kSortCost = 0.5;
+constexpr double kRowsOfGroup = 10;
+/// The rows that match are seldom spread evenly over an index.
+constexpr double kUnevenness = 2;
+
+/// ORDER BY names the first keys of GROUP BY, or nothing.
+bool OrdersByFirstGroupKeys(const QueryBlock& block) {
+  for (uint32_t k = 0; k < block.order_by.size(); k++) {
+    const auto* key = dynamic_cast<const ColumnExpr*>(block.output[block.order_by[k].output]);
+    if (k >= block.group_by.size() || key == nullptr || key->depth() != 0 ||
+        key->table() != nullptr || key->slot() != k)
+      return false;
+  }
+  return true;
+}
+
+double CountOf(const Expression* count) {
+  constexpr double kOfParameter = 20;
+  if (count == nullptr) return 0;
+  const auto* literal = dynamic_cast<const LiteralExpr*>(count);
+  return literal == nullptr ? kOfParameter : static_cast<double>(literal->value().uint_value());
+}
+
+bool IsPlainAccess(const AccessChoice& access) {
+  return access.merged.empty() && access.path.match == nullptr;
+}
+
+}  // namespace
+
+std::optional<JoinPlanner::WantedOrder> JoinPlanner::OrderOfGroups() const {
+  if (block_->rollup || block_->group_by.empty()) return std::nullopt;
+  WantedOrder wanted;
+  wanted.is_final = block_->windows.empty() && OrdersByFirstGroupKeys(*block_);
+  const auto& order_by = block_->order_by;
+  for (size_t k = 0; k < block_->group_by.size(); k++) {
+    const bool descending = wanted.is_final && !order_by.empty()
+                                ? order_by[std::min(k, order_by.size() - 1)].descending
+                                : block_->group_descending[k];
+    if (!wanted.Add(block_->group_by[k], descending, block_)) return std::nullopt;
+  }
+  return wanted;
+}
+
+std::optional<JoinPlanner::WantedOrder> JoinPlanner::OrderOfRows() const {
+  if (!block_->windows.empty()) return std::nullopt;
+  WantedOrder wanted{.is_final = true};
+  for (const QueryBlock::OrderColumn& order : block_->order_by) {
+    if (!wanted.Add(block_->output[order.output], order.descending, block_)) return std::nullopt;
+  }
+  return wanted;
+}
+
+double JoinPlanner::PartUntilLimit(const WantedOrder& wanted, const Nest& nest) const {
+  if (!wanted.is_final || block_->limit == nullptr || block_->calc_found_rows) return 1;
+  const double rows = (CountOf(block_->limit) + CountOf(block_->offset)) *
+                      (block_->grouped || block_->distinct ? kRowsOfGroup : 1);
+  return std::min(1.0, kUnevenness * rows / nest.rows);
+}
+
+double JoinPlanner::OrderBehind(Nest* nest, TableRef* table, AccessChoice access, double part) {
+  Step first{.table = table, .access = std::move(access), .mask = table->mask()};
+  const double kept = LocalSelectivity(nest->sargs, nest->conjuncts, *table, first.access, 0, {});
+  first.access.rows *= part;
+  first.access.cost *= part;
+  first.joined_rows = std::max(1.0, first.access.rows * kept);
+  const double rows = first.joined_rows, cost = first.access.cost + rows;
+  nest->steps = {std::move(first)};
+  nest->outer_of_step = {SIZE_MAX};
+  return OrderRest(nest, table->mask(), nullptr, rows, cost);
+}
+
+bool JoinPlanner::MayComeFirst(const Nest& nest, const TableRef& table) const {
+  if (nest.steps[0].table == &table) return true;
+  return !nest.straight && std::ranges::count(nest.tables, &table) > 0 &&
+         !HintedLater(nest, 0, table);
+}
+
+bool JoinPlanner::ReadInOrder(Nest* nest, const WantedOrder& wanted, double part) {
+  TableRef& table = *wanted.table;
+  const bool forced = !table.order_hints.force.empty();
+  const Step before = nest->steps[0];
+  const bool is_full_scan =
+      before.table == &table && before.access.path.parts.empty() && IsPlainAccess(before.access);
+  // Also where the limit is not reached: it may be, and the sort's memory is saved.
+  const bool is_limited = block_->limit != nullptr && wanted.is_final;
+  if (!(is_limited || forced) || !MayComeFirst(*nest, table)) return false;
+  const bool anyway = is_full_scan && (forced || !block_->grouped);
+  double least = anyway ? std::numeric_limits<double>::max() : nest->cost + kSortCost * nest->rows;
+  const AccessQuestion question = QuestionOf(table, nest->sargs, 0);
+  std::optional<AccessChoice> best;
+  for (uint32_t i = 0; i < table.table->indexes.size(); i++) {
+    if (!IndexAllowedForOrder(table, i)) continue;
+    AccessChoice choice = AccessThrough(question, i, false);
+    if (!wanted.IsProvidedBy(choice.path, &choice.path.backward)) continue;
+    choice.path.ordered = true;
+    const double cost = OrderBehind(nest, &table, choice, part);
+    if (cost >= least) continue;
+    least = cost;
+    best = std::move(choice);
+  }
+  if (best) {
+    OrderBehind(nest, &table, *best, part);
+  } else {
+    OrderFrom(nest, 0, before.table);
+  }
+  return best.has_value();
+}
+
+void JoinPlanner::UseIndexOrder(Nest* nest) {
+  Step& first = nest->steps[0];
+  AccessPath& path = first.access.path;
+  if (!block_->grouped && block_->windows.empty() && first.table->kind == TableKind::kBase) {
+    if (path.unique_point && nest->steps.size() == 1) {
+      ordered_ = true;
+      return;
+    }
+    if (path.match != nullptr && block_->order_by.empty()) {
+      // The best come first where nobody asks for another order.
+      ordered_ = path.ordered = first.table->lock == txn::LockMode::kNone;
+      return;
+    }
+  }
+  const std::optional<WantedOrder> wanted = block_->grouped ? OrderOfGroups() : OrderOfRows();
+  if (!wanted || path.match != nullptr || (path.unique_point && wanted->table == first.table))
+    return;
+  const double part = PartUntilLimit(*wanted, *nest);
+  bool backward = false;
+  const bool is_provided = wanted->table == first.table && IsPlainAccess(first.access) &&
+                           wanted->IsProvidedBy(path, &backward);
+  if (path.group_ends && (!is_provided || backward)) return;
+  // Without a limit, joins that keep the order cost more than a table of groups.
+  if (block_->grouped && nest->steps.size() > 1 && part == 1) return;
+  if (is_provided) {
+    path.backward = backward;
+    path.ordered = true;
+  }
+  if (is_provided || wanted->table == nullptr) {
+    if (part < 1 && nest->steps.size() > 1) OrderBehind(nest, first.table, first.access, part);
+    if (!is_provided) return;
+  } else if (!ReadInOrder(nest, *wanted, part)) {
+    return;
+  }
+  groups_in_order_ = block_->grouped;
+  ordered_ = wanted->is_final;
+}
+
+}  // namespace sixfold::plan
