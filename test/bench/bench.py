@@ -3,11 +3,13 @@
 
     bench.py [--seconds 60] [--rounds 3] [--connections 1,8,32] [--workloads oltp_point_select,…]
              [--tables 4] [--rows 250000] [--bin build/release/bin] [--out build/bench] [--mysql]
+             [--before FOLDER]
 
 Both servers keep their data below --out, on one file system. MariaDB runs with
 innodb_flush_log_at_trx_commit=1 and a 4 GB buffer pool, its binary log off; Sixfold with one writer
 and six copies over three AZs. TLS is off on both. --mysql measures a MySQL 8.0 beside them, set up as MariaDB is
-(test/sql/mysql_server.py says where it comes from). Rounds are interleaved: each workload runs on
+(test/sql/mysql_server.py says where it comes from), --before the programs of another build of Sixfold.
+Rounds are interleaved: each workload runs on
 MariaDB, on Sixfold through the cluster endpoint and on the writer's own endpoint before the next
 workload begins, and another target is first in each round. (Both endpoints hand the client's socket
 to the writer: what differs is how it is chosen.)
@@ -231,6 +233,7 @@ def main():
     parser.add_argument("--rows", type=int, default=250_000)
     parser.add_argument("--bin", type=pathlib.Path, default=pathlib.Path("build/release/bin"))
     parser.add_argument("--mysql", action="store_true", help="measure MySQL 8.0 too")
+    parser.add_argument("--before", type=pathlib.Path, help="measure the programs in this folder too")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("build/bench"))
     options = parser.parse_args()
     options.bin, options.out = options.bin.resolve(), options.out.resolve()
@@ -248,6 +251,10 @@ def main():
             mysql = MySql(options.out / "mysql")
             servers.append(mysql)
             targets.insert(1, Target("mysql", mysql, mysql.port))
+        if options.before:
+            before = Sixfold(options.out / "before", options.before.resolve())
+            servers.append(before)
+            targets.insert(1, Target("sixfold before", before, before.ports["bench"]))
         for target in targets[:-1]:
             sysbench(options, target, "oltp_read_write", "prepare")
             target.server.settle()
