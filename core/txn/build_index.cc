@@ -66,6 +66,7 @@ class Chunk {
       : transaction_(transaction), table_(table) {}
 
   void Put(std::string key, std::string_view clustered_key) {
+    RequireStorableKey(key);
     std::string value = SecondaryValue(ClusteredSuffix(clustered_key).size());
     if (table_.temporary) return TableStore(transaction_, table_).Put(key, value);
     bytes_ += key.size() + value.size();
@@ -73,6 +74,7 @@ class Chunk {
   }
   void Delete(std::string key) {
     CHECK(!table_.temporary);
+    RequireStorableKey(key);
     bytes_ += key.size();
     entries_.emplace_back(std::move(key), "");
   }

@@ -3,7 +3,9 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/catalog/definitions.h"
+#include "core/types/error_codes.h"
 #include "core/types/key_codec.h"
+#include "core/types/sql_error.h"
 #include "core/types/value.h"
 
 namespace sixfold::txn {
@@ -99,6 +101,15 @@ std::string PrefixEnd(std::string_view prefix) {
   std::string end(prefix);
   MakePrefixEnd(&end);
   return end;
+}
+
+void RequireStorableKey(std::string_view key) {
+  if (key.size() <= kMaxKeyBytes) return;
+  throw SqlError(
+      ErrorCode::kTooLongKey, "42000",
+      fmt::format("Specified key was too long: with the weights of its collations and the primary "
+                  "key it takes {} bytes, and an index holds {}. Index a prefix of the column",
+                  key.size(), kMaxKeyBytes));
 }
 
 void AppendKeyPart(std::string* out, const catalog::TableDef& table, const catalog::KeyPart& part,

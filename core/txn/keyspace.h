@@ -36,6 +36,8 @@ inline constexpr TableId kFirstUserTable{1000};
 inline constexpr IndexId kBlobIndex{0};
 /// MySQL's limit for one index is 3072 bytes of column data; weights and escapes make it larger.
 inline constexpr size_t kMaxKeyBytes = 16 * 1024;
+/// Throws 1071 for a longer one: the volume takes none.
+void RequireStorableKey(std::string_view key);
 
 void AppendOrderedVarint(std::string* out, uint64_t value);
 /// Bytes of the ordered varint that starts with this byte.

@@ -1,6 +1,7 @@
 #include "core/txn/merged_cursor.h"
 
 #include "core/base/check.h"
+#include "core/txn/keyspace.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -15,15 +16,21 @@ namespace {
 void MustRead(const Status& status) {
   if (!status.ok()) ThrowStorageError(status);
 }
+
+/// A bound that is longer than any key is asked for by a short one between the same keys.
+std::string ShortBound(std::string_view bound) {
+  return bound.size() > kMaxKeyBytes ? PrefixEnd(bound.substr(0, kMaxKeyBytes))
+                                     : std::string(bound);
+}
 }  // namespace
 
 MergedCursor::MergedCursor(storage::ReadView& view, const WriteSet* changes,
                            uint32_t statement_limit, std::string_view begin, std::string_view end)
     : changes_(changes),
       statement_limit_(statement_limit),
-      begin_(begin),
-      end_(end),
-      base_(view.NewCursor(begin, end)) {}
+      begin_(ShortBound(begin)),
+      end_(ShortBound(end)),
+      base_(view.NewCursor(begin_, end_)) {}
 
 bool MergedCursor::InRange(const WriteSet::Entry* entry) const {
   return entry->key >= begin_ && (end_.empty() || entry->key < end_);
@@ -96,6 +103,7 @@ void MergedCursor::SettleBackward() {
 }
 
 void MergedCursor::SeekForward(std::string_view target) {
+  if (target.size() > kMaxKeyBytes) return SeekForward(ShortBound(target));
   if (target < begin_) target = begin_;
   MustRead(base_->SeekForward(target));
   entry_ = changes_ == nullptr ? nullptr : changes_->LowerBound(target);
@@ -103,6 +111,7 @@ void MergedCursor::SeekForward(std::string_view target) {
 }
 
 void MergedCursor::SeekBackward(std::string_view target) {
+  if (target.size() > kMaxKeyBytes) return SeekBackward(ShortBound(target));
   if (target.empty() || (!end_.empty() && target > end_)) target = end_;
   MustRead(base_->SeekBackward(target));
   entry_ = changes_ == nullptr ? nullptr : changes_->Before(target);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/txn/keyspace.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -39,6 +40,7 @@ WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
   Entry* found = *FindLinks(key, before);
   if (found != nullptr && found->key == key) return found;
 
+  RequireStorableKey(key);
   const int height = RandomHeight();
   for (; height_ < height; ++height_) before[height_] = &head_next_[height_];
   const size_t size = sizeof(Entry) + sizeof(Entry*) * static_cast<size_t>(height - 1);

@@ -12,6 +12,7 @@
 #include "core/base/posix_network.h"
 #include "core/base/sim_hooks.h"
 #include "storage/client/volume_fault.h"
+#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 
@@ -162,9 +163,13 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   PendingCommit commit = EncodeCommit(request, epoch_, clock_.WallMicros(), options_.part_bytes);
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
-  const bool fits =
-      std::all_of(commit.records.begin(), commit.records.end(),
-                  [](const std::string& record) { return record.size() <= kRecordBytesMax; });
+  // What is durable has to be applied: a record that no copy can apply would stop them all.
+  const auto is_record = [](const std::string& record) { return record.size() <= kRecordBytesMax; };
+  const auto has_key = [](const Mutation& mutation) {
+    return !mutation.key.empty() && mutation.key.size() <= kMaxUserKeyBytes;
+  };
+  const bool fits = std::ranges::all_of(commit.records, is_record) &&
+                    std::ranges::all_of(request.mutations, has_key);
   const auto verdict = fits ? inbox_.Put(commit) : CommitInbox::Verdict::kClosed;
   if (verdict == CommitInbox::Verdict::kClosed) return commit.done(CommitOutcome::kRefused, Lsn());
   if (verdict == CommitInbox::Verdict::kWake) loop_.Post([this] { TakeQueued(); });

@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "storage/recent/lmdb_env.h"
+#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 
@@ -51,6 +52,7 @@ void MappedReadView::Release() {
 }
 
 StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
+  if (key.size() > kMaxUserKeyBytes) return false;
   DCHECK(active_);
   if (state_->reads_recent()) {
     RecentVersion recent;

@@ -1,6 +1,7 @@
 // Stories of the volume over three real storage daemons: writes, a lost AZ, recovery, fencing,
 // catching up, rebuilding.
 #include "storage/quorum/messages.h"
+#include "storage/recent/version_key.h"
 #include "test/integration/storage_cluster.h"
 
 namespace sixfold::storage {
@@ -52,6 +53,19 @@ TEST(StorageStory, commits_are_durable_and_readable_in_every_az) {
   for (char az : StorageCluster::kAzs) ExpectRows(cluster, az, last, 50, "v1");
   for (char az : StorageCluster::kAzs)
     EXPECT_TRUE(WaitFor([&] { return cluster.CaughtUp(az, last); }));
+}
+
+TEST(StorageStory, a_key_that_no_copy_could_apply_is_refused) {
+  StorageCluster cluster;
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  ASSERT_TRUE(writer.ok()) << writer.status();
+  const std::string longest(kMaxUserKeyBytes, 'x');
+  EXPECT_EQ(PutRow(**writer, 1, longest + "x", "v").outcome, CommitOutcome::kRefused);
+  EXPECT_EQ(PutRow(**writer, 2, "", "v").outcome, CommitOutcome::kRefused);
+  EXPECT_EQ(PutRow(**writer, 3, longest, "v").outcome, CommitOutcome::kDurable);
+  const Lsn last = WriteRows(**writer, 3, "v1");
+  for (char az : StorageCluster::kAzs) ExpectRows(cluster, az, last, 3, "v1");
 }
 
 TEST(StorageStory, an_az_dies_and_catches_up) {
