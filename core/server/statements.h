@@ -63,19 +63,10 @@ exec::StatementResult SetVariables(StatementContext& context,
 VariableValue ConvertVariable(Session& session, VariableIndex index, const ConstantValue& given,
                               bool global);
 
-// show_statement.cc
-exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& statement);
+// show/show_statement.cc
+exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& show);
+// show/show_table.cc
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement);
-
-// show_profile.cc
-exec::StatementResult ShowProfiles(StatementContext& context);
-exec::StatementResult ShowProfile(StatementContext& context, const sql::ShowStatement& show);
-
-// show_programs.cc
-exec::StatementResult ShowCreateTrigger(StatementContext& context, std::string_view schema,
-                                        std::string_view name);
-exec::StatementResult ShowCreateEvent(StatementContext& context, std::string_view schema,
-                                      std::string_view name);
 
 // admin_statements.cc
 void UseSchema(Session& session, std::string_view schema);

@@ -1,11 +1,11 @@
-#include "core/server/show_privileges.h"
-
+// SHOW PRIVILEGES. Tools that edit accounts offer each privilege where its `Context` says.
 #include <iterator>
 #include <string>
 #include <string_view>
 
 #include "core/catalog/accounts.h"
 #include "core/server/result_rows.h"
+#include "core/server/show/show_statements.h"
 
 namespace sixfold::server {
 namespace {
@@ -53,9 +53,9 @@ static_assert(std::size(kShownPrivileges) == catalog::kPrivilegeCount + 1, "all,
 
 }  // namespace
 
-exec::StatementResult ShowPrivileges(exec::ResultSink& sink) {
-  ResultRows rows(sink, {{"Privilege", 10}, {"Context", 15}, {"Comment", 64}});
-  for (const auto& [name, context, comment] : kShownPrivileges) rows.Add({name, context, comment});
+exec::StatementResult ShowPrivileges(StatementContext& context) {
+  ResultRows rows(context.sink, {{"Privilege", 10}, {"Context", 15}, {"Comment", 64}});
+  for (const auto& [name, where, comment] : kShownPrivileges) rows.Add({name, where, comment});
   for (const std::string& name : catalog::DynamicPrivileges()) rows.Add({name, kOfServer, ""});
   return rows.Finish();
 }

@@ -5,8 +5,8 @@
 #include "core/server/logs/statement_profiles.h"
 #include "core/server/result_rows.h"
 #include "core/server/session.h"
+#include "core/server/show/show_statements.h"
 #include "core/server/statement_runner.h"
-#include "core/server/statements.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,0 +1,45 @@
+// SHOW of binary logs and of replication. There is neither here: these have columns and no rows.
+#include "core/server/result_rows.h"
+#include "core/server/show/show_statements.h"
+
+namespace sixfold::server {
+namespace {
+
+exec::StatementResult EmptyResult(StatementContext& context,
+                                  std::initializer_list<ResultColumnSpec> columns) {
+  ResultRows rows(context.sink, columns);
+  return rows.Finish();
+}
+
+}  // namespace
+
+exec::StatementResult ShowMasterStatus(StatementContext& context) {
+  return EmptyResult(context, {{"File", 512},
+                               {"Position", 21, ResultType::kBigInt},
+                               {"Binlog_Do_DB", 255},
+                               {"Binlog_Ignore_DB", 255},
+                               {"Executed_Gtid_Set"}});
+}
+
+exec::StatementResult ShowReplicas(StatementContext& context) {
+  return EmptyResult(context, {{"Server_Id", 11, ResultType::kInt},
+                               {"Host", 255},
+                               {"Port", 8, ResultType::kInt},
+                               {"Source_Id", 11, ResultType::kInt},
+                               {"Replica_UUID", 36}});
+}
+
+exec::StatementResult ShowReplicaStatus(StatementContext& context) {
+  return EmptyResult(context, {{"Replica_IO_State"}});
+}
+
+exec::StatementResult ShowLogEvents(StatementContext& context) {
+  return EmptyResult(context, {{"Log_name", 20},
+                               {"Pos", 12, ResultType::kBigInt},
+                               {"Event_type", 20},
+                               {"Server_id", 11, ResultType::kInt},
+                               {"End_log_pos", 12, ResultType::kBigInt},
+                               {"Info", 20}});
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,176 @@
+// SHOW and DESCRIBE of one table or view: its columns, its keys, its definition.
+#include <tuple>
+#include <utility>
+
+#include "core/plan/virtual_table.h"
+#include "core/server/accounts.h"
+#include "core/server/instance.h"
+#include "core/server/result_rows.h"
+#include "core/server/server.h"
+#include "core/server/session.h"
+#include "core/server/show/show_query.h"
+#include "core/server/show/show_statements.h"
+#include "core/server/statement_runner.h"
+#include "core/server/virtual_table_registry.h"
+#include "core/server/with_catalog.h"
+#include "core/txn/missing_table.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+/// The name a table has: those of information_schema can be written in any case.
+std::string ExistingTable(StatementContext& context, std::string_view schema,
+                          std::string_view table) {
+  const bool exists =
+      !IsVirtualSchema(schema) && WithCatalog(context.session, [&](txn::CatalogView& catalog) {
+        return catalog.FindTable(schema, table) != nullptr ||
+               catalog.FindView(schema, table) != nullptr;
+      });
+  if (exists) {
+    context.session.RequireSight("SELECT", schema, table);
+    return std::string(table);
+  }
+  const plan::VirtualTables& made_up = context.server.virtual_tables();
+  if (const plan::VirtualTable* found = made_up.Find(schema, table); found != nullptr)
+    return found->definition()->name;
+  if (made_up.FindView(schema, table) != nullptr) return std::string(table);
+  return WithCatalog(context.session, [&](txn::CatalogView& catalog) -> std::string {
+    txn::ThrowMissingTable(catalog, schema, table);
+  });
+}
+
+std::string ColumnsQuery(std::string_view schema, std::string_view table, bool full,
+                         std::string_view more) {
+  const std::string_view extra_columns =
+      full ? ", PRIVILEGES AS `Privileges`, COLUMN_COMMENT AS `Comment`" : "";
+  const std::string_view collation = full ? ", COLLATION_NAME AS `Collation`" : "";
+  return fmt::format(
+      "SELECT COLUMN_NAME AS `Field`, COLUMN_TYPE AS `Type`{}, IS_NULLABLE AS `Null`, COLUMN_KEY "
+      "AS `Key`, COLUMN_DEFAULT AS `Default`, EXTRA AS `Extra`{} FROM information_schema.COLUMNS "
+      "WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {}{} ORDER BY ORDINAL_POSITION",
+      collation, extra_columns, QuotedText(schema), QuotedText(table), more);
+}
+
+/// Whether it is a view that names what is not there; then warning 1356 was given.
+bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::string_view name) {
+  Session& session = context.session;
+  const bool is_view =
+      !IsVirtualSchema(schema) && WithCatalog(session, [&](txn::CatalogView& catalog) {
+        return catalog.FindTable(schema, name) == nullptr;
+      });
+  if (!is_view) return false;
+  const uint32_t known = session.diagnostics().total();
+  CollectingSink columns;
+  context.runner.RunInternal(ColumnsQuery(schema, name, /*full=*/false, ""), columns);
+  return columns.rows().empty() && session.diagnostics().total() > known;
+}
+
+/// ExistingTable(), which has columns: 1356.
+std::string DescribedTable(StatementContext& context, std::string_view schema,
+                           std::string_view name) {
+  std::string table = ExistingTable(context, schema, name);
+  if (WarnIfBrokenView(context, schema, table))
+    throw MakeError(ErrorCode::kViewInvalid, schema, table);
+  return table;
+}
+
+}  // namespace
+
+exec::StatementResult ShowColumns(StatementContext& context, const sql::ShowStatement& show) {
+  const std::string schema =
+      ShownSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
+  const std::string table = DescribedTable(context, schema, show.name.table);
+  return ShowQuery(context, show).Run(ColumnsQuery(schema, table, show.full, ""), "Field");
+}
+
+exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement) {
+  const std::string schema = ShownSchema(context, statement.table.schema);
+  const std::string table = DescribedTable(context, schema, statement.table.table);
+  const std::string more = statement.column.empty() ? std::string()
+                                                    : fmt::format(" AND COLUMN_NAME LIKE {}",
+                                                                  QuotedText(statement.column));
+  return context.runner.RunInternal(ColumnsQuery(schema, table, /*full=*/false, more),
+                                    context.sink);
+}
+
+exec::StatementResult ShowIndex(StatementContext& context, const sql::ShowStatement& show) {
+  const std::string schema =
+      ShownSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
+  const std::string table = ExistingTable(context, schema, show.name.table);
+  return ShowQuery(context, show)
+      .Run(fmt::format(
+               "SELECT TABLE_NAME AS `Table`, NON_UNIQUE AS `Non_unique`, INDEX_NAME AS "
+               "`Key_name`, SEQ_IN_INDEX AS `Seq_in_index`, COLUMN_NAME AS `Column_name`, "
+               "COLLATION AS `Collation`, CARDINALITY AS `Cardinality`, SUB_PART AS `Sub_part`, "
+               "PACKED AS `Packed`, NULLABLE AS `Null`, INDEX_TYPE AS `Index_type`, COMMENT AS "
+               "`Comment`, INDEX_COMMENT AS `Index_comment`, IS_VISIBLE AS `Visible`, EXPRESSION "
+               "AS `Expression` FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = {} AND "
+               "TABLE_NAME = {}",
+               QuotedText(schema), QuotedText(table)),
+           "Key_name");
+}
+
+exec::StatementResult ShowCreateTableOrView(StatementContext& context,
+                                            const sql::ShowStatement& show) {
+  Session& session = context.session;
+  const std::string schema = ShownSchema(context, show.name.schema);
+  const std::string table(show.name.table);
+  catalog::TablePtr definition;
+  catalog::ViewPtr view;
+  if (show.show == sql::ShowKind::kCreateTable && !session.HasTemporaryTable(schema, table))
+    session.RequireSight("SHOW", schema, table);
+  if (IsVirtualSchema(schema)) {
+    const plan::VirtualTable* found = context.server.virtual_tables().Find(schema, table);
+    if (found != nullptr) definition = found->definition();
+  } else {
+    std::tie(definition, view) = WithCatalog(session, [&](txn::CatalogView& catalog) {
+      return std::pair{catalog.FindTable(schema, table), catalog.FindView(schema, table)};
+    });
+    // A temporary table hides a view of its name from all but SHOW CREATE VIEW.
+    if (view != nullptr && show.show == sql::ShowKind::kCreateView) definition = nullptr;
+    if (definition != nullptr) view = nullptr;
+  }
+  if (view != nullptr) {
+    session.RequireColumns("SELECT", schema, table, {}, true);
+    session.RequirePrivilege("SHOW VIEW", schema, table, "");
+  }
+  if (definition == nullptr && view == nullptr) {
+    const plan::VirtualTable* made_up = context.server.virtual_tables().Find(schema, table);
+    if (made_up != nullptr) definition = made_up->definition();
+    if (made_up == nullptr) view = context.server.virtual_tables().FindView(schema, table);
+  }
+  if (definition == nullptr && view == nullptr) {
+    WithCatalog(session, [&](txn::CatalogView& catalog) -> bool {
+      txn::ThrowMissingTable(catalog, schema, table);
+    });
+  }
+  if (!session.HasTemporaryTable(schema, table))
+    context.server.accounts().RequireOnTable(session, "SHOW", schema, table);
+  if (definition != nullptr) {
+    if (show.show == sql::ShowKind::kCreateView) {
+      throw MakeError(ErrorCode::kWrongObject, schema, table, "VIEW");
+    }
+    const uint64_t next =
+        definition->AutoIncrementColumn() < 0 || IsVirtualSchema(schema)
+            ? 0
+            : context.server.instance().transactions()->NextAutoIncrement(*definition);
+    const std::string text = exec::ShowCreateTable(*definition, next, ShowStyleOf(session));
+    ResultRows rows(context.sink, {{"Table", 64}, DefinitionColumn("Create Table", text)});
+    rows.Add({table, text});
+    return rows.Finish();
+  }
+  WarnIfBrokenView(context, schema, table);
+  const std::string text =
+      exec::ShowCreateView(*view, session.current_schema(), ShowStyleOf(session));
+  ResultRows rows(context.sink, {{"View", 64},
+                                 DefinitionColumn("Create View", text),
+                                 {"character_set_client", 32},
+                                 {"collation_connection", 32}});
+  rows.Add({table, text, view->character_set_client, view->collation_connection});
+  return rows.Finish();
+}
+
+}  // namespace sixfold::server
