@@ -106,8 +106,6 @@ struct VirtualTableSpec {
 int64_t LocalDatetime(Session& session, int64_t seconds);
 int64_t LocalDatetimeOfMicros(Session& session, int64_t us);
 
-/// CHARACTER_MAXIMUM_LENGTH to COLLATION_NAME, as COLUMNS and PARAMETERS have them.
-void FillTypeColumns(const types::DataType& type, VirtualRow& row);
 /// Whether ROUTINES and SHOW CREATE show the routine's text to the session.
 bool MaySeeBody(Session& session, const catalog::RoutineDef& routine);
 
@@ -129,7 +127,10 @@ std::span<const VirtualViewSpec> SysViews();
 std::span<const VirtualViewSpec> SysSummaries();  // by user, host and class of wait
 
 // The families, each in its file.
-std::span<const VirtualTableSpec> SchemaInformation();  // schemata, tables, columns, keys …
+std::span<const VirtualTableSpec> SchemaInformation();     // schemata, tables, views
+std::span<const VirtualTableSpec> ColumnInformation();     // columns, their histograms
+std::span<const VirtualTableSpec> KeyInformation();        // indexes, constraints
+std::span<const VirtualTableSpec> PartitionInformation();  // partitions
 std::span<const VirtualTableSpec>
 ServerInformation();  // engines, charsets, processlist, variables …
 std::span<const VirtualTableSpec> AccountInformation();      // privileges

@@ -1,13 +1,8 @@
 // information_schema.PARTITIONS: a row for each partition or subpartition, and one for each table
 // that has none.
-#include "core/server/information/partition_information.h"
-
-#include <cmath>
-
 #include "core/exec/ddl/show_partitions.h"
-#include "core/server/session.h"
-#include "core/txn/catalog_view.h"
-#include "core/txn/transaction.h"
+#include "core/server/information/size_estimates.h"
+#include "core/server/information/visible_tables.h"
 
 namespace sixfold::server {
 namespace {
@@ -15,6 +10,8 @@ namespace {
 using catalog::PartitionFunction;
 using catalog::PartitionMethod;
 using catalog::TableDef;
+using Column = VirtualColumn;
+using Type = VirtualColumn::Type;
 
 void SendRows(Session& session, const TableDef& rows_of, std::string_view comment,
               VirtualRow& row) {
@@ -23,16 +20,6 @@ void SendRows(Session& session, const TableDef& rows_of, std::string_view commen
   row.Uint(std::max(kPageBytes, rows * kAssumedRowBytes)).Uint(0).Uint(0).Uint(0);
   row.Datetime(LocalDatetime(session, rows_of.create_time_s)).Nulls(3);
   row.Text(comment).Text("").Null().Send();
-}
-
-}  // namespace
-
-double DistinctValues(Session& session, const TableDef& table, const catalog::IndexDef& index,
-                      size_t parts, uint64_t rows) {
-  if ((index.unique() && parts == index.parts.size()) || !index.stored())
-    return static_cast<double>(rows);
-  const double rows_per_key = session.transaction().catalog().RowsPerKey(table, index, parts);
-  return std::ceil(static_cast<double>(rows) / (rows_per_key > 0 ? rows_per_key : 10));
 }
 
 void FillPartitionsOf(Session& session, const TableDef& table, VirtualRow& row) {
@@ -59,5 +46,47 @@ void FillPartitionsOf(Session& session, const TableDef& table, VirtualRow& row) 
              row);
   }
 }
+
+constexpr Column kPartitions[] = {{"TABLE_CATALOG", Type::kText, 64, false},
+                                  {"TABLE_SCHEMA", Type::kText, 64, false},
+                                  {"TABLE_NAME", Type::kText, 64, false},
+                                  {"PARTITION_NAME", Type::kText, 64},
+                                  {"SUBPARTITION_NAME", Type::kText, 64},
+                                  {"PARTITION_ORDINAL_POSITION", Type::kUint32},
+                                  {"SUBPARTITION_ORDINAL_POSITION", Type::kUint32},
+                                  {"PARTITION_METHOD", Type::kText, 13},
+                                  {"SUBPARTITION_METHOD", Type::kText, 13},
+                                  {"PARTITION_EXPRESSION", Type::kText, 2048},
+                                  {"SUBPARTITION_EXPRESSION", Type::kText, 2048},
+                                  {"PARTITION_DESCRIPTION", Type::kLongText},
+                                  {"TABLE_ROWS", Type::kUint},
+                                  {"AVG_ROW_LENGTH", Type::kUint},
+                                  {"DATA_LENGTH", Type::kUint},
+                                  {"MAX_DATA_LENGTH", Type::kUint},
+                                  {"INDEX_LENGTH", Type::kUint},
+                                  {"DATA_FREE", Type::kUint},
+                                  {"CREATE_TIME", Type::kDatetime},
+                                  {"UPDATE_TIME", Type::kDatetime},
+                                  {"CHECK_TIME", Type::kDatetime},
+                                  {"CHECKSUM", Type::kInt},
+                                  {"PARTITION_COMMENT", Type::kLongText},
+                                  {"NODEGROUP", Type::kText, 256},
+                                  {"TABLESPACE_NAME", Type::kText, 268}};
+
+void FillPartitions(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+               [&](const TableDef& table, bool is_virtual) {
+                 if (is_virtual) return;
+                 FillPartitionsOf(session, table, row);
+               });
+}
+
+constexpr VirtualTableSpec kPartitionTables[] = {
+    {kInformationSchema, "PARTITIONS", kPartitions, FillPartitions},
+};
+
+}  // namespace
+
+std::span<const VirtualTableSpec> PartitionInformation() { return kPartitionTables; }
 
 }  // namespace sixfold::server

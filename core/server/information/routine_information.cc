@@ -1,6 +1,7 @@
 // information_schema.ROUTINES and PARAMETERS. An account sees the routines of the databases it has
 // some privilege on; their bodies only where it may alter them or made them.
 #include "core/server/accounts.h"
+#include "core/server/information/column_information.h"
 #include "core/server/instance.h"
 #include "core/server/programs/builtin_routines.h"
 #include "core/server/programs/program_cache.h"

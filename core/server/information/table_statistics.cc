@@ -2,7 +2,7 @@
 // said to be InnoDB's, in the form that MySQL keeps it.
 #include <algorithm>
 
-#include "core/server/information/partition_information.h"
+#include "core/server/information/size_estimates.h"
 #include "core/server/information/visible_tables.h"
 #include "core/types/names.h"
 

@@ -1,7 +1,7 @@
 // information_schema tables about tablespaces and their files: those that CREATE TABLESPACE made.
 // They hold no rows here, so all sizes are 0.
 #include "core/base/version.h"
-#include "core/server/information/partition_information.h"
+#include "core/server/information/size_estimates.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/virtual_table_registry.h"
