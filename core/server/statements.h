@@ -98,8 +98,10 @@ exec::StatementResult LockInstance(StatementContext& context,
 exec::StatementResult LockTables(StatementContext& context,
                                  const sql::LockTablesStatement& statement);
 exec::StatementResult UnlockTables(StatementContext& context);
+// flush_statement.cc
 exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement);
 
+// table_lock_statements.cc, for statements that change definitions
 using FullName = std::pair<std::string, std::string>;  // schema, table
 /// What ALTER TABLE … RENAME and RENAME TABLE rename, from and to.
 std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,

@@ -1,29 +1,24 @@
-// LOCK TABLES, UNLOCK TABLES, FLUSH, and what table locks mean for the session's own definition
+// LOCK TABLES, UNLOCK TABLES, and what table locks mean for the session's own definition
 // statements: these need a WRITE lock on each table they change.
+#include "core/server/table_lock_statements.h"
+
 #include <algorithm>
 #include <set>
 #include <utility>
 
-#include "core/base/clock.h"
 #include "core/exec/ddl.h"
-#include "core/exec/handler.h"
 #include "core/exec/statement.h"
 #include "core/server/accounts.h"
 #include "core/server/information/visible_tables.h"
 #include "core/server/instance.h"
-#include "core/server/logs/audit_log.h"
-#include "core/server/logs/query_log.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
-#include "core/server/statements.h"
-#include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/with_catalog.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/instance_lock.h"
 #include "core/txn/missing_table.h"
-#include "core/txn/table_locks.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -32,27 +27,6 @@ namespace {
 
 using sql::Statement;
 using txn::TableLocks;
-
-FullName Resolved(Session& session, const sql::TableName& name) {
-  const std::string_view schema =
-      name.schema.empty() ? std::string_view(session.current_schema()) : name.schema;
-  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-  return {std::string(schema), std::string(name.table)};
-}
-
-/// The view and what is behind it, which has no name of its own; the privileges on the view are
-/// checked.
-void AddView(Session& session, const FullName& view, std::string_view alias, bool write,
-             std::vector<TableLocks::Wanted>* wanted) {
-  WithPlan(session, QueryOver(view.first, view.second), [&](const exec::PreparedStatement& plan) {
-    for (const auto& used : plan.tables()) {
-      const bool itself = !used.alias.empty();
-      wanted->push_back({std::string(used.schema), std::string(used.table),
-                         std::string(itself && !alias.empty() ? alias : used.alias),
-                         write && !used.is_view, used.is_view});
-    }
-  });
-}
 
 /// Adds what one item names; a temporary table is the session's own and needs no lock.
 void AddWanted(Session& session, const FullName& name, std::string_view alias, bool write,
@@ -63,7 +37,7 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
   const catalog::TablePtr table = catalog.FindTable(name.first, name.second);
   if (table == nullptr) {
     if (catalog.FindView(name.first, name.second) != nullptr)
-      return AddView(session, name, alias, write, wanted);
+      return AddViewToLock(session, name, alias, write, wanted);
     // The server's own are read without a lock; dump programs ask for one all the same.
     const plan::VirtualTables& own = session.virtual_tables();
     if (own.Find(name.first, name.second) != nullptr ||
@@ -99,35 +73,46 @@ void AddTablesUnderMerge(Session& session, std::vector<TableLocks::Wanted>* want
   }
 }
 
-void LockAll(Session& session, std::vector<TableLocks::Wanted> wanted) {
+}  // namespace
+
+FullName ResolvedName(Session& session, const sql::TableName& name) {
+  const std::string_view schema =
+      name.schema.empty() ? std::string_view(session.current_schema()) : name.schema;
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+  return {std::string(schema), std::string(name.table)};
+}
+
+void AddViewToLock(Session& session, const FullName& view, std::string_view alias, bool write,
+                   std::vector<TableLocks::Wanted>* wanted) {
+  WithPlan(session, QueryOver(view.first, view.second), [&](const exec::PreparedStatement& plan) {
+    for (const auto& used : plan.tables()) {
+      const bool itself = !used.alias.empty();
+      wanted->push_back({std::string(used.schema), std::string(used.table),
+                         std::string(itself && !alias.empty() ? alias : used.alias),
+                         write && !used.is_view, used.is_view});
+    }
+  });
+}
+
+void LockNamedTables(Session& session, std::vector<TableLocks::Wanted> wanted) {
   auto locks = std::make_shared<TableLocks>(*session.server().instance().transactions(),
                                             TableLocks::Scope::kNamed, session.connection_id());
   locks->Lock(std::move(wanted), session.MetadataPatience());
   session.table_locks = std::move(locks);
 }
 
-void LockEverything(Session& session) {
-  auto locks =
-      std::make_shared<TableLocks>(*session.server().instance().transactions(),
-                                   TableLocks::Scope::kEverything, session.connection_id());
-  locks->LockEverything(session.MetadataPatience());
-  session.table_locks = std::move(locks);
-}
-
-}  // namespace
-
 std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
                                                            const Statement& tree) {
   std::vector<std::pair<FullName, FullName>> renames;
   if (const auto* rename = sql::TryAs<sql::RenameTableStatement>(&tree)) {
     for (const sql::RenameItem& item : rename->items) {
-      renames.push_back({Resolved(session, item.from), Resolved(session, item.to)});
+      renames.push_back({ResolvedName(session, item.from), ResolvedName(session, item.to)});
     }
   } else if (const auto* alter = sql::TryAs<sql::AlterTableStatement>(&tree)) {
     for (const sql::AlterItem* item : alter->items) {
       if (item->action != sql::AlterAction::kRenameTable) continue;
-      const FullName from = Resolved(session, alter->name);
-      renames.push_back({from, Resolved(session, item->table)});
+      const FullName from = ResolvedName(session, alter->name);
+      renames.push_back({from, ResolvedName(session, item->table)});
     }
   }
   return renames;
@@ -136,7 +121,9 @@ std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
 std::vector<FullName> TablesChangedBy(Session& session, const Statement& tree) {
   using Kind = Statement::Kind;
   std::vector<FullName> names;
-  const auto add = [&](const sql::TableName& name) { names.push_back(Resolved(session, name)); };
+  const auto add = [&](const sql::TableName& name) {
+    names.push_back(ResolvedName(session, name));
+  };
   switch (tree.kind) {
     case Kind::kCreateTable:
       add(sql::As<sql::CreateTableStatement>(tree).name);
@@ -182,14 +169,14 @@ exec::StatementResult LockTables(StatementContext& context,
   std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
     std::vector<TableLocks::Wanted> named;
     for (const sql::LockTableItem& item : statement.items) {
-      AddWanted(session, Resolved(session, item.table), item.alias,
+      AddWanted(session, ResolvedName(session, item.table), item.alias,
                 item.lock == sql::TableLock::kWrite, &named);
     }
     AddTablesUnderMerge(session, &named);
     return named;
   });
   if (session.table_locks == nullptr) {
-    LockAll(session, std::move(wanted));
+    LockNamedTables(session, std::move(wanted));
   } else if (std::any_of(wanted.begin(), wanted.end(), [](const auto& w) { return w.write; })) {
     throw MakeError(ErrorCode::kCantUpdateWithReadlock);
   }  // else the lock on everything stays, and is enough
@@ -222,78 +209,6 @@ exec::StatementResult LockInstance(StatementContext& context,
 
 namespace {
 
-/// FLUSH TABLES t … locks tables that a temporary one hides, and a view's tables only FOR EXPORT.
-void AddFlushed(Session& session, const FullName& name, bool for_export,
-                std::vector<TableLocks::Wanted>* wanted) {
-  session.RequirePrivilege("LOCK TABLES", name.first, "", "");
-  session.RequirePrivilege("SELECT", name.first, name.second, "");
-  txn::CatalogView& catalog = session.transaction().catalog();
-  if (catalog.FindPermanentTable(name.first, name.second) == nullptr) {
-    if (catalog.FindView(name.first, name.second) == nullptr)
-      txn::ThrowMissingTable(catalog, name.first, name.second);
-    if (for_export) return AddView(session, name, "", /*write=*/false, wanted);
-    throw MakeError(ErrorCode::kWrongObject, name.first, name.second, "BASE TABLE");
-  }
-  wanted->push_back({name.first, name.second, name.second, false});
-}
-
-/// What metrics are made of goes on counting.
-void FlushStatus(Session& session) {
-  Server& server = session.server();
-  session.counters().Clear();
-  server.counters().max_used_connections = server.connection_count();
-  server.counters().flushed_status_ms = server.clock().MonotonicMillis();
-}
-
-}  // namespace
-
-exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement) {
-  Session& session = context.session;
-  context.server.accounts().RequireGlobal(session, catalog::Privilege::kReload);
-  for (const sql::FlushKind kind : statement.kinds) {
-    if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
-    if (kind == sql::FlushKind::kStatus) FlushStatus(session);
-    if (kind == sql::FlushKind::kTables) StatusCounters::Add(context.server.counters().flushes);
-    if (kind == sql::FlushKind::kLogs) {
-      context.server.query_log().Reopen();
-      context.server.audit_log().Reopen();
-    }
-    if (kind == sql::FlushKind::kTables && session.handlers != nullptr) {
-      if (statement.tables.empty()) session.handlers->LosePositions("", "");
-      for (const sql::TableName& table : statement.tables) {
-        const FullName name = Resolved(session, table);
-        session.handlers->LosePositions(name.first, name.second);
-      }
-    }
-    if (kind == sql::FlushKind::kPrivileges) context.server.accounts().usage().ForgetFailures();
-  }
-  const bool locks = statement.with_read_lock || statement.for_export;
-  if (locks && session.HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
-  if (session.HasLockedTables()) {
-    for (const sql::TableName& table : statement.tables) {
-      const FullName name = Resolved(session, table);
-      session.table_locks->CheckChanged(name.first, name.second);
-    }
-  }
-  context.runner.CommitAndWait();
-  if (!locks) return {};
-  if (statement.tables.empty()) {
-    if (session.table_locks == nullptr) LockEverything(session);
-    return {};
-  }
-  std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
-    std::vector<TableLocks::Wanted> named;
-    for (const sql::TableName& table : statement.tables) {
-      AddFlushed(session, Resolved(session, table), statement.for_export, &named);
-    }
-    return named;
-  });
-  if (session.table_locks == nullptr) LockAll(session, std::move(wanted));
-  return {};
-}
-
-namespace {
-
 /// Throws 1192 for what may not be defined beside table locks at all, 1100 for accounts: nobody
 /// locks their tables.
 void RefuseBesideLocks(const Statement& tree) {
@@ -321,12 +236,12 @@ void RefuseBesideLocks(const Statement& tree) {
 /// The table whose triggers the statement changes, if there is one.
 std::vector<FullName> TableOfTriggers(Session& session, const Statement& tree) {
   if (const auto* create = sql::TryAs<sql::CreateTriggerStatement>(&tree)) {
-    const std::string schema = Resolved(session, create->name).first;
+    const std::string schema = ResolvedName(session, create->name).first;
     return {{schema, std::string(create->table.table)}};
   }
   const auto* drop = sql::TryAs<sql::DropRoutineStatement>(&tree);
   if (drop == nullptr) return {};
-  const FullName trigger = Resolved(session, drop->name);
+  const FullName trigger = ResolvedName(session, drop->name);
   return WithCatalog(session, [&](txn::CatalogView& catalog) {
     std::vector<FullName> tables;
     for (const catalog::TablePtr& table : catalog.ListTables(trigger.first)) {
