@@ -177,7 +177,10 @@ class SizeClasses(Story):
 
     def test_memory_bytes_bounds_a_statement(self):
         numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 40000) "
-        heavy = numbers + "SELECT MAX(r) FROM (SELECT ROW_NUMBER() OVER (ORDER BY CONCAT(i, REPEAT('x', 2000))) r FROM n) w"
+        long = "CONCAT(i, REPEAT('x', 2000))"
+        heavy = numbers + f"SELECT COUNT(DISTINCT {long}) FROM n"
+        windows = numbers + (f"SELECT MAX(r), MIN(c), COUNT(l) FROM (SELECT ROW_NUMBER() OVER (ORDER BY {long}) r, COUNT(*) OVER () c, "
+                             f"LENGTH(LAG({long}, 30000) OVER (PARTITION BY i > 0 ORDER BY i)) l FROM n) w")
         change = parameters(all={"cte_max_recursion_depth": 50000})
         with self.cluster(change=change) as roomy:
             self.assertEqual(roomy.query(heavy, timeout_s=60)[0][0], 40000)
@@ -185,6 +188,7 @@ class SizeClasses(Story):
             with self.assertRaisesRegex(Exception, "1041"):
                 small.query(heavy, timeout_s=60)
             self.assertEqual(small.query(numbers + "SELECT COUNT(*) FROM n")[0][0], 40000)
+            self.assertEqual(small.query(windows, timeout_s=120), ((40000, 40000, 10000),))
 
     def test_user_variables_leave_room_for_others(self):
         """Those of one session have a statement's share, those of all sessions three of them."""

@@ -26,15 +26,21 @@ class CountAccumulator final : public Accumulator {
  public:
   explicit CountAccumulator(size_t args) : args_(args) {}
   void Reset() override { count_ = 0; }
-  void Add(const Value* args) override {
-    for (size_t i = 0; i < args_; i++) {
-      if (args[i].is_null()) return;
-    }
-    count_++;
+  void Add(const Value* args) override { count_ += Counts(args) ? 1 : 0; }
+  bool Remove(const Value* args) override {
+    count_ -= Counts(args) ? 1 : 0;
+    return true;
   }
   Value Result(Arena*) override { return Value::Int(count_); }
 
  private:
+  bool Counts(const Value* args) const {
+    for (size_t i = 0; i < args_; i++) {
+      if (args[i].is_null()) return false;
+    }
+    return true;
+  }
+
   size_t args_;
   int64_t count_ = 0;
 };
@@ -95,6 +101,27 @@ class SumAccumulator final : public Accumulator {
         return;
     }
     count_++;
+  }
+
+  bool Remove(const Value* args) override {
+    const Value& v = args[0];
+    switch (v.kind()) {
+      case ValueKind::kNull:
+        return true;
+      case ValueKind::kInt:
+        integers_ -= v.int_value();
+        break;
+      case ValueKind::kUint:
+        integers_ -= v.uint_value();
+        break;
+      case ValueKind::kDecimal:
+        Decimal::Subtract(decimal_, v.decimal(), &decimal_);
+        break;
+      default:
+        return false;  // what a double has rounded away does not come back
+    }
+    count_--;
+    return true;
   }
 
   Value Result(Arena* arena) override {
@@ -323,9 +350,7 @@ class GroupConcatAccumulator final : public Accumulator {
     if (!order_.empty()) {
       // MySQL puts each row before those it ties with.
       std::reverse(rows_.rows().begin(), rows_.rows().end());
-      std::stable_sort(
-          rows_.rows().begin(), rows_.rows().end(),
-          [&](const Value* a, const Value* b) { return CompareRows(a, b, order_) < 0; });
+      SortRows(&rows_.rows(), order_);
       text_.clear();
       any_ = false;
       for (size_t i = 0; i < rows_.size(); i++) Append(rows_.row(i)[0].bytes());

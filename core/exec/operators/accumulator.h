@@ -14,6 +14,8 @@ class Accumulator {
   /// The aggregate's arguments for one row, then GROUP_CONCAT's sort keys. The values need not
   /// outlive the call.
   virtual void Add(const types::Value* args) = 0;
+  /// Undoes an Add() of these. False: it cannot, and has to be reset.
+  virtual bool Remove(const types::Value* /*args*/) { return false; }
   /// NULL where MySQL says so for no rows. The value lives in `arena`, or as long as the
   /// accumulator.
   virtual types::Value Result(Arena* arena) = 0;

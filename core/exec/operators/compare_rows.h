@@ -1,6 +1,7 @@
 // The order of rows by some of their columns.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include "core/plan/physical/row_nodes.h"
@@ -15,6 +16,14 @@ inline int CompareRows(const types::Value* a, const types::Value* b,
     if (c != 0) return column.descending ? -c : c;
   }
   return 0;
+}
+
+/// Rows that tie keep their order.
+inline void SortRows(std::vector<types::Value*>* rows,
+                     const std::vector<plan::SortColumn>& columns) {
+  std::stable_sort(rows->begin(), rows->end(), [&](const types::Value* a, const types::Value* b) {
+    return CompareRows(a, b, columns) < 0;
+  });
 }
 
 }  // namespace sixfold::exec

@@ -11,6 +11,14 @@ void RunMerger::AddRun(std::unique_ptr<SpillFile> file) {
   runs_.back()->file = std::move(file);
 }
 
+void RunMerger::SpillRun(RowStore* rows, Execution& execution) {
+  SortRows(&rows->rows(), columns_);
+  auto run = std::make_unique<SpillFile>(execution, width_);
+  for (const Value* row : rows->rows()) run->Append(row);
+  AddRun(std::move(run));
+  rows->Clear();
+}
+
 void RunMerger::Clear() {
   runs_.clear();
   heap_.clear();

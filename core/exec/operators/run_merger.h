@@ -7,6 +7,7 @@
 
 #include "core/base/arena.h"
 #include "core/exec/operators/cursor.h"
+#include "core/exec/operators/row_store.h"
 #include "core/exec/operators/spill_file.h"
 #include "core/plan/physical/row_nodes.h"
 
@@ -19,6 +20,8 @@ class RunMerger {
       : width_(width), columns_(columns) {}
 
   void AddRun(std::unique_ptr<SpillFile> file);
+  /// Sorts the rows and writes them as one more run. They are gone afterwards.
+  void SpillRun(RowStore* rows, Execution& execution);
   bool empty() const { return runs_.empty(); }
   void Clear();
 

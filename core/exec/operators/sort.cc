@@ -3,7 +3,6 @@
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/row_store.h"
 #include "core/exec/operators/run_merger.h"
-#include "core/exec/operators/spill_file.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 
@@ -60,11 +59,8 @@ class SortCursor final : public Cursor {
     return true;
   }
 
-  void SortStore() {
-    std::stable_sort(
-        store_.rows().begin(), store_.rows().end(),
-        [&](const Value* a, const Value* b) { return CompareRows(a, b, op_.columns) < 0; });
-  }
+  void SortStore() { SortRows(&store_.rows(), op_.columns); }
+  void SpillRun() { merger_.SpillRun(&store_, execution_); }
 
   void Load() {
     loaded_ = true;
@@ -97,14 +93,6 @@ class SortCursor final : public Cursor {
     SortStore();
     store_.rows().resize(top_);
     sorted_ = true;
-  }
-
-  void SpillRun() {
-    SortStore();
-    auto run = std::make_unique<SpillFile>(execution_, op_.width);
-    for (const Value* row : store_.rows()) run->Append(row);
-    merger_.AddRun(std::move(run));
-    store_.Clear();
   }
 
   const plan::Sort& op_;

@@ -143,7 +143,7 @@ void SpillFile::Flush() {
   unwritten_.clear();
 }
 
-SpillFile::Reader::Reader(SpillFile& file) : file_(&file) {
+SpillFile::Reader::Reader(SpillFile& file, uint64_t position) : file_(&file), position_(position) {
   file.Flush();
   file.unwritten_.shrink_to_fit();
 }

@@ -33,7 +33,8 @@ class SpillFile {
   /// One pass over the rows. The file must outlive it.
   class Reader {
    public:
-    explicit Reader(SpillFile& file);
+    /// `position`: what bytes() said before the row to begin with was appended.
+    explicit Reader(SpillFile& file, uint64_t position = 0);
 
     /// False at the end. Bytes of the values live in `arena`.
     bool Next(types::Value* row, Arena* arena);
@@ -45,7 +46,7 @@ class SpillFile {
     bool Fill(size_t bytes);
 
     const SpillFile* file_;
-    uint64_t position_ = 0;  // of what is read next into the buffer
+    uint64_t position_;  // of what is read next into the buffer
     std::string buffer_;
     size_t at_ = 0;
   };
@@ -62,6 +63,7 @@ class SpillFile {
   bool Next(types::Value* row, Arena* arena) { return reader_->Next(row, arena); }
   bool Next(types::RowBatch* batch) { return reader_->Next(batch); }
   uint64_t rows() const { return rows_; }
+  uint64_t bytes() const { return written_ + unwritten_.size(); }
 
  private:
   template <typename ValueAt>

@@ -65,6 +65,23 @@ TEST_F(SpillTest, WindowsKeepTheirPartitionsWhole) {
   ExpectSame("SELECT id, COUNT(*) OVER (PARTITION BY k), COUNT(*) OVER () FROM n ORDER BY id");
 }
 
+TEST_F(SpillTest, WindowsOfOnePartitionWorkOnDisk) {
+  for (const char* call : {"ROW_NUMBER()", "RANK()", "DENSE_RANK()", "CUME_DIST()", "NTILE(7)",
+                           "LAG(t, 2000, 'none')", "LEAD(t)", "NTH_VALUE(t, 900)", "AVG(id)"}) {
+    ExpectSame(fmt::format("SELECT id, {} OVER (ORDER BY k DESC) FROM n", call));
+  }
+  ExpectSame(
+      "SELECT id, SUM(k) OVER (ORDER BY id ROWS BETWEEN 900 PRECEDING AND 3 FOLLOWING), "
+      "MAX(t) OVER (ORDER BY k / 4 RANGE 1.5 PRECEDING), MIN(t) OVER () FROM n");
+}
+
+TEST_F(SpillTest, WindowsReadPagesAgainThatTheyHaveLetGo) {
+  ExpectSame(
+      "SELECT id, CRC32(LAG(REPEAT(t, 200), 2500) OVER w), CRC32(FIRST_VALUE(REPEAT(t, 200)) OVER "
+      "w), SUM(k) OVER (w ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) FROM n "
+      "WINDOW w AS (ORDER BY k)");
+}
+
 TEST_F(SpillTest, KeptTablesAreReadInSeveralPlaces) {
   ExpectSame(
       "WITH x AS (SELECT DISTINCT id, k, t FROM n) "
