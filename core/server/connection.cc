@@ -259,7 +259,18 @@ void Connection::CheckIdle(uint64_t now_ms) {
   }
   if (queued_ || parked_ || closing_ || in_transit_) return;
   const uint64_t limit_ms = logged_in() ? session_->idle_timeout_ms() : server_.login_timeout_ms();
-  if (now_ms > last_active_ms_ + limit_ms) Close();
+  if (now_ms > last_active_ms_ + limit_ms) EndIdle();
+}
+
+// The client finds the error when it next reads, in place of an answer. It is not waited for.
+void Connection::EndIdle() {
+  if (logged_in() && !channel_.wants_write()) {
+    const SqlError error = MakeError(ErrorCode::kClientInteractionTimeout);
+    channel_.out().set_sequence(0);
+    Fail(static_cast<uint16_t>(error.code()), error.sqlstate(), error.message());
+    channel_.Flush();
+  }
+  Close();
 }
 
 void Connection::Close() {

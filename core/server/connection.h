@@ -121,6 +121,8 @@ class Connection final : public Task {
   bool TakeProxyHeader();
   void CountTraffic();
   void Close();
+  /// With error 4031.
+  void EndIdle();
   void End();
   Hold LookForHold() const;
   void GiveBack();

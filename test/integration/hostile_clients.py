@@ -119,3 +119,11 @@ class HostileMysqlClients(Story):
                         pass
             eventually(lambda: all(len(os.listdir(server)) <= count + 8 for server, count in zip(servers, before)), 10,
                        "the descriptors")
+
+    def test_who_is_idle_for_too_long_is_told_so(self):
+        with self.cluster() as cluster:
+            for endpoint in ("main", "relay"):
+                with contextlib.closing(cluster.connect(endpoint)) as idle:
+                    idle.cursor().execute("SET wait_timeout = 1")
+                    last_words = idle._rfile.read()  # PyMySQL itself reads only behind a command
+                    self.assertEqual(last_words[3:13], b"\0\xff" + (4031).to_bytes(2, "little") + b"#HY000", endpoint)
