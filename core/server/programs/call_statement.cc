@@ -1,6 +1,5 @@
 // CALL: arguments in, the procedure, OUT and INOUT parameters back into their variables.
 #include "core/protocol/constants.h"
-#include "core/server/accounts.h"
 #include "core/server/constant_expression.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/server.h"
@@ -50,13 +49,11 @@ std::shared_ptr<const ProgramCode> FindProcedure(StatementContext& context,
                                                  const std::string& schema,
                                                  const sql::TableName& name) {
   std::shared_ptr<const ProgramCode> code =
-      context.runner.programs().Find(catalog::RoutineType::kProcedure, schema, name.table);
+      context.runner.programs().FindToExecute(catalog::RoutineType::kProcedure, schema, name.table);
   if (code == nullptr) {
     throw MakeError(ErrorCode::kSpDoesNotExist, "PROCEDURE",
                     fmt::format("{}.{}", schema, name.table));
   }
-  context.server.accounts().RequireRoutine(context.session, catalog::Privilege::kExecute,
-                                           *code->routine);
   return code;
 }
 

@@ -40,6 +40,26 @@ std::shared_ptr<const ProgramCode> SessionPrograms::Find(RoutineType type, std::
   return routine == nullptr ? nullptr : server.program_cache().Find(routine);
 }
 
+std::shared_ptr<const ProgramCode> SessionPrograms::FindToExecute(RoutineType type,
+                                                                  std::string_view schema,
+                                                                  std::string_view name) {
+  const auto require = [this](const catalog::RoutineDef& routine) {
+    runner_.server().accounts().RequireRoutine(runner_.session(), catalog::Privilege::kExecute,
+                                               routine);
+  };
+  std::shared_ptr<const ProgramCode> code = Find(type, schema, name);
+  if (code != nullptr) {
+    require(*code->routine);
+  } else if (!schema.empty()) {
+    catalog::RoutineDef missing;
+    missing.type = type;
+    missing.schema = schema;
+    missing.name = name;
+    require(missing);
+  }
+  return code;
+}
+
 std::unique_ptr<Activation> SessionPrograms::Take(const std::shared_ptr<const ProgramCode>& code) {
   const auto found = idle_.find(code->routine->version);
   if (found == idle_.end() || found->second.empty()) return std::make_unique<Activation>(code);
@@ -84,11 +104,9 @@ std::shared_ptr<plan::StoredFunction> SessionPrograms::FindFunction(std::string_
                                                                     std::string_view name) {
   const std::string_view where =
       schema.empty() ? std::string_view(runner_.session().current_schema()) : schema;
-  std::shared_ptr<const ProgramCode> code = Find(RoutineType::kFunction, where, name);
+  std::shared_ptr<const ProgramCode> code = FindToExecute(RoutineType::kFunction, where, name);
   if (code == nullptr) return nullptr;
   const catalog::RoutineDef& routine = *code->routine;
-  runner_.server().accounts().RequireRoutine(runner_.session(), catalog::Privilege::kExecute,
-                                             routine);
   auto function = std::make_shared<FunctionWithCode>();
   function->schema = routine.schema;
   function->name = routine.name;

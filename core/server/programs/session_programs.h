@@ -37,6 +37,9 @@ class SessionPrograms final : public plan::StoredPrograms {
   /// Null: there is none. Of the newest definition, whatever snapshot is open.
   std::shared_ptr<const ProgramCode> Find(catalog::RoutineType type, std::string_view schema,
                                           std::string_view name);
+  /// The same; throws 1370 to who may not execute it, whether it is there or not.
+  std::shared_ptr<const ProgramCode> FindToExecute(catalog::RoutineType type,
+                                                   std::string_view schema, std::string_view name);
 
   /// For one call of the program.
   std::unique_ptr<Activation> Take(const std::shared_ptr<const ProgramCode>& code);

@@ -97,6 +97,8 @@ exec::StatementResult ShowCreateTrigger(StatementContext& context, const sql::Sh
   const std::string schema = ShownSchema(context, show.name.schema);
   const std::string_view name = show.name.table;
   return WithCatalog(context.session, [&](txn::CatalogView& catalog) {
+    if (!IsVirtualSchema(schema) && catalog.FindSchema(schema) == nullptr)
+      throw MakeError(ErrorCode::kBadDbError, schema);
     for (const catalog::TablePtr& table : catalog.ListTables(schema)) {
       for (const catalog::TriggerDef& trigger : table->triggers) {
         if (trigger.name != name) continue;

@@ -1,5 +1,4 @@
 // SHOW and DESCRIBE of one table or view: its columns, its keys, its definition.
-#include <tuple>
 #include <utility>
 
 #include "core/plan/virtual_table.h"
@@ -21,25 +20,32 @@
 namespace sixfold::server {
 namespace {
 
-/// The name a table has: those of information_schema can be written in any case.
-std::string ExistingTable(StatementContext& context, std::string_view schema,
-                          std::string_view table) {
-  const bool exists =
-      !IsVirtualSchema(schema) && WithCatalog(context.session, [&](txn::CatalogView& catalog) {
-        return catalog.FindTable(schema, table) != nullptr ||
-               catalog.FindView(schema, table) != nullptr;
-      });
-  if (exists) {
-    context.session.RequireSight("SELECT", schema, table);
-    return std::string(table);
-  }
-  const plan::VirtualTables& made_up = context.server.virtual_tables();
-  if (const plan::VirtualTable* found = made_up.Find(schema, table); found != nullptr)
-    return found->definition()->name;
-  if (made_up.FindView(schema, table) != nullptr) return std::string(table);
-  return WithCatalog(context.session, [&](txn::CatalogView& catalog) -> std::string {
-    txn::ThrowMissingTable(catalog, schema, table);
+/// What has this name, stored or the server's own: one of the two at least. Throws 1146, 1049,
+/// 1109.
+std::pair<catalog::TablePtr, catalog::ViewPtr> FindTableAndView(StatementContext& context,
+                                                                std::string_view schema,
+                                                                std::string_view name) {
+  return WithCatalog(context.session, [&](txn::CatalogView& catalog) {
+    std::pair<catalog::TablePtr, catalog::ViewPtr> found;
+    if (!IsVirtualSchema(schema))
+      found = {catalog.FindTable(schema, name), catalog.FindView(schema, name)};
+    if (found.first != nullptr || found.second != nullptr) return found;
+    const plan::VirtualTables& own = context.server.virtual_tables();
+    if (const plan::VirtualTable* table = own.Find(schema, name)) found.first = table->definition();
+    found.second = own.FindView(schema, name);
+    if (found.first == nullptr && found.second == nullptr)
+      txn::ThrowMissingTable(catalog, schema, name);
+    return found;
   });
+}
+
+/// The name a table has: those of information_schema can be written in any case. As in MySQL it is
+/// 1146 for everybody where there is none, and only then 1142.
+std::string ExistingTable(StatementContext& context, std::string_view schema,
+                          std::string_view name) {
+  const auto [table, view] = FindTableAndView(context, schema, name);
+  if (table == nullptr || !table->temporary) context.session.RequireSight("SELECT", schema, name);
+  return table != nullptr ? table->name : view->name;
 }
 
 std::string ColumnsQuery(std::string_view schema, std::string_view table, bool full,
@@ -75,6 +81,30 @@ std::string DescribedTable(StatementContext& context, std::string_view schema,
   if (WarnIfBrokenView(context, schema, table))
     throw MakeError(ErrorCode::kViewInvalid, schema, table);
   return table;
+}
+
+exec::StatementResult SendCreateTable(StatementContext& context, const catalog::TableDef& table,
+                                      std::string_view as_written) {
+  const bool counts = table.AutoIncrementColumn() >= 0 && !IsVirtualSchema(table.schema);
+  const uint64_t next =
+      counts ? context.server.instance().transactions()->NextAutoIncrement(table) : 0;
+  const std::string text = exec::ShowCreateTable(table, next, ShowStyleOf(context.session));
+  ResultRows rows(context.sink, {{"Table", 64}, DefinitionColumn("Create Table", text)});
+  rows.Add({std::string(as_written), text});
+  return rows.Finish();
+}
+
+exec::StatementResult SendCreateView(StatementContext& context, const catalog::ViewDef& view) {
+  Session& session = context.session;
+  WarnIfBrokenView(context, view.schema, view.name);
+  const std::string text =
+      exec::ShowCreateView(view, session.current_schema(), ShowStyleOf(session));
+  ResultRows rows(context.sink, {{"View", 64},
+                                 DefinitionColumn("Create View", text),
+                                 {"character_set_client", 32},
+                                 {"collation_connection", 32}});
+  rows.Add({view.name, text, view.character_set_client, view.collation_connection});
+  return rows.Finish();
 }
 
 }  // namespace
@@ -117,60 +147,21 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context,
                                             const sql::ShowStatement& show) {
   Session& session = context.session;
   const std::string schema = ShownSchema(context, show.name.schema);
-  const std::string table(show.name.table);
-  catalog::TablePtr definition;
-  catalog::ViewPtr view;
-  if (show.show == sql::ShowKind::kCreateTable && !session.HasTemporaryTable(schema, table))
-    session.RequireSight("SHOW", schema, table);
-  if (IsVirtualSchema(schema)) {
-    const plan::VirtualTable* found = context.server.virtual_tables().Find(schema, table);
-    if (found != nullptr) definition = found->definition();
-  } else {
-    std::tie(definition, view) = WithCatalog(session, [&](txn::CatalogView& catalog) {
-      return std::pair{catalog.FindTable(schema, table), catalog.FindView(schema, table)};
-    });
-    // A temporary table hides a view of its name from all but SHOW CREATE VIEW.
-    if (view != nullptr && show.show == sql::ShowKind::kCreateView) definition = nullptr;
-    if (definition != nullptr) view = nullptr;
+  const std::string_view name = show.name.table;
+  const bool wants_view = show.show == sql::ShowKind::kCreateView;
+  // Before it is looked for: who may not see it does not learn whether it is there.
+  if (wants_view) {
+    session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
+  } else if (!session.HasTemporaryTable(schema, name)) {
+    context.server.accounts().RequireOnTable(session, "SHOW", schema, name);
   }
-  if (view != nullptr) {
-    session.RequireColumns("SELECT", schema, table, {}, true);
-    session.RequirePrivilege("SHOW VIEW", schema, table, "");
-  }
-  if (definition == nullptr && view == nullptr) {
-    const plan::VirtualTable* made_up = context.server.virtual_tables().Find(schema, table);
-    if (made_up != nullptr) definition = made_up->definition();
-    if (made_up == nullptr) view = context.server.virtual_tables().FindView(schema, table);
-  }
-  if (definition == nullptr && view == nullptr) {
-    WithCatalog(session, [&](txn::CatalogView& catalog) -> bool {
-      txn::ThrowMissingTable(catalog, schema, table);
-    });
-  }
-  if (!session.HasTemporaryTable(schema, table))
-    context.server.accounts().RequireOnTable(session, "SHOW", schema, table);
-  if (definition != nullptr) {
-    if (show.show == sql::ShowKind::kCreateView) {
-      throw MakeError(ErrorCode::kWrongObject, schema, table, "VIEW");
-    }
-    const uint64_t next =
-        definition->AutoIncrementColumn() < 0 || IsVirtualSchema(schema)
-            ? 0
-            : context.server.instance().transactions()->NextAutoIncrement(*definition);
-    const std::string text = exec::ShowCreateTable(*definition, next, ShowStyleOf(session));
-    ResultRows rows(context.sink, {{"Table", 64}, DefinitionColumn("Create Table", text)});
-    rows.Add({table, text});
-    return rows.Finish();
-  }
-  WarnIfBrokenView(context, schema, table);
-  const std::string text =
-      exec::ShowCreateView(*view, session.current_schema(), ShowStyleOf(session));
-  ResultRows rows(context.sink, {{"View", 64},
-                                 DefinitionColumn("Create View", text),
-                                 {"character_set_client", 32},
-                                 {"collation_connection", 32}});
-  rows.Add({table, text, view->character_set_client, view->collation_connection});
-  return rows.Finish();
+  const auto [table, view] = FindTableAndView(context, schema, name);
+  // A temporary table hides a view of its name from all but SHOW CREATE VIEW.
+  if (table != nullptr && !wants_view) return SendCreateTable(context, *table, name);
+  if (view == nullptr) throw MakeError(ErrorCode::kWrongObject, schema, name, "VIEW");
+  session.RequirePrivilege("SHOW VIEW", schema, name, "");
+  session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
+  return SendCreateView(context, *view);
 }
 
 }  // namespace sixfold::server
