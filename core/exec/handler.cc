@@ -256,11 +256,23 @@ std::vector<ResultColumn> ShownColumns(SessionContext& session, const catalog::T
   return {prepared->columns().begin(), prepared->columns().end()};
 }
 
+/// At each READ, for they may have been revoked. Keys and WHERE reach invisible columns, too.
+void RequireToReadAll(SessionContext& session, const OpenHandler& handler) {
+  const catalog::TableDef& table = *handler.table;
+  if (!table.temporary)
+    session.RequireColumns("SELECT", table.schema, table.name, handler.readable,
+                           /*wildcard=*/true);
+}
+
 /// The table as it is now, at no position.
 void Take(SessionContext& session, const catalog::TablePtr& table, OpenHandler* handler) {
   handler->table = table;
   handler->position = {};
   handler->shown = ShownColumns(session, *table);
+  handler->readable.clear();
+  for (const catalog::ColumnDef& column : table->columns) {
+    if (!column.hidden) handler->readable.insert(column.name);
+  }
   handler->columns.clear();
   for (const ResultColumn& column : handler->shown) {
     handler->columns.push_back(static_cast<uint32_t>(table->ColumnOrdinal(column.original_name)));
@@ -287,17 +299,18 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
       Raise(kErNonUniqTable, std::string(NameOf(tree)));
     open_.erase(known);
   }
+  const catalog::TablePtr seen = catalog.FindTable(schema, tree.table.table);
+  if (seen == nullptr || !seen->temporary)
+    session.RequireColumns("SELECT", schema, tree.table.table, {}, /*wildcard=*/true);
   OpenHandler handler;
   handler.hold = session.transaction().HoldTable(schema, tree.table.table);
   const catalog::TablePtr table = catalog.FindTable(schema, tree.table.table);
   if (table == nullptr) {
-    session.RequireSight("SELECT", schema, tree.table.table);
     if (catalog.FindView(schema, tree.table.table) != nullptr) {
       Raise(1347, schema, std::string(tree.table.table), "BASE TABLE");
     }
     txn::ThrowMissingTable(session.transaction().catalog(), schema, tree.table.table);
   }
-  session.RequirePrivilege("SELECT", schema, table->name, "");
   if (table->engine == "CSV") throw MakeError(ErrorCode::kIllegalHa, table->name);
   Take(session, table, &handler);
   open_.emplace(name, std::move(handler));
@@ -352,6 +365,7 @@ StatementResult Handlers::Run(SessionContext& session, const sql::HandlerStateme
     open_.erase(found);
     return {};
   }
+  RequireToReadAll(session, found->second);
   return HandlerRead(session, tree, text, &found->second).Run(sink);
 }
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,7 @@ struct OpenHandler {
   catalog::TablePtr table;
   std::vector<uint32_t> columns;  // ordinals of those shown
   std::vector<ResultColumn> shown;
+  std::set<std::string, std::less<>> readable;  // names of those, and of the invisible ones
   HandlerPosition position;
   std::unique_ptr<txn::DefinitionHold> hold;
   bool gave_way = false;  // to another session since the last READ
