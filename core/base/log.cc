@@ -119,7 +119,11 @@ bool Enabled(Level level) { return spdlog::should_log(ToSpdlog(level)); }
 void KeepRecent(size_t lines) {
   auto ring = std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(lines);
   ring->set_level(spdlog::level::info);
-  spdlog::default_logger()->sinks().push_back(std::move(ring));
+  std::vector<spdlog::sink_ptr>& sinks = spdlog::default_logger()->sinks();
+  std::erase_if(sinks, [](const spdlog::sink_ptr& sink) {
+    return dynamic_cast<spdlog::sinks::ringbuffer_sink_mt*>(sink.get()) != nullptr;
+  });
+  sinks.push_back(std::move(ring));
 }
 
 std::vector<Line> Recent() {
