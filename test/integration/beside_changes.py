@@ -19,7 +19,7 @@ def held_change(cluster, change, *statements):
 
     with contextlib.ExitStack() as stack:
         pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(2))
-        first, second = (stack.enter_context(contextlib.closing(cluster.connect(timeout_s=60))) for _ in range(2))
+        first, second = (stack.enter_context(contextlib.closing(cluster.connect(database="d", timeout_s=60))) for _ in range(2))
         # The first keeps the change from beginning until the second stands behind it, to be let in when it has begun.
         run(first, "BEGIN", "SELECT * FROM d.t LIMIT 1")
         changing = pool.submit(cluster.query, change, timeout_s=60)

@@ -103,16 +103,26 @@ class OnlineRebuilds(Story):
             self.assertEqual(cluster.query("EXPLAIN " + query)[0][6], index)
             self.assertEqual(sorted(cluster.query(query, timeout_s=60)), [row[:1] for row in model], index)
 
+    def amid(self, cluster, writers, sql):
+        """As beside(), with one change of each that is sure to be committed while it runs."""
+        statements = [one for writer in writers for one in writer.change(writer.rows)]
+        with held_change(cluster, sql, *statements) as (altering, other):
+            self.assertFalse(altering.done(), sql)
+            other.commit()
+            altering.result()
+        return len(writers)
+
     def alter_beside_writers(self, options, steps):
-        writers, indexes = [Writer(number) for number in range(WRITERS)], {"by_k": "k >= 0"}
+        """How many get their turn beside() a change is up to the machine: amid() shows that they are let in."""
         with self.cluster() as cluster:
-            self.fill(cluster, options)
-            for change, new_indexes in steps:
-                during = self.beside(cluster, writers, f"ALTER TABLE d.t {change}{ONLINE}")
-                self.figure(f"{during} transactions ended during {change}")
-                self.assertGreater(during, 2 * WRITERS)
-                indexes |= new_indexes
-                self.expect_rows(cluster, writers, indexes)
+            for meet in (self.amid, self.beside):
+                writers, indexes = [Writer(number) for number in range(WRITERS)], {"by_k": "k >= 0"}
+                self.fill(cluster, options)
+                for change, new_indexes in steps:
+                    during = meet(cluster, writers, f"ALTER TABLE d.t {change}{ONLINE}")
+                    self.figure(f"{during} changes ended {meet.__name__} {change}")
+                    indexes |= new_indexes
+                    self.expect_rows(cluster, writers, indexes)
 
     def test_rows_are_those_that_were_committed(self):
         tags = list(range(200))
