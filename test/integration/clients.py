@@ -644,6 +644,29 @@ class Clients(Story):
             for instance in ("db-1", "db-2", "db-3"):
                 self.assertEqual(cluster.query(asked, instance), ((4194304, "utf8mb4", 33, 28800),))
 
+    def test_an_installed_component_outlives_restarts_and_writers(self):
+        component, weak = "COMPONENT 'file://component_validate_password'", "CREATE USER weak IDENTIFIED BY 'abc'"
+        with self.cluster() as cluster:
+            def fail_over():
+                before = cluster.writer()
+                cluster.ctl("failover")
+                eventually(lambda: cluster.writer() not in (None, before), 30)
+
+            def restart():
+                cluster.stop()
+                cluster.start()
+
+            cluster.query(f"INSTALL {component}")
+            for change in (fail_over, restart):
+                change()
+                with self.assertRaisesRegex(pymysql.MySQLError, "1819", msg=change.__name__):
+                    cluster.query(weak)
+            cluster.query(f"UNINSTALL {component}")
+            for change in (fail_over, restart):
+                change()
+                cluster.query(weak)
+                cluster.query("DROP USER weak")
+
     @check
     def test_expired_passwords_must_be_changed(self):
         with self.cluster() as cluster:
