@@ -110,6 +110,7 @@ class DeletePlan final : public Plan {
 TableRef* BaseOf(const FromTable& table) {
   if (table.merged == nullptr)
     return table.ref->kind == plan::TableKind::kBase ? table.ref : nullptr;
+  if (table.merged->view == nullptr) return nullptr;  // a derived table is only read
   const Scope& inner = *table.merged->scope;
   return inner.tables.size() == 1 ? BaseOf(inner.tables[0]) : nullptr;
 }

@@ -362,11 +362,16 @@ class UpdateBinder {
     const FromColumn* found = binder_.FindColumn(*scope, name, &storage);
     if (found == nullptr) Raise(kErBadField, std::string(name.column), "field list");
     FromColumn column = *found;
-    if (!FollowToTable(binder_, &column)) Raise(1348, std::string(name.column));
+    const std::string& written = column.table->alias;
+    while (column.table->merged != nullptr) {
+      // A derived table is only read, also where it is merged.
+      if (plan::ViewOf(*column.table) == nullptr) Raise(kErNonUpdatable, written, "UPDATE");
+      if (!FollowBehind(binder_, &column)) Raise(1348, std::string(name.column));
+    }
     const TableRef& table = *column.table->ref;
     if (table.kind == plan::TableKind::kVirtual)
       session_.RequirePrivilege("UPDATE", table.schema, table.name, "");
-    if (table.kind != plan::TableKind::kBase) Raise(kErNonUpdatable, column.table->alias, "UPDATE");
+    if (table.kind != plan::TableKind::kBase) Raise(kErNonUpdatable, written, "UPDATE");
     return column;
   }
 
