@@ -35,6 +35,15 @@ bool NamesColumn(const sql::Expression& expression) {
   return names;
 }
 
+bool HasSubqueryOperand(const sql::Expression& expression) {
+  using enum sql::Expression::Kind;
+  const sql::Expression::Kind kind = expression.kind;
+  bool has = kind == kSubquery || kind == kExists || kind == kInSubquery || kind == kQuantified;
+  ForEachOperand(expression,
+                 [&](const sql::Expression& operand) { has |= HasSubqueryOperand(operand); });
+  return has;
+}
+
 }  // namespace
 
 void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
@@ -112,17 +121,18 @@ void Binder::BindChangedTables(const sql::TableReference& from, const sql::Optim
   BindTables(from, hints, scope, nest);
 }
 
-bool Binder::MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query) {
-  if (changed_depth_ == 0 || subquery_depth_ > 0 || derived_depth_ > 0) return false;
-  if (!HasRowsOfItsTables(query)) return false;
+bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query) {
+  const bool is_changed = changed_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
+  if (!(is_changed || locked_views_.contains(query.body)) || !HasRowsOfItsTables(query))
+    return false;
   const auto plain = [this](const sql::SelectItem& item) {
-    return IsMergeable(*item.expression, functions_, /*with_subqueries=*/false);
+    return IsMergeable(*item.expression, functions_, /*eagerly=*/false);
   };
   const auto& items = sql::As<sql::QuerySpecification>(*query.body).items;
   if (std::all_of(items.begin(), items.end(), plain)) return false;
   if (view.algorithm == "MERGE") return true;
   for (const sql::SelectItem& item : items) {
-    if (!plain(item) && NamesColumn(*item.expression)) return false;
+    if (HasSubqueryOperand(*item.expression) && NamesColumn(*item.expression)) return false;
   }
   // What a name in a subquery means only binding tells, and a merge cannot be taken back.
   PlanMemory memory;
@@ -148,11 +158,12 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   if (std::ranges::count(open_views_, name) > 0)
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
+  if (view->algorithm != "TEMPTABLE") NoteLockOfView(*scope, view->schema, alias, *query);
   const BehindView rights(this, view);
   try {
     const bool merged = view->algorithm != "TEMPTABLE" &&
                         TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
-                                 nullptr, nest, MergesSubqueries(*view, *query));
+                                 nullptr, nest, MergesEagerly(*view, *query));
     if (merged) {
       scope->tables.back().merged->view = view;
     } else {
@@ -185,15 +196,14 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
 
 bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema,
                       std::string_view alias, const std::vector<std::string>& names, Scope* scope,
-                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest,
-                      bool with_subqueries) {
+                      Scope* inner_parent, const CteEntry* ctes, JoinNest* nest, bool eagerly) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   if (!HasRowsOfItsTables(query) || !query.with.empty() || !query.locking.empty() ||
       select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
     return false;
   }
   for (const sql::SelectItem& item : select->items) {
-    if (!IsMergeable(*item.expression, functions_, with_subqueries)) return false;
+    if (!IsMergeable(*item.expression, functions_, eagerly)) return false;
     if (outer_join_depth_ > 0 && item.expression->kind != sql::Expression::Kind::kColumnReference &&
         item.expression->kind != sql::Expression::Kind::kWildcard) {
       return false;

@@ -57,6 +57,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   scope->block = block;
   scope->ctes = ctes;
   scope->specification = &select;
+  scope->owner = owner;
   block->scope = scope;
   scope_ = scope;
   level_ = level;
@@ -68,7 +69,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   if (!select.windows.empty()) CheckNamedWindows(select);
   block->joins.straight = select.straight_join;
   if (select.from != nullptr) BindTables(*select.from, select.hints, scope, &block->joins);
-  ApplyLocks(owner, *scope);
+  ApplyLocks(*scope);
   BindOutput(select, owner, scope, query);
   block->aggregates_allowed = false;
   if (select.where != nullptr) {

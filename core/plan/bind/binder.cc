@@ -113,7 +113,7 @@ bool ContainsWindowCall(const sql::Expression& expression) {
 }
 
 bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
-                 bool with_subqueries) {
+                 bool eagerly) {
   return !AnyNode(expression, [&](const sql::Expression& e) {
     using Kind = sql::Expression::Kind;
     if (e.kind == Kind::kAggregateCall || e.kind == Kind::kUserVariable ||
@@ -122,10 +122,10 @@ bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& funct
     }
     if (e.kind == Kind::kSubquery || e.kind == Kind::kExists || e.kind == Kind::kInSubquery ||
         e.kind == Kind::kQuantified) {
-      return !with_subqueries;
+      return !eagerly;
     }
     const auto* call = sql::TryAs<sql::FunctionCall>(&e);
-    if (call == nullptr) return false;
+    if (call == nullptr || eagerly) return false;
     const FunctionDef* def = functions.Find(call->name);
     return def == nullptr || !def->deterministic;  // stored functions are called once a row
   });

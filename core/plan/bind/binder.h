@@ -333,15 +333,20 @@ class Binder {
                   JoinNest* nest, bool lateral, uint32_t temporary_id);
   bool TryMerge(const sql::QueryExpression& query, std::string_view schema, std::string_view alias,
                 const std::vector<std::string>& names, Scope* scope, Scope* inner_parent,
-                const CteEntry* ctes, JoinNest* nest, bool with_subqueries = false);
-  bool MergesSubqueries(const catalog::ViewDef& view, const sql::QueryExpression& query);
+                const CteEntry* ctes, JoinNest* nest, bool eagerly = false);
+  /// Whether the view is merged in spite of subqueries and of functions that may give another value
+  /// each time, so that the statement changes or locks just the rows it names.
+  bool MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query);
   TableRef* NewTableRef(Scope* scope, TableKind kind);
 
   // locking_clauses.cc
   /// Throws 3568, 3569.
-  void ApplyLocks(const sql::QueryExpression* owner, const Scope& scope);
+  void ApplyLocks(const Scope& scope);
   /// The clauses behind a set operation or parentheses are those of its last SELECT.
   void NoteLocksOfLast(const sql::QueryExpression& query);
+  /// Before a view of the scope's FROM is bound: its tables are to be locked with the name.
+  void NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
+                      const sql::QueryExpression& query);
   void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
 
@@ -393,6 +398,7 @@ class Binder {
   bool trusted_ = false;  // inside ANY_VALUE
   std::vector<std::pair<const sql::QueryExpression*, SubqueryUse>> subquery_uses_;
   std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;  // and whose locks
+  std::map<const sql::QueryBody*, const sql::LockingClause*> locked_views_;    // by their SELECT
   /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.
   JoinNest* semi_joins_ = nullptr;
   /// The subquery that will be a join if it can.
@@ -433,9 +439,8 @@ std::string_view ItemName(const sql::SelectItem& item);
 /// Rows that are its tables' rows: MySQL reads such a view or derived table as its tables.
 bool HasRowsOfItsTables(const sql::QueryExpression& query);
 /// A select item that may be evaluated anywhere and any number of times: no aggregate, window,
-/// variable, nor a subquery unless `with_subqueries`.
-bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions,
-                 bool with_subqueries);
+/// variable, nor, unless `eagerly`, a subquery or a function that is stored or not deterministic.
+bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions, bool eagerly);
 bool ContainsAggregate(const sql::Expression& expression);
 bool ContainsWindowCall(const sql::Expression& expression);
 AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);

@@ -1,6 +1,6 @@
 // FOR UPDATE and FOR SHARE: which tables of a SELECT are read with locks. As in MySQL, they are
-// those of its own FROM and those behind its merged views, not those of derived tables and
-// subqueries.
+// those of its own FROM and those behind views whose rows are their tables' rows, merged here or
+// not. Not those of derived tables and subqueries, nor those behind a view that groups its rows.
 #include <algorithm>
 
 #include "core/plan/bind/binder.h"
@@ -32,9 +32,13 @@ std::string QuotedLockName(const sql::TableName& name) {
   return name.schema.empty() ? table : sql::PrintIdentifier(name.schema) + "." + table;
 }
 
+bool NamesLocked(const sql::TableName& name, std::string_view schema, std::string_view alias) {
+  return alias == name.table && (name.schema.empty() || schema == name.schema);
+}
+
 const FromTable& TableToLock(const Scope& scope, const sql::TableName& name) {
   const auto found = std::ranges::find_if(scope.tables, [&](const FromTable& table) {
-    return table.alias == name.table && (name.schema.empty() || table.schema == name.schema);
+    return NamesLocked(name, table.schema, table.alias);
   });
   if (found == scope.tables.end())
     throw MakeError(ErrorCode::kUnresolvedTableLock, QuotedLockName(name));
@@ -46,6 +50,19 @@ const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
   if (const auto* operation = sql::TryAs<sql::SetOperation>(&body)) return operation->right;
   const auto* parenthesized = sql::TryAs<sql::ParenthesizedQuery>(&body);
   return parenthesized == nullptr ? nullptr : parenthesized->query->body;
+}
+
+/// The clause of the query, which may be null, that is about this name in its FROM; null: none.
+const sql::LockingClause* ClauseAbout(const sql::QueryExpression* query, std::string_view schema,
+                                      std::string_view alias) {
+  if (query == nullptr) return nullptr;
+  const auto names_it = [&](const sql::TableName& name) {
+    return NamesLocked(name, schema, alias);
+  };
+  for (const sql::LockingClause& clause : query->locking) {
+    if (clause.of.empty() || std::ranges::any_of(clause.of, names_it)) return &clause;
+  }
+  return nullptr;
 }
 
 void LockBehind(const sql::LockingClause& clause, const FromTable& table) {
@@ -75,11 +92,27 @@ void Binder::NoteLocksOfLast(const sql::QueryExpression& query) {
   if (last != query.body && !query.locking.empty()) last_selects_[last] = &query;
 }
 
-void Binder::ApplyLocks(const sql::QueryExpression* owner, const Scope& scope) {
+// One that is computed first has its plan before ApplyLocks() comes to its name.
+void Binder::NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
+                            const sql::QueryExpression& query) {
+  if (!HasRowsOfItsTables(query)) return;
+  const sql::LockingClause* clause = ClauseAbout(scope.owner, schema, alias);
+  if (const auto outer = last_selects_.find(scope.specification);
+      clause == nullptr && outer != last_selects_.end())
+    clause = ClauseAbout(outer->second, schema, alias);
+  if (const auto view = locked_views_.find(scope.specification); view != locked_views_.end())
+    clause = view->second;
+  if (clause != nullptr) locked_views_[query.body] = clause;
+}
+
+void Binder::ApplyLocks(const Scope& scope) {
+  if (const auto view = locked_views_.find(scope.specification); view != locked_views_.end()) {
+    for (const FromTable& table : scope.tables) LockBehind(*view->second, table);
+  }
   if (const auto outer = last_selects_.find(scope.specification); outer != last_selects_.end()) {
     ApplyLocksOf(outer->second, scope);
   }
-  ApplyLocksOf(owner, scope);
+  ApplyLocksOf(scope.owner, scope);
 }
 
 void Binder::ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope) {

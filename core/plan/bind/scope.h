@@ -82,6 +82,7 @@ struct Scope {
   const CteEntry* ctes = nullptr;
   const std::vector<SelectAlias>* aliases = nullptr;       // the select list, once known
   const sql::QuerySpecification* specification = nullptr;  // named windows
+  const sql::QueryExpression* owner = nullptr;             // locking clauses; null: it has none
   const sql::OptimizerHints* hints = nullptr;              // about `tables`; null: none
   bool is_view = false;
 };
