@@ -34,6 +34,8 @@ struct StoredFunction {
   std::vector<types::DataType> parameters;
   bool deterministic = false;
   std::string called_as;  // the text of the call, for messages about its result
+  /// The view that calls it, whose definer is its invoker; null: the session is.
+  catalog::ViewPtr called_by;
 };
 
 /// The triggers of a table while one statement changes its rows. Rows are full rows in definition
@@ -63,6 +65,8 @@ class StoredPrograms {
   /// may not execute. Inside a statement.
   virtual std::shared_ptr<StoredFunction> FindFunction(std::string_view schema,
                                                        std::string_view name) = 0;
+  /// For each run of a plan that calls it; throws 1370.
+  virtual void RequireExecutable(std::string_view schema, std::string_view function) = 0;
   /// For ALTER and DROP ROUTINE; throws 1370.
   virtual void RequireAlterable(const catalog::RoutineDef& routine) = 0;
   /// Runs the function inside the open statement's transaction. The result has the type

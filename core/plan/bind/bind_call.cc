@@ -36,6 +36,11 @@ types::DataType TypeWithCollation(const types::Collation* collation) {
   return type;
 }
 
+/// The view, unless it is one of the server's own: no account stands behind these.
+catalog::ViewPtr WithDefiner(const catalog::ViewPtr& view) {
+  return view != nullptr && view->version != 0 ? view : nullptr;
+}
+
 }  // namespace
 
 Expression* Binder::BindFunction(const sql::FunctionCall& call) {
@@ -57,7 +62,12 @@ Expression* Binder::BindFunction(const sql::FunctionCall& call) {
     const types::DataType type = TypeWithCollation(&CharsetDefaultOrRaise(call.using_charset));
     return CallDef(def, std::move(args), &type);
   }
-  return CallDef(def, std::move(args));
+  Expression* bound = CallDef(def, std::move(args));
+  const catalog::ViewPtr view = WithDefiner(definer_view_);
+  if (view == nullptr || def->name != "current_user") return bound;
+  Expression* definer = CastTo(StringLiteral(arena()->Copy(view->definer)), bound->type());
+  definer->set_coercibility(bound->coercibility());
+  return definer;
 }
 
 Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
@@ -67,10 +77,11 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   const std::string_view schema =
       call.schema.empty() && InView() ? std::string_view(inner_view_->schema) : call.schema;
   std::shared_ptr<StoredFunction> function;
-  const bool has_definer = definer_view_ != nullptr && definer_view_->version != 0;
-  RunAsDefinerOf(has_definer ? definer_view_.get() : nullptr, session_,
+  const catalog::ViewPtr view = WithDefiner(definer_view_);
+  RunAsDefinerOf(view.get(), session_,
                  [&] { function = programs->FindFunction(schema, call.written_name); });
   if (function == nullptr) return nullptr;
+  function->called_by = view;
   if (call.names_arguments) {
     Raise(kErNamedStoredArguments, function->schema + "." + function->name);
   }
@@ -85,7 +96,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   for (const sql::Expression* argument : call.arguments) {
     args.push_back(CacheConstant(BindScalar(*argument)));
   }
-  memory_.used_functions.push_back({function->schema, function->name, function->version});
+  memory_.used_functions.push_back({function->schema, function->name, function->version, view});
   memory_.session_only = true;  // another account may not be allowed to execute it
   for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
   auto* bound = arena()->New<StoredCallExpr>(std::move(function), std::move(args));

@@ -1,6 +1,7 @@
 #include "core/plan/bind/plan_memory.h"
 
 #include "core/plan/session_context.h"
+#include "core/plan/stored_programs.h"
 #include "core/types/error_codes.h"
 
 namespace sixfold::plan {
@@ -58,6 +59,10 @@ void PlanMemory::RequirePrivileges(SessionContext& session) const {
     RunAsDefinerOf(view, session, [&] {
       while (next != privileges.end() && next->of_view.get() == view) RequireOf(session, *next++);
     });
+  }
+  for (const UsedFunction& used : used_functions) {
+    RunAsDefinerOf(used.of_view.get(), session,
+                   [&] { session.stored_programs()->RequireExecutable(used.schema, used.name); });
   }
   if (shown) RequireToShow(*this, session);
 }

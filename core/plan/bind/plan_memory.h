@@ -51,7 +51,8 @@ struct PlanMemory {
 
   struct UsedFunction {
     std::string schema, name;
-    uint64_t version = 0;  // 0: it comes with the server
+    uint64_t version = 0;      // 0: it comes with the server
+    catalog::ViewPtr of_view;  // whose definer needs EXECUTE; null: the session does
   };
   std::vector<UsedFunction> used_functions;  // stored ones
 
@@ -71,8 +72,8 @@ struct PlanMemory {
   /// The plan is shown, and with it what views hide: that takes SHOW VIEW, and the session's own
   /// privileges on what is behind them.
   bool shown = false;
-  /// Throws 1142, 1143; for what a view's definer lacks 1356, or 1449; for a plan that is shown
-  /// 1345.
+  /// Throws 1142, 1143, 1370; for what a view's definer lacks 1356, or 1449; for a plan that is
+  /// shown 1345.
   void RequirePrivileges(SessionContext& session) const;
 
   /// A text parameter that meets texts of another set, and the error (1267 …) for a value with

@@ -170,15 +170,10 @@ constexpr VirtualTableSpec kRoutineTables[] = {
 }  // namespace
 
 bool MaySeeBody(Session& session, const RoutineDef& routine) {
-  if (routine.definer == session.account()) return true;
-  const BoundAccount& bound = session.server().accounts().Bound(session);
-  for (const catalog::Privilege privilege :
-       {catalog::Privilege::kCreateRoutine, catalog::Privilege::kAlterRoutine}) {
-    if (bound.set->Has(bound.account, bound.active_roles, privilege, routine.schema, "", "")) {
-      return true;
-    }
-  }
-  return bound.set->HasGlobal(bound.account, bound.active_roles, catalog::Privilege::kSelect);
+  Accounts& accounts = session.server().accounts();
+  return routine.definer == session.account() ||
+         accounts.HasGlobal(session, catalog::Privilege::kSelect) ||
+         accounts.HasDynamic(session, "SHOW_ROUTINE");
 }
 
 std::span<const VirtualTableSpec> RoutineInformation() { return kRoutineTables; }

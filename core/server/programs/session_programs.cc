@@ -1,5 +1,6 @@
 #include "core/server/programs/session_programs.h"
 
+#include "core/plan/bind/plan_memory.h"
 #include "core/server/accounts.h"
 #include "core/server/instance.h"
 #include "core/server/programs/builtin_routines.h"
@@ -26,6 +27,16 @@ struct FunctionWithCode final : plan::StoredFunction {
   std::shared_ptr<const ProgramCode> code;
 };
 
+/// It is granted by name: the routine need not be there.
+void RequireToExecute(StatementRunner& runner, RoutineType type, std::string_view schema,
+                      std::string_view name) {
+  catalog::RoutineDef named;
+  named.type = type;
+  named.schema = schema;
+  named.name = name;
+  runner.server().accounts().RequireRoutine(runner.session(), catalog::Privilege::kExecute, named);
+}
+
 }  // namespace
 
 SessionPrograms::SessionPrograms(StatementRunner& runner) : runner_(runner) {}
@@ -43,20 +54,9 @@ std::shared_ptr<const ProgramCode> SessionPrograms::Find(RoutineType type, std::
 std::shared_ptr<const ProgramCode> SessionPrograms::FindToExecute(RoutineType type,
                                                                   std::string_view schema,
                                                                   std::string_view name) {
-  const auto require = [this](const catalog::RoutineDef& routine) {
-    runner_.server().accounts().RequireRoutine(runner_.session(), catalog::Privilege::kExecute,
-                                               routine);
-  };
   std::shared_ptr<const ProgramCode> code = Find(type, schema, name);
-  if (code != nullptr) {
-    require(*code->routine);
-  } else if (!schema.empty()) {
-    catalog::RoutineDef missing;
-    missing.type = type;
-    missing.schema = schema;
-    missing.name = name;
-    require(missing);
-  }
+  if (!schema.empty())
+    RequireToExecute(runner_, type, schema, code != nullptr ? code->routine->name : name);
   return code;
 }
 
@@ -119,6 +119,10 @@ std::shared_ptr<plan::StoredFunction> SessionPrograms::FindFunction(std::string_
   return function;
 }
 
+void SessionPrograms::RequireExecutable(std::string_view schema, std::string_view function) {
+  RequireToExecute(runner_, RoutineType::kFunction, schema, function);
+}
+
 void SessionPrograms::RequireAlterable(const catalog::RoutineDef& routine) {
   runner_.server().accounts().RequireRoutine(runner_.session(), catalog::Privilege::kAlterRoutine,
                                              routine);
@@ -137,11 +141,16 @@ types::Value SessionPrograms::CallFunction(const plan::StoredFunction& function,
     activation->frame.Assign(session, i, code->program->variables[i].name, arguments[i].value,
                              arguments[i].type);
   }
-  {
+  const auto execute = [&] {
     FunctionScope function_scope(runner_);
     const CallScope scope(runner_, *activation, run);
     if (!run.Execute()) throw MakeError(ErrorCode::kSpNoreturnend, function.name);
     function_scope.set_first_condition(run.conditions_before_return());
+  };
+  if (code->routine->security_invoker && function.called_by != nullptr) {
+    plan::RunAsDefinerOf(function.called_by.get(), session, execute);
+  } else {
+    execute();
   }
   const types::Value result =
       types::CopyValue(activation->frame.at(code->result_slot()).value, arena);

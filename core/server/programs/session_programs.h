@@ -30,6 +30,7 @@ class SessionPrograms final : public plan::StoredPrograms {
   std::unique_ptr<plan::RowTriggers> OpenTriggers(const catalog::TableDef& table) override;
   std::shared_ptr<plan::StoredFunction> FindFunction(std::string_view schema,
                                                      std::string_view name) override;
+  void RequireExecutable(std::string_view schema, std::string_view function) override;
   void RequireAlterable(const catalog::RoutineDef& routine) override;
   types::Value CallFunction(const plan::StoredFunction& function,
                             std::span<const plan::Parameter> arguments, Arena* arena) override;
