@@ -281,8 +281,11 @@ bool AccountSet::HasGlobal(const Account& account, const std::vector<AccountName
 
 bool AccountSet::HasDynamic(const Account& account, const std::vector<AccountName>& roles,
                             std::string_view privilege) const {
-  // SUPER is what all of them were once; SYSTEM_USER is new.
-  const bool in_super = privilege != "SYSTEM_USER";
+  // SUPER stands for those that were cut out of it. These came later, or out of RELOAD.
+  constexpr std::string_view kNeverInSuper[] = {"BACKUP_ADMIN", "SHOW_ROUTINE", "SYSTEM_USER",
+                                                "XA_RECOVER_ADMIN"};
+  const bool in_super =
+      !privilege.starts_with("FLUSH_") && std::ranges::count(kNeverInSuper, privilege) == 0;
   return AnyOf(account, roles, [&](const Account& a) {
     return a.dynamic.contains(std::string(privilege)) ||
            (in_super && a.global.Has(Privilege::kSuper));

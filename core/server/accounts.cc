@@ -350,7 +350,8 @@ bool Accounts::SeesBodyOf(Session& session, const catalog::ViewDef& view) {
 
 void Accounts::RequireToRead(Session& session, std::string_view schema, std::string_view table) {
   if (types::EqualsIgnoreAsciiCase(schema, "information_schema")) {
-    if (table.starts_with("INNODB_")) RequireGlobal(session, Privilege::kProcess);
+    if (table.starts_with("INNODB_") || table == "FILES")
+      RequireGlobal(session, Privilege::kProcess);
     return;
   }
   // These tell nothing of other sessions, or no more than PROCESS allows.

@@ -52,11 +52,37 @@ void FlushStatus(Session& session) {
   server.counters().flushed_status_ms = server.clock().MonotonicMillis();
 }
 
+/// What lets somebody without RELOAD flush this; empty: nothing does.
+std::string_view PrivilegeToFlush(sql::FlushKind kind) {
+  switch (kind) {
+    case sql::FlushKind::kTables:
+      return "FLUSH_TABLES";
+    case sql::FlushKind::kStatus:
+      return "FLUSH_STATUS";
+    case sql::FlushKind::kUserResources:
+      return "FLUSH_USER_RESOURCES";
+    case sql::FlushKind::kOptimizerCosts:
+      return "FLUSH_OPTIMIZER_COSTS";
+    default:
+      return "";
+  }
+}
+
+/// Throws 1227.
+void RequireToFlush(Session& session, sql::FlushKind kind) {
+  Accounts& accounts = session.server().accounts();
+  const std::string_view own = PrivilegeToFlush(kind);
+  if (own.empty()) return accounts.RequireGlobal(session, catalog::Privilege::kReload);
+  if (!accounts.HasGlobal(session, catalog::Privilege::kReload) &&
+      !accounts.HasDynamic(session, own))
+    throw MakeError(ErrorCode::kSpecificAccessDeniedError, fmt::format("RELOAD or {}", own));
+}
+
 }  // namespace
 
 exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement) {
   Session& session = context.session;
-  context.server.accounts().RequireGlobal(session, catalog::Privilege::kReload);
+  for (const sql::FlushKind kind : statement.kinds) RequireToFlush(session, kind);
   for (const sql::FlushKind kind : statement.kinds) {
     if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
     if (kind == sql::FlushKind::kStatus) FlushStatus(session);

@@ -22,7 +22,8 @@ catalog::Account AccountFor(StatementContext& context, const sql::ShowStatement&
   const catalog::Account& own = accounts.Bound(session).account;
   if (!show.has_account || show.account.is_current) return own;
   if (show.account.user == own.user && show.account.host == own.host) return own;
-  accounts.Require(session, "SELECT", "mysql", "", "");
+  const bool grants_only = show.show == sql::ShowKind::kGrants;
+  accounts.Require(session, "SELECT", "mysql", grants_only ? "user" : "", "");
   const catalog::Account* found = accounts.Current()->Find(show.account.user, show.account.host);
   if (found == nullptr) {
     throw MakeError(ErrorCode::kNonexistingGrant, show.account.user, show.account.host);
@@ -49,7 +50,7 @@ exec::StatementResult ShowGrants(StatementContext& context, const sql::ShowState
                     account.Quoted());
   }
   const BoundAccount& own = accounts.Bound(context.session);
-  if (!show.has_account || show.account.is_current) roles = own.active_roles;
+  if (roles.empty() && (!show.has_account || show.account.is_current)) roles = own.active_roles;
   const std::string header = "Grants for " + PlainAccount(account);
   ResultRows rows(context.sink, {{header, 1024}});
   for (const std::string& line :
