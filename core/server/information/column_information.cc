@@ -7,6 +7,7 @@
 #include "core/types/error_codes.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/metadata.h"
+#include "core/types/names.h"
 #include "core/types/result_type.h"
 #include "core/types/sql_error.h"
 
@@ -109,7 +110,25 @@ NumericShape ShapeOf(const types::DataType& type) {
   }
 }
 
-void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
+/// What the session may do with the column, as COLUMNS.PRIVILEGES has it. Empty: it does not see
+/// it.
+std::string ColumnPrivileges(Session& session, std::string_view schema, std::string_view table,
+                             std::string_view column) {
+  using enum catalog::Privilege;
+  if (IsVirtualSchema(schema)) return "select";
+  const BoundAccount& bound = session.server().accounts().Bound(session);
+  std::string names;
+  for (const catalog::Privilege privilege : {kSelect, kInsert, kUpdate, kReferences}) {
+    if (!bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, column))
+      continue;
+    if (!names.empty()) names += ',';
+    names += LowerName(catalog::PrivilegeName(privilege));
+  }
+  return names;
+}
+
+void FillColumn(const TableDef& table, uint32_t ordinal, std::string_view privileges,
+                VirtualRow& row) {
   const catalog::ColumnDef& column = table.columns[ordinal];
   row.Text("def").Text(table.schema).Text(table.name).Text(column.name).Uint(ordinal + 1);
   if (column.default_literal) {
@@ -125,7 +144,7 @@ void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
   row.Text(column.type.nullable ? "YES" : "NO").Text(types::DataTypeName(column.type));
   FillTypeColumns(column.type, row);
   row.Text(types::ColumnTypeText(column.type)).Text(ColumnKey(table, ordinal));
-  row.Text(ColumnExtra(column)).Text("select,insert,update,references").Text(column.comment);
+  row.Text(ColumnExtra(column)).Text(privileges).Text(column.comment);
   row.Text(ExpressionText(column.generated.value_or("")));
   const std::optional<uint32_t> srid =
       column.type.id == types::TypeId::kGeometry ? geometry::SridOf(column.type) : std::nullopt;
@@ -133,29 +152,14 @@ void FillColumn(const TableDef& table, uint32_t ordinal, VirtualRow& row) {
   row.Send();
 }
 
-/// What SELECT * FROM the view gives; nothing, and a warning, for a view that is broken.
-std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view) {
-  std::vector<plan::ResultColumn> columns;
-  try {
-    WithPlan(session, QueryOver(view.schema, view.name),
-             [&columns](const exec::PreparedStatement& plan) {
-               columns.assign(plan.columns().begin(), plan.columns().end());
-             });
-  } catch (const SqlError& error) {
-    if (error.code() == ErrorCode::kViewInvalid)
-      session.diagnostics().Add(types::Severity::kWarning, error);
-  }
-  return columns;
-}
-
 void FillViewColumn(const catalog::ViewDef& view, const plan::ResultColumn& column, size_t position,
-                    VirtualRow& row) {
+                    std::string_view privileges, VirtualRow& row) {
   const types::DataType type = plan::TypeToStore(column);
   row.Text("def").Text(view.schema).Text(view.name).Text(column.name).Uint(position);
   row.Null().Text(type.nullable ? "YES" : "NO").Text(types::DataTypeName(type));
   FillTypeColumns(type, row);
   row.Text(types::ColumnTypeText(type)).Text("").Text("");
-  row.Text("select,insert,update,references").Text("").Text("").Null();
+  row.Text(privileges).Text("").Text("").Null();
   row.Send();
 }
 
@@ -163,14 +167,13 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view schema = hints.Get("TABLE_SCHEMA");
   const std::string_view name = hints.Get("TABLE_NAME");
   const std::string_view wanted = hints.Get("COLUMN_NAME");
-  Accounts& accounts = session.server().accounts();
   ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
     for (uint32_t i = 0; i < table.columns.size(); ++i) {
       if (table.columns[i].hidden) continue;
       if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, table.columns[i].name)) continue;
-      if (table.temporary ||
-          accounts.SeesColumn(session, table.schema, table.name, table.columns[i].name))
-        FillColumn(table, i, row);
+      const std::string privileges =
+          ColumnPrivileges(session, table.schema, table.name, table.columns[i].name);
+      if (table.temporary || !privileges.empty()) FillColumn(table, i, privileges, row);
     }
   });
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
@@ -178,8 +181,8 @@ void FillColumns(Session& session, const VirtualHints& hints, VirtualRow& row) {
     for (const plan::ResultColumn& column : ViewColumns(session, view)) {
       ++position;
       if (!wanted.empty() && !types::EqualsIgnoreAsciiCase(wanted, column.name)) continue;
-      if (accounts.SeesColumn(session, view.schema, view.name, column.name))
-        FillViewColumn(view, column, position, row);
+      const std::string privileges = ColumnPrivileges(session, view.schema, view.name, column.name);
+      if (!privileges.empty()) FillViewColumn(view, column, position, privileges, row);
     }
   });
 }
@@ -214,6 +217,20 @@ std::string ExpressionText(std::string_view expression) {
     text.push_back(c);
   }
   return text;
+}
+
+std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view) {
+  std::vector<plan::ResultColumn> columns;
+  try {
+    WithPlan(session, QueryOver(view.schema, view.name),
+             [&columns](const exec::PreparedStatement& plan) {
+               columns.assign(plan.columns().begin(), plan.columns().end());
+             });
+  } catch (const SqlError& error) {
+    if (error.code() == ErrorCode::kViewInvalid)
+      session.diagnostics().Add(types::Severity::kWarning, error);
+  }
+  return columns;
 }
 
 void FillTypeColumns(const types::DataType& type, VirtualRow& row) {

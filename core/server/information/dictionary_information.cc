@@ -10,7 +10,9 @@
 
 #include "core/exec/statement.h"
 #include "core/plan/bind/ast_walk.h"
+#include "core/server/information/column_information.h"
 #include "core/server/information/visible_tables.h"
+#include "core/server/programs/builtin_routines.h"
 #include "core/sql/keyword.h"
 #include "core/sql/lexer.h"
 #include "core/sql/parser.h"
@@ -79,16 +81,20 @@ constexpr Column kColumnsExtensions[] = {Name("TABLE_CATALOG"),
                                          {"SECONDARY_ENGINE_ATTRIBUTE", Type::kLongText}};
 
 void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachTable(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
-               [&](const TableDef& table, bool) {
-                 for (const auto& column : table.columns) {
-                   if (!session.server().accounts().SeesColumn(session, table.schema, table.name,
-                                                               column.name))
-                     continue;
-                   row.Text("def").Text(table.schema).Text(table.name).Text(column.name);
-                   row.Nulls(1).TextOrNull(column.secondary_engine_attribute).Send();
-                 }
-               });
+  const std::string_view schema = hints.Get("TABLE_SCHEMA"), name = hints.Get("TABLE_NAME");
+  const auto add = [&](const auto& owner, std::string_view column, std::string_view attribute) {
+    if (!session.server().accounts().SeesColumn(session, owner.schema, owner.name, column)) return;
+    row.Text("def").Text(owner.schema).Text(owner.name).Text(column);
+    row.Null().TextOrNull(attribute).Send();
+  };
+  ForEachTable(session, schema, name, [&](const TableDef& table, bool) {
+    for (const catalog::ColumnDef& column : table.columns) {
+      if (!column.hidden) add(table, column.name, column.secondary_engine_attribute);
+    }
+  });
+  ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
+    for (const plan::ResultColumn& column : ViewColumns(session, view)) add(view, column.name, "");
+  });
 }
 
 constexpr Column kConstraintsExtensions[] = {Name("CONSTRAINT_CATALOG"),
@@ -148,8 +154,20 @@ UsedNames FunctionsNamedBy(const catalog::ViewDef& view, const exec::PreparedSta
   return names;
 }
 
+bool SeesUsedTable(Session& session, std::string_view schema, std::string_view name) {
+  return session.server().accounts().SeesTable(session, schema, name);
+}
+
+bool SeesUsedFunction(Session& session, std::string_view schema, std::string_view name) {
+  constexpr auto kFunction = catalog::RoutineType::kFunction;
+  catalog::RoutinePtr function = CatalogOf(session).FindRoutine(schema, kFunction, name);
+  if (function == nullptr) function = BuiltinRoutine(schema, kFunction, name);
+  return function != nullptr && session.server().accounts().SeesRoutine(session, *function);
+}
+
 /// A view that is broken has no rows.
-template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&)>
+template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&),
+          bool (*kSees)(Session&, std::string_view, std::string_view)>
 void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
     if (!session.server().accounts().SeesBodyOf(session, view)) return;
@@ -158,7 +176,7 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
       std::string database = view.schema;
       session.SwapSchema(&database);
       const absl::Cleanup back = [&] { session.SwapSchema(&database); };
-      // What is behind a view need not be in its reader's sight.
+      // Not all that is behind a view need be in its reader's sight.
       session.RunAs(
           view.security_invoker || view.version == 0 ? session.account() : view.definer, [&] {
             WithPlan(session, view.select_text,
@@ -168,6 +186,7 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
       return;
     }
     for (const auto& used : names) {
+      if (!kSees(session, used.first, used.second)) continue;
       row.Text("def").Text(view.schema).Text(view.name);
       row.Text("def").Text(used.first).Text(used.second).Send();
     }
@@ -175,11 +194,13 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
 }
 
 void FillViewTableUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<TablesNamedBy>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"), row);
+  FillUsage<TablesNamedBy, SeesUsedTable>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"),
+                                          row);
 }
 
 void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<FunctionsNamedBy>(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"), row);
+  FillUsage<FunctionsNamedBy, SeesUsedFunction>(session, hints.Get("TABLE_SCHEMA"),
+                                                hints.Get("TABLE_NAME"), row);
 }
 
 // ---- InnoDB's tables over definitions ----

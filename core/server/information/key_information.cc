@@ -84,33 +84,38 @@ constexpr Column kKeyColumnUsage[] = {{"CONSTRAINT_CATALOG", Type::kText, 64, fa
                                       {"REFERENCED_TABLE_NAME", Type::kText, 64},
                                       {"REFERENCED_COLUMN_NAME", Type::kText, 64}};
 
+void FillKeyColumnsOf(Session& session, const TableDef& table, VirtualRow& row) {
+  // False: the column is not shown, and no row was begun.
+  const auto begin = [&](std::string_view constraint, uint32_t ordinal, size_t position) {
+    const catalog::ColumnDef& column = table.columns[ordinal];
+    if (column.hidden ||
+        !session.server().accounts().SeesColumn(session, table.schema, table.name, column.name))
+      return false;
+    row.Text("def").Text(table.schema).Text(constraint).Text("def");
+    row.Text(table.schema).Text(table.name).Text(column.name).Uint(position);
+    return true;
+  };
+  for (const IndexDef& index : table.indexes) {
+    if (!index.unique() || !IsShownIndex(table, index)) continue;
+    for (size_t part = 0; part < index.parts.size(); ++part) {
+      if (begin(index.name, index.parts[part].column, part + 1)) row.Nulls(4).Send();
+    }
+  }
+  for (const catalog::ForeignKeyDef& key : table.foreign_keys) {
+    for (size_t i = 0; i < key.columns.size(); ++i) {
+      if (!begin(key.name, key.columns[i], i + 1)) continue;
+      row.Uint(i + 1).Text(key.parent_schema).Text(key.parent_table);
+      row.Text(i < key.parent_columns.size() ? key.parent_columns[i] : "").Send();
+    }
+  }
+}
+
 void FillKeyColumnUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
   std::string_view schema = hints.Get("TABLE_SCHEMA");
   if (schema.empty()) schema = hints.Get("CONSTRAINT_SCHEMA");
   ForEachTable(session, schema, hints.Get("TABLE_NAME"),
                [&](const TableDef& table, bool is_virtual) {
-                 if (is_virtual) return;
-                 const auto begin = [&](std::string_view constraint, std::string_view column,
-                                        size_t position) {
-                   row.Text("def").Text(table.schema).Text(constraint).Text("def");
-                   row.Text(table.schema).Text(table.name).Text(column).Uint(position);
-                 };
-                 for (const IndexDef& index : table.indexes) {
-                   if (!index.unique() || !IsShownIndex(table, index)) continue;
-                   for (size_t part = 0; part < index.parts.size(); ++part) {
-                     if (table.columns[index.parts[part].column].hidden) continue;
-                     begin(index.name, table.columns[index.parts[part].column].name, part + 1);
-                     row.Nulls(4).Send();
-                   }
-                 }
-                 for (const catalog::ForeignKeyDef& key : table.foreign_keys) {
-                   for (size_t i = 0; i < key.columns.size(); ++i) {
-                     begin(key.name, table.columns[key.columns[i]].name, i + 1);
-                     row.Uint(i + 1).Text(key.parent_schema).Text(key.parent_table);
-                     row.Text(i < key.parent_columns.size() ? key.parent_columns[i] : "");
-                     row.Send();
-                   }
-                 }
+                 if (!is_virtual) FillKeyColumnsOf(session, table, row);
                });
 }
 
