@@ -5,6 +5,7 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/with_catalog.h"
 #include "core/sql/printer.h"
 #include "core/types/collation.h"
 #include "core/types/error_codes.h"
@@ -167,6 +168,16 @@ void RestoreConditions(Session& session, const ProgramRun::Handled& handled, boo
   }
 }
 
+/// Throws 1142, or 1347 for a view.
+void RequireTableToSum(Session& session, std::string_view schema, std::string_view name) {
+  if (session.HasTemporaryTable(schema, name)) return;
+  session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
+  const bool is_view = WithCatalog(session, [&](txn::CatalogView& catalog) {
+    return catalog.FindView(schema, name) != nullptr;
+  });
+  if (is_view) throw MakeError(ErrorCode::kWrongObject, schema, name, "BASE TABLE");
+}
+
 }  // namespace
 
 exec::StatementResult Signal(StatementContext& context, const sql::SignalStatement& statement) {
@@ -210,12 +221,13 @@ exec::StatementResult ChecksumTables(StatementContext& context,
         void EndRows() override {}
         uint64_t sum = 0;
       } summing;
+      RequireTableToSum(session, schema, name.table);
       context.runner.RunInternal(fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(schema),
                                              sql::PrintIdentifier(name.table)),
                                  summing);
       row.sum = summing.sum & 0xffffffff;
     } catch (const SqlError& error) {
-      if (error.code() != ErrorCode::kNoSuchTable) throw;
+      if (error.code() != ErrorCode::kNoSuchTable && error.code() != ErrorCode::kWrongObject) throw;
       session.diagnostics().Add(types::Severity::kError, error.code(), error.message());
       row.known = false;
     }
