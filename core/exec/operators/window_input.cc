@@ -57,7 +57,6 @@ uint32_t WindowInput::LayOut() {
 
 void WindowInput::FindCommonKeys() {
   const std::vector<Expression*>& keys = block_.windows.front().partition_by;
-  std::vector<uint32_t> slots;
   std::vector<types::DataType> types;
   for (uint32_t k = 0; k < keys.size(); k++) {
     const auto is_key = [&](const Expression* e) { return plan::SameExpression(e, keys[k]); };
@@ -65,13 +64,11 @@ void WindowInput::FindCommonKeys() {
       return std::ranges::any_of(call.partition_by, is_key);
     };
     if (!std::ranges::all_of(block_.windows, has_key)) continue;
-    common_keys_.push_back(passes_.front().partition[k]);
-    slots.push_back(common_keys_.back().column);
+    key_slots_.push_back(passes_.front().partition[k].column);
     types.push_back(keys[k]->type());
   }
-  key_.resize(slots.size());
-  if (!key_.empty())
-    hasher_ = std::make_unique<HashIndex>(&rows_, std::move(slots), std::move(types));
+  key_.resize(key_slots_.size());
+  if (!key_.empty()) hasher_ = std::make_unique<HashIndex>(&rows_, key_slots_, std::move(types));
 }
 
 void WindowInput::Clear() {
@@ -87,7 +84,9 @@ void WindowInput::Add(EvalContext& context) {
   for (uint32_t c = 0; c < input_width_; c++) row_[c] = context.batch->at(c, context.row);
   size_t at = input_width_;
   for (; at < row_.size() - inputs_.size(); at++) row_[at] = types::Value::Null();  // the results
-  for (Expression* input : inputs_) row_[at++] = input->Eval(context);
+  // MySQL keeps them in a table, where a quotient has the digits of its type and no more.
+  for (Expression* input : inputs_)
+    row_[at++] = AsKey(input->Eval(context), input->type(), context.arena);
   Take(row_.data());
 }
 
@@ -101,9 +100,7 @@ void WindowInput::Take(const types::Value* row) {
 }
 
 uint64_t WindowInput::HashOfKeys(const types::Value* row) {
-  scratch_.Reset();
-  for (size_t k = 0; k < key_.size(); k++)
-    key_[k] = AsKey(row[common_keys_[k].column], common_keys_[k].type, &scratch_);
+  for (size_t k = 0; k < key_.size(); k++) key_[k] = row[key_slots_[k]];
   return hasher_->Hash(key_.data());
 }
 

@@ -48,9 +48,8 @@ class WindowInput {
   RowStore rows_;
   std::unique_ptr<PagedRows> on_disk_;
   std::vector<types::Value> row_, key_;
-  std::vector<plan::SortColumn> common_keys_;  // of the expressions that all calls partition by
+  std::vector<uint32_t> key_slots_;  // of the expressions that all calls partition by
   std::unique_ptr<HashIndex> hasher_;
-  Arena scratch_;
   bool is_new_ = true;  // rows_ were not the current part yet
   uint32_t depth_ = 0;
   std::shared_ptr<SpillPartitions> spilled_;
