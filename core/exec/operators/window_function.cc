@@ -74,9 +74,7 @@ Value WindowFunction::Ranking(size_t row) {
 
 // The first tiles have one row more than the others.
 Value WindowFunction::Tile(size_t row) const {
-  const Value& argument = Arguments(row)[0];
-  if (argument.is_null()) return Value::Null();
-  const size_t tiles = ToDistance(argument);
+  const size_t tiles = ToDistance(Arguments(row)[0]);
   if (tiles == 0) throw MakeError(ErrorCode::kWrongArguments, "ntile");
   const size_t size = partition_.size() / tiles, larger = partition_.size() % tiles;
   const size_t in_larger = larger * (size + 1), at = row - partition_.begin;
@@ -87,7 +85,8 @@ Value WindowFunction::Tile(size_t row) const {
 Value WindowFunction::Shifted(size_t row) {
   const Value offset = call_.args.size() > 1 ? Arguments(row)[1] : Value::Int(1);
   const bool leads = call_.function == sql::AggregateFunction::kLead;
-  if (IsBelowZero(offset)) throw MakeError(ErrorCode::kWrongArguments, leads ? "lead" : "lag");
+  if (offset.is_null() || IsBelowZero(offset))
+    throw MakeError(ErrorCode::kWrongArguments, leads ? "lead" : "lag");
   const auto converted = [this](size_t of_row, size_t argument) {
     return ConvertToType(Arguments(of_row)[argument], call_.args[argument]->type(), call_.type,
                          execution_.Conversion(ResultArena()));
