@@ -18,7 +18,7 @@ struct GrantTable {
   std::string_view may_grant;   // whether GRANT OPTION is one more
 };
 
-constexpr GrantTable kGrantTables[] = {
+constexpr GrantTable kChangeableGrantTables[] = {
     {"user", "''", "''", "0"},
     {"db", "CONCAT('`', REPLACE(Db, '`', '``'), '`.*')", "'ALL PRIVILEGES'", "Grant_priv = 'Y'"},
     {"tables_priv",
@@ -42,7 +42,7 @@ const GrantTable* TargetOf(const Session& session, const sql::DeleteStatement& s
                                       ? std::string_view(session.current_schema())
                                       : target->name.schema;
   if (schema != "mysql") return nullptr;
-  for (const GrantTable& table : kGrantTables) {
+  for (const GrantTable& table : kChangeableGrantTables) {
     if (table.name == target->name.table) return &table;
   }
   return nullptr;

@@ -10,7 +10,7 @@ namespace {
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
-constexpr std::string_view kMysqlSchema = "mysql";
+constexpr std::string_view kSchemaOfLogs = "mysql";
 
 constexpr Column kGeneralLog[] = {
     {"event_time", Type::kDatetime6, 0, false}, {"user_host", Type::kLongText, 0, false},
@@ -60,8 +60,8 @@ void ForgetGeneralLog(Session& session) { session.server().query_log().ForgetCom
 void ForgetSlowLog(Session& session) { session.server().query_log().ForgetSlowStatements(); }
 
 constexpr VirtualTableSpec kLogTables[] = {
-    {kMysqlSchema, "general_log", kGeneralLog, FillGeneralLog, ForgetGeneralLog},
-    {kMysqlSchema, "slow_log", kSlowLog, FillSlowLog, ForgetSlowLog},
+    {kSchemaOfLogs, "general_log", kGeneralLog, FillGeneralLog, ForgetGeneralLog},
+    {kSchemaOfLogs, "slow_log", kSlowLog, FillSlowLog, ForgetSlowLog},
 };
 
 }  // namespace
