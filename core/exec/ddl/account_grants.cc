@@ -132,6 +132,15 @@ Wanted WantedBy(const Place& place, const Statement& tree) {
   return wanted;
 }
 
+template <typename Statement>
+void WarnOfSuper(SessionContext& session, const Statement& tree) {
+  for (const sql::PrivilegeItem& item : tree.privileges) {
+    if (UpperCase(item.name) != "SUPER") continue;
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
+                              "The SUPER privilege identifier is deprecated");
+  }
+}
+
 void RequireOnRoutine(const Account& grantor, const Place& place, std::string_view name) {
   const Privilege privilege = catalog::FindPrivilege(name).value_or(Privilege::kGrantOption);
   if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, place.routine())) return;
@@ -347,6 +356,7 @@ Account AccountWork::GrantorNamed(const sql::GrantStatement& tree) const {
 void AccountWork::Grant(const sql::GrantStatement& tree) {
   if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "GRANT PROXY");
   if (tree.roles) return GrantRoles(tree);
+  WarnOfSuper(session_, tree);
   const Place place = PlaceOf(session_, tree);
   Wanted wanted = WantedBy(place, tree);
   if (tree.with_grant_option) wanted.whole.Add(Privilege::kGrantOption);
@@ -383,6 +393,7 @@ void AccountWork::Grant(const sql::GrantStatement& tree) {
 void AccountWork::Revoke(const sql::RevokeStatement& tree) {
   if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "REVOKE PROXY");
   if (tree.roles) return RevokeRoles(tree);
+  WarnOfSuper(session_, tree);
   Place place;
   Wanted wanted;
   if (tree.all_and_grant_option) {
