@@ -1,9 +1,11 @@
 #include "core/exec/subquery_run.h"
 
 #include <numeric>
+#include <optional>
 
 #include "core/exec/operators/cursor.h"
 #include "core/exec/operators/hash_index.h"
+#include "core/exec/subquery_lookups.h"
 #include "core/plan/bind/block.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -52,6 +54,13 @@ class SubqueryRun final : public RunState {
       return single_;
     }
     return Correlated(context);
+  }
+
+  /// IN by look-ups, for as long as they cost less than reading all rows. Nothing: not so.
+  std::optional<Value> LookUp(EvalContext& context) {
+    if (node_.probe().root == nullptr || single_.known) return std::nullopt;
+    if (!lookups_) lookups_.emplace(node_, execution_);
+    return lookups_->Pay() ? std::optional(lookups_->In(context)) : std::nullopt;
   }
 
  private:
@@ -246,6 +255,7 @@ class SubqueryRun final : public RunState {
   uint64_t runs_ = 0;
   std::unique_ptr<RowStore> batch_rows_;  // null: single runs
   std::unique_ptr<HashIndex> batch_index_;
+  std::optional<SubqueryLookups> lookups_;
 };
 
 SubqueryRun& RunOf(const SubqueryExpr& node, Execution& execution) {
@@ -258,20 +268,8 @@ SubqueryRun& RunOf(const SubqueryExpr& node, Execution& execution) {
   return *run;
 }
 
-/// Compares the pair by a bound comparison of two slots.
-Value ComparePair(Expression* compare, const Value& left, const Value& right,
-                  EvalContext& context) {
-  RowBatch pair(2, 1);
-  pair.at(0, 0) = left;
-  pair.at(1, 0) = right;
-  pair.set_rows(1);
-  EvalContext own = context;
-  own.batch = &pair;
-  own.row = 0;
-  return compare->Eval(own);
-}
-
 Value EvalIn(const SubqueryExpr& node, SubqueryRun& run, EvalContext& context) {
+  if (const std::optional<Value> found = run.LookUp(context)) return *found;
   SubqueryResult& result = run.Result(context);
   const std::vector<Expression*>& left = node.left();
   if (result.rows->empty()) return Value::Bool(false);

@@ -2,7 +2,8 @@
 //
 // One that refers to no outer row runs once per execution and keeps its result. A correlated one
 // runs for each outer row, but remembers results by the values of the outer columns it uses, up to
-// a bound. IN keeps a hash table of the rows when the operands compare as values of one type.
+// a bound. IN keeps a hash table of the rows when the operands compare as values of one type,
+// unless few rows ask and an index answers them (subquery_lookups.h).
 #pragma once
 
 #include <vector>

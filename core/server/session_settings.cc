@@ -5,6 +5,7 @@
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/base/clock.h"
+#include "core/plan/optimizer_switch.h"
 #include "core/protocol/constants.h"
 #include "core/server/instance.h"
 #include "core/server/logs/optimizer_traces.h"
@@ -113,6 +114,7 @@ const std::string& Session::plan_variables() {
   PutFixed(&plan_variables_, Variable(vars::GroupConcatMaxLen()).integer);
   PutFixed(&plan_variables_, Variable(vars::SqlAutoIsNull()).integer);
   PutLengthPrefixed(&plan_variables_, time_zone_);
+  plan_variables_.push_back(static_cast<char>(plan::PushesConditionsDown(*this)));
   return plan_variables_;
 }
 

@@ -18,6 +18,8 @@ std::unique_ptr<Cursor> NewPlainCursor(const PlanNode& node, Execution& executio
   switch (node.kind) {
     case NodeKind::kSingleRow:
       return MakeCursor(static_cast<const plan::SingleRow&>(node), execution);
+    case NodeKind::kLeftRow:
+      return MakeCursor(static_cast<const plan::LeftRow&>(node), execution);
     case NodeKind::kValues:
       return MakeCursor(static_cast<const plan::ValuesRows&>(node), execution);
     case NodeKind::kTableScan:

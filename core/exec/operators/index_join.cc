@@ -1,3 +1,5 @@
+#include <utility>
+
 #include "core/exec/operators/access_reader.h"
 #include "core/exec/operators/join_cursor.h"
 #include "core/exec/operators/node_cursors.h"
@@ -47,17 +49,58 @@ std::unique_ptr<Cursor> MakeCursor(const plan::IndexJoin& node, Execution& execu
   return std::make_unique<IndexJoinCursor>(node, execution);
 }
 
+namespace {
+
+/// What a LateralJoin tells its LeftRow.
+struct CurrentLeftRow final : RunState {
+  const RowBatch* batch = nullptr;
+  uint32_t row = 0;
+};
+
+}  // namespace
+
+class LeftRowCursor final : public Cursor {
+ public:
+  LeftRowCursor(const plan::LeftRow& op, Execution& execution)
+      : layout_(op.layout),
+        current_(execution.StateOf<CurrentLeftRow>(&op)),
+        batch_(op.layout.width, 1) {}
+
+  void Open(const EvalContext*) override {
+    CopySlots(*current_.batch, current_.row, &batch_, 0, layout_.left_begin, layout_.left_end);
+    batch_.set_rows(1);
+    done_ = false;
+  }
+  RowBatch* Next() override { return std::exchange(done_, true) ? nullptr : &batch_; }
+
+ private:
+  const plan::JoinLayout& layout_;
+  const CurrentLeftRow& current_;
+  RowBatch batch_;
+  bool done_ = false;
+};
+
+std::unique_ptr<Cursor> MakeCursor(const plan::LeftRow& node, Execution& execution) {
+  return std::make_unique<LeftRowCursor>(node, execution);
+}
+
 class LateralJoinCursor final : public JoinCursor {
  public:
   LateralJoinCursor(const plan::LateralJoin& op, Execution& execution)
       : JoinCursor(*op.left, op.layout, op.join, op.conditions, execution),
-        right_(NewCursor(*op.right, execution)) {}
+        right_(NewCursor(*op.right, execution)),
+        current_(op.start == nullptr ? nullptr : &execution.StateOf<CurrentLeftRow>(op.start)) {}
 
  private:
   void StartRow() override {
+    right_batch_ = nullptr;
+    if (current_ != nullptr) {
+      current_->batch = &left_batch();
+      current_->row = left_row();
+      return right_->Open(outer_);
+    }
     outer_row_ = output_.ContextOf(left_batch(), left_row());
     right_->Open(&outer_row_);
-    right_batch_ = nullptr;
   }
 
   void JoinRow() override {
@@ -78,6 +121,7 @@ class LateralJoinCursor final : public JoinCursor {
   }
 
   std::unique_ptr<Cursor> right_;
+  CurrentLeftRow* current_;  // null: the left row is the outer row
   EvalContext outer_row_;
   RowBatch* right_batch_ = nullptr;
   uint32_t right_row_ = 0;

@@ -16,6 +16,7 @@ namespace sixfold::exec {
 std::unique_ptr<Cursor> NewPlainCursor(const PlanNode& node, Execution& execution);
 
 std::unique_ptr<Cursor> MakeCursor(const plan::SingleRow& node, Execution& execution);
+std::unique_ptr<Cursor> MakeCursor(const plan::LeftRow& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::ValuesRows& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::TableScan& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::IndexMerge& node, Execution& execution);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/plan/optimizer_switch.h"
 #include "core/sql/ast_hints.h"
 
 namespace sixfold::plan {
@@ -115,6 +116,11 @@ bool HintsForbidMerge(const Scope& scope, std::string_view alias) {
   if (scope.specification == nullptr) return false;  // what is changed has to be merged
   const sql::OptimizerHint* hint = sql::FindHint(scope.hints, HintKind::kMerge, alias);
   return hint != nullptr && hint->type->forbids();
+}
+
+bool TakesConditions(const Scope& scope, std::string_view alias, SessionContext& session) {
+  const sql::OptimizerHint* hint = sql::FindHint(scope.hints, HintKind::kConditionPushdown, alias);
+  return hint == nullptr ? PushesConditionsDown(session) : !hint->type->forbids();
 }
 
 bool HintsForbidSemiJoin(const sql::QuerySpecification& select) {

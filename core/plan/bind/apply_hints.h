@@ -20,6 +20,8 @@ void ApplyOrderHints(const sql::OptimizerHints& hints, const Scope& scope, JoinN
 
 /// NO_MERGE of a view, derived table or common table expression that a SELECT reads.
 bool HintsForbidMerge(const Scope& scope, std::string_view alias);
+/// Of a derived table: as [NO_]DERIVED_CONDITION_PUSHDOWN says, or else optimizer_switch.
+bool TakesConditions(const Scope& scope, std::string_view alias, SessionContext& session);
 
 /// NO_SEMIJOIN() or SUBQUERY(…) of a subquery.
 bool HintsForbidSemiJoin(const sql::QuerySpecification& select);

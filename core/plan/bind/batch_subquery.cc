@@ -7,49 +7,12 @@
 // the result for every a.k, and execution changes over to it once that costs less. Outer values
 // that no group is found for have the result over no rows.
 #include "core/plan/bind/binder.h"
-#include "core/plan/expression/function.h"
+#include "core/plan/bind/correlation.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
-#include "core/plan/optimize/sargs.h"
 #include "core/types/compare_values.h"
 
 namespace sixfold::plan {
-
-namespace {
-
-bool HasPlainSelect(const sql::QueryExpression& query) {
-  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
-  return select != nullptr && select->from != nullptr && query.with.empty() && !query.has_limit &&
-         query.locking.empty() && select->group_by.empty() && select->having == nullptr &&
-         select->windows.empty() && !select->sql_calc_found_rows;
-}
-
-/// Reads rows of this block and no others; or the other way round.
-bool ReadsOnly(Expression* expression, bool outer) {
-  bool any = false, other = false;
-  WalkExpression(expression, [&](Expression* e) {
-    other =
-        other || dynamic_cast<SubqueryExpr*>(e) != nullptr || dynamic_cast<SlotExpr*>(e) != nullptr;
-    const auto* column = dynamic_cast<const ColumnExpr*>(e);
-    if (column == nullptr) return;
-    any = true;
-    other = other || (column->depth() > 0) != outer;
-  });
-  return any && !other;
-}
-
-/// The condition as inner = outer; false: it is none of that kind.
-bool TakeKey(Expression* condition, Expression** inner, Expression** outer) {
-  if (!IsCallOf(condition, "=")) return false;
-  const auto args = static_cast<FunctionCall*>(condition)->args();
-  *inner = args[0];
-  *outer = args[1];
-  if (!ReadsOnly(*inner, false)) std::swap(*inner, *outer);
-  return ReadsOnly(*inner, false) && ReadsOnly(*outer, true) &&
-         HashComparable((*inner)->type(), (*outer)->type());
-}
-
-}  // namespace
 
 void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
   const BoundQuery& plain = node->query();
@@ -60,18 +23,12 @@ void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
       (scalar && plain.columns.size() != 1)) {
     return;
   }
-  rebinds_++;
-  const size_t blocks = memory_.blocks.size();
-  const size_t used_tables = memory_.used_tables.size();
-  const uint32_t selects = select_count_;
+  const Rebinding again(this);
   SubqueryBatch batch;
   batch_ = &batch;
   batch_query_ = &query;
   std::shared_ptr<BoundQuery> bound = BindNested(query, UseOf(&query));
   batch_ = nullptr;
-  memory_.blocks.resize(blocks);
-  memory_.used_tables.resize(used_tables);  // they were named once
-  select_count_ = selects;
   if (batch.keys.empty()) return;
   batch.query = bound.get();
   node->set_batch(std::move(batch));

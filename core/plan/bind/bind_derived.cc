@@ -56,6 +56,8 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
   ref->name = ref->alias = std::string(alias);
   ref->lateral = lateral;
   ref->temporary_id = temporary_id;
+  ref->takes_conditions = TakesConditions(*scope, alias, session_);
+  query->readers++;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn column = query->columns[c];
     if (!names.empty()) column.info.name = names[c];

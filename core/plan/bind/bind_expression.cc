@@ -179,6 +179,8 @@ void Binder::BindConjuncts(const sql::Expression& expression, Scope* scope, Clau
   where_test_ = outer_test;
   where_test_alone_ = outer_alone;
   within_and_ = !alone;
+  if (auto* subquery = dynamic_cast<SubqueryExpr*>(bound)) subquery->set_filters();
+  if (out == &scope->block->conditions) AddImplied(expression, bound, scope);
   if (BecomesJoin(expression, bound, scope)) return;
   std::vector<Expression*> pending{bound};
   while (!pending.empty()) {  // row comparisons came apart into calls of AND

@@ -367,13 +367,16 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   if (!recursive &&
       TryMerge(*entry->cte->query, "", alias, names, scope, entry->scope, entry->outer, nest))
     return;
-  if (entry->bound == nullptr || !entry->bound->outer_references.empty()) {
+  // Its first reader may have been planned, and narrowed it, before this one was known.
+  const bool was_narrowed = entry->bound != nullptr && entry->bound->narrowed;
+  if (entry->bound == nullptr || was_narrowed || !entry->bound->outer_references.empty()) {
     const uint32_t saved_level = level_;
     level_ = scope->block->level;
     entry->bound = recursive ? BindRecursive(entry, *operation, level_)
                              : BindQuery(*entry->cte->query, entry->scope, level_, entry->outer);
     level_ = saved_level;
     entry->temporary_id = NewState();
+    if (was_narrowed) entry->bound->readers++;  // so it is computed twice at most
   }
   if (!names.empty() && names.size() != entry->bound->columns.size()) Raise(kErColumnCountView);
   AddDerived(entry->bound, "", alias, names, scope, nest, false, entry->temporary_id);

@@ -4,6 +4,7 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
+#include "core/plan/optimize/push_down.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast_select.h"
 #include "core/types/diagnostics.h"
@@ -217,7 +218,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
 }
 
 /// Whether rows are grouped and how they come out; from here on expressions read the groups. False:
-/// the subquery cannot be bound for all outer rows, as was tried.
+/// the subquery cannot be bound for all outer rows or for its keys, as was tried.
 bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                    QueryBlock* block, BoundQuery* query) {
   block->grouped = !select.group_by.empty() || !block->aggregates.empty();
@@ -229,6 +230,7 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
     RewriteGrouped(*this, block);
     return true;
   }
+  if (owner != nullptr && owner == keys_query_) return SelectOuterKeys(block, query);
   const bool means_nothing = UseOf(owner) != SubqueryUse::kRows && block->limit == nullptr;
   if (block->single_group || means_nothing) {
     block->order_by.clear();
@@ -250,6 +252,7 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
     for (OutputColumn& column : query->columns) column.type.nullable = true;
   }
   if (block->grouped) RewriteGrouped(*this, block);
+  if (!open_queries_.back().query->volatile_result) PushHavingIntoWhere(*this, block);
   query->at_most_one_row = block->single_group;
   return true;
 }

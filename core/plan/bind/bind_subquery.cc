@@ -36,6 +36,20 @@ types::DataType BooleanType() {
 
 }  // namespace
 
+Binder::Rebinding::Rebinding(Binder* binder)
+    : binder_(*binder),
+      blocks_(binder->memory_.blocks.size()),
+      used_tables_(binder->memory_.used_tables.size()),
+      selects_(binder->select_count_) {
+  binder_.rebinds_++;
+}
+
+Binder::Rebinding::~Rebinding() {
+  binder_.memory_.blocks.resize(blocks_);
+  binder_.memory_.used_tables.resize(used_tables_);
+  binder_.select_count_ = selects_;
+}
+
 std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query, SubqueryUse use) {
   if (use != SubqueryUse::kRows) subquery_uses_.push_back({&query, use});
   const Clause saved_clause = clause_;
@@ -87,8 +101,13 @@ Expression* Binder::BindInSubquery(const sql::InSubquery& in) {
   if (left.empty()) left.push_back(operand);
   auto query = BindNested(*in.query, SubqueryUse::kUnordered);
   if (query->columns.size() != left.size()) Raise(kErOperandColumns, left.size());
-  auto* node =
-      arena()->New<SubqueryExpr>(SubqueryKind::kIn, query.get(), BooleanType(), NewState());
+  SubqueryExpr* node = NewIn(std::move(left), query.get());
+  AddProbe(*in.query, node);
+  return in.negated ? Call("not", {node}) : node;
+}
+
+SubqueryExpr* Binder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
+  auto* node = arena()->New<SubqueryExpr>(SubqueryKind::kIn, query, BooleanType(), NewState());
   std::vector<Expression*> compares;
   bool hashable = true;
   for (uint32_t i = 0; i < left.size(); i++) {
@@ -103,7 +122,7 @@ Expression* Binder::BindInSubquery(const sql::InSubquery& in) {
   node->set_left(std::move(left));
   node->set_compares(std::move(compares));
   node->set_hashable(hashable);
-  return in.negated ? Call("not", {node}) : node;
+  return node;
 }
 
 Expression* Binder::BindQuantified(const sql::Quantified& quantified) {

@@ -4,7 +4,8 @@
 // Files: bind_expression (operators, literals), bind_call (functions, casts), bind_aggregate,
 // bind_window, bind_name (columns), bind_from (tables, joins, views), bind_select (one SELECT),
 // bind_query (set operations, ORDER BY, LIMIT, CTEs), bind_subquery, semi_join (EXISTS as a join),
-// locking_clauses, required_privileges.
+// batch_subquery, subquery_keys, subquery_probe (other ways to run subqueries), locking_clauses,
+// required_privileges.
 #pragma once
 
 #include <map>
@@ -215,6 +216,20 @@ class Binder {
     uint32_t* depth_;
   };
 
+  /// While it lives, what is bound was bound before: EXPLAIN does not show it again, nor does it
+  /// name its tables a second time.
+  class Rebinding {
+   public:
+    explicit Rebinding(Binder* binder);
+    ~Rebinding();
+    Rebinding(const Rebinding&) = delete;
+
+   private:
+    Binder& binder_;
+    const size_t blocks_, used_tables_;
+    const uint32_t selects_;
+  };
+
   // bind_expression.cc
   Expression* BindLiteral(const sql::Literal& literal);
   Expression* BindNegatedLiteral(const sql::Literal& literal);  // null: not folded
@@ -294,6 +309,7 @@ class Binder {
   Expression* BindExists(const sql::Exists& exists);
   Expression* BindScalarSubquery(const sql::Subquery& subquery);
   Expression* BindInSubquery(const sql::InSubquery& in);
+  SubqueryExpr* NewIn(std::vector<Expression*> left, BoundQuery* query);
   Expression* BindQuantified(const sql::Quantified& quantified);
   std::shared_ptr<BoundQuery> BindNested(const sql::QueryExpression& query,
                                          SubqueryUse use = SubqueryUse::kRows);
@@ -301,6 +317,16 @@ class Binder {
   // batch_subquery.cc
   void AddBatch(const sql::QueryExpression& query, SubqueryExpr* node);
   bool GroupByOuterKeys(QueryBlock* block, BoundQuery* query);
+
+  // subquery_keys.cc
+  /// What follows from a condition of WHERE, bound as `bound`, goes to the block's `implied`.
+  void AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope);
+  void AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
+                    QueryBlock* block);
+  bool SelectOuterKeys(QueryBlock* block, BoundQuery* query);
+
+  // subquery_probe.cc
+  void AddProbe(const sql::QueryExpression& query, SubqueryExpr* node);
 
   // semi_join.cc
   /// True where the condition, bound as `bound`, was made a join instead.
@@ -406,8 +432,10 @@ class Binder {
   /// Set while a subquery is bound for all outer rows at once.
   SubqueryBatch* batch_ = nullptr;
   const sql::QueryExpression* batch_query_ = nullptr;
+  /// The subquery that is being bound for its keys alone.
+  const sql::QueryExpression* keys_query_ = nullptr;
   /// Subqueries bound once more for a better way to run them; nested ones would be without end.
-  static constexpr uint32_t kRebindsMax = 32;
+  static constexpr uint32_t kRebindsMax = 96;
   uint32_t rebinds_ = 0;
   /// The condition being bound, if it is a test of WHERE, alone or joined to others by AND.
   const sql::IsTest* where_test_ = nullptr;
@@ -448,7 +476,8 @@ AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);
 const sql::QueryExpression* JoinCandidate(const sql::Expression& condition);
 /// Names defined twice, circles, impossible frames: 3579 and up.
 void CheckNamedWindows(const sql::QuerySpecification& select);
-/// Plans the block; returns the root of its nodes (optimize/plan_block.cc).
+/// Plans the block; returns the root of its nodes (optimize/plan_block.cc). A plan that it had
+/// before must not be run any more.
 const PlanNode* PlanBlock(Binder& binder, QueryBlock* block);
 /// 1055 and 1140 for columns of base tables that do not depend on the group's columns.
 void CheckOnlyFullGroupBy(const QueryBlock& block);

@@ -70,6 +70,8 @@ struct BoundQuery {
   std::deque<QueryBlock> blocks;                     // of this query, for EXPLAIN
   std::vector<std::deque<QueryBlock>*> side_blocks;  // of the sides of a set operation
   uint32_t select_number = 0;
+  uint32_t readers = 0;   // places in FROM that name it: several of a common table expression
+  bool narrowed = false;  // by its only reader's conditions (optimize/push_down.h)
 };
 
 enum class TableKind : uint8_t { kBase, kVirtual, kDerived, kRecursive };
@@ -92,6 +94,7 @@ struct TableRef {
   std::shared_ptr<BoundQuery> derived;  // derived tables, CTEs, unmerged views
   uint32_t temporary_id = UINT32_MAX;   // state id of the materialised rows
   bool lateral = false;
+  bool takes_conditions = true;       // a derived one: hints and switches allow push-down
   std::vector<OutputColumn> columns;  // what it offers, by ordinal
   bool inner_of_outer_join = false;   // may be null-complemented
   bool shared = false;                // a common table expression used more than once
@@ -207,6 +210,9 @@ struct QueryBlock {
   const Scope* scope = nullptr;  // of a SELECT: the names in its FROM
   JoinNest joins;
   std::vector<Expression*> conditions;  // conjuncts of WHERE and inner ON
+  /// Of the form `column IN (subquery)`. They follow from WHERE, and so are never tested: they are
+  /// there to find rows by (bind/subquery_keys.cc).
+  std::vector<Expression*> implied;
 
   bool grouped_syntax = false;  // has GROUP BY, or aggregates by syntax
   /// It is a SELECT whose list, HAVING or ORDER BY is being bound, outside of its aggregates.
@@ -236,6 +242,7 @@ struct QueryBlock {
   Expression* offset = nullptr;
   bool calc_found_rows = false;
 
+  const PlanNode* root = nullptr;  // of its plan; null: there is none yet
   uint32_t joined_width = 0;
   bool single_group = false;  // aggregates without GROUP BY
 };

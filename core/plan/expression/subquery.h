@@ -10,6 +10,7 @@
 namespace sixfold::plan {
 
 struct BoundQuery;
+struct PlanNode;
 
 enum class SubqueryKind : uint8_t { kScalar, kExists, kIn, kQuantified };
 
@@ -28,6 +29,13 @@ struct SubqueryBatch {
   BoundQuery* query = nullptr;         // null: there is no such way
   std::vector<Expression*> keys;       // of the outer row
   std::vector<types::DataType> types;  // both sides are converted to them
+};
+
+/// The subquery of IN for one set of operands (bind/subquery_probe.cc). Among its rows are all that
+/// are equal to them, NULL to NULL as well.
+struct SubqueryProbe {
+  const PlanNode* root = nullptr;  // null: there is no such way
+  double cost = 0;                 // of one run
 };
 
 class SubqueryExpr final : public Expression {
@@ -56,6 +64,11 @@ class SubqueryExpr final : public Expression {
   void set_all(bool all) { all_ = all; }
   void set_batch(SubqueryBatch batch) { batch_ = std::move(batch); }
   const SubqueryBatch& batch() const { return batch_; }
+  void set_probe(SubqueryProbe probe) { probe_ = probe; }
+  const SubqueryProbe& probe() const { return probe_; }
+  /// It is a condition by itself, to which NULL is as good as false.
+  void set_filters() { filters_ = true; }
+  bool filters() const { return filters_; }
   /// A row subquery's column beside the first one: (a, b) = (SELECT …) takes them apart.
   void set_column(uint32_t column) {
     column_ = column;
@@ -79,9 +92,11 @@ class SubqueryExpr final : public Expression {
   bool is_part_ = false;  // one column of a row subquery
   bool hashable_ = false;
   bool all_ = false;
+  bool filters_ = false;
   std::vector<Expression*> left_;
   std::vector<Expression*> compares_;
   SubqueryBatch batch_;
+  SubqueryProbe probe_;
 };
 
 }  // namespace sixfold::plan

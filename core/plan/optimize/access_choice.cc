@@ -155,6 +155,7 @@ class PathBuilder {
       access.predicates.push_back(sarg->intervals);
       choice_.depends_on_tables |= sarg->depends != 0;
       choice_.unpredictable |= sarg->unpredictable;
+      bounds_cost_ += sarg->cost;
       all_exact_ = all_exact_ && sarg->exact;
       if (all_exact_ && part.prefix_length == 0) choice_.exact_conjuncts.push_back(sarg->conjunct);
     }
@@ -194,7 +195,7 @@ class PathBuilder {
       rows = question_.counted_rows[path.index].value_or(rows);
     choice_.rows = path.parts.empty() ? question_.table_rows
                                       : std::min(std::max(rows, 1.0), question_.table_rows);
-    choice_.cost = ScanCost(choice_.rows, points_, path.index == 0 || path.covering);
+    choice_.cost = bounds_cost_ + ScanCost(choice_.rows, points_, path.index == 0 || path.covering);
   }
 
   const AccessQuestion& question_;
@@ -204,6 +205,7 @@ class PathBuilder {
   AccessChoice choice_;
   double points_ = 1;  // ranges that the parts of single values make
   double selectivity_ = 1;
+  double bounds_cost_ = 0;
   uint32_t equal_parts_ = 0;
   bool all_exact_ = true;
   bool one_element_ = false;  // of a multi-valued key: each row is met once

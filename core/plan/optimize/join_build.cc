@@ -174,6 +174,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
       DerivedScan* scan =
           ScanOfDerived(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);
       scan->estimated_rows = TableRows(table);
+      scan->estimated_cost = std::max(scan->estimated_rows, table.derived->root->estimated_cost);
       return scan;
     }
     case TableKind::kRecursive:
@@ -201,15 +202,19 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
 
   const bool lateral = step.table != nullptr && step.table->lateral;
   const bool indexed = step.table != nullptr && !step.hash && !lateral;
+  const LeftRow* start = nullptr;
   const PlanNode* right = nullptr;
-  if (lateral) {
+  if (step.table == nullptr && !step.hash) {
+    start = arena->New<LeftRow>(layout);
+    right = BuildLookup(step.nest, start, before);
+  } else if (lateral) {
     right = LateralScan(*step.table);
   } else if (!indexed) {
     right = step.table != nullptr ? BuildLeaf(step, TakeLocal(&conjuncts, step.mask, exact))
                                   : Build(step.nest);
   }
   std::vector<HashJoin::Key> keys;
-  if (!indexed && !lateral) {
+  if (step.hash && !lateral) {
     for (Conjunct& conjunct : conjuncts) {
       HashJoin::Key key;
       if (conjunct.applied || conjunct.is_volatile) continue;
@@ -230,8 +235,10 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
   PlanNode* joined = nullptr;
   if (indexed) {
     joined = arena->New<IndexJoin>(left, AccessOf(step), kind, layout, std::move(conditions));
-  } else if (lateral) {
-    joined = arena->New<LateralJoin>(left, right, kind, layout, std::move(conditions));
+  } else if (lateral || start != nullptr) {
+    auto* loop = arena->New<LateralJoin>(left, right, kind, layout, std::move(conditions));
+    loop->start = start;
+    joined = loop;
   } else {
     joined = arena->New<HashJoin>(left, right, kind, layout, std::move(keys), std::move(conditions),
                                   ordered_ || groups_in_order_);

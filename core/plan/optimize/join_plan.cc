@@ -10,6 +10,7 @@
 #include "core/plan/optimize/join_variables.h"
 #include "core/plan/optimize/match_access.h"
 #include "core/plan/optimize/or_factors.h"
+#include "core/plan/optimize/push_down.h"
 #include "core/plan/optimize/selectivity.h"
 #include "core/plan/physical/joins.h"
 #include "core/plan/physical/row_nodes.h"
@@ -174,6 +175,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   Order(root_.get(), 0);
   if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseIndexEnds(root_.get());
   UseIndexOrder(root_.get());
+  AdoptLookups(root_.get());
   CollectDead(root_.get());
   uint32_t next = 0;
   AssignSlots(root_.get(), &next);
@@ -190,22 +192,16 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
   AddConstantsThroughEquality(nest);
   for (size_t i = 0; i < nest->conjuncts.size(); i++)
     ExtractSargs(nest->conjuncts[i], i, block_, &nest->sargs);
+  WeighSubquerySargs(nest);
+  for (const TableRef* table : nest->tables) PushIntoDerived(binder_, *table, nest->conjuncts, {});
   for (Nest::OuterJoin& join : nest->outer_joins) {
     Nest* inner = join.inner.get();
     if (inner->tables.size() == 1 && inner->outer_joins.empty()) {
       for (size_t i = 0; i < join.on.size(); i++) ExtractSargs(join.on[i], i, block_, &join.sargs);
+      PushIntoDerived(binder_, *inner->tables[0], join.on, nest->conjuncts);
       continue;
     }
-    std::vector<Conjunct> between;
-    for (Conjunct& conjunct : join.on) {
-      if (conjunct.tables != 0 && (conjunct.tables & ~inner->mask) == 0 && !conjunct.is_volatile) {
-        inner->conjuncts.push_back(conjunct);
-      } else {
-        between.push_back(conjunct);
-      }
-    }
-    join.on = std::move(between);
-    Order(inner, 0);
+    OrderInnerSide(&join);
   }
   if (nest->straight || outside != 0 || nest->tables.size() < 2 ||
       nest->tables.size() > kMostStarts) {
@@ -390,9 +386,7 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
       step = Consider(nest, join.inner->tables[0], join.sargs, join.on, available, *rows, true,
                       &cost, &fanout);
     } else {
-      cost = join.inner->rows + *rows;
-      fanout = std::max(1.0, join.inner->rows * 0.1);
-      step.hash = true;
+      step = ConsiderInnerSide(join, *rows, &cost, &fanout);
     }
     if (join.kind != JoinKind::kLeft) fanout = kSemiJoinKeeps;
     step.nest = join.inner.get();

@@ -51,6 +51,12 @@ class JoinPlanner {
     double joined_rows = 1;  // after this step
     TableMask mask = 0;
   };
+  /// A nest's order for one row of the tables in front of it.
+  struct Lookup {
+    std::vector<Step> steps;
+    std::vector<size_t> outer_of_step;
+    double rows = 1, cost = 0;
+  };
   struct Nest {
     std::vector<TableRef*> tables;
     struct OuterJoin {
@@ -58,6 +64,7 @@ class JoinPlanner {
       std::vector<Conjunct> on;
       std::vector<Sarg> sargs;
       JoinKind kind = JoinKind::kLeft;
+      std::optional<Lookup> lookup;  // of a side with several tables, where ON leads to an index
       bool done = false;
     };
     std::vector<OuterJoin> outer_joins;
@@ -90,6 +97,21 @@ class JoinPlanner {
   Step Consider(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
                 const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
                 bool outer, double* cost, double* fanout);
+
+  // nest_lookup.cc
+  /// Orders a side of several tables, as a whole and for one row in front of it.
+  void OrderInnerSide(Nest::OuterJoin* join);
+  /// As Consider(), for such a side.
+  static Step ConsiderInnerSide(const Nest::OuterJoin& join, double rows, double* cost,
+                                double* fanout);
+  /// Once the order is final: the sides that are looked up get the steps for that.
+  static void AdoptLookups(Nest* nest);
+  const PlanNode* BuildLookup(Nest* nest, const LeftRow* start, TableMask before);
+
+  // subquery_sargs.cc
+  /// Adds the sargs of what the block's subqueries imply, and drops those for which a subquery
+  /// would be run that costs more than it saves.
+  void WeighSubquerySargs(Nest* nest);
 
   // count_ranges.cc
   /// `sargs`: the same whenever a table is asked about.

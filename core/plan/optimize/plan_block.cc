@@ -112,11 +112,7 @@ const PlanNode* PlanOrderThenOutput(Arena* arena, const PlanNode* root, const Qu
   return Stack<Project>(arena, PlanLimit(arena, root, block), 1, std::move(output));
 }
 
-}  // namespace
-
-const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
-  binder.memory().blocks.push_back(block);
-  ReadHiddenColumns(binder, block);
+const PlanNode* PlanNodes(Binder& binder, QueryBlock* block) {
   Arena* arena = binder.arena();
   JoinPlanner planner(binder, block);
   std::vector<Expression*> rest;
@@ -154,6 +150,16 @@ const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
   }
   if (ends_early) return root;
   return PlanOrder(arena, root, block, planner.ordered());
+}
+
+}  // namespace
+
+const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
+  if (block->root == nullptr) binder.memory().blocks.push_back(block);
+  block->steps.clear();
+  ReadHiddenColumns(binder, block);
+  block->root = PlanNodes(binder, block);
+  return block->root;
 }
 
 }  // namespace sixfold::plan

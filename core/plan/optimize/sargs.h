@@ -17,6 +17,9 @@ struct Conjunct {
   bool applied = false;
 };
 
+/// For Sarg::conjunct: it follows from conditions that are tested in another place.
+inline constexpr size_t kNoConjunct = SIZE_MAX;
+
 struct Sarg {
   const TableRef* table = nullptr;
   uint32_t column = 0;
@@ -25,6 +28,7 @@ struct Sarg {
   size_t conjunct = 0;
   bool single_equality = false;
   double points = 0;   // IN (subquery): how many values are expected
+  double cost = 0;     // of finding these values, where nothing else needs them
   bool exact = false;  // the ranges decide alone: the conjunct needs no test
   /// It may leave next to all rows or next to none, by its values: LIKE, <>, an optional filter.
   bool unpredictable = false;

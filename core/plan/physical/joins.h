@@ -40,8 +40,16 @@ struct IndexJoin final : PlanNode {
   std::vector<Expression*> conditions;
 };
 
-/// Opens a whole plan for each left row, which is its outer row. The plan's columns go to
-/// right_begin ….
+/// The one row for which a LateralJoin has just opened the plan that begins with this node.
+struct LeftRow final : PlanNode {
+  explicit LeftRow(JoinLayout slots) : PlanNode(NodeKind::kLeftRow), layout(slots) {}
+  std::string Describe() const override { return "Current row of the outer join"; }
+
+  JoinLayout layout;  // of that join
+};
+
+/// Opens a whole plan for each left row. That is its outer row, or else, where the plan is a nest
+/// of the same block, what `start` gives. The plan's columns go to right_begin ….
 struct LateralJoin final : PlanNode {
   LateralJoin(const PlanNode* rows, const PlanNode* plan, JoinKind join_kind, JoinLayout slots,
               std::vector<Expression*> on)
@@ -51,12 +59,15 @@ struct LateralJoin final : PlanNode {
         join(join_kind),
         layout(slots),
         conditions(std::move(on)) {}
-  std::string Describe() const override { return "Nested loop lateral join"; }
+  std::string Describe() const override {
+    return start == nullptr ? "Nested loop lateral join" : "Nested loop left join";
+  }
   std::string Condition() const override;
   std::vector<const PlanNode*> children() const override { return {left, right}; }
 
   const PlanNode* left;
   const PlanNode* right;
+  const LeftRow* start = nullptr;
   JoinKind join;
   JoinLayout layout;
   std::vector<Expression*> conditions;

@@ -17,6 +17,7 @@ class Expression;
 
 enum class NodeKind : uint8_t {
   kSingleRow,
+  kLeftRow,
   kValues,
   kTableScan,
   kIndexMerge,

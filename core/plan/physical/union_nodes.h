@@ -24,7 +24,11 @@ struct SetOperation final : PlanNode {
         right(second),
         left_types(std::move(first_types)),
         right_types(std::move(second_types)),
-        types(std::move(common)) {}
+        types(std::move(common)) {
+    estimated_rows = left->estimated_rows;
+    if (operation == SetOperationKind::kUnion) estimated_rows += right->estimated_rows;
+    estimated_cost = left->estimated_cost + right->estimated_cost;
+  }
   std::string Describe() const override;
   std::vector<const PlanNode*> children() const override { return {left, right}; }
 

@@ -1,0 +1,86 @@
+#include "core/plan/optimize/movable_condition.h"
+
+#include <algorithm>
+
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/function.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/optimize/has_node.h"
+#include "core/types/collation.h"
+
+namespace sixfold::plan {
+namespace {
+
+using types::TypeId;
+
+constexpr std::string_view kConnectives[] = {"and", "or", "not"};
+constexpr std::string_view kPredicates[] = {
+    "=", "<=>", "<>", "<", "<=", ">", ">=", "between", "in", "like", "is null", "is not null"};
+
+bool ComparesAsColumn(const ColumnExpr& column, const Expression& other) {
+  const types::DataType& type = column.type();
+  if (type.id == TypeId::kJson || type.id == TypeId::kGeometry) return false;
+  if (!type.IsString() || other.type().id == TypeId::kNull) return true;
+  if (!other.type().IsString()) return false;
+  const types::Collation* collation = other.type().collation;
+  return collation == type.collation ||
+         (other.coercibility() > column.coercibility() && !collation->IsBinary());
+}
+
+bool IsMovableOperand(const Expression* operand, const FunctionCall& predicate) {
+  const auto* column = dynamic_cast<const ColumnExpr*>(operand);
+  if (column == nullptr) return operand->IsConstant();
+  const auto compares = [&](const Expression* other) { return ComparesAsColumn(*column, *other); };
+  return column->depth() == 0 && std::ranges::all_of(predicate.args(), compares);
+}
+
+}  // namespace
+
+bool IsMovable(Expression* condition) {
+  if (condition->IsConstant()) return true;
+  const auto* call = dynamic_cast<const FunctionCall*>(condition);
+  if (call == nullptr) return false;
+  if (std::ranges::count(kConnectives, call->def().name) > 0)
+    return std::ranges::all_of(call->args(), IsMovable);
+  return std::ranges::count(kPredicates, call->def().name) > 0 &&
+         std::ranges::all_of(call->args(),
+                             [&](const Expression* e) { return IsMovableOperand(e, *call); });
+}
+
+bool TellsEqualsApart(Expression* movable) {
+  bool tells = false;
+  WalkExpression(movable, [&](Expression* e) { tells = tells || IsCallOf(e, "like"); });
+  return tells;
+}
+
+bool HoldSameValues(const types::DataType& a, const types::DataType& b) {
+  if (a.zerofill || b.zerofill)
+    return a.id == b.id && a.zerofill == b.zerofill && a.length == b.length;
+  if (a.IsInteger() && b.IsInteger()) return true;
+  if (a.collation != b.collation) return false;
+  // BINARY is padded to its length.
+  if (a.id == TypeId::kBinary || b.id == TypeId::kBinary)
+    return a.id == b.id && a.length == b.length;
+  if (a.IsString() && b.IsString()) return a.IsHexLiteral() == b.IsHexLiteral();
+  return a.id == b.id && a.scale == b.scale && a.labels == b.labels &&
+         (a.id != TypeId::kBit || a.length == b.length);
+}
+
+Expression* Moved(Binder& binder, Expression* movable, const ColumnSubstitute& substitute) {
+  if (const auto* column = dynamic_cast<const ColumnExpr*>(movable)) {
+    Expression* other = substitute(*column);
+    if (other == nullptr || !HoldSameValues(column->type(), other->type())) return nullptr;
+    other->set_coercibility(column->coercibility());
+    return other;
+  }
+  if (movable->IsConstant() || !HasNode<ColumnExpr>(movable)) return movable;
+  const auto& call = static_cast<const FunctionCall&>(*movable);
+  std::vector<Expression*> args;
+  for (Expression* arg : call.args()) {
+    args.push_back(Moved(binder, arg, substitute));
+    if (args.back() == nullptr) return nullptr;
+  }
+  return binder.CallDef(&call.def(), std::move(args));
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,48 @@
+// Which side of a semi-join leads: whether a table's rows are found by the values of a subquery, or
+// the subquery is asked about rows that were found otherwise.
+#include "core/plan/expression/subquery.h"
+#include "core/plan/optimize/join_plan.h"
+
+namespace sixfold::plan {
+namespace {
+
+/// Of asking a subquery about one row, if an index answers.
+constexpr double kRowTestCost = 2;
+
+/// Of testing one row in place of using the sarg. Nothing where its subquery, if it has one, is run
+/// as a whole in either case.
+std::optional<double> CostOfTesting(const Sarg& sarg) {
+  const SubqueryExpr* subquery = sarg.intervals[0].in_subquery;
+  if (subquery == nullptr) return std::nullopt;
+  if (sarg.conjunct == kNoConjunct) return kRowTestCost;
+  if (subquery->probe().root == nullptr) return std::nullopt;
+  return subquery->probe().cost;
+}
+
+double WholeCost(const Sarg& sarg) {
+  return sarg.intervals[0].in_subquery->query().root->estimated_cost;
+}
+
+}  // namespace
+
+void JoinPlanner::WeighSubquerySargs(Nest* nest) {
+  if (nest == root_.get()) {
+    for (Expression* implied : block_->implied)
+      ExtractSargs(MakeConjunct(implied, block_), kNoConjunct, block_, &nest->sargs);
+  }
+  std::vector<Sarg> optional;
+  std::erase_if(nest->sargs, [&](const Sarg& sarg) {
+    const bool is_optional = CostOfTesting(sarg).has_value();
+    if (is_optional) optional.push_back(sarg);
+    return is_optional;
+  });
+  for (Sarg& sarg : optional) {
+    const TableRef& table = *sarg.table;
+    const AccessQuestion without{&table, nest->sargs, 0, TableRows(table), {}, Statistics(table)};
+    if (ChooseAccess(without, false).rows * *CostOfTesting(sarg) < WholeCost(sarg)) continue;
+    if (sarg.conjunct == kNoConjunct) sarg.cost = WholeCost(sarg);
+    nest->sargs.push_back(std::move(sarg));
+  }
+}
+
+}  // namespace sixfold::plan

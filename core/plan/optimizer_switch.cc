@@ -1,0 +1,19 @@
+#include "core/plan/optimizer_switch.h"
+
+#include "core/base/arena.h"
+#include "core/plan/session_context.h"
+#include "core/types/data_type.h"
+#include "core/types/value.h"
+
+namespace sixfold::plan {
+
+bool PushesConditionsDown(SessionContext& session) {
+  Arena arena;
+  types::DataType type;
+  const types::Value flags =
+      session.SystemVariable("optimizer_switch", VariableScope::kDefault, &type, &arena);
+  return !flags.is_string() ||
+         flags.bytes().find("derived_condition_pushdown=off") == std::string_view::npos;
+}
+
+}  // namespace sixfold::plan
