@@ -46,6 +46,11 @@ class VirtualTables {
   /// Views that come with the server (sys); their version is 0. Null: none.
   virtual catalog::ViewPtr FindView(std::string_view schema, std::string_view view) const = 0;
   virtual std::vector<catalog::ViewPtr> ListViews(std::string_view schema) const = 0;
+
+  /// A table or a view has this name.
+  bool Has(std::string_view schema, std::string_view name) const {
+    return Find(schema, name) != nullptr || FindView(schema, name) != nullptr;
+  }
 };
 
 }  // namespace sixfold::plan

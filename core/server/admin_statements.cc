@@ -72,9 +72,7 @@ Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std
     return {.exists = true, .is_myisam = table->engine == "MyISAM"};
   if (const catalog::ViewPtr view = catalog.FindView(schema, name); view != nullptr)
     return {.exists = true, .is_view = true, .is_broken = IsBroken(session, *view)};
-  const plan::VirtualTables& made_up = session.virtual_tables();
-  return {.exists =
-              made_up.Find(schema, name) != nullptr || made_up.FindView(schema, name) != nullptr};
+  return {.exists = session.virtual_tables().Has(schema, name)};
 }
 
 void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_view schema,

@@ -39,10 +39,7 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
     if (catalog.FindView(name.first, name.second) != nullptr)
       return AddViewToLock(session, name, alias, write, wanted);
     // The server's own are read without a lock; dump programs ask for one all the same.
-    const plan::VirtualTables& own = session.virtual_tables();
-    if (own.Find(name.first, name.second) != nullptr ||
-        own.FindView(name.first, name.second) != nullptr)
-      return;
+    if (session.virtual_tables().Has(name.first, name.second)) return;
     txn::ThrowMissingTable(catalog, name.first, name.second);
   }
   if (table->temporary) {

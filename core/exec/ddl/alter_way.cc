@@ -31,9 +31,7 @@ bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
   const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
   if (old == nullptr)
     return !HasComputedDefault(column) && !column.auto_increment && !column.generated;
-  // The counter has to learn of its numbers, and 0 becomes one.
-  if (column.auto_increment && !old->auto_increment) return false;
-  return SameStoredValues(old->type, column.type) && old->generated == column.generated &&
+  return KeepsValues(*old, column) && old->generated == column.generated &&
          (column.type.nullable || !old->type.nullable);
 }
 

@@ -60,8 +60,7 @@ bool IsIndexed(const TableDef& table, const ColumnDef& column) {
 }
 
 bool KeepsType(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
-  if (column.auto_increment && !old.auto_increment) return false;
-  if (SameStoredValues(old.type, column.type)) return true;
+  if (SameStoredValues(old.type, column.type)) return KeepsValues(old, column);
   const bool reordered = old.type.collation != column.type.collation && !IsLabelled(old.type) &&
                          IsIndexed(next, column);
   return !reordered && WidensText(old.type, column.type);

@@ -3,12 +3,11 @@
 
 #include "core/exec/ddl/foreign_key_columns.h"
 #include "core/exec/ddl/fulltext_keys.h"
+#include "core/exec/ddl/row_bytes.h"
 #include "core/exec/ddl/stopword_tables.h"
 #include "core/exec/ddl/table_draft.h"
 #include "core/exec/ddl/tablespaces.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
-#include "core/types/collation.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
 #include "core/types/metadata.h"
@@ -30,20 +29,12 @@ constexpr size_t kMaxKeys = 64;
 constexpr size_t kMaxKeyParts = 16;
 constexpr uint32_t kMaxKeyBytes = 3072;
 
-uint32_t BytesPerCharacter(const types::DataType& type) {
-  return type.collation != nullptr ? type.collation->charset->mbmaxlen : 1;
-}
-
 /// Bytes a key part takes at most, as MySQL counts them against its limit.
 uint32_t KeyPartBytes(const types::DataType& type, uint32_t prefix_length) {
   if (type.IsString())
     return (prefix_length != 0 ? prefix_length : type.length) * BytesPerCharacter(type);
   return 8;
 }
-
-}  // namespace
-
-namespace {
 
 /// The older row formats keep less of a column in a key.
 uint32_t MostPartBytes(const TableDef& table) {
@@ -62,57 +53,6 @@ void FitPrefix(SessionContext& session, const types::DataType& type, bool unique
     throw MakeError(ErrorCode::kTooLongKey, most);
   session.diagnostics().Warn(ErrorCode::kTooLongKey, most);
   part->prefix_length = static_cast<uint32_t>(most / BytesPerCharacter(type));
-}
-
-/// What a column takes of a row in MySQL; texts that are kept elsewhere take a pointer.
-uint64_t ColumnBytes(const types::DataType& type) {
-  constexpr uint64_t kPointerBytes = 8;
-  switch (type.id) {
-    case TypeId::kTinyInt:
-    case TypeId::kYear:
-    case TypeId::kEnum:
-    case TypeId::kSet:
-      return 1;
-    case TypeId::kSmallInt:
-      return 2;
-    case TypeId::kMediumInt:
-    case TypeId::kDate:
-    case TypeId::kTime:
-      return 3;
-    case TypeId::kInt:
-    case TypeId::kFloat:
-    case TypeId::kTimestamp:
-      return 4;
-    case TypeId::kBigInt:
-    case TypeId::kDouble:
-      return 8;
-    case TypeId::kDatetime:
-      return 5;
-    case TypeId::kJson:
-    case TypeId::kGeometry:
-      return kPointerBytes + 4;
-    default:
-      break;
-  }
-  if (!type.IsString()) return (type.length + 7) / 8;
-  if (types::IsLargeObject(type)) {
-    uint64_t length_bytes = 1;
-    while (length_bytes < 4 && types::LargeObjectBytes(type.id) >> (8 * length_bytes) != 0)
-      ++length_bytes;
-    return kPointerBytes + length_bytes;
-  }
-  const uint64_t bytes = uint64_t{type.length} * BytesPerCharacter(type);
-  const bool fixed = type.id == TypeId::kChar || type.id == TypeId::kBinary;
-  return bytes + (fixed ? 0 : bytes > 255 ? 2 : 1);
-}
-
-uint64_t RowBytes(const std::vector<ColumnDef>& columns) {
-  uint64_t bytes = 0, nullable = 0;
-  for (const ColumnDef& column : columns) {
-    bytes += ColumnBytes(column.type);
-    nullable += column.type.nullable ? 1 : 0;
-  }
-  return bytes + (nullable + 7) / 8;
 }
 
 void CheckSpatialPart(const DraftKey& key, const ColumnDef& column) {
@@ -342,7 +282,7 @@ void TableDraft::GeneratePrimaryKey() {
 /// A table that is too wide already can still be changed, as long as it does not grow.
 void TableDraft::CheckRowBytes() const {
   constexpr uint64_t kMaxRowBytes = 65535;
-  if (RowBytes(table_.columns) > std::max(kMaxRowBytes, RowBytes(old_columns_)))
+  if (RowBytes(table_.columns) > std::max(kMaxRowBytes, old_row_bytes_))
     throw MakeError(ErrorCode::kTooBigRowsize, kMaxRowBytes);
 }
 

@@ -152,11 +152,6 @@ void ForEachReferringKey(SessionContext& session, const TableDef& parent, const 
   }
 }
 
-/// Whether rows may come to hold other values in it, which nobody would check against the key.
-bool ChangesValues(const ColumnDef& old, const ColumnDef& column) {
-  return !SameStoredValues(old.type, column.type) || (column.auto_increment && !old.auto_increment);
-}
-
 void RequireKeptForKey(SessionContext& session, const TableDef& old_parent, const TableDef& parent,
                        const TableDef& child, const ForeignKeyDef& key) {
   std::vector<std::string> names;
@@ -194,7 +189,7 @@ void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
   const auto changes = [&](const ColumnDef* old) {
     const ColumnDef* column =
         old == nullptr ? nullptr : ColumnWithStorage(new_table, old->storage_id);
-    return column != nullptr && ChangesValues(*old, *column);
+    return column != nullptr && !KeepsValues(*old, *column);
   };
   ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
     if (&child == &old_table && !HasKeyCalledAs(new_table, key)) return;

@@ -53,6 +53,10 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
   }
 }
 
+bool KeepsValues(const ColumnDef& old, const ColumnDef& column) {
+  return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
+}
+
 const ColumnDef* ColumnWithStorage(const TableDef& table, uint32_t storage_id) {
   for (const ColumnDef& column : table.columns) {
     if (storage_id != 0 && column.storage_id == storage_id) return &column;

@@ -10,6 +10,9 @@ namespace sixfold::exec {
 const catalog::ColumnDef* ColumnWithStorage(const catalog::TableDef& table, uint32_t storage_id);
 /// True where values stored as `from` read the same as `to`; NULL is no value.
 bool SameStoredValues(const types::DataType& from, const types::DataType& to);
+/// Rows hold in `column` what they held in `old`: no value is converted, and none is numbered (0
+/// is, where a column becomes AUTO_INCREMENT).
+bool KeepsValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
 /// Rows have the same keys in both.
 bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
 /// A column that may be NULL from now on has a marker for that in front of its keys: they are built

@@ -4,6 +4,7 @@
 
 #include "core/exec/ddl/fulltext_keys.h"
 #include "core/exec/ddl/kept_options.h"
+#include "core/exec/ddl/row_bytes.h"
 #include "core/exec/ddl/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
@@ -69,7 +70,10 @@ TableDraft::TableDraft(SessionContext& session, std::string_view schema, std::st
 }
 
 TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
-    : session_(session), table_(existing), old_columns_(existing.columns), partitions_(existing) {
+    : session_(session),
+      table_(existing),
+      old_row_bytes_(RowBytes(existing.columns)),
+      partitions_(existing) {
   for (const ColumnDef& column : existing.columns) {
     if (!column.hidden) originals_.emplace_back(column.name, column.storage_id);
   }

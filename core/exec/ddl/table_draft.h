@@ -117,8 +117,8 @@ class TableDraft {
   bool Covers(const DraftKey& key, const std::vector<std::string>& columns) const;
 
   SessionContext& session_;
-  catalog::TableDef table_;                      // indexes and foreign_keys filled by Finish()
-  std::vector<catalog::ColumnDef> old_columns_;  // none for a new table
+  catalog::TableDef table_;           // indexes and foreign_keys filled by Finish()
+  const uint64_t old_row_bytes_ = 0;  // 0 for a new table
   std::vector<DraftKey> keys_;
   std::vector<DraftForeignKey> foreign_keys_;
   PartitionDraft partitions_;

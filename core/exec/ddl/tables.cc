@@ -135,11 +135,9 @@ bool IsNameTaken(SessionContext& session, const DdlName& name, bool temporary) {
     const TablePtr existing = catalog.FindTable(name.schema, name.table);
     return existing != nullptr && existing->temporary;
   }
-  const plan::VirtualTables& own = session.virtual_tables();
   return catalog.FindPermanentTable(name.schema, name.table) != nullptr ||
          catalog.FindView(name.schema, name.table) != nullptr ||
-         own.Find(name.schema, name.table) != nullptr ||
-         own.FindView(name.schema, name.table) != nullptr;
+         session.virtual_tables().Has(name.schema, name.table);
 }
 
 void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
