@@ -27,8 +27,10 @@ struct ColumnDef {
   std::optional<std::string>
       default_literal;  // canonical text; absent: no default (or NULL when nullable)
   std::optional<std::string> default_expression;  // SQL text: DEFAULT (expr), CURRENT_TIMESTAMP(n)
-  std::optional<std::string> on_update;           // CURRENT_TIMESTAMP(n)
-  std::optional<std::string> generated;           // expression text
+  /// ALTER … DROP DEFAULT has taken it: a nullable column then has not even the default NULL.
+  bool default_dropped = false;
+  std::optional<std::string> on_update;  // CURRENT_TIMESTAMP(n)
+  std::optional<std::string> generated;  // expression text
   bool generated_stored = false;
   bool auto_increment = false;
   bool invisible = false;
@@ -47,6 +49,10 @@ struct ColumnDef {
   /// Kept and shown, of no effect; empty: not written. FIXED or DYNAMIC; DISK or MEMORY; JSON.
   std::string column_format, storage, secondary_engine_attribute;
 
+  /// NULL is what it holds where a statement gives it nothing.
+  bool defaults_to_null() const {
+    return type.nullable && !default_literal && !default_expression && !default_dropped;
+  }
   /// Of its values in keys.
   const types::DataType& key_type() const { return elements ? *elements : type; }
 };

@@ -305,6 +305,8 @@ void VisitTable(F& f, T& table) {
   VisitAttributes(f, table);
   if (f.AtEnd()) return;  // written before this was
   for (auto& index : table.indexes) Stopwords(f, index.words);
+  if (f.AtEnd()) return;  // written before this was
+  for (auto& column : table.columns) f.Field(column.default_dropped);
 }
 
 template <typename F, typename T>

@@ -125,6 +125,7 @@ void SetColumnDefault(SessionContext& session, const sql::Expression* value, boo
                       ColumnDef* column) {
   column->default_literal.reset();
   column->default_expression.reset();
+  column->default_dropped = value == nullptr;
   if (value == nullptr) return;
   if (IsNow(value) && !is_expression) {
     column->default_expression = NowText(*value, *column, ErrorCode::kInvalidDefault);
@@ -179,7 +180,8 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
     column.generated = StoredText(session, *syntax.generated_as);
     column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
   }
-  SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
+  if (syntax.default_value != nullptr)
+    SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
   if (syntax.on_update != nullptr)
     column.on_update = NowText(*syntax.on_update, column, ErrorCode::kInvalidOnUpdate);
   return column;

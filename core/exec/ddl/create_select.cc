@@ -75,6 +75,7 @@ void KeepDefault(SessionContext& session, const ResultColumn& result,
   if (types::IsLargeObject(column->type)) return;
   column->default_literal = original->auto_increment ? "0" : original->default_literal;
   column->default_expression = original->default_expression;
+  column->default_dropped = original->default_dropped;
   column->on_update = original->on_update;
 }
 

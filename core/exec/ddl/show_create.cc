@@ -107,7 +107,7 @@ class TableText {
       } else {
         Text(*column.default_literal);
       }
-    } else if (column.type.nullable &&
+    } else if (column.defaults_to_null() &&
                (!types::IsLargeObject(column.type) || column.type.id == TypeId::kJson ||
                 column.type.id == TypeId::kGeometry)) {
       out_ += " DEFAULT NULL";

@@ -66,13 +66,20 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
     result.expression = BitDefault(binder, *column.default_literal);
   } else if (column.default_literal) {
     result.expression = binder.StringLiteral8(*column.default_literal);
-  } else if (column.type.nullable) {
+  } else if (column.defaults_to_null()) {
     result.expression = binder.NullLiteral();
   } else if (column.type.id == types::TypeId::kEnum && column.type.labels &&
-             !column.type.labels->empty()) {
-    result.expression = binder.StringLiteral8(types::LabelTexts(column.type)[0]);
+             !column.type.labels->empty()) {  // it never lacks a default
+    result.expression = column.type.nullable
+                            ? binder.NullLiteral()
+                            : binder.StringLiteral8(types::LabelTexts(column.type)[0]);
   }
   return result;
+}
+
+/// What a column without a default gets, beside a warning.
+Value InsteadOfDefault(const types::DataType& type, Arena* arena) {
+  return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
 }
 
 /// NOW(), as a TIMESTAMP column keeps it.
@@ -164,12 +171,12 @@ Value RowWork::MissingDefault(uint32_t c) {
                       : MakeError(ErrorCode::kNoDefaultForViewField, view->schema, view->name);
   if (store_.IsStrict()) throw SqlError(missing);
   execution_.session().diagnostics().Add(types::Severity::kWarning, missing);
-  return types::ImplicitDefault(column.type, &arena_);
+  return InsteadOfDefault(column.type, &arena_);
 }
 
 Value RowWork::OmittedValue(uint32_t c) {
   if (program_.defaults[c].expression != nullptr) return DefaultValue(c);
-  if (default_known_[c]) return types::ImplicitDefault(program_.table->columns[c].type, &arena_);
+  if (default_known_[c]) return InsteadOfDefault(program_.table->columns[c].type, &arena_);
   default_known_[c] = true;
   return MissingDefault(c);
 }

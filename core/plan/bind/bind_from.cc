@@ -29,8 +29,8 @@ OutputColumn ColumnOf(const catalog::TableDef& table, const TableRef& ref, uint3
   column.info.set_to_now = def.type.id == types::TypeId::kTimestamp &&
                            (def.default_expression.has_value() || def.on_update);
   column.info.now_on_update = column.info.set_to_now && def.on_update.has_value();
-  column.info.no_default =
-      !def.type.nullable && !def.default_literal && !def.default_expression && !def.auto_increment;
+  column.info.no_default = !def.defaults_to_null() && !def.default_literal &&
+                           !def.default_expression && !def.auto_increment;
   for (const catalog::IndexDef& index : table.indexes) {
     for (size_t part = 0; part < index.parts.size(); part++) {
       if (index.parts[part].column != ordinal) continue;

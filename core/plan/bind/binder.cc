@@ -72,15 +72,12 @@ Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::T
     return BindText(*column.default_expression, scope, Clause::kValues);
   }
   if (!column.default_literal) {
-    if (!column.type.nullable && !column.auto_increment) {
-      if (column.type.id == types::TypeId::kEnum) {
-        return arena()->New<LiteralExpr>(
-            types::Value::String(arena()->Copy((*column.type.labels)[0])), session_text_type());
-      }
-      Raise(kErNoDefault, column.name);
-    }
     if (column.auto_increment) return IntLiteral(0);
-    return NullLiteral();
+    if (column.defaults_to_null()) return NullLiteral();
+    if (column.type.id != types::TypeId::kEnum || column.default_dropped)
+      Raise(kErNoDefault, column.name);
+    return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy((*column.type.labels)[0])),
+                                     session_text_type());
   }
   return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy(*column.default_literal)),
                                    session_text_type());
