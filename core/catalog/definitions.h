@@ -83,6 +83,7 @@ struct IndexDef {
   bool visible = true;
   std::string comment;
   bool btree_written = false;              // USING BTREE, which SHOW CREATE TABLE repeats
+  bool for_foreign_key = false;            // nobody wrote it: it goes when another key can stand in
   types::WordLimits words;                 // FULLTEXT: which ones it holds
   std::string secondary_engine_attribute;  // as a column's
 

@@ -307,6 +307,7 @@ void VisitTable(F& f, T& table) {
   for (auto& index : table.indexes) Stopwords(f, index.words);
   if (f.AtEnd()) return;  // written before this was
   for (auto& column : table.columns) f.Field(column.default_dropped);
+  for (auto& index : table.indexes) f.Field(index.for_foreign_key);
 }
 
 template <typename F, typename T>

@@ -74,7 +74,10 @@ void ItemWork::RenameKeys(AlterItems items) {
       throw MakeError(ErrorCode::kKeyDoesNotExist, item->old_name, table_->name);
     renamed.emplace_back(&*key, item->new_name);
   }
-  for (const auto& [key, name] : renamed) key->index.name = name;
+  for (const auto& [key, name] : renamed) {
+    key->index.name = name;
+    key->index.for_foreign_key = false;  // who names it wants it
+  }
 }
 
 void ItemWork::ConvertCharset(const sql::AlterItem& item) {

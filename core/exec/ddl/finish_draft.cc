@@ -167,7 +167,7 @@ void TableDraft::NameKeys() {
 /// Of the table's keys and new ones, those that say the same again.
 void TableDraft::WarnAboutRepeatedKeys() {
   const auto same = [](const DraftKey& a, const DraftKey& b) {
-    return a.index.kind == b.index.kind && !a.for_foreign_key && !b.for_foreign_key &&
+    return a.index.kind == b.index.kind && !a.index.for_foreign_key && !b.index.for_foreign_key &&
            std::equal(a.parts.begin(), a.parts.end(), b.parts.begin(), b.parts.end(),
                       [](const DraftKeyPart& x, const DraftKeyPart& y) {
                         return SameName(x.column, y.column) && x.prefix_length == y.prefix_length &&
@@ -199,23 +199,6 @@ void TableDraft::CheckAutoIncrement() {
                                 (in_groups && std::any_of(k.parts.begin(), k.parts.end(), is_it)));
   });
   if (!counts) throw MakeError(ErrorCode::kWrongAutoKey);
-}
-
-void TableDraft::AddForeignKeyIndexes() {
-  for (const DraftForeignKey& foreign_key : foreign_keys_) {
-    for (const std::string& name : foreign_key.columns) {
-      if (FindColumn(name) < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
-    }
-    const bool covered = std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
-      return Covers(k, foreign_key.columns);
-    });
-    if (covered) continue;
-    DraftKey key;
-    key.index.name = foreign_key.definition.name;
-    key.for_foreign_key = true;
-    for (const std::string& name : foreign_key.columns) key.parts.push_back({name, 0, false});
-    keys_.push_back(std::move(key));
-  }
 }
 
 /// Keys as MySQL ranks them, those over virtual columns last among their like; constraints by name.
@@ -301,6 +284,7 @@ TableDef TableDraft::Finish() {
   CheckConditions();
   for (DraftKey& key : keys_) CheckKey(key);
   AddForeignKeyIndexes();
+  DropReplacedIndexes();
   NameForeignKeys();
   // Who creates a table of an engine without foreign keys counts on their being ignored.
   if (!HasForeignKeys() && table_.id == TableId()) foreign_keys_.clear();

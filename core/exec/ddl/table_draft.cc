@@ -19,27 +19,11 @@ namespace sixfold::exec {
 
 using catalog::ColumnDef;
 using catalog::IndexKind;
-using catalog::ReferentialAction;
 using catalog::TableDef;
 
 bool SameName(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
 
 namespace {
-
-ReferentialAction DraftAction(sql::ReferenceAction action) {
-  switch (action) {
-    case sql::ReferenceAction::kCascade:
-      return ReferentialAction::kCascade;
-    case sql::ReferenceAction::kSetNull:
-      return ReferentialAction::kSetNull;
-    case sql::ReferenceAction::kSetDefault:
-      return ReferentialAction::kSetDefault;
-    case sql::ReferenceAction::kRestrict:
-      return ReferentialAction::kRestrict;
-    default:
-      return ReferentialAction::kNoAction;
-  }
-}
 
 IndexKind DraftKind(sql::KeyType type) {
   switch (type) {
@@ -79,7 +63,7 @@ TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
   }
   for (const catalog::IndexDef& index : existing.indexes) {
     if (existing.implicit_row_id && &index == &existing.indexes.front()) continue;
-    DraftKey key{index, {}, false};
+    DraftKey key{index, {}};
     key.index.parts.clear();
     for (const catalog::KeyPart& part : index.parts) {
       key.parts.push_back(
@@ -88,7 +72,8 @@ TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
     keys_.push_back(std::move(key));
   }
   for (const catalog::ForeignKeyDef& foreign_key : existing.foreign_keys) {
-    DraftForeignKey draft{foreign_key, {}};
+    DraftForeignKey draft;
+    draft.definition = foreign_key;
     for (const uint32_t ordinal : foreign_key.columns)
       draft.columns.push_back(existing.columns[ordinal].name);
     foreign_keys_.push_back(std::move(draft));
@@ -311,63 +296,14 @@ std::string TableDraft::AddKeyExpression(const DraftKey& key, const sql::Express
   return column.name;
 }
 
-void TableDraft::AddForeignKey(const sql::KeyDefinition& syntax) {
-  DraftForeignKey draft;
-  const sql::ForeignKeyReference& reference = *syntax.references;
-  draft.definition.name = !syntax.constraint_name.empty() ? syntax.constraint_name : syntax.name;
-  CheckNameLength(draft.definition.name);
-  // Even of one that the statement drops: rows are checked against the keys whose names are new.
-  const auto same = [&](const auto& old) { return SameName(old.name, draft.definition.name); };
-  if (session_.UnsignedVariable("foreign_key_checks") != 0 &&
-      std::ranges::any_of(table_.foreign_keys, same))
-    throw MakeError(ErrorCode::kFkDupName, draft.definition.name);
-  draft.definition.parent_schema =
-      reference.table.schema.empty() ? table_.schema : std::string(reference.table.schema);
-  draft.definition.parent_table = reference.table.table;
-  draft.definition.on_delete = DraftAction(reference.on_delete);
-  draft.definition.on_update = DraftAction(reference.on_update);
-  for (const sql::KeyPart& part : syntax.parts) draft.columns.emplace_back(part.column);
-  for (const std::string_view name : reference.columns)
-    draft.definition.parent_columns.emplace_back(name);
-  if (draft.columns.size() != draft.definition.parent_columns.size()) {
-    throw MakeError(
-        ErrorCode::kWrongFkDef,
-        draft.definition.name.empty() ? "foreign key without name" : draft.definition.name,
-        "Key reference and table reference don't match");
-  }
-  foreign_keys_.push_back(std::move(draft));
-}
-
 void TableDraft::DropKey(std::string_view name) {
   const auto found = std::find_if(keys_.begin(), keys_.end(),
                                   [&](const DraftKey& k) { return SameName(k.index.name, name); });
   if (found == keys_.end()) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
-  const DraftKey dropped = *found;
+  for (DraftForeignKey& foreign_key : foreign_keys_) {
+    if (Covers(*found, foreign_key.columns)) foreign_key.dropped_key = name;
+  }
   keys_.erase(found);
-  for (const DraftForeignKey& foreign_key : foreign_keys_) {
-    if (!Covers(dropped, foreign_key.columns)) continue;
-    const bool another = std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
-      return Covers(k, foreign_key.columns);
-    });
-    if (!another) throw MakeError(ErrorCode::kDropIndexFk, name);
-  }
-}
-
-void TableDraft::DropForeignKey(std::string_view name) {
-  const size_t dropped = std::erase_if(
-      foreign_keys_, [&](const DraftForeignKey& k) { return SameName(k.definition.name, name); });
-  if (dropped == 0) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
-}
-
-bool TableDraft::Covers(const DraftKey& key, const std::vector<std::string>& columns) const {
-  if (!key.index.stored() || key.parts.size() < columns.size()) return false;
-  for (size_t i = 0; i < columns.size(); ++i) {
-    if (!SameName(key.parts[i].column, columns[i]) || key.parts[i].prefix_length != 0) return false;
-  }
-  // Multi-valued keys have a row more than once.
-  return std::none_of(key.parts.begin(), key.parts.end(), [this](const DraftKeyPart& part) {
-    return table_.columns[FindColumn(part.column)].elements.has_value();
-  });
 }
 
 }  // namespace sixfold::exec

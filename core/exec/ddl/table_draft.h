@@ -11,6 +11,7 @@
 // on their own columns.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,12 +32,14 @@ struct DraftKeyPart {
 struct DraftKey {
   catalog::IndexDef index;  // parts unused
   std::vector<DraftKeyPart> parts;
-  bool for_foreign_key = false;  // made for one; gives way to a written key with the same columns
 };
 
 struct DraftForeignKey {
   catalog::ForeignKeyDef definition;  // columns unused
   std::vector<std::string> columns;
+  /// Of one that the statement adds: what a key that is made for it is called; may be empty.
+  std::optional<std::string> key_name;
+  std::string dropped_key;  // one that served it and that the statement drops
 };
 
 class TableDraft {
@@ -111,6 +114,7 @@ class TableDraft {
   void CheckAutoIncrement();
   void CheckRowBytes() const;
   void AddForeignKeyIndexes();
+  void DropReplacedIndexes();
   void OrderKeys();
   void ChooseClusteredIndex();
   catalog::ColumnDef& column(std::string_view name);
