@@ -84,7 +84,8 @@ void ItemWork::ConvertCharset(const sql::AlterItem& item) {
   const catalog::SchemaPtr schema = RequireSchema(session_, table_->schema);
   const types::Collation* collation =
       catalog::ResolveCollation(item.charset, item.collation, schema->collation);
-  draft_.table().collation = collation;
+  const bool names_collation = !item.collation.empty() || item.charset.empty();
+  draft_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
   for (ColumnDef& column : draft_.table().columns) {
     const TypeId id = column.type.id;
     const bool text = (id >= TypeId::kChar && id <= TypeId::kLongText) || id == TypeId::kEnum ||
@@ -111,10 +112,10 @@ bool ItemWork::IsAdded(std::string_view column) const {
 }
 
 Alteration ItemWork::ApplyAll(AlterItems items) {
-  const auto drops = [](const sql::AlterItem& item) {
+  const auto goes_first = [](const sql::AlterItem& item) {
     return item.action == AlterAction::kDropColumn || item.action == AlterAction::kDropPrimaryKey ||
            item.action == AlterAction::kDropCheck || item.action == AlterAction::kDropConstraint ||
-           item.action == AlterAction::kDropKey;
+           item.action == AlterAction::kDropKey || item.action == AlterAction::kOption;
   };
   const auto drops_foreign_key = [](const sql::AlterItem& item) {
     return item.action == AlterAction::kDropForeignKey;
@@ -128,12 +129,13 @@ Alteration ItemWork::ApplyAll(AlterItems items) {
     if (drops_foreign_key(*item)) Apply(*item);
   }
   for (const sql::AlterItem* item : items) {
-    if (drops(*item)) Apply(*item);
+    if (goes_first(*item)) Apply(*item);
   }
   RenameKeys(items);
   std::vector<const sql::AlterItem*> rest;
   for (const sql::AlterItem* item : items) {
-    if (!drops(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item)) rest.push_back(item);
+    if (!goes_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
+      rest.push_back(item);
   }
   draft_.FinishRenames();
   for (const sql::AlterItem* item : items) {

@@ -21,8 +21,9 @@ struct Alteration {
 
 using AlterItems = std::span<const sql::AlterItem* const>;
 
-/// In MySQL's order: drops before everything else, wherever the items stand; then what happens to
-/// the columns that are there, under the names they had; then new columns, keys and the rest.
+/// In MySQL's order: drops and options before everything else, wherever the items stand; then what
+/// happens to the columns that are there, under the names they had; then new columns, keys and the
+/// rest.
 Alteration ApplyAlterItems(SessionContext& session, const catalog::TablePtr& table,
                            AlterItems items);
 

@@ -1,5 +1,6 @@
 // Column definitions, names and table options from their syntax.
 #include <algorithm>
+#include <utility>
 
 #include "core/base/arena.h"
 #include "core/catalog/storage_engines.h"
@@ -213,6 +214,21 @@ void TableDraft::SetEngine(std::string_view written) {
     session_.diagnostics().Warn(ErrorCode::kWarnUsingOtherHandler, "InnoDB", table_.name);
 }
 
+void TableDraft::SetCollation(std::string_view charset, std::string_view collation) {
+  const types::Collation* named = catalog::ResolveCollation(charset, collation, table_.collation);
+  if (!std::exchange(collation_set_, true)) {
+    table_.collation = named;
+    return;
+  }
+  const types::Charset& before = *table_.collation->charset;
+  if (!charset.empty() && named->charset != &before) {
+    throw MakeError(ErrorCode::kConflictingDeclarations, "CHARACTER SET ", before.name,
+                    "CHARACTER SET ", named->charset->name);
+  }
+  table_.collation =
+      catalog::ResolveCollation(collation.empty() ? "" : before.name, collation, table_.collation);
+}
+
 void TableDraft::ApplyOption(const sql::TableOption& option) {
   using Kind = sql::TableOptionKind;
   switch (option.kind) {
@@ -231,13 +247,10 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       if (table_.row_format == "DEFAULT") table_.row_format.clear();
       return;
     case Kind::kCharset:
-      table_.collation = option.is_default
-                             ? table_.collation
-                             : catalog::ResolveCollation(option.text, "", table_.collation);
+      if (!option.is_default) SetCollation(option.text, "");
       return;
     case Kind::kCollation:
-      table_.collation = catalog::ResolveCollation("", option.text, table_.collation);
-      return;
+      return SetCollation("", option.text);
     case Kind::kTablespace:
       table_.tablespace = option.text;
       return;

@@ -1,4 +1,3 @@
-#include "core/catalog/type_builder.h"
 #include "core/exec/ddl/check_names.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/fulltext_keys.h"
@@ -10,7 +9,6 @@
 #include "core/txn/catalog_view.h"
 #include "core/txn/catalog_writer.h"
 #include "core/txn/transaction.h"
-#include "core/types/collation.h"
 #include "core/types/diagnostics.h"
 #include "core/types/error_codes.h"
 #include "core/types/geometry/column_type.h"
@@ -20,23 +18,6 @@ namespace sixfold::exec {
 namespace {
 
 using catalog::TableDef;
-
-/// CHARACTER SET and COLLATE of the options, before columns are built on them.
-const types::Collation* TableCollation(const sql::CreateTableStatement& tree,
-                                       const types::Collation* otherwise) {
-  std::string_view charset, collation;
-  for (const sql::TableOption& option : tree.options) {
-    if (option.kind == sql::TableOptionKind::kCharset && !option.is_default) {
-      if (!charset.empty() && !SameName(charset, option.text)) {
-        throw MakeError(ErrorCode::kConflictingDeclarations, "CHARACTER SET ", charset,
-                        "CHARACTER SET ", option.text);
-      }
-      charset = option.text;
-    }
-    if (option.kind == sql::TableOptionKind::kCollation) collation = option.text;
-  }
-  return catalog::ResolveCollation(charset, collation, otherwise);
-}
 
 TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tree,
                    const DdlName& name) {
@@ -65,7 +46,7 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
 TableDef BuildTable(SessionContext& session, const sql::CreateTableStatement& tree,
                     const DdlName& name, const catalog::SchemaDef& schema) {
   TableDraft draft(session, name.schema, name.table);
-  draft.table().collation = TableCollation(tree, schema.collation);
+  draft.table().collation = schema.collation;
   draft.table().temporary = tree.temporary;
   draft.UseDefaultEngine();
   for (const sql::TableOption& option : tree.options) draft.ApplyOption(option);

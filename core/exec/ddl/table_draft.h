@@ -77,6 +77,9 @@ class TableDraft {
   /// The CHECK, foreign key, PRIMARY or UNIQUE key of this name; 3940: none, 3939: several.
   void DropConstraint(std::string_view name);
   void ApplyOption(const sql::TableOption& option);
+  /// The default of columns that are built from now on; either may be empty. What one statement
+  /// says has to agree, in whatever order: 1302, 1253.
+  void SetCollation(std::string_view charset, std::string_view collation);
   /// The session's default_storage_engine, or the one for temporary tables.
   void UseDefaultEngine();
 
@@ -123,6 +126,7 @@ class TableDraft {
   SessionContext& session_;
   catalog::TableDef table_;           // indexes and foreign_keys filled by Finish()
   const uint64_t old_row_bytes_ = 0;  // 0 for a new table
+  bool collation_set_ = false;
   std::vector<DraftKey> keys_;
   std::vector<DraftForeignKey> foreign_keys_;
   PartitionDraft partitions_;
