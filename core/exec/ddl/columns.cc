@@ -167,8 +167,6 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   if (syntax.has_srid) SetColumnSrid(session, syntax.srid, &column);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
   const bool primary = syntax.key == sql::ColumnKey::kPrimary || syntax.key == sql::ColumnKey::kKey;
-  if (primary && syntax.nullable == sql::YesNo::kYes)
-    throw MakeError(ErrorCode::kPrimaryCantHaveNull);
   const bool takes_nulls = syntax.auto_increment || HasImplicitAttributes(session, column)
                                ? syntax.nullable == sql::YesNo::kYes
                                : syntax.nullable != sql::YesNo::kNo;
@@ -181,11 +179,16 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
     column.generated = StoredText(session, *syntax.generated_as);
     column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
   }
-  if (syntax.default_value != nullptr)
+  if (syntax.default_value != nullptr && !column.auto_increment)  // whose is NULL, and no value
     SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
   if (syntax.on_update != nullptr)
     column.on_update = NowText(*syntax.on_update, column, ErrorCode::kInvalidOnUpdate);
   return column;
+}
+
+bool AsksForNulls(const sql::ColumnDefinition& syntax) {
+  return syntax.nullable == sql::YesNo::kYes ||
+         (!syntax.default_is_expression && IsNullLiteral(syntax.default_value));
 }
 
 void TableDraft::UseDefaultEngine() {

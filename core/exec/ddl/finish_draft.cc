@@ -75,6 +75,17 @@ void TableDraft::CheckArrayPart(const DraftKey& key, size_t ordinal) const {
   }
 }
 
+void TableDraft::MakePrimary(ColumnDef* column) const {
+  const auto is_it = [column](const std::string& name) { return SameName(name, column->name); };
+  if (std::ranges::any_of(asking_for_nulls_, is_it))
+    throw MakeError(ErrorCode::kPrimaryCantHaveNull);
+  if (column->generated && !column->generated_stored && !column->hidden) {
+    throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
+                    "Defining a virtual generated column as primary key");
+  }
+  column->type.nullable = false;
+}
+
 void TableDraft::CheckKey(DraftKey& key) {
   if (key.parts.size() > kMaxKeyParts) throw MakeError(ErrorCode::kTooManyKeyParts, kMaxKeyParts);
   uint32_t bytes = 0;
@@ -88,13 +99,7 @@ void TableDraft::CheckKey(DraftKey& key) {
     }
     ColumnDef& column = table_.columns[ordinal];
     part.column = column.name;
-    if (key.index.kind == IndexKind::kPrimary) {
-      column.type.nullable = false;
-      if (column.generated && !column.generated_stored && !column.hidden) {
-        throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
-                        "Defining a virtual generated column as primary key");
-      }
-    }
+    if (key.index.kind == IndexKind::kPrimary) MakePrimary(&column);
     if (key.index.is_spatial()) {
       CheckSpatialPart(key, column);
       continue;

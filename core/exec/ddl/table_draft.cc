@@ -113,6 +113,7 @@ void TableDraft::AddColumn(const sql::ColumnDefinition& syntax, int position) {
 
 void TableDraft::AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name) {
   for (const sql::CheckConstraint* check : syntax.checks) AddColumnCheck(*check, syntax.name);
+  if (AsksForNulls(syntax)) asking_for_nulls_.emplace_back(syntax.name);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
   if (syntax.key == sql::ColumnKey::kNone && !serial) return;
   DraftKey key;

@@ -111,6 +111,7 @@ class TableDraft {
   void NameForeignKeys();
   void CheckSpatialKeysOf(const catalog::ColumnDef& old, const catalog::ColumnDef& changed) const;
   void CheckKey(DraftKey& key);
+  void MakePrimary(catalog::ColumnDef* column) const;
   /// That a multi-valued key's part may stand there.
   void CheckArrayPart(const DraftKey& key, size_t ordinal) const;
   bool HasPrimaryKey() const;
@@ -132,6 +133,7 @@ class TableDraft {
   PartitionDraft partitions_;
   std::vector<std::pair<std::string, uint32_t>> originals_;   // name, storage id
   std::vector<std::pair<std::string, std::string>> renames_;  // name in the draft, final name
+  std::vector<std::string> asking_for_nulls_;                 // final names
   struct GoneColumn {
     std::string name;
     bool dropped = false;  // else renamed
@@ -149,6 +151,8 @@ bool HasNewChecks(const catalog::TableDef& from, const catalog::TableDef& to);
 /// A column's definition from its syntax: type, default, attributes. Throws 1067, 1101, 1166 …
 catalog::ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& syntax,
                                const types::Collation* table_collation);
+/// It says NULL or DEFAULT NULL, which no column of a primary key may.
+bool AsksForNulls(const sql::ColumnDefinition& syntax);
 /// An expression as a definition keeps it: plain strings with their character set.
 std::string StoredText(SessionContext& session, const sql::Expression& expression);
 /// Sets the column's default from DEFAULT's operand; null drops it.
