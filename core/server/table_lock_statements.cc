@@ -109,6 +109,7 @@ std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
     for (const sql::AlterItem* item : alter->items) {
       if (item->action != sql::AlterAction::kRenameTable) continue;
       const FullName from = ResolvedName(session, alter->name);
+      if (session.HasTemporaryTable(from.first, from.second)) continue;  // nobody else sees it
       renames.push_back({from, ResolvedName(session, item->table)});
     }
   }
@@ -276,7 +277,6 @@ void LockedDefinitions::LockNewNames(const std::vector<std::pair<FullName, FullN
   TableLocks& locks = *session_.table_locks;
   std::set<FullName> names, live;
   for (const auto& [from, to] : renames) {
-    if (session_.HasTemporaryTable(from.first, from.second)) continue;  // nobody else sees it
     locks.CheckChanged(from.first, from.second);
     if (!locks.HasForItself(to.first, to.second)) {
       locks.Lock(locks.Renamed(from.first, from.second, to.first, to.second),

@@ -84,9 +84,10 @@ void RenameOneTable(SessionContext& session, const DdlName& from, const DdlName&
     transaction.catalog_writer().PutView(std::move(renamed));
     return;
   }
-  const TablePtr table = RequireTable(session, from);
-  if (IsNameTaken(session, to, table->temporary))
-    throw MakeError(ErrorCode::kTableExistsError, to.table);
+  // Temporary tables are renamed by ALTER TABLE alone; here they hide nothing.
+  RequireSchema(session, from.schema);
+  const TablePtr table = catalog.FindPermanentTable(from.schema, from.table);
+  if (table == nullptr) throw MakeError(ErrorCode::kNoSuchTable, from.schema, from.table);
   RenameDefinition(session, table, to);
 }
 
