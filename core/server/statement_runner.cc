@@ -422,6 +422,8 @@ exec::StatementResult StatementRunner::RunKept(const Request& request, exec::Res
 exec::StatementResult StatementRunner::RunDdl(const Request& request, exec::ResultSink& sink,
                                               bool* commit) {
   const auto body = [&] {
+    if (session_.transaction_read_only())
+      throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
     return exec::IsDdl(*request.tree)
                ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, parameters_)
                : exec::ExecuteAccountStatement(session_, *request.tree, sink);

@@ -171,6 +171,8 @@ exec::StatementResult LockTables(StatementContext& context,
                 item.lock == sql::TableLock::kWrite, &named);
     }
     AddTablesUnderMerge(session, &named);
+    if (session.transaction_read_only() && std::ranges::any_of(named, &TableLocks::Wanted::write))
+      throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
     return named;
   });
   if (session.table_locks == nullptr) {
