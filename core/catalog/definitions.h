@@ -68,7 +68,7 @@ enum class IndexKind : uint8_t {
   kUnique,
   kSecondary,
   // Of tables from before keys of these kinds had entries; made anew it is kFulltext, kSpatial.
-  // FULLTEXT keys of partitioned, temporary and MERGE tables never have any.
+  // FULLTEXT keys of temporary and MERGE tables never have any.
   kUnbuiltFulltext,
   kUnbuiltSpatial,
   kSpatial,

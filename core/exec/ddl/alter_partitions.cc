@@ -154,8 +154,8 @@ bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
   }
   for (size_t i = 0; i < a.indexes.size(); ++i) {
     const catalog::IndexDef &x = a.indexes[i], &y = b.indexes[i];
-    const bool same_kind = x.kind == y.kind || (x.is_fulltext() && y.is_fulltext());
-    if (!same_kind || !SameName(x.name, y.name) || x.parts.size() != y.parts.size()) return false;
+    if (x.kind != y.kind || !SameName(x.name, y.name) || x.parts.size() != y.parts.size())
+      return false;
     for (size_t p = 0; p < x.parts.size(); ++p) {
       if (!SameName(a.columns[x.parts[p].column].name, b.columns[y.parts[p].column].name) ||
           x.parts[p].prefix_length != y.parts[p].prefix_length) {
@@ -173,6 +173,11 @@ void CheckExchange(const TableDef& table, const TableDef& other) {
   if (other.temporary) throw MakeError(ErrorCode::kPartitionExchangeTempTable, other.name);
   if (!other.foreign_keys.empty() || !other.referenced_by.empty())
     throw MakeError(ErrorCode::kPartitionExchangeForeignKey, other.name);
+  const auto format = [](const TableDef& of) {
+    return of.row_format.empty() ? "DYNAMIC" : of.row_format;
+  };
+  if (format(table) != format(other))
+    throw MakeError(ErrorCode::kPartitionExchangeDifferentOption, "ROW_FORMAT");
   if (!SameColumnsAndKeys(table, other)) throw MakeError(ErrorCode::kTablesDifferentMetadata);
 }
 

@@ -59,6 +59,10 @@ void CheckSpatialPart(const DraftKey& key, const ColumnDef& column) {
   if (key.parts.size() > 1) throw MakeError(ErrorCode::kTooManyKeyParts, 1);
   if (column.type.id != TypeId::kGeometry) throw MakeError(ErrorCode::kSpatialMustHaveGeomCol);
   if (column.type.nullable) throw MakeError(ErrorCode::kSpatialCantHaveNull);
+  if (column.generated && !column.generated_stored) {
+    throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
+                    "Spatial index on virtual generated column");
+  }
 }
 
 }  // namespace

@@ -22,6 +22,10 @@ bool HasWordsOf(const types::DataType& type, const types::Collation* collation) 
 void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDef& first) {
   if (!HasWordsOf(column.type, first.type.collation))
     throw MakeError(ErrorCode::kBadFtColumn, column.name);
+  if (column.generated && !column.generated_stored) {
+    throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
+                    "Fulltext index on virtual generated column");
+  }
 }
 
 types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser) {

@@ -12,7 +12,8 @@ struct TableDef;
 
 namespace sixfold::exec {
 
-/// Throws 1283 unless words of the column can be compared as those of the key's first one.
+/// Throws 1283 unless words of the column can be compared as those of the key's first one, 3106
+/// for a VIRTUAL one.
 void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDef& first);
 
 /// Which words a new key holds. `parser`: as written behind WITH PARSER; 1128 for one that is not

@@ -435,6 +435,7 @@ void PartitionDraft::Resolve(SessionContext& session, TableDef* table) {
   ResolveFunction(session, *table, &partitioning_.by, by_);
   ResolveFunction(session, *table, &partitioning_.sub_by, sub_by_);
   CheckUniqueKeys(*table);
+  CheckPartitionedTable(*table);
   ValueKeys keys(session, *table, partitioning_.by);
   for (PartitionDef& partition : partitioning_.partitions) {
     for (PartitionValue& value : partition.values) keys.Fill(&value);

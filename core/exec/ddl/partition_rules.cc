@@ -119,6 +119,14 @@ void CheckPartitionDefinition(const sql::PartitionDefinition& definition,
   }
 }
 
+void CheckPartitionedTable(const catalog::TableDef& table) {
+  const auto is_geometry = [](const auto& column) { return column.type.id == TypeId::kGeometry; };
+  if (std::ranges::any_of(table.columns, is_geometry))
+    throw MakeError(ErrorCode::kCheckNotImplemented, "GEOMETRY");
+  if (std::ranges::any_of(table.indexes, &catalog::IndexDef::is_fulltext))
+    throw MakeError(ErrorCode::kTableCantHandleFt);
+}
+
 void CheckPartitionColumn(const catalog::ColumnDef& column, const PartitionFunction& function) {
   const types::DataType& type = column.type;
   if (types::IsLargeObject(type) || type.id == TypeId::kJson || type.id == TypeId::kGeometry)

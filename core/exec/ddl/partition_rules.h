@@ -20,6 +20,9 @@ void CheckPartitionDefinition(const sql::PartitionDefinition& definition,
 void CheckPartitionColumn(const catalog::ColumnDef& column,
                           const catalog::PartitionFunction& function);
 
+/// What no partitioned table has: FULLTEXT keys (1214) and geometry columns (1178).
+void CheckPartitionedTable(const catalog::TableDef& table);
+
 /// "RANGE", "LIST", "HASH", "KEY"
 std::string_view PartitionMethodName(catalog::PartitionMethod method);
 /// Names of partitions compare without case.
