@@ -274,6 +274,8 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
     case Kind::kSecondaryEngineAttribute:
       table_.secondary_engine_attribute = KeptAttribute(option.text);
       return;
+    case Kind::kEncryption:
+      return RequireUnencrypted(option.text);
     case Kind::kEngineAttribute:
       throw MakeError(ErrorCode::kEngineAttributeNotSupported);
     case Kind::kStartTransaction:  // the table would stay after a ROLLBACK

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "core/types/charset.h"
 #include "core/types/error_codes.h"
 #include "core/types/json_print.h"
 #include "core/types/sql_error.h"
@@ -58,6 +59,12 @@ void KeepOption(const sql::TableOption& option, std::string* kept) {
     options += text;
   }
   *kept = std::move(options);
+}
+
+void RequireUnencrypted(std::string_view written) {
+  if (types::EqualsIgnoreAsciiCase(written, "N")) return;
+  const bool valid = types::EqualsIgnoreAsciiCase(written, "Y");
+  throw MakeError(valid ? ErrorCode::kCannotFindKeyInKeyring : ErrorCode::kInvalidEncryptionOption);
 }
 
 std::string KeptAttribute(std::string_view written) {

@@ -18,4 +18,7 @@ std::string KeptAttribute(std::string_view written);
 /// The word behind COLUMN_FORMAT or STORAGE, in capitals; empty for DEFAULT.
 std::string KeptChoice(std::string_view written);
 
+/// Of ENCRYPTION = …: 3185 for 'Y', as a MySQL without a keyring answers; 3184 unless it is 'N'.
+void RequireUnencrypted(std::string_view written);
+
 }  // namespace sixfold::exec

@@ -112,12 +112,7 @@ void ApplyOptions(const sql::TablespaceOptions& options, TablespaceDef* tablespa
     }
     tablespace->block_size = size;
   }
-  if (options.encryption && !catalog::SameName(*options.encryption, "N")) {
-    // As a MySQL without a keyring answers.
-    if (!catalog::SameName(*options.encryption, "Y"))
-      throw MakeError(ErrorCode::kInvalidEncryptionOption);
-    throw MakeError(ErrorCode::kCannotFindKeyInKeyring);
-  }
+  if (options.encryption) RequireUnencrypted(*options.encryption);
   if (options.engine_attribute)
     tablespace->engine_attribute = KeptAttribute(*options.engine_attribute);
 }
