@@ -730,6 +730,7 @@ enum class ErrorCode : uint16_t {
   kTfForbiddenJoinType = 3668,
   kJtValueOutOfRange = 3669,
   kJtMaxNestedPath = 3670,
+  kBadNullErrorNotIgnored = 3673,
   kWarnUselessSpatialIndex = 3674,
   kParseErrorInDigestFn = 3676,
   kUndisclosedParseErrorInDigestFn = 3677,

@@ -736,6 +736,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kTfForbiddenJoinType, "ER_TF_FORBIDDEN_JOIN_TYPE", "HY000", "INNER or LEFT JOIN must be used for LATERAL references made by '{}'"},
     {ErrorCode::kJtValueOutOfRange, "ER_JT_VALUE_OUT_OF_RANGE", "22003", "Value is out of range for JSON_TABLE's column '{}'"},
     {ErrorCode::kJtMaxNestedPath, "ER_JT_MAX_NESTED_PATH", "42000", "More than supported {} NESTED PATHs were found in JSON_TABLE '{}'"},
+    {ErrorCode::kBadNullErrorNotIgnored, "ER_BAD_NULL_ERROR_NOT_IGNORED", "23000", "Column '{}' cannot be null"},
     {ErrorCode::kWarnUselessSpatialIndex, "WARN_USELESS_SPATIAL_INDEX", "HY000", "The spatial index on column '{}' will not be used by the query optimizer since the column does not have an SRID attribute. Consider adding an SRID attribute to the column."},
     {ErrorCode::kParseErrorInDigestFn, "ER_PARSE_ERROR_IN_DIGEST_FN", "HY000", "Could not parse argument to digest function: \"{}\"."},
     {ErrorCode::kUndisclosedParseErrorInDigestFn, "ER_UNDISCLOSED_PARSE_ERROR_IN_DIGEST_FN", "HY000", "Could not parse argument to digest function."},

@@ -4,6 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/catalog/histogram.h"
+#include "core/exec/ddl/added_columns.h"
 #include "core/exec/ddl/alter_items.h"
 #include "core/exec/ddl/alter_way.h"
 #include "core/exec/ddl/check_names.h"
@@ -197,7 +198,9 @@ StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterIte
   LinkForeignKeys(session, table.get(), change.next);
   RequireKeptKeyValues(session, *table, change.next);
   FollowRenamedColumns(session, *table, change.next);
-  return AlterWork(session, change, PlanAlteration(session, change)).Run();
+  AlterPlan plan = PlanAlteration(session, change);
+  RequireValuesForRows(session, change);
+  return AlterWork(session, change, std::move(plan)).Run();
 }
 
 /// Beyond ALTER: rows that go take DROP, rows that come CREATE and INSERT.

@@ -77,6 +77,11 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
   return result;
 }
 
+/// Nothing can stand in for a geometry that is missing.
+bool HasNoEmptyValue(const types::DataType& type) {
+  return type.id == types::TypeId::kGeometry && !type.nullable;
+}
+
 /// What a column without a default gets, beside a warning.
 Value InsteadOfDefault(const types::DataType& type, Arena* arena) {
   return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
@@ -169,7 +174,7 @@ Value RowWork::MissingDefault(uint32_t c) {
   const SqlError missing =
       view == nullptr ? MakeError(ErrorCode::kNoDefaultForField, column.name)
                       : MakeError(ErrorCode::kNoDefaultForViewField, view->schema, view->name);
-  if (store_.IsStrict()) throw SqlError(missing);
+  if (store_.IsStrict() || HasNoEmptyValue(column.type)) throw SqlError(missing);
   execution_.session().diagnostics().Add(types::Severity::kWarning, missing);
   return InsteadOfDefault(column.type, &arena_);
 }
@@ -239,6 +244,7 @@ Value RowWork::NullFor(uint32_t c, bool several_rows) {
     return StatementTimestamp(execution_.session(), def.type);
   const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.bends;
   if (!ignore_ && (strict || !several_rows)) Raise(kErBadNull, def.name);
+  if (HasNoEmptyValue(def.type)) throw MakeError(ErrorCode::kBadNullErrorNotIgnored, def.name);
   if (nulls_told_.empty() || !nulls_told_[c])
     execution_.session().diagnostics().Warn(static_cast<ErrorCode>(kErBadNull), def.name);
   if (!nulls_told_.empty()) nulls_told_[c] = true;
