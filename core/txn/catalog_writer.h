@@ -67,6 +67,10 @@ class CatalogWriter {
   /// meanwhile, the conversion must give the same for the same row each time.
   virtual uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
                            RowConversion& conversion, const BuildOptions& options) = 0;
+  /// Around a long copy of a locked table's rows: between the two calls its metadata lock is one of
+  /// `mode`. The second waits as LockTable() does; who is in a deadlock with it loses.
+  virtual void LetOthersIn(const catalog::TableDef& table, LockMode mode) = 0;
+  virtual void ShutOthersOut(const catalog::TableDef& table) = 0;
   /// Definition and rows; AUTO_INCREMENT state too.
   virtual void DropTable(const catalog::TableDef& table) = 0;
   /// AUTO_INCREMENT continues at `next` (never below what rows hold). Nothing without such a

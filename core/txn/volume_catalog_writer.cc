@@ -231,6 +231,14 @@ uint64_t VolumeCatalogWriter::Rebuild(const catalog::TablePtr& from, const catal
   return RebuildRows(transaction_, from, to, conversion, options);
 }
 
+void VolumeCatalogWriter::LetOthersIn(const catalog::TableDef& table, LockMode mode) {
+  if (!table.temporary) transaction_.LetOthersIn(table, mode);
+}
+
+void VolumeCatalogWriter::ShutOthersOut(const catalog::TableDef& table) {
+  if (!table.temporary) transaction_.ShutOthersOut(table);
+}
+
 void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   if (table.temporary) {
     transaction_.temporary()->Erase(table.schema, table.name);

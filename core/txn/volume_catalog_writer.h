@@ -32,6 +32,8 @@ class VolumeCatalogWriter final : public CatalogWriter {
                     const BuildOptions& options) override;
   uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
                    RowConversion& conversion, const BuildOptions& options) override;
+  void LetOthersIn(const catalog::TableDef& table, LockMode mode) override;
+  void ShutOthersOut(const catalog::TableDef& table) override;
   void DropTable(const catalog::TableDef& table) override;
   void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) override;
   uint64_t PeekAutoIncrement(const catalog::TableDef& table) override;

@@ -160,12 +160,17 @@ class OnlineRebuilds(Story):
             self.assertEqual(cluster.query("SELECT id FROM d.t"), ((1,), (3,)))
 
     def test_a_copy_lets_others_read(self):
+        lower, upper = "PARTITION p VALUES LESS THAN (100)", "PARTITION q VALUES LESS THAN MAXVALUE"
         with self.cluster() as cluster:
-            self.fill(cluster)
-            with held_change(cluster, "ALTER TABLE d.t MODIFY k BIGINT", "SELECT COUNT(*) FROM d.t") as (altering, other):
-                self.assertFalse(altering.done())
-                other.commit()
-                self.assertIsNone(altering.exception())
+            for options, change in (("", "MODIFY k BIGINT"),
+                                    ("", "ADD FOREIGN KEY (k) REFERENCES t (id), LOCK = SHARED"),
+                                    (f"PARTITION BY RANGE (id) ({upper})", f"REORGANIZE PARTITION q INTO ({lower}, {upper})")):
+                self.fill(cluster, options)
+                with held_change(cluster, f"ALTER TABLE d.t {change}", "SELECT COUNT(*) FROM d.t") as (altering, other):
+                    self.assertFalse(altering.done(), change)
+                    other.commit()
+                    self.assertIsNone(altering.exception(), change)
+                self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t"), ((ROWS,),), change)
 
     def test_kill_leaves_the_table_as_it_is(self):
         with self.cluster() as cluster:

@@ -55,6 +55,11 @@ class AlterWork {
   uint64_t Replace(const TableDef& next);
   /// How many rows the new table got.
   uint64_t Fill(const TablePtr& made);
+  uint64_t Copy(const TablePtr& to, const CopyOptions& options);
+  /// Of what is being filled: no statement can reach it.
+  std::string HiddenName() const {
+    return fmt::format("#sql-{}", session_.connection_id().value());
+  }
   void KeepHistograms(const TableDef& made);
   void Redefine(TableDef next);
 
@@ -76,6 +81,14 @@ void AlterWork::SetInstantDefaults(TableDef* next) {
   }
 }
 
+uint64_t AlterWork::Copy(const TablePtr& to, const CopyOptions& options) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  writer.LetOthersIn(*table_, plan_.beside.lock);
+  const uint64_t rows = CopyRows(session_, table_, to, options);
+  writer.ShutOthersOut(*table_);
+  return rows;
+}
+
 uint64_t AlterWork::Fill(const TablePtr& made) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   if (plan_.way == AlterWay::kRebuild) {
@@ -84,7 +97,7 @@ uint64_t AlterWork::Fill(const TablePtr& made) {
   }
   if (made->merge.active) return 0;  // it has no rows of its own to begin with
   uint64_t copied = 0;
-  Guarded([&] { copied = CopyRows(session_, table_, made); }, [&] { writer.DropTable(*made); });
+  Guarded([&] { copied = Copy(made, {}); }, [&] { writer.DropTable(*made); });
   return copied;
 }
 
@@ -103,11 +116,10 @@ void AlterWork::KeepHistograms(const TableDef& made) {
 
 uint64_t AlterWork::Replace(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
-  // The copy lives under a name no statement can reach until the old table is gone.
   TableDef copy = next;
   ResetIds(&copy);
   ReadStopwords(session_, &copy);
-  copy.name = fmt::format("#sql-{}", session_.connection_id().value());
+  copy.name = HiddenName();
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
   copy.foreign_keys = plan_.checked_keys;
   const TablePtr made = writer.CreateTable(std::move(copy));
@@ -129,10 +141,13 @@ uint64_t AlterWork::Replace(const TableDef& next) {
 
 uint64_t AlterWork::Move(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
-  const TablePtr prepared = writer.PrepareStores(next);
-  const uint64_t rows =
-      CopyRows(session_, table_, prepared, {.from_stores = change_.partitions.moved});
-  writer.ReplaceTable(*table_, *prepared);
+  TableDef filled = next;
+  filled.name = HiddenName();  // writing under the table's own name would keep its readers out
+  const TablePtr prepared = writer.PrepareStores(std::move(filled));
+  const uint64_t rows = Copy(prepared, {.from_stores = change_.partitions.moved});
+  TableDef named = *prepared;
+  named.name = next.name;
+  writer.ReplaceTable(*table_, std::move(named));
   return rows;
 }
 

@@ -132,7 +132,10 @@ class WayChoice {
   void ChooseLock() {
     const std::optional<std::string_view> why = WhyNoChanges();
     if (why && change_.lock == DdlLock::kNone) RefuseClause("LOCK=NONE", *why, "LOCK=SHARED");
-    if (change_.lock == DdlLock::kExclusive) {
+    // The parents of new foreign keys are this statement's alone: who came in and went on to one of
+    // them would end in a deadlock instead of waiting.
+    const bool has_parents = !plan_.checked_keys.empty() && change_.lock != DdlLock::kShared;
+    if (change_.lock == DdlLock::kExclusive || has_parents) {
       plan_.beside = {txn::LockMode::kExclusive};
     } else if (why || change_.lock == DdlLock::kShared) {
       plan_.beside = {txn::LockMode::kShared};

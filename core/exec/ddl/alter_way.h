@@ -14,15 +14,15 @@ namespace sixfold::exec {
 enum class AlterWay : uint8_t {
   kInstant,  // only the definition changes
   kBuild,    // new indexes are filled from the stored rows
-  kMove,     // rows of some partitions go to new ones; others are kept out
+  kMove,     // rows of some partitions go to new ones, within the statement's transaction
   kRebuild,  // a new table gets converted rows and takes the old one's name
-  kCopy,     // the same within the statement's transaction; others are kept out
+  kCopy,     // the same within the statement's transaction
 };
 
 struct AlterPlan {
   AlterWay way = AlterWay::kInstant;
-  txn::BuildOptions beside;  // of kBuild and kRebuild
-  bool tells_rows = false;   // MySQL would copy them, and say how many
+  txn::BuildOptions beside;
+  bool tells_rows = false;  // MySQL would copy them, and say how many
   /// The foreign keys that rows are checked against on the way.
   std::vector<catalog::ForeignKeyDef> checked_keys;
 };
