@@ -12,7 +12,7 @@ from story import Story
 
 ROWS, WRITERS = 1 << 13, 3
 COLUMNS = "id INT NOT NULL, k INT, u INT, body TEXT, tags JSON, KEY by_k (k), KEY by_id (id)"
-ONLINE = ", ALGORITHM = INPLACE, LOCK = NONE"
+ONLINE = ", ALGORITHM = INPLACE"  # LOCK = NONE is refused for functional keys, as in MySQL
 DUPLICATE, NULL_IN_ROWS, DEADLOCK, INTERRUPTED, LOG_TOO_BIG = 1062, 1138, 1213, 1317, 1799
 
 

@@ -215,8 +215,10 @@ void AlterPartitions(SessionContext& session, const TableDef& table, const sql::
     case AlterAction::kAddPartition:
       return AddPartitions(session, item, draft, change);
     case AlterAction::kDropPartition:
+      change->drops_rows = true;
       return DropPartitions(item, &partitioning);
     case AlterAction::kTruncatePartition:
+      change->drops_rows = true;
       return TruncatePartitions(table, item, &partitioning);
     case AlterAction::kCoalescePartition:
       return CoalescePartitions(item, &partitioning, change);

@@ -15,6 +15,7 @@ namespace sixfold::exec {
 struct PartitionChange {
   bool rebuild = false;         // all have to find their place anew
   bool redefined = false;       // … by PARTITION BY or REMOVE PARTITIONING
+  bool drops_rows = false;      // DROP and TRUNCATE PARTITION
   std::vector<uint32_t> moved;  // stores (of the old definition) whose rows go to new partitions
 };
 

@@ -250,8 +250,10 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
   for (const sql::AlterItem* item : tree.items) {
     if (item->action == AlterAction::kMaintainPartition)
       return MaintainPartitions(*table, *item, sink);
-    if (item->action == AlterAction::kExchangePartition)
+    if (item->action == AlterAction::kExchangePartition) {
+      RequireClausesOfExchange(tree.algorithm, tree.lock);
       return ExchangePartition(session, table, *item);
+    }
   }
   const std::vector<const sql::AlterItem*> items(tree.items.begin(), tree.items.end());
   return AlterBy(session, table, items, tree.algorithm, tree.lock);

@@ -20,11 +20,6 @@ using sql::DdlAlgorithm;
 using sql::DdlLock;
 
 constexpr std::string_view kCopyLocks = "COPY algorithm requires a lock";
-constexpr std::string_view kNumbersLock = "Adding an auto-increment column requires a lock";
-
-bool IsNewVirtual(const ColumnDef& column) {
-  return column.storage_id == 0 && column.generated && !column.generated_stored;
-}
 
 /// The rows that are there read as they should in this column.
 bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
@@ -58,32 +53,35 @@ std::vector<catalog::ForeignKeyDef> KeysToCheck(SessionContext& session, const A
   throw MakeError(ErrorCode::kAlterOperationNotSupportedReason, clause, reason, instead);
 }
 
+void RequireNoLockIfInstant(DdlAlgorithm algorithm, DdlLock lock) {
+  if (algorithm == DdlAlgorithm::kInstant && lock != DdlLock::kNotWritten &&
+      lock != DdlLock::kDefault)
+    throw MakeError(ErrorCode::kWrongUsage, "ALGORITHM=INSTANT", "LOCK=NONE/SHARED/EXCLUSIVE");
+}
+
 class WayChoice {
  public:
   WayChoice(SessionContext& session, const Alteration& change)
       : session_(session), change_(change), from_(*change.table), to_(change.next) {}
 
   AlterPlan Choose() {
-    const bool rewrites = RewritesBesidesVirtual();
-    if (rewrites || std::ranges::any_of(to_.columns, IsNewVirtual)) {
+    rewrites_ = RewritesBesidesVirtual();
+    if (rewrites_ || std::ranges::any_of(to_.columns, IsNewVirtual)) {
       ChooseRewrite();
     } else if (!change_.partitions.moved.empty()) {
       plan_.way = AlterWay::kMove;
     } else if (!IndexesToBuild(to_).empty()) {
       plan_.way = AlterWay::kBuild;
     }
-    if (change_.algorithm == DdlAlgorithm::kInstant && (rewrites || !IndexesToBuild(to_).empty()))
-      RefuseInstant();
-    if (change_.algorithm == DdlAlgorithm::kInplace && reason_ != CopyReason::kNone)
-      RefuseClause("ALGORITHM=INPLACE", ReasonText(reason_), "ALGORITHM=COPY");
-    ChooseLock();
+    RequireAlgorithm();
+    if (!from_.temporary) ChooseLock();  // nobody else can reach one
     return std::move(plan_);
   }
 
  private:
   bool RewritesBesidesVirtual() const {
     // A copy would bring along the rows of partitions that the statement drops or empties.
-    if (change_.algorithm == DdlAlgorithm::kCopy && !from_.partitioning.active()) return true;
+    if (change_.algorithm == DdlAlgorithm::kCopy && !change_.partitions.drops_rows) return true;
     if (change_.force || change_.partitions.rebuild || from_.merge.active != to_.merge.active ||
         !SameClusteredIndex(from_, to_) || HasNewChecks(from_, to_))
       return true;
@@ -104,17 +102,26 @@ class WayChoice {
     plan_.way = alone ? AlterWay::kCopy : AlterWay::kRebuild;
   }
 
-  bool AddsNumbers() const {
-    return std::ranges::any_of(to_.columns, [](const ColumnDef& column) {
-      return column.auto_increment && column.storage_id == 0;
-    });
+  void RequireAlgorithm() const {
+    const bool instant = change_.algorithm == DdlAlgorithm::kInstant;
+    if (!instant && change_.algorithm != DdlAlgorithm::kInplace) return;
+    if (from_.temporary)
+      RefuseClause(instant ? "ALGORITHM=INSTANT" : "ALGORITHM=INPLACE", "", "ALGORITHM=COPY");
+    if (instant && plan_.way != AlterWay::kInstant) RefuseInstant();
+    if (reason_ != CopyReason::kNone)
+      RefuseClause("ALGORITHM=INPLACE", ReasonText(reason_), "ALGORITHM=COPY");
   }
 
   [[noreturn]] void RefuseInstant() const {
+    if (!rewrites_ && plan_.way == AlterWay::kRebuild && IndexesToBuild(to_).empty()) {
+      RefuseClause(
+          "ALGORITHM=INSTANT", "A new VIRTUAL column is computed for all rows",
+          reason_ == CopyReason::kNone ? "ALGORITHM=INPLACE, LOCK=NONE" : "ALGORITHM=COPY");
+    }
     std::string_view text = ReasonText(reason_);
     if (reason_ == CopyReason::kColumnType)
       text = "Need to rebuild the table to change column type";
-    if (reason_ == CopyReason::kNone && AddsNumbers()) text = kNumbersLock;
+    if (reason_ == CopyReason::kNone) text = WhyLock(change_, rewrites_).value_or("");
     RefuseClause("ALGORITHM=INSTANT", text,
                  reason_ == CopyReason::kWholeTable ? "ALGORITHM=COPY" : "ALGORITHM=COPY/INPLACE");
   }
@@ -124,14 +131,17 @@ class WayChoice {
     if (reason_ == CopyReason::kWholeTable || change_.algorithm == DdlAlgorithm::kCopy)
       return kCopyLocks;
     if (reason_ != CopyReason::kNone) return ReasonText(reason_);
-    if (AddsNumbers()) return kNumbersLock;
-    if (plan_.way == AlterWay::kCopy || plan_.way == AlterWay::kMove) return kCopyLocks;
+    if (AddsNumbers(to_) || plan_.way == AlterWay::kMove) return WhyLock(change_, rewrites_);
+    if (plan_.way == AlterWay::kCopy) return kCopyLocks;
     return std::nullopt;
   }
 
   void ChooseLock() {
     const std::optional<std::string_view> why = WhyNoChanges();
-    if (why && change_.lock == DdlLock::kNone) RefuseClause("LOCK=NONE", *why, "LOCK=SHARED");
+    if (change_.lock == DdlLock::kNone) {
+      if (const auto refusal = why ? why : WhyLock(change_, rewrites_))
+        RefuseClause("LOCK=NONE", *refusal, "LOCK=SHARED");
+    }
     // The parents of new foreign keys are this statement's alone: who came in and went on to one of
     // them would end in a deadlock instead of waiting.
     const bool has_parents = !plan_.checked_keys.empty() && change_.lock != DdlLock::kShared;
@@ -148,6 +158,7 @@ class WayChoice {
   SessionContext& session_;
   const Alteration& change_;
   const TableDef &from_, &to_;
+  bool rewrites_ = false;  // more than new VIRTUAL columns asks for it
   CopyReason reason_ = CopyReason::kNone;
   AlterPlan plan_;
 };
@@ -155,7 +166,17 @@ class WayChoice {
 }  // namespace
 
 AlterPlan PlanAlteration(SessionContext& session, const Alteration& change) {
+  RequireNoLockIfInstant(change.algorithm, change.lock);
   return WayChoice(session, change).Choose();
+}
+
+void RequireClausesOfExchange(DdlAlgorithm algorithm, DdlLock lock) {
+  constexpr std::string_view kReason = "EXCHANGE PARTITION copies the rows of both tables";
+  RequireNoLockIfInstant(algorithm, lock);
+  if (algorithm == DdlAlgorithm::kInstant)
+    RefuseClause("ALGORITHM=INSTANT", kReason, "ALGORITHM=COPY/INPLACE");
+  if (lock == DdlLock::kNone || lock == DdlLock::kShared)
+    RefuseClause("LOCK=NONE/SHARED", kReason, "LOCK=EXCLUSIVE");
 }
 
 }  // namespace sixfold::exec

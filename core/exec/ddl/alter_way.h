@@ -3,7 +3,8 @@
 //
 // What MySQL does in place is done while others read and change rows; what it copies, while they
 // read. Generated columns are always stored here, so a new VIRTUAL one, and a functional key, take
-// a rebuild where MySQL needs none.
+// a rebuild where MySQL needs none. Some work goes on beside changes although MySQL has a lock for
+// it; LOCK = NONE is refused for that as it is there, so that a migration tried here runs there.
 #pragma once
 
 #include "core/exec/ddl/alter_items.h"
@@ -27,7 +28,9 @@ struct AlterPlan {
   std::vector<catalog::ForeignKeyDef> checked_keys;
 };
 
-/// Throws 1845 and 1846 for what cannot be done as it was asked.
+/// Throws 1845 and 1846 for what cannot be done as it was asked, 1221 for a LOCK beside INSTANT.
 AlterPlan PlanAlteration(SessionContext& session, const Alteration& change);
+/// The same errors for EXCHANGE PARTITION, which has one way.
+void RequireClausesOfExchange(sql::DdlAlgorithm algorithm, sql::DdlLock lock);
 
 }  // namespace sixfold::exec

@@ -103,6 +103,27 @@ CopyReason WhyCopy(SessionContext& session, const Alteration& change) {
   return CopyReason::kNone;
 }
 
+std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds) {
+  const TableDef& table = change.next;
+  if (AddsNumbers(table)) return "Adding an auto-increment column requires a lock";
+  if (change.partitions.rebuild || !change.partitions.moved.empty()) return "";
+  for (const catalog::IndexDef& index : table.indexes) {
+    const bool is_new = index.id == IndexId();
+    if (!is_new && !rebuilds) continue;
+    if (index.is_spatial()) return "Do not support online operation on table with GIS index";
+    if (index.is_fulltext()) {
+      return is_new ? "Fulltext index creation requires a lock"
+                    : "InnoDB presently supports one FULLTEXT index creation at a time";
+    }
+    const auto is_virtual = [&](const auto& part) {
+      return IsNewVirtual(table.columns[part.column]);
+    };
+    if (std::ranges::any_of(index.parts, is_virtual))
+      return "ADD COLUMN col...VIRTUAL, ADD INDEX(col)";
+  }
+  return std::nullopt;
+}
+
 std::string_view ReasonText(CopyReason reason) {
   switch (reason) {
     case CopyReason::kColumnType:

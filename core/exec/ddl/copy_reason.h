@@ -1,8 +1,9 @@
-// Why MySQL 8.0 would not change a table in place: its manual's "Online DDL Operations", and what
-// 8.0.33 answers.
+// Why MySQL 8.0 would not change a table in place, or not beside changes of its rows: its manual's
+// "Online DDL Operations", and what 8.0.33 answers.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "core/exec/ddl/alter_items.h"
@@ -23,5 +24,9 @@ enum class CopyReason : uint8_t {
 CopyReason WhyCopy(SessionContext& session, const Alteration& change);
 /// As error 1846 gives it; empty where MySQL gives none.
 std::string_view ReasonText(CopyReason reason);
+
+/// Why it keeps changes out while it works in place, in the same form; nothing: it does not.
+/// `rebuilds`: all rows are written anew, and not only for a VIRTUAL column.
+std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds);
 
 }  // namespace sixfold::exec

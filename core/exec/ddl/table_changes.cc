@@ -57,6 +57,16 @@ bool KeepsValues(const ColumnDef& old, const ColumnDef& column) {
   return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
 }
 
+bool IsNewVirtual(const ColumnDef& column) {
+  return column.storage_id == 0 && column.generated && !column.generated_stored;
+}
+
+bool AddsNumbers(const TableDef& table) {
+  return std::ranges::any_of(table.columns, [](const ColumnDef& column) {
+    return column.auto_increment && column.storage_id == 0;
+  });
+}
+
 const ColumnDef* ColumnWithStorage(const TableDef& table, uint32_t storage_id) {
   for (const ColumnDef& column : table.columns) {
     if (storage_id != 0 && column.storage_id == storage_id) return &column;

@@ -13,6 +13,10 @@ bool SameStoredValues(const types::DataType& from, const types::DataType& to);
 /// Rows hold in `column` what they held in `old`: no value is converted, and none is numbered (0
 /// is, where a column becomes AUTO_INCREMENT).
 bool KeepsValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
+/// A VIRTUAL column that the change adds, that behind a functional key too.
+bool IsNewVirtual(const catalog::ColumnDef& column);
+/// The change adds an AUTO_INCREMENT column to make `table`.
+bool AddsNumbers(const catalog::TableDef& table);
 /// Rows have the same keys in both.
 bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
 /// A column that may be NULL from now on has a marker for that in front of its keys: they are built
