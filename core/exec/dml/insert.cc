@@ -128,7 +128,6 @@ class InsertBinder {
       target.program->through = view_def_;
       AddViewChecks(binder_, *view_def_, view_, target.program);
       ShowViewColumns(binder_, view_, target.program);
-      binder_.MayReadColumns(view_def_->schema, view_def_->name);
     }
     BindColumns(*table);
     TargetPrivileges privileges(binder_, *table, view_);
@@ -184,7 +183,7 @@ class InsertBinder {
       }
       for (const sql::ColumnReference* name : insert_.columns) view_.RequireStored(name->column);
       if (insert_.columns.empty() && !view_.computed.empty())
-        view_.RequireStored(view_.computed.front());
+        view_.RequireStored(view_.computed.front().name);
       if (view_.table == nullptr || !view_.computed.empty() || ShowsColumnTwice(view_))
         Raise(1471, view->name, "INSERT");
       view_def_ = view;

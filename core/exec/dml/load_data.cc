@@ -207,6 +207,10 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
   if (target.table != nullptr) {
     binder.memory().UseTable(schema, name.table, *target.table, name.table, /*writes=*/true);
     target.alias = target.table->name;
+    for (uint32_t c = 0; c < target.table->columns.size(); c++) {
+      const catalog::ColumnDef& column = target.table->columns[c];
+      if (!column.hidden) target.columns.push_back({column.name, c});
+    }
     return target;
   }
   *view = session.transaction().catalog().FindView(schema, name.table);
@@ -222,20 +226,9 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
   return target;
 }
 
-/// From here on the program's scope has the view's columns instead of the table's.
-void LoadThrough(const catalog::ViewPtr& view, const ViewTarget& behind, Binder& binder,
-                 RowProgram* program) {
-  program->through = view;
-  AddViewChecks(binder, *view, behind, program);
-  auto* scope = binder.arena()->New<Scope>();
-  scope->block = program->block;
-  for (const ViewTarget::Column& column : behind.columns)
-    scope->columns.push_back({column.name, &program->scope->tables.front(), column.ordinal});
-  program->scope = scope;
-}
-
 void RefuseComputedColumns(const sql::LoadDataStatement& load, const ViewTarget& view) {
-  if (load.targets.empty() && !view.computed.empty()) view.RequireStored(view.computed.front());
+  if (load.targets.empty() && !view.computed.empty())
+    view.RequireStored(view.computed.front().name);
   for (const sql::Expression* target : load.targets) {
     if (const auto* name = sql::TryAs<sql::ColumnReference>(target))
       view.RequireStored(name->column);
@@ -244,8 +237,10 @@ void RefuseComputedColumns(const sql::LoadDataStatement& load, const ViewTarget&
     view.RequireStored(assignment.column->column);
 }
 
-void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan,
-                    Binder& binder) {
+/// Gives the columns that can be filled.
+std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
+                                               const sql::LoadDataStatement& load,
+                                               LoadDataPlan* plan, Binder& binder) {
   catalog::ViewPtr view;
   const ViewTarget found = FindLoadTarget(session, load.table, binder, &view);
   const catalog::TablePtr& table = found.table;
@@ -261,9 +256,13 @@ void BindLoadTarget(SessionContext& session, const sql::LoadDataStatement& load,
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);
   plan->target_.program = NewRowProgram(binder, table, found.alias);
   plan->target_.assigned.assign(table->columns.size(), false);
-  if (view == nullptr) return;
-  RefuseComputedColumns(load, found);
-  LoadThrough(view, found, binder, plan->target_.program);
+  if (view != nullptr) {
+    RefuseComputedColumns(load, found);
+    plan->target_.program->through = view;
+    AddViewChecks(binder, *view, found, plan->target_.program);
+    ShowViewColumns(binder, found, plan->target_.program);
+  }
+  return found.columns;
 }
 
 void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, LoadDataPlan* plan) {
@@ -288,13 +287,14 @@ void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, L
   }
 }
 
-void BindLoadFields(const sql::LoadDataStatement& load, LoadDataPlan* plan, Binder& binder) {
+void BindLoadFields(const sql::LoadDataStatement& load,
+                    const std::vector<ViewTarget::Column>& columns, LoadDataPlan* plan,
+                    Binder& binder) {
   const catalog::TablePtr& table = plan->target_.table;
   const RowProgram& program = *plan->target_.program;
-  const std::vector<FromColumn>& columns = program.scope->columns;
   auto column_of = [&](std::string_view name) {
     const auto found = std::ranges::find_if(
-        columns, [name](const FromColumn& column) { return EqualNames(column.name, name); });
+        columns, [name](const auto& column) { return EqualNames(column.name, name); });
     if (found == columns.end()) Raise(kErBadField, std::string(name), "field list");
     plan->target_.assigned[found->ordinal] = true;
     return found->ordinal;
@@ -309,7 +309,7 @@ void BindLoadFields(const sql::LoadDataStatement& load, LoadDataPlan* plan, Bind
     }
   }
   if (load.targets.empty()) {
-    for (const FromColumn& column : columns) {
+    for (const ViewTarget::Column& column : columns) {
       const catalog::ColumnDef& def = table->columns[column.ordinal];
       if (!def.generated && (!def.invisible || program.through != nullptr))
         plan->fields_.push_back({column_of(column.name), "", column.name});
@@ -340,9 +340,9 @@ std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   const auto& load = sql::As<sql::LoadDataStatement>(tree);
   if (load.from_s3) Raise(kErNotSupported, "LOAD DATA FROM S3");
-  BindLoadTarget(session, load, plan.get(), binder);
+  const std::vector<ViewTarget::Column> columns = BindLoadTarget(session, load, plan.get(), binder);
   BindLoadFile(session, load, plan.get());
-  BindLoadFields(load, plan.get(), binder);
+  BindLoadFields(load, columns, plan.get(), binder);
   FindWidths(plan.get());
   AssignRowSlots(plan->target_.program);
   return plan;

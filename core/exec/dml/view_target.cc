@@ -1,6 +1,7 @@
 #include "core/exec/dml/view_target.h"
 
 #include <algorithm>
+#include <span>
 
 #include "core/exec/dml/row_program.h"
 #include "core/plan/bind/ast_walk.h"
@@ -28,28 +29,26 @@ bool ReadsOtherRows(const sql::Expression& expression) {
 /// Adds the view's columns over what it selects from; false: its rows are not those.
 bool AddViewColumns(const sql::QuerySpecification& select, const ViewTarget& source,
                     const catalog::ViewDef& view, ViewTarget* target) {
-  constexpr uint32_t kComputed = UINT32_MAX;
-  std::vector<ViewTarget::Column> items;
+  const auto name_of_next = [&](std::string_view own) {
+    const size_t position = target->columns.size() + target->computed.size();
+    return position < view.column_names.size() ? view.column_names[position] : std::string(own);
+  };
   for (const sql::SelectItem& item : select.items) {
     if (item.expression->kind == sql::Expression::Kind::kWildcard) {
       if (!source.computed.empty()) return false;
-      items.insert(items.end(), source.columns.begin(), source.columns.end());
+      for (const ViewTarget::Column& column : source.columns)
+        target->columns.push_back({name_of_next(column.name), column.ordinal});
       continue;
     }
     if (ReadsOtherRows(*item.expression)) return false;
     const auto* name = sql::TryAs<sql::ColumnReference>(WithoutCollation(item.expression));
-    uint32_t ordinal = kComputed;
-    for (const ViewTarget::Column& column : source.columns) {
-      if (name != nullptr && EqualNames(column.name, name->column)) ordinal = column.ordinal;
-    }
-    items.push_back({std::string(item.name), ordinal});
-  }
-  for (size_t i = 0; i < items.size(); i++) {
-    if (i < view.column_names.size()) items[i].name = view.column_names[i];
-    if (items[i].ordinal == kComputed) {
-      target->computed.push_back(std::move(items[i].name));
+    const auto stored = std::ranges::find_if(source.columns, [name](const auto& column) {
+      return name != nullptr && EqualNames(column.name, name->column);
+    });
+    if (stored == source.columns.end()) {
+      target->computed.push_back({name_of_next(item.name), item.expression});
     } else {
-      target->columns.push_back(std::move(items[i]));
+      target->columns.push_back({name_of_next(item.name), stored->ordinal});
     }
   }
   return !target->columns.empty();
@@ -58,8 +57,8 @@ bool AddViewColumns(const sql::QuerySpecification& select, const ViewTarget& sou
 }  // namespace
 
 void ViewTarget::RequireStored(std::string_view column) const {
-  for (const std::string& name : computed) {
-    if (EqualNames(name, column)) throw MakeError(ErrorCode::kNonupdateableColumn, name);
+  for (const Computed& one : computed) {
+    if (EqualNames(one.name, column)) throw MakeError(ErrorCode::kNonupdateableColumn, one.name);
   }
 }
 
@@ -103,11 +102,10 @@ ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool out
   target.stores = source.stores;
   target.checks = source.checks;
   target.levels = std::move(source.levels);
-  target.levels.insert(target.levels.begin(), {view, target.columns});
-  if (check && select->where != nullptr) {
-    target.checks.push_back({select->where, schema, std::string(source_name), !base->alias.empty(),
-                             std::move(source.columns), view});
-  }
+  const ViewTarget::Source from{schema, std::string(source_name), !base->alias.empty(),
+                                std::move(source.columns)};
+  target.levels.insert(target.levels.begin(), {view, target.columns, target.computed, from});
+  if (check && select->where != nullptr) target.checks.push_back({select->where, from, view});
   return target;
 }
 
@@ -253,21 +251,42 @@ bool IsBehind(const Scope& scope, const TableRef& table) {
 }
 
 /// The program's row as one table of that name, with these of its columns.
-Scope* ScopeOfNames(Binder& binder, const RowProgram& program, std::string_view schema,
-                    std::string_view name, const std::vector<ViewTarget::Column>& columns) {
+Scope* ScopeOfNames(Binder& binder, const RowProgram& program, const ViewTarget::Source& named) {
   auto* scope = binder.arena()->New<Scope>();
   scope->block = program.block;
   FromTable& table = scope->tables.emplace_back();
-  table.schema = schema;
-  table.alias = name;
+  table.schema = named.schema;
+  table.alias = named.name;
+  table.aliased = named.aliased;
   table.merged = binder.arena()->New<plan::MergedView>();
   table.merged->scope = program.scope;
-  for (const ViewTarget::Column& column : columns) {
+  for (const ViewTarget::Column& column : named.columns) {
     const FromColumn behind_it{column.name, &program.scope->tables[0], column.ordinal};
     scope->columns.push_back(
         {column.name, &table, static_cast<uint32_t>(table.column_names.size())});
     table.merged->items.push_back({nullptr, behind_it});
     table.column_names.push_back(column.name);
+  }
+  return scope;
+}
+
+/// The same for the first of `levels`, with what it computes; none is left: for the table.
+Scope* ScopeOfLevels(Binder& binder, const RowProgram& program, const ViewTarget::Source& named,
+                     std::span<const ViewTarget::Level> levels) {
+  Scope* scope = ScopeOfNames(binder, program, named);
+  if (levels.empty()) return scope;
+  const ViewTarget::Level& level = levels.front();
+  FromTable& table = scope->tables.front();
+  table.merged->view = level.view;
+  binder.MayReadColumns(level.view->schema, level.view->name);
+  if (level.computed.empty()) return scope;
+  const Binder::BehindView rights(&binder, level.view);
+  table.merged->scope = ScopeOfLevels(binder, program, level.source, levels.subspan(1));
+  for (const ViewTarget::Computed& computed : level.computed) {
+    scope->columns.push_back(
+        {computed.name, &table, static_cast<uint32_t>(table.column_names.size())});
+    table.merged->items.push_back({computed.expression, {}});
+    table.column_names.push_back(computed.name);
   }
   return scope;
 }
@@ -342,15 +361,14 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
 
 void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program) {
   const catalog::ViewPtr& view = behind.levels.front().view;
-  program->scope = ScopeOfNames(binder, *program, view->schema, view->name, behind.columns);
-  program->scope->tables.front().merged->view = view;
+  program->scope = ScopeOfLevels(binder, *program,
+                                 {view->schema, view->name, false, behind.columns}, behind.levels);
 }
 
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
                    RowProgram* program) {
   for (const ViewTarget::Check& check : behind.checks) {
-    Scope* scope = ScopeOfNames(binder, *program, check.schema, check.name, check.columns);
-    scope->tables.front().aliased = check.aliased;
+    Scope* scope = ScopeOfNames(binder, *program, check.source);
     const Binder::BehindView rights(&binder, check.view);
     program->view_checks.push_back(
         {view.schema, view.name,

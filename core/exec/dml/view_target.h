@@ -19,20 +19,30 @@ struct ViewTarget {
     uint32_t ordinal = 0;
   };
   std::vector<Column> columns;
+  /// The table or view that a view selects from, as it calls it.
+  struct Source {
+    std::string schema, name;
+    bool aliased = false;  // `name` is not its own
+    std::vector<Column> columns;
+  };
+  struct Computed {
+    std::string name;
+    const sql::Expression* expression = nullptr;  // in the names of its view's source
+  };
   /// The views on the way to the table, the outermost first, each with its names of the columns.
   struct Level {
     catalog::ViewPtr view;
     std::vector<Column> columns;
+    std::vector<Computed> computed = {};
+    Source source = {};  // none of a join
   };
   std::vector<Level> levels;
-  std::vector<std::string> computed;  // its other columns
+  std::vector<Computed> computed;  // its other columns
   /// A condition of WITH CHECK OPTION, in the names of the table or view it was written over.
   struct Check {
     const sql::Expression* condition = nullptr;
-    std::string schema, name;
-    bool aliased = false;         // `name` is not its own
-    std::vector<Column> columns;  // of that table or view
-    catalog::ViewPtr view;        // which has the condition
+    Source source;
+    catalog::ViewPtr view;  // which has the condition
   };
   std::vector<Check> checks;
 
@@ -66,7 +76,8 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
                      RowProgram* program, std::vector<uint32_t>* read);
 /// True where nobody could say by the view's columns which rows of the table a LIMIT took.
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table);
-/// From here on the program's scope has the view's columns instead of the table's.
+/// From here on the program's scope has the view's columns instead of the table's, computed
+/// ones too. Reading one takes SELECT on it.
 void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program);
 /// Binds the checks of `view`, which `behind` was found for, over the program's row.
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
