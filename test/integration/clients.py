@@ -391,6 +391,16 @@ class Clients(Story):
                                   timeout=60 * cluster.slow)
             self.assertEqual((done.returncode, done.stdout), (0, "ok\n"), done.stderr)
 
+    def test_all_databases_are_dumped_with_locks_and_without(self):
+        with self.cluster() as cluster:
+            for schema in ("one", "two"):
+                cluster.query(f"CREATE DATABASE {schema}")
+                cluster.query(f"CREATE TABLE {schema}.t SELECT 'row of {schema}' AS a")
+            for way in ("--lock-tables", "--lock-all-tables", "--single-transaction"):
+                dump = self.run_client(cluster, "mysqldump", "--all-databases", way).stdout
+                for part in ("USE `mysql`", "CREATE TABLE `user`", "('row of one')", "('row of two')", "-- Dump completed"):
+                    self.assertIn(part, dump, way)
+
     def test_dump_restores_to_equal_checksums(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE shop")
