@@ -4,7 +4,7 @@
 //   Compare        lexicographic. PAD SPACE: the shorter one goes on with spaces for ever.
 //   Hash           equal strings have equal hashes.
 //   AppendSortKey  memcmp of two keys is Compare of the strings, and no key is a prefix of another,
-//                  so keys can be followed by further columns. Formats in collation.cc.
+//                  so keys can be followed by further columns. Formats in weight_keys.h.
 // Objects are immutable and live for ever; weights are loaded on first use.
 #pragma once
 
@@ -26,7 +26,7 @@ struct Collation {
   bool pad_space;
   uint8_t sortlen;  // as SHOW COLLATION prints it
   const CollationOps* ops;
-  const char* locale;  // ICU's name of the order, where it is a UCA one
+  const char* locale;  // of a UCA order: its table of weights, or ICU's name of it
   uint8_t levels;      // 1: letters, 2: and accents, 3: and case
 
   bool IsBinary() const { return charset->kind == CharsetKind::kBinary; }

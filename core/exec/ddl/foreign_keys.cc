@@ -189,7 +189,12 @@ void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
   const auto changes = [&](const ColumnDef* old) {
     const ColumnDef* column =
         old == nullptr ? nullptr : ColumnWithStorage(new_table, old->storage_id);
-    return column != nullptr && !KeepsValues(*old, *column);
+    if (column == nullptr) return false;
+    ColumnDef before = *old;  // a newer form of the collation changes no value
+    if (before.type.collation != nullptr && column->type.collation != nullptr &&
+        before.type.collation->id == column->type.collation->id)
+      before.type.collation = column->type.collation;
+    return !KeepsValues(before, *column);
   };
   ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
     if (&child == &old_table && !HasKeyCalledAs(new_table, key)) return;
