@@ -22,6 +22,9 @@ namespace sixfold::protocol {
 inline constexpr std::string_view kNativePlugin = "mysql_native_password";
 inline constexpr std::string_view kCachingSha2Plugin = "caching_sha2_password";
 
+/// Of caching_sha2_password, as in MySQL: the work of hashing grows with the square of the length.
+inline constexpr size_t kLongestSha2Password = 256;
+
 using Sha256Digest = std::array<uint8_t, 32>;
 
 /// True for the plugins above.

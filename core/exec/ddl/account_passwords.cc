@@ -131,6 +131,11 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
   const bool may_have_none = is_new && !auth.has_hash && !auth.random_password;
   if (auth.has_password || may_have_none) RequireStrongPassword(session_, auth.password);
   if (auth.has_password) {
+    if (account->plugin == protocol::kCachingSha2Plugin &&
+        auth.password.size() > protocol::kLongestSha2Password) {
+      throw MakeError(ErrorCode::kCannotUser, is_new ? "CREATE USER" : "ALTER USER",
+                      fmt::format("'{}'@'{}'", account->user, account->host));
+    }
     SetNewPassword(auth.password, account);
   } else if (auth.has_hash) {
     if (!protocol::ValidAuthenticationString(account->plugin, auth.hash)) {
