@@ -1,6 +1,8 @@
 # The face of the project: `make help` lists the habits. CMake and Ninja do the work underneath.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test deps-drivers build programs build-single run check test model sim soak fuzz fuzz-short fuzz-sql sanitize lint format bench bench-insights bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+.PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
+  test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql sanitize lint tidy format bench bench-insights \
+  bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -11,7 +13,10 @@ TSAN := build/tsan
 FUZZ := build/fuzz
 PYTHON := /usr/bin/python3
 CMAKE := cmake -S . -G Ninja
+CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
 CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
+STAGES ?= test-slow test-browser test-sim test-deb tidy test-asan test-fuzz test-tsan test-rpm test-systemd reproducible
+NEW_SEEDS ?= 500
 
 help: ## list what there is
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -22,6 +27,9 @@ deps: ## install the Debian packages needed to build and run (root or sudo)
 deps-test: deps
 	@packaging/install_packages.sh test
 
+deps-clang: deps-test
+	@packaging/install_packages.sh clang
+
 # Without npm, or where it fails, the stories that need its packages are skipped and say so.
 deps-drivers:
 	@packaging/install_packages.sh drivers
@@ -29,15 +37,15 @@ deps-drivers:
 	-@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
 
 build: deps ## compile everything into build/release
-	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
+	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS)
 
-build-single: deps-test ## compile file by file, with Clang and debug checks, into build/dev (daily work; TARGETS=programs)
+build-single: deps-clang ## compile file by file, with Clang and debug checks, into build/dev (daily work; TARGETS=programs)
 	@$(CMAKE) -B build/dev -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug --log-level=WARNING >/dev/null
 	@ninja -C build/dev -j$(JOBS) $(TARGETS)
 
 programs: deps
-	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
+	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) programs
 
 run: programs ## start the cluster of conf/sixfold.yaml here; Ctrl-C stops it
@@ -46,50 +54,74 @@ run: programs ## start the cluster of conf/sixfold.yaml here; Ctrl-C stops it
 check: deps-test build ## the fast tests (under 3 minutes)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier check
 
-test: deps-test deps-drivers build fuzz-short ## build and run every test
-	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier all
+test: deps-test deps-drivers build ## build once and run every test that takes less than a minute
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier test
+
+test-full: ## every check that `make lint` and `make test` leave out (root, over an hour); STAGES="tidy test-deb" selects
+	@$(PYTHON) test/run_stages.py $(STAGES)
+
+test-slow: deps-test deps-drivers build ## the tests that are marked as slow
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier slow
+
+test-browser: deps-test deps-drivers programs ## the console in Chromium
+	@packaging/install_packages.sh browser
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier browser
+
+test-sim: deps-test ## long simulations: more fixed seeds, coverage of rare branches, and NEW_SEEDS= (500) random seeds
+	@$(CONFIGURE_RELEASE)
+	@ninja -C $(RELEASE) -j$(JOBS) sim
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier long-sim --new-seeds $(NEW_SEEDS) --jobs $(JOBS)
 
 model: deps-test ## search the models of the quorum with SPIN (SOAK=1: larger ones too, many minutes)
 	@$(PYTHON) test/model/run_models.py --jobs $(JOBS) $(if $(SOAK),--soak)
 
 sim: deps-test ## run the simulated cluster: SEED=n [SEEDS=count] or CASE=name [PRINT=1]
-	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
+	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) sim >/dev/null
 	@$(RELEASE)/bin/sim $(if $(CASE),--case $(CASE),--seed $(or $(SEED),1) --seeds $(or $(SEEDS),1)) $(if $(PRINT),--print)
 
 soak: deps-test ## larger models, a volume of 200 groups of 64 MiB, then new simulated histories until one fails or Ctrl-C
 	@$(PYTHON) test/model/run_models.py --soak
-	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
+	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) sim integration_growth_test >/dev/null
 	@SIXFOLD_GROUP_MIB=64 $(RELEASE)/bin/integration_growth_test --gtest_filter='SlowGrowth.*' --gtest_brief=1
 	@$(PYTHON) test/sim/soak.py --sim $(RELEASE)/bin/sim --jobs $(JOBS)
 
-sanitize: deps-test ## ASan+UBSan (Clang, file by file) over unit and integration tests, TSan over storage and transactions
+sanitize: test-asan test-tsan ## both sanitizer builds
+
+# This is also the build that shows that Clang accepts the code, and that every file compiles by itself.
+test-asan: deps-clang ## unit, SQL and some integration tests under ASan and UBSan (Clang, file by file)
 	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS)
 	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize
+
+test-tsan: deps-test ## the unit tests of storage and transactions under TSan
 	@$(CMAKE) -B $(TSAN) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=thread --log-level=WARNING >/dev/null
 	@ninja -C $(TSAN) -j$(JOBS) tsan_tests
 	@$(PYTHON) test/run_tests.py --build $(TSAN) --tier sanitize --only unit
 
-fuzz: deps-test ## run the fuzzers, SECONDS= each (60); KEEP=1 keeps inputs that reach new code
+test-fuzz: fuzz-short fuzz-sql ## a short run of every fuzzer, in the build of test-asan
+
+fuzz: deps-clang ## run the fuzzers, SECONDS= each (60); KEEP=1 keeps inputs that reach new code
 	@$(CMAKE) -B $(FUZZ) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_FUZZ=ON --log-level=WARNING >/dev/null
 	@ninja -C $(FUZZ) -j$(JOBS) fuzzers
 	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(FUZZ) --jobs $(JOBS) --seconds $(or $(SECONDS),60) $(if $(KEEP),--keep)
 
-fuzz-short: deps-test
+fuzz-short: deps-clang
 	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS) fuzzers
 	@$(PYTHON) test/fuzz/run_fuzzers.py --build $(ASAN) --jobs $(JOBS) --seconds 4
 
-fuzz-sql: deps-test ## random statements against a cluster built with ASan+UBSan: SECONDS=n (60) SEED=n (1)
+fuzz-sql: deps-clang ## random statements against a cluster built with ASan+UBSan: SECONDS=n (60) SEED=n (1)
 	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS) programs
 	@$(PYTHON) test/fuzz/random_statements.py --build $(ASAN) --seconds $(or $(SECONDS),60) --seed $(or $(SEED),1)
 
-lint: deps-test ## format, include direction, house rules, clang-tidy
+lint: deps-test ## format, include direction, house rules
 	@$(PYTHON) test/tools/lint.py
-	@$(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
+
+tidy: deps-clang ## clang-tidy
+	@$(CONFIGURE_RELEASE)
 	@$(PYTHON) test/tools/tidy.py $(RELEASE)
 
 format: ## clang-format every source file

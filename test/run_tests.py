@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Runs the tests of a build and closes with `N passed, N failed, N skipped`.
 
-    run_tests.py --build build/release [--tier check|all|sanitize] [--only unit|sim|sql|mysql|integration|model]
-                 [--filter TEXT] [--jobs 2]
+    run_tests.py --build build/release [--tier TIER] [--only unit|sim|sql|mysql|integration|model]
+                 [--filter TEXT] [--jobs 2] [--new-seeds 500]
 
 unit         every bin/*_test (GoogleTest)
 sim          bin/sim: histories of the simulated cluster, one a seed (docs/testing.md)
@@ -11,16 +11,27 @@ mysql        the same files against a real MySQL 8.0 (test/sql/mysql_server.py),
 integration  every story in test/integration/*.py that defines test cases (unittest)
 model        the models of the quorum, searched by SPIN (test/model)
 
-Tiers: `check` leaves out unit tests whose name has "Slow" in it, integration tests not marked @check, MySQL and the models;
-`sanitize` runs the other unit and SQL tests and the integration tests marked @sanitize; `all` runs everything.
-Logs of what failed are kept under <build>/test-logs. Exit status 0 if nothing failed.
+A unit test is slow if its name contains "Slow", an integration test if it is marked @slow. The tiers are:
+
+test      everything except slow tests, browser tests and long simulations (the default; `make test`)
+slow      the slow tests
+browser   the integration tests marked @browser
+long-sim  the remaining fixed seeds, coverage of the rare branches, and seeds that are drawn at random
+check     the quick part of `test`: without MySQL and the models, and only the integration tests marked @check
+sanitize  like `check`, but with the integration tests marked @sanitize
+all       `test`, `slow` and `browser` together
+
+The longest jobs start first, according to test/durations.json. Each run writes an updated version of that file, and
+its logs, to <build>/test-logs. The exit status is 0 if nothing failed and something passed.
 """
 import argparse
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
 import re
+import secrets
 import shutil
 import signal
 import subprocess
@@ -33,18 +44,28 @@ SQL_TIMEOUT_S = 1200
 INTEGRATION_TIMEOUT_S = 1800
 MODEL_TIMEOUT_S = 1800
 SIM_TIMEOUT_S = 600
-SIM_SEEDS = {"check": 60, "sanitize": 20, "all": 1000}
+KINDS = ("model", "mysql", "sql", "integration", "unit", "sim")  # Jobs of unknown length start in this order.
+KINDS_OF_TIER = {"test": KINDS, "all": KINDS, "slow": ("unit", "integration"), "browser": ("integration",),
+                 "long-sim": ("sim",), "check": ("unit", "sim", "sql", "integration"),
+                 "sanitize": ("unit", "sim", "sql", "integration")}
+DURATIONS = ROOT / "test/durations.json"
+SLOWEST_SHOWN = 15
+SLOW_TEST_S = 60
+SIM_FIRST_LOSING_SEED = 1_000_001  # disks lose what was written, too (test/sim/scenario.h)
+SIM_ONCE_STUCK = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979)]  # an absent AZ never caught up
+SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_LOSING_SEED, SIM_FIRST_LOSING_SEED + 100), *SIM_ONCE_STUCK]
+SIM_SEEDS = {"check": [range(1, 61), *SIM_ONCE_STUCK], "sanitize": [range(1, 21), *SIM_ONCE_STUCK],
+             "test": SIM_TEST_SEEDS, "all": SIM_TEST_SEEDS, "long-sim": [range(101, 1001)]}
 SIM_SEEDS_AT_ONCE = 50
 SIM_SEEDS_FOR_MARKS = 800
-SIM_ONCE_STUCK = (1_000_147, 1_000_556, 1_000_979)  # a zone that was away for long never caught up
-SIM_FIRST_LOSING_SEED = 1_000_001  # disks lose what was written, too (test/sim/scenario.h)
 FAILURE = re.compile(r": Failure|ThreadSanitizer:|AddressSanitizer:|LeakSanitizer:|runtime error:|^(FAIL|ERROR|FAILED|Traceback)\b")
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed, (\d+) skipped")
 
 
 class Outcome:
-    def __init__(self, name):
-        self.name, self.passed, self.failed, self.skipped, self.notes, self.seconds = name, 0, 0, 0, [], 0.0
+    def __init__(self):
+        self.passed, self.failed, self.skipped, self.notes, self.seconds = 0, 0, 0, [], 0.0
+        self.test_seconds = []  # (seconds, name) for each unit or integration test
 
     def fail(self, text, log):
         if self.failed == 0:
@@ -96,11 +117,13 @@ def sanitizer_environment():
 
 
 def run_unit(binary, options):
-    outcome = Outcome(f"unit {binary.name}")
+    outcome = Outcome()
     log, report = options.logs / f"{binary.name}.log", options.logs / f"{binary.name}.json"
     command = [str(binary), f"--gtest_output=json:{report}", "--gtest_brief=0"]
     filters = f"*{options.filter}*" if options.filter else "*"
-    if options.tier != "all":
+    if options.tier == "slow":
+        filters = f"*Slow{filters}:{filters}Slow*"
+    elif options.tier != "all":
         filters += "-*Slow*"
     command.append(f"--gtest_filter={filters}")
     status = run(command, log, UNIT_TIMEOUT_S, sanitizer_environment())
@@ -110,6 +133,7 @@ def run_unit(binary, options):
     for suite in json.loads(report.read_text())["testsuites"]:
         for case in suite["testsuite"]:
             name = f"{suite['name']}.{case['name']}"
+            outcome.test_seconds.append((float(case["time"].rstrip("s")), f"{binary.name} {name}"))
             if case.get("failures"):
                 outcome.fail(f"{binary.name} {name}", log)
             elif case.get("result") == "SKIPPED":
@@ -123,7 +147,7 @@ def run_unit(binary, options):
 
 def run_sim(first, count, options):
     """Seeds from `first`; a failing one ends them and leaves its replay command in the log."""
-    outcome = Outcome(f"sim {first}-{first + count - 1}")
+    outcome = Outcome()
     log = options.logs / f"sim-{first}.log"
     command = [str(options.build / "bin" / "sim"), "--seed", str(first), "--seeds", str(count),
                "--reached", str(options.logs / f"sim-{first}.reached")]
@@ -135,9 +159,21 @@ def run_sim(first, count, options):
     return outcome
 
 
+def run_sim_cases(options):
+    """Runs the written cases of the simulator (test/sim/cases.cc)."""
+    outcome = Outcome()
+    log = options.logs / "sim-cases.log"
+    status = run([str(options.build / "bin" / "sim"), "--case", "all"], log, SIM_TIMEOUT_S, sanitizer_environment())
+    if status == 0:
+        outcome.passed = int(re.search(r"^(\d+) histories", log.read_text(errors="replace"), re.M).group(1))
+    else:
+        outcome.fail(f"sim cases: {describe_exit(status, SIM_TIMEOUT_S)}", log)
+    return outcome
+
+
 def run_marks(options):
     """Every rare branch was reached by the seeds before, or is by the written cases and some more seeds."""
-    outcome = Outcome("sim marks")
+    outcome = Outcome()
     log, reached = options.logs / "sim-marks.log", options.logs / "sim.reached"
     reached.write_text("".join(part.read_text() for part in sorted(options.logs.glob("sim-*.reached"))))
     status = run([str(options.build / "bin" / "sim"), "--case", "all", "--seed", str(SIM_FIRST_LOSING_SEED),
@@ -153,7 +189,7 @@ def run_marks(options):
 
 def run_sql(options, server="sql"):
     """All SQL tests against one cluster, or ("mysql") against a MySQL."""
-    outcome = Outcome(server)
+    outcome = Outcome()
     log = options.logs / f"{server}.log"
     command = [sys.executable]
     if server == "mysql":
@@ -178,7 +214,7 @@ def run_sql(options, server="sql"):
 
 
 def run_integration(story, options):
-    outcome = Outcome(f"integration {story.stem}")
+    outcome = Outcome()
     log, report = options.logs / f"integration-{story.stem}.log", options.logs / f"integration-{story.stem}.json"
     command = [sys.executable, str(ROOT / "test/integration/run_story.py"), str(story), "--build", str(options.build),
                "--tier", options.tier, "--report", str(report)]
@@ -189,6 +225,7 @@ def run_integration(story, options):
         outcome.fail(f"{story.name}: {describe_exit(status, INTEGRATION_TIMEOUT_S)}", log)
         return outcome
     for case in json.loads(report.read_text()):
+        outcome.test_seconds.append((case["seconds"], case["name"]))
         if case["result"] == "passed":
             outcome.passed += 1
             outcome.notes += [f"        {case['name']}: {line}" for line in case.get("figures", [])]
@@ -202,7 +239,7 @@ def run_integration(story, options):
 
 
 def run_models(options):
-    outcome = Outcome("model")
+    outcome = Outcome()
     log = options.logs / "model.log"
     status = run([sys.executable, str(ROOT / "test/model/run_models.py"), "--jobs", "1"], log, MODEL_TIMEOUT_S)
     text = log.read_text(errors="replace")
@@ -220,79 +257,110 @@ def has_cases(story):
     return "def test_" in text and ("unittest" in text or "(Story)" in text)
 
 
-def work_list(options):
-    work = []
-    if options.only == "model" or options.only is None and options.tier == "all":
-        work.append(lambda: run_models(options))
-    if options.only == "mysql" or options.only is None and options.tier == "all":
-        work.append(lambda: run_sql(options, "mysql"))
-    if options.only in (None, "unit"):
-        for binary in sorted((options.build / "bin").glob("*_test")):
-            work.append(lambda binary=binary: run_unit(binary, options))
-    if options.only in (None, "sim") and (options.build / "bin" / "sim").exists() and not options.filter:
-        for first in range(1, SIM_SEEDS[options.tier] + 1, SIM_SEEDS_AT_ONCE):
-            count = min(SIM_SEEDS_AT_ONCE, SIM_SEEDS[options.tier] + 1 - first)
-            work.append(lambda first=first, count=count: run_sim(first, count, options))
-        for seed in SIM_ONCE_STUCK:
-            work.append(lambda seed=seed: run_sim(seed, 1, options))
-    whole = all((options.build / "bin" / name).exists()
-                for name in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfoldctl"))
-    for kind in ("sql", "integration"):
-        if options.only not in (None, kind):
-            continue
-        if not whole:
-            work.append(lambda kind=kind: missing_programs(kind))
-        elif kind == "sql":
-            work.append(lambda: run_sql(options))
-        elif kind == "integration":
-            for story in sorted((ROOT / "test/integration").glob("*.py")):
-                if has_cases(story):
-                    work.append(lambda story=story: run_integration(story, options))
-    return work
+def sim_jobs(options):
+    jobs = {}
+    ranges = list(SIM_SEEDS[options.tier])
+    if options.tier == "long-sim":
+        first = SIM_FIRST_LOSING_SEED + secrets.randbelow(1 << 40)
+        ranges.append(range(first, first + options.new_seeds))
+    elif options.tier in ("test", "all"):
+        jobs["sim cases"] = run_sim_cases
+    for seeds in ranges:
+        for first in seeds[::SIM_SEEDS_AT_ONCE]:
+            count = min(SIM_SEEDS_AT_ONCE, seeds.stop - first)
+            jobs[f"sim {first}-{first + count - 1}"] = functools.partial(run_sim, first, count)
+    return jobs
+
+
+def jobs_of_kind(kind, options):
+    """Returns the jobs by name. A job is a function that takes the options and returns an Outcome."""
+    binaries = options.build / "bin"
+    if kind == "model":
+        return {kind: run_models}
+    if kind == "mysql":
+        return {kind: functools.partial(run_sql, server="mysql")}
+    if kind == "unit":
+        return {f"unit {binary.name}": functools.partial(run_unit, binary) for binary in sorted(binaries.glob("*_test"))}
+    if kind == "sim":
+        return sim_jobs(options) if (binaries / "sim").exists() and not options.filter else {}
+    if not all((binaries / name).exists() for name in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfoldctl")):
+        return {kind: lambda _: missing_programs(kind)}
+    if kind == "sql":
+        return {kind: run_sql}
+    return {f"integration {story.stem}": functools.partial(run_integration, story)
+            for story in sorted((ROOT / "test/integration").glob("*.py")) if has_cases(story)}
 
 
 def missing_programs(kind):
-    outcome = Outcome(kind)
+    outcome = Outcome()
     outcome.skip(f"{kind}: this build has not all five programs")
     return outcome
 
 
-def timed(function):
+def timed(job, options):
     start = time.monotonic()
-    outcome = function()
+    outcome = job(options)
     outcome.seconds = time.monotonic() - start
     return outcome
 
 
-def report(outcome, totals):
+def report(name, outcome, totals):
     totals.passed += outcome.passed
     totals.failed += outcome.failed
     totals.skipped += outcome.skipped
-    print(f"{outcome.name}: {outcome.passed} passed, {outcome.failed} failed, {outcome.skipped} skipped "
+    totals.test_seconds += outcome.test_seconds
+    if outcome.passed + outcome.failed + outcome.skipped == 0:
+        return  # The job has no test in this tier.
+    print(f"{name}: {outcome.passed} passed, {outcome.failed} failed, {outcome.skipped} skipped "
           f"({outcome.seconds:.1f} s)", flush=True)
     for note in outcome.notes:
         print("    " + note, flush=True)
 
 
+def report_slowest(totals, tier):
+    if totals.test_seconds:
+        print("slowest tests:")
+    for seconds, name in sorted(totals.test_seconds, reverse=True)[:SLOWEST_SHOWN]:
+        advice = " (over a minute: mark it as slow)" if tier == "test" and seconds > SLOW_TEST_S else ""
+        print(f"    {seconds:6.1f} s  {name}{advice}")
+
+
+def run_jobs(jobs, options, totals):
+    """Runs the longest jobs first, so that no long one runs alone at the end. Jobs of unknown length count as long."""
+    durations = json.loads(DURATIONS.read_text())
+    order = sorted(jobs, key=lambda name: -durations.get(name, float("inf")))
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        names = {pool.submit(timed, jobs[name], options): name for name in order}
+        for done in concurrent.futures.as_completed(names):
+            report(names[done], done.result(), totals)
+            durations[names[done]] = round(done.result().seconds)
+    (options.logs / DURATIONS.name).write_text(json.dumps(durations, indent=2, sort_keys=True) + "\n")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, required=True)
-    parser.add_argument("--tier", choices=("check", "all", "sanitize"), default="all")
-    parser.add_argument("--only", choices=("unit", "sim", "sql", "mysql", "integration", "model"))
+    parser.add_argument("--tier", choices=KINDS_OF_TIER, default="test")
+    parser.add_argument("--only", choices=KINDS)
     parser.add_argument("--filter")
     parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--new-seeds", type=int, default=500, help="the number of random seeds in the tier long-sim")
     options = parser.parse_args()
+    if options.only not in (None, *KINDS_OF_TIER[options.tier]):
+        parser.error(f"the tier {options.tier} has no {options.only} tests")
     options.build = options.build.resolve()
     options.logs = options.build / "test-logs"
     shutil.rmtree(options.logs, ignore_errors=True)
     options.logs.mkdir(parents=True)
 
-    totals = Outcome("all")
-    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for done in concurrent.futures.as_completed([pool.submit(timed, work) for work in work_list(options)]):
-            report(done.result(), totals)
-    if options.tier == "all" and options.only in (None, "sim") and not options.filter:
-        report(timed(lambda: run_marks(options)), totals)
+    jobs = {}
+    for kind in [options.only] if options.only else KINDS_OF_TIER[options.tier]:
+        jobs.update(jobs_of_kind(kind, options))
+    totals = Outcome()
+    run_jobs(jobs, options, totals)
+    if options.tier == "long-sim" and jobs:
+        report("sim marks", timed(run_marks, options), totals)
+    report_slowest(totals, options.tier)
     print(f"{totals.passed} passed, {totals.failed} failed, {totals.skipped} skipped")
     return 1 if totals.failed or totals.passed == 0 else 0
 

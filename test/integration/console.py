@@ -14,7 +14,7 @@ import urllib.request
 
 from applications import APPLICATIONS, NODE_PATHS
 from cluster import eventually
-from story import Story, check
+from story import Story, browser, check
 
 
 def ask(address, path, token=None, method="GET", body=None, context=None):
@@ -166,6 +166,7 @@ class Console(Story):
             for sleeper in sleepers:
                 sleeper.join()
 
+    @browser
     def test_the_page_in_a_browser(self):
         chromium = shutil.which("chromium")
         home = next((path for path in NODE_PATHS if (pathlib.Path(path) / "playwright-core").exists()), None)

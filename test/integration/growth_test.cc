@@ -294,7 +294,7 @@ class ReadingAlong {
   std::thread thread_;
 };
 
-/// With groups of a MiB in `make test`, of SIXFOLD_GROUP_MIB (64) in `make soak`.
+/// With groups of a MiB in `make test-slow`, of SIXFOLD_GROUP_MIB (64) in `make soak`.
 class SlowGrowth : public testing::Test {
  protected:
   static constexpr uint64_t kGroups = 200;

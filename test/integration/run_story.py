@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 """Runs the test cases of one story (a unittest module in this folder).
 
-    run_story.py STORY.py --build build/release [--tier check|all|sanitize] [--filter TEXT] [--report FILE]
+    run_story.py STORY.py --build build/release [--tier TIER] [--filter TEXT] [--report FILE]
 
-A case gets the build as self.build and may tell figures with self.figure("…"). Marks: @check (part of
-the fast tier), @sanitize (also runs in sanitizer builds).
+A case gets the build as self.build and may tell figures with self.figure("…"). The marks in story.py
+assign it to tiers, which test/run_tests.py describes. The default tier, `all`, ignores the marks.
 """
 import argparse
 import importlib.util
@@ -16,6 +16,8 @@ import traceback
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
+
+OUTSIDE_MAKE_TEST = {"slow", "browser"}
 
 
 class Report(unittest.TestResult):
@@ -71,14 +73,18 @@ def wanted(case, options):
     marks = getattr(method, "marks", set()) | getattr(type(case), "marks", set())
     if options.filter and options.filter not in case.id():
         return False
-    return options.tier == "all" or options.tier in marks
+    if options.tier == "all":
+        return True
+    if marks & OUTSIDE_MAKE_TEST and options.tier in ("check", "test"):
+        return False
+    return options.tier == "test" or options.tier in marks
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("story", type=pathlib.Path)
     parser.add_argument("--build", type=pathlib.Path, required=True)
-    parser.add_argument("--tier", choices=("check", "all", "sanitize"), default="all")
+    parser.add_argument("--tier", choices=("check", "test", "slow", "browser", "sanitize", "all"), default="all")
     parser.add_argument("--filter")
     parser.add_argument("--report", type=pathlib.Path)
     options = parser.parse_args()

@@ -16,8 +16,10 @@ def marked(name):
     return mark
 
 
-check = marked("check")
-sanitize = marked("sanitize")
+check = marked("check")  # Also runs in `make check`.
+sanitize = marked("sanitize")  # Also runs in `make test-asan`.
+slow = marked("slow")  # Takes over a minute: runs in `make test-slow` instead of `make test`.
+browser = marked("browser")  # Needs Chromium: runs in `make test-browser` instead of `make test`.
 
 
 def own_mounts():

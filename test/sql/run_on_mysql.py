@@ -8,6 +8,7 @@ import subprocess
 import sys
 
 from mysql_server import Missing, MySqlServer, programs
+from run_sql_tests import applies_to_mysql
 
 FOLDER = pathlib.Path(__file__).resolve().parent
 
@@ -16,7 +17,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--filter", default="")
     options = parser.parse_args()
-    files = sorted(path for path in FOLDER.rglob("*.test") if options.filter in str(path))
+    files = sorted(path for path in FOLDER.rglob("*.test") if options.filter in str(path) and applies_to_mysql(path))
     try:
         folder = programs()
     except Missing as reason:

@@ -30,7 +30,7 @@ newline inside a value with a backslash. A blank line ends a list of rows.
 
 --record rewrites the expectations with what the server answered; read the difference before you
 commit it. The same files run against a stock MySQL or MariaDB, but for those whose first line is
-`# sixfold only`.
+`# sixfold only`. Those do not apply there and are not counted.
 
 Exit status 0 if all passed. The last line is `N passed, N failed, N skipped`.
 """
@@ -282,6 +282,10 @@ def become_admin(options):
     options.user, options.password = "admin", ""
 
 
+def applies_to_mysql(path):
+    return not path.read_text().startswith("# sixfold only")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--host", default="127.0.0.1")
@@ -297,12 +301,12 @@ def main():
     if options.stock and options.user != "admin":
         become_admin(options)
     files = [f.resolve() for f in options.files] or sorted(ROOT.glob("*/*.test"))
+    if options.stock:
+        files = [path for path in files if applies_to_mysql(path)]
     os.chdir(ROOT)
-    passed = failed = skipped = 0
+    passed = failed = 0
 
     def one(path):
-        if options.stock and path.read_text().startswith("# sixfold only"):
-            return None
         run = FileRun(path, options)
         try:
             run.run()
@@ -314,9 +318,7 @@ def main():
     together = [path for path in files if path not in alone]
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for path, run in zip(together + alone, itertools.chain(pool.map(one, together), map(one, alone))):
-            if run is None:
-                skipped += 1
-            elif run.failures:
+            if run.failures:
                 failed += 1
                 print(f"FAIL {path.relative_to(ROOT) if path.is_relative_to(ROOT) else path}")
                 print("\n".join(run.failures[:5]))
@@ -324,7 +326,7 @@ def main():
                     print(f"  … {len(run.failures) - 5} more")
             else:
                 passed += 1
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    print(f"{passed} passed, {failed} failed, 0 skipped")
     return 1 if failed or passed == 0 else 0
 
 
