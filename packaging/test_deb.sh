@@ -5,7 +5,13 @@
 set -eu
 packages="$(realpath "$1")"
 . "$(dirname "$0")/test_root.sh"
-lintian --allow-root --display-info --fail-on error,warning,info "$packages"/*.deb || fail "lintian"
+# lintian looks for misspellings in every byte of a program, and finds some in optimized machine code, different ones in each
+# build. Its spelling checker reads the string literals of the sources instead.
+lintian --allow-root --display-info --fail-on error,warning,info --suppress-tags spelling-error-in-binary "$packages"/*.deb ||
+  fail "lintian"
+misspelled="$(cd "$(dirname "$0")/.." && grep -rohE --include='*.cc' --include='*.h' --exclude='*_test.cc' '"([^"\\]|\\.)*"' \
+  cmd core proxy storage | tr '"' ' ' | spellintian | sed '/(duplicate word)/d')"
+[ -z "$misspelled" ] || fail "misspelled words in string literals: $misspelled"
 new_debian
 cp "$packages"/sixfold-server_*.deb "$packages"/sixfold-client_*.deb "$root/packages"
 
