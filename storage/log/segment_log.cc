@@ -419,6 +419,7 @@ Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out)
     return Status(StatusCode::kOutOfRange, fmt::format("log starts at {}, not {}", start(), from));
   auto entry = std::lower_bound(index_.begin(), index_.end(), from,
                                 [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
+  limit = std::min(limit, PlacedEnd());
   Segment* segment = nullptr;
   std::optional<WindowReader> reader;
   // With the padding: who asks for as much as a window holds needs no second one.
@@ -442,6 +443,7 @@ Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out)
 
 LogPiece SegmentLog::PieceAt(Lsn from, Lsn limit, size_t bytes) {
   LogPiece piece;
+  limit = std::min(limit, PlacedEnd());
   auto entry = std::lower_bound(index_.begin(), index_.end(), from,
                                 [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
   for (size_t taken = 0; entry != index_.end() && entry->end <= limit && taken < bytes; ++entry) {
@@ -458,7 +460,7 @@ bool SegmentLog::Holds(const BatchEntry& wanted) const {
   const auto entry = std::lower_bound(index_.begin(), index_.end(), wanted.first,
                                       [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
   return entry != index_.end() && entry->first == wanted.first &&
-         entry->checksum == wanted.checksum;
+         entry->checksum == wanted.checksum && entry->end <= PlacedEnd();
 }
 
 void SegmentLog::MendBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry,
@@ -521,6 +523,14 @@ void SegmentLog::RecycleBefore(Lsn lsn) {
     }
     segments_.erase(oldest);
   }
+}
+
+uint64_t SegmentLog::SealedBytesFrom(Lsn lsn) const {
+  uint64_t bytes = 0;
+  for (auto next = segments_.upper_bound(lsn); next != segments_.end(); ++next) {
+    if (next != segments_.begin()) bytes += std::prev(next)->second.file->size();
+  }
+  return bytes;
 }
 
 uint64_t SegmentLog::bytes_on_disk() const {

@@ -92,7 +92,7 @@ class SegmentLog {
   /// Whole batches, unpadded and in a row, from the one that starts at or after `from`, none ending
   /// past `limit`; at least one where there is one, then up to max_bytes, padding counted.
   /// OutOfRange below start(). One that the disk does not give back ends them, and is the error of
-  /// a call that starts there.
+  /// a call that starts there. Batches that still wait for a segment file are left out.
   Status Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out);
   /// Where the batches end whose segments take no more, given that all up to `durable` stays.
   Lsn SealedUpTo(Lsn durable) const;
@@ -102,7 +102,7 @@ class SegmentLog {
   // Reading again what is on the disk, and mending it.
   /// Batches from the one that starts at or after `from`, none ending past `limit`, about `bytes`.
   LogPiece PieceAt(Lsn from, Lsn limit, size_t bytes);
-  /// This very batch is still a part of the log.
+  /// Returns whether this very batch is still a part of the log and has its place in a segment.
   bool Holds(const BatchEntry& entry) const;
   /// Writes a batch of the log (CHECKed) where it was.
   void MendBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry, Done done);
@@ -126,6 +126,8 @@ class SegmentLog {
   const Status& room() const { return room_; }
 
   uint64_t bytes_on_disk() const;
+  /// Returns the size of the segments that hold log from `lsn` on, without the newest segment.
+  uint64_t SealedBytesFrom(Lsn lsn) const;
   size_t writes_waiting() const { return waiting_.size(); }
   /// Batches at the disk, whose callbacks are still to come.
   size_t writes_under_way() const { return writes_under_way_; }
@@ -166,6 +168,8 @@ class SegmentLog {
                   std::shared_ptr<const AlignedBuffer> padded, Done done);
   void DropSegmentsFrom(Lsn lsn);
   Segment* SegmentOf(Lsn lsn);
+  /// Returns the LSN up to which the batches of the index have a place in a segment file.
+  Lsn PlacedEnd() const { return waiting_.empty() ? tail_.end : waiting_.front().first; }
 
   Disk& disk_;
   std::string folder_;

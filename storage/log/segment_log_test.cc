@@ -369,6 +369,24 @@ TEST_F(SegmentLogTest, AFirstBatchLargerThanTheFirstSegment) {
   EXPECT_EQ(log_->index().size(), 4u);
 }
 
+TEST_F(SegmentLogTest, ABatchThatWaitsForItsSegmentIsNotRead) {
+  BatchHeader header;
+  const auto batch = Make(log_->tail(), 100, &header);
+  log_->Append(batch, header, [&](Status) { loop_.Stop(); });
+  ASSERT_EQ(log_->writes_waiting(), 1u);
+  const BatchEntry entry = log_->index().back();
+  std::string read;
+  EXPECT_TRUE(log_->Read(entry.first, entry.end, 1, &read).ok());
+  EXPECT_EQ(read, "");
+  EXPECT_TRUE(log_->PieceAt(entry.first, entry.end, 1).batches.empty());
+  EXPECT_FALSE(log_->Holds(entry));
+
+  loop_.Run();
+  EXPECT_TRUE(log_->Holds(entry));
+  EXPECT_TRUE(log_->Read(entry.first, entry.end, 1, &read).ok());
+  EXPECT_EQ(read.size(), header.unpadded_bytes());
+}
+
 TEST_F(SegmentLogTest, RefusesALogOfAnotherVolume) {
   Append(10);
   disk_ = std::make_unique<PosixDisk>(loop_);
