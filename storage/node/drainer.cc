@@ -253,7 +253,7 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
   work.slot = &slot;
   work.to = target;
   const Lsn from = slot.host->base_applied();
-  if (feeder_.recent().covered_from() <= from) {
+  if (feeder_.complete_from() <= from) {
     work.dropped = feeder_.Dropped(from, target);
     work.group_changes = feeder_.GroupChanges(from, target);
     return work;
@@ -353,7 +353,7 @@ void Drainer::Finished() {
   busy_ = false;
   draining_ = false;
   feeder_.recent().progress().page().drains_unfinished.store(0);
-  feeder_.ForgetDrained(drained());
+  if (drained() != kMaxLsn) feeder_.ForgetDrained(drained());  // Otherwise no copy serves.
   RecycleLogs();
   TrimSome();
 }

@@ -128,7 +128,7 @@ void LogScrub::GiveUp(CopySlot& slot, Place& place) {
   const BatchEntry entry = place.damaged.front();
   const Lsn drained = slot.host->base_applied();
   const bool needed = node_.feeder_->position() < entry.end ||
-                      (drained < entry.end && drained < node_.feeder_->recent().covered_from());
+                      (drained < entry.end && drained < node_.feeder_->complete_from());
   log::Warning("copy {}: the batch at {} is damaged, and nobody who answers has it any more{}",
                slot.id(), entry.first, needed ? "; its base is rebuilt from peers" : "");
   place.damaged.pop_front();

@@ -23,7 +23,7 @@ StatusOr<std::unique_ptr<RecentFeeder>> RecentFeeder::Open(std::unique_ptr<Recen
     RETURN_IF_ERROR(feeder->Reset(ChooseSeat(sources).value_or(Lsn()), ""));
   } else {
     // From the base on again even where the layer has it: for dropped prefixes and open parts.
-    feeder->position_ = *replay;
+    feeder->position_ = feeder->changes_from_ = *replay;
   }
   return feeder;
 }
@@ -35,7 +35,7 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
   kept_.clear();
   in_use_.clear();
   from_log_.clear();
-  position_ = base_applied;
+  position_ = changes_from_ = base_applied;
   dropped_.clear();
   group_changes_.clear();
   return recent_->Reset(base_applied, base_folder);
@@ -47,7 +47,7 @@ void RecentFeeder::GoOnFrom(Lsn base_applied) {
   CHECK_LE(base_applied, recent_->applied());
   // No base holds a part of what is still open there (drainable()).
   assembler_ = RecordAssembler();
-  position_ = base_applied;
+  position_ = changes_from_ = base_applied;
 }
 
 void RecentFeeder::Remember(const SharedBatch& batch) {
@@ -172,6 +172,8 @@ std::vector<GroupChange> RecentFeeder::GroupChanges(Lsn from, Lsn to) const {
 }
 
 void RecentFeeder::ForgetDrained(Lsn lsn) {
+  lsn = std::min(lsn, drainable());
+  changes_from_ = std::max(changes_from_, lsn);
   std::erase_if(dropped_, [&](const DroppedPrefix& d) { return d.lsn <= lsn; });
   std::erase_if(group_changes_, [&](const GroupChange& change) { return change.lsn <= lsn; });
 }

@@ -52,6 +52,10 @@ class RecentFeeder {
   bool MustWait() const { return recent_->full() && drainable() > recent_->covered_from(); }
   /// Log at or above it is needed for a restart, whatever the bases hold.
   Lsn log_needed_from() const { return drainable(); }
+  /// Returns the lowest LSN that a base must have to be checkpointed from the recent layer. Above
+  /// it the layer has every row, and Dropped() and GroupChanges() are complete. A base that is
+  /// further behind needs its own log.
+  Lsn complete_from() const { return std::max(recent_->covered_from(), changes_from_); }
   /// Prefixes dropped in (from, to].
   std::vector<DroppedPrefix> Dropped(Lsn from, Lsn to) const;
   /// Splits and merges of groups logged in (from, to].
@@ -70,6 +74,7 @@ class RecentFeeder {
   RecordAssembler assembler_;
   Lsn position_;
   std::deque<SharedBatch> fresh_;
+  Lsn changes_from_;  // The next two lists are complete above this LSN.
   std::vector<DroppedPrefix> dropped_;
   std::vector<GroupChange> group_changes_;
   // The round under way: taken from the log, applied in slices, published with the last.
