@@ -77,24 +77,46 @@ Lsn Drainer::drained() const {
   return lowest;
 }
 
+void Drainer::DrainSoon() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  NoteApplied(now_ms);
+  // The first request keeps its time, so that a stream of requests cannot postpone it.
+  if (forced_ms_.size() == 2) forced_ms_.pop_back();
+  forced_ms_.push_back(now_ms + options_.age_min_ms);
+}
+
 void Drainer::DrainForPeer() {
   constexpr uint64_t kLeastBetweenMs = 2'000;  // it asks again and again
-  if (clock_.MonotonicMillis() - last_drain_ms_ >= kLeastBetweenMs) DrainSoon();
+  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kLeastBetweenMs)
+    DrainSoon();
+}
+
+void Drainer::NoteApplied(uint64_t now_ms) {
+  const Lsn applied = feeder_.drainable();
+  if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
+}
+
+/// Removes the requests of DrainSoon() that a checkpoint up to `target` satisfies, and returns
+/// whether there were any.
+bool Drainer::TakeForcedRequests(uint64_t now_ms, Lsn target) {
+  const bool covers_all = target >= feeder_.drainable();
+  return std::erase_if(forced_ms_, [&](uint64_t at_ms) { return covers_all || at_ms <= now_ms; }) >
+         0;
 }
 
 void Drainer::Tick(Lsn pin) {
   pin_ = pin;
   const uint64_t now_ms = clock_.MonotonicMillis();
-  const Lsn applied = feeder_.drainable();
-  if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
-  NoteMoment(now_ms, applied);
+  NoteApplied(now_ms);
+  NoteMoment(now_ms, feeder_.drainable());
   TrimSome();
   if (busy_) return;
-  const Lsn target = soon_ ? applied : OldEnough(now_ms);
+  const Lsn target = OldEnough(now_ms);
   if (Meets(target)) return;
   const bool any = target != Lsn() && drained() != kMaxLsn && target > drained();
-  const bool due = any && !trim_posted_ && ShouldDrain(now_ms, target);
-  if (due && (soon_ || others_bytes_ == 0)) return Start(target);
+  const bool forced = !trim_posted_ && TakeForcedRequests(now_ms, target);
+  const bool due = any && !trim_posted_ && (forced || ShouldDrain(now_ms, target));
+  if (due && (forced || others_bytes_ == 0)) return Start(target);
   if (!TakeOthersTurn(due)) others_bytes_ = 0;
 }
 
@@ -110,9 +132,7 @@ bool Drainer::Meets(Lsn target) {
   if (feeder_.recent().full()) meeting_ = Lsn();
   if (meeting_ == Lsn()) return false;
   if (target < meeting_ || drained() >= meeting_) return true;
-  const bool soon = soon_;
   Start(meeting_);
-  soon_ = soon;
   return true;
 }
 
@@ -194,7 +214,7 @@ Lsn Drainer::OldEnough(uint64_t now_ms) {
 
 bool Drainer::ShouldDrain(uint64_t now_ms, Lsn target) const {
   const DrainTurns turns{.interval_ms = options_.interval_ms, .phase_ms = options_.phase_ms};
-  return soon_ || turns.IsDue(now_ms, last_drain_ms_) || target - drained() >= options_.bytes ||
+  return turns.IsDue(now_ms, last_drain_ms_) || target - drained() >= options_.bytes ||
          feeder_.recent().full();
 }
 
@@ -294,7 +314,6 @@ DrainFloors Drainer::Floors(Lsn target) {
 void Drainer::Start(Lsn target) {
   busy_ = true;
   draining_ = true;
-  soon_ = false;
   last_drain_ms_ = clock_.MonotonicMillis();
   RecentLayer& recent = feeder_.recent();
   recent.progress().page().drains_unfinished.fetch_add(1);

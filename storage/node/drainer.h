@@ -59,8 +59,9 @@ class Drainer {
     on_regrouped_ = std::move(on_regrouped);
   }
   bool busy() const { return busy_; }
-  /// Drains everything applied as soon as it may, once (before a clean stop, or for a comparison).
-  void DrainSoon() { soon_ = true; }
+  /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
+  /// old, because younger transactions have not registered their snapshots yet.
+  void DrainSoon();
   /// The same because a peer begins to copy a base, unless one has just been drained: what the base
   /// lacks the copy may lack for good, and else it waits for the next turn.
   void DrainForPeer();
@@ -75,6 +76,8 @@ class Drainer {
     uint64_t at_ms;
     Lsn applied;
   };
+  void NoteApplied(uint64_t now_ms);
+  bool TakeForcedRequests(uint64_t now_ms, Lsn target);
   void NoteMoment(uint64_t now_ms, Lsn applied);
   Lsn OldEnough(uint64_t now_ms);
   bool ShouldDrain(uint64_t now_ms, Lsn target) const;
@@ -103,8 +106,8 @@ class Drainer {
   uint64_t next_moment_ms_ = 0;
   uint64_t last_drain_ms_ = 0;
   bool busy_ = false;
-  bool soon_ = false;
-  uint64_t others_bytes_ = 0;  // that others may copy or remove before the next drain
+  std::vector<uint64_t> forced_ms_;  // When the first and the last request of DrainSoon() are due.
+  uint64_t others_bytes_ = 0;        // that others may copy or remove before the next drain
   bool trimmed_last_ = false;
   bool draining_ = false;  // what busy_ is about
   Lsn meeting_;

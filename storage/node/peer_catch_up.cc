@@ -22,6 +22,7 @@ constexpr size_t kStepBytes = 4 << 20;
 constexpr size_t kStepBesideCommitsBytes = 1 << 20;
 constexpr size_t kStepsAhead = 3;
 constexpr uint64_t kLogBytesWorthADrain = 16 << 20;
+constexpr uint64_t kCheckpointStartMs = 200;  // A checkpoint that is due starts within this time.
 
 }  // namespace
 
@@ -39,8 +40,8 @@ struct PeerCatchUp::Need {
   bool wants_base = false;
   std::unique_ptr<BaseRebuild> base;  // under way
   size_t bases_begun = 0;
-  bool drained_first = false;  // the sibling, for the next one
-  Lsn log_from = kMaxLsn;      // its base is its sibling's, whose log it needs from here on
+  uint64_t checkpoint_wait_until_ms = 0;  // For the sibling's checkpoint; 0 if none was requested.
+  Lsn log_from = kMaxLsn;  // its base is its sibling's, whose log it needs from here on
 };
 
 PeerCatchUp::PeerCatchUp(StorageNode& node) : node_(node), links_(*node.links_) {
@@ -291,9 +292,14 @@ void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
 bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
   const CopyHost& host = *sibling.host;
   const bool lacks_much = host.state().applicable() > host.base_applied() + kLogBytesWorthADrain;
-  need.drained_first = lacks_much && !need.drained_first;
-  if (need.drained_first) node_.drainer_->DrainSoon();
-  return need.drained_first;
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  if (lacks_much && need.checkpoint_wait_until_ms == 0) {
+    node_.drainer_->DrainSoon();
+    need.checkpoint_wait_until_ms = now_ms + node_.options_.drain.age_min_ms + kCheckpointStartMs;
+  }
+  if (lacks_much && now_ms < need.checkpoint_wait_until_ms) return true;
+  need.checkpoint_wait_until_ms = 0;
+  return false;
 }
 
 bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need) {
