@@ -128,6 +128,8 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
 #if defined(SIXFOLD_SIM)
   // A simulated daemon and its readers are one process: whoever opens first opens for all of them.
   options.writable |= ::access((folder + "/data.mdb").c_str(), F_OK) == 0;
+  // It has few readers, and clearing a large table at each of its many opens is slow.
+  options.max_readers = std::min(options.max_readers, 126u);
 #endif
   if (options.writable && ::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) {
     return ErrnoStatus(errno, "create " + folder);

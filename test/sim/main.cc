@@ -4,6 +4,8 @@
 //
 // --reached FILE adds the marks that were reached to a file, a name a line; those that are there
 // already count. With --until-reached it stops once all are, and fails if some never were.
+#include <malloc.h>
+
 #include <CLI/CLI.hpp>
 #include <chrono>
 #include <csignal>
@@ -133,6 +135,13 @@ bool RunAll(const Arguments& arguments, const std::set<std::string>& reached_bef
   return true;
 }
 
+/// LMDB allocates megabytes of zeros for each environment and hardly uses them. As mappings of
+/// their own they are never touched. All other memory stays in the heap for the next history.
+void TuneAllocator() {
+  mallopt(M_MMAP_THRESHOLD, 1'000'000);
+  mallopt(M_TRIM_THRESHOLD, 1 << 30);
+}
+
 int Run(const Arguments& arguments) {
   const auto canary_on = CanaryOf(arguments.canary);
   if (!canary_on.has_value()) {
@@ -144,6 +153,7 @@ int Run(const Arguments& arguments) {
     return 64;
   }
   canary = *canary_on;
+  TuneAllocator();
   std::signal(SIGABRT, OnAbort);
   std::signal(SIGSEGV, OnAbort);
   const std::set<std::string> reached_before = ReadNames(arguments.reached);
