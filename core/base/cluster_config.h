@@ -131,7 +131,8 @@ struct ClusterSettings {
   uint64_t group_bytes = 10ull << 30;    // limit of a protection group
   uint64_t drain_interval_ms = 300'000;
   uint64_t drain_bytes = 512ull << 20;     // drain earlier when this much log waits
-  uint64_t keep_log_bytes = 256ull << 20;  // of drained log, kept for copies that are down
+  uint64_t keep_log_bytes = 256ull << 20;  // Of checkpointed log, always kept.
+  uint64_t retain_log_bytes = 4ull << 30;  // The limit of log retained for absent copies.
   uint64_t history_seconds = 0;            // how far back the rows can be read
   uint64_t snapshot_age_max_s = 86'400;
   uint64_t read_hold_max_s = 3'600;         // an LMDB read transaction

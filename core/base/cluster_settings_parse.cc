@@ -22,6 +22,7 @@ constexpr NumberSetting kNumberSettings[] = {
     {"drain_interval_ms", &ClusterSettings::drain_interval_ms, 1, 600'000},
     {"drain_bytes", &ClusterSettings::drain_bytes, 4096},
     {"keep_log_bytes", &ClusterSettings::keep_log_bytes, 1 << 20},
+    {"retain_log_bytes", &ClusterSettings::retain_log_bytes, 0},
     {"history_seconds", &ClusterSettings::history_seconds, 0, 259'200},
     {"snapshot_age_max_s", &ClusterSettings::snapshot_age_max_s, 1},
     {"read_hold_max_s", &ClusterSettings::read_hold_max_s, 1},

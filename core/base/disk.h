@@ -32,6 +32,12 @@ class File {
   virtual uint64_t size() const = 0;
 };
 
+/// The size of a file system, and the part of it that an unprivileged process can still fill.
+struct DiskSpace {
+  uint64_t total_bytes = 0;
+  uint64_t available_bytes = 0;
+};
+
 class Disk {
  public:
   using OpenDone = std::function<void(StatusOr<std::unique_ptr<File>>)>;
@@ -53,6 +59,8 @@ class Disk {
   /// Names in the folder, sorted.
   virtual StatusOr<std::vector<std::string>> List(const std::string& folder) = 0;
   virtual bool Exists(const std::string& path) = 0;
+  /// Returns the space of the file system that holds `path`.
+  virtual StatusOr<DiskSpace> Space(const std::string& path) = 0;
   virtual Status MakeFolders(const std::string& path) = 0;
   /// Rename and Remove are durable when they return.
   virtual Status Rename(const std::string& from, const std::string& to) = 0;

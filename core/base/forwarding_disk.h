@@ -31,6 +31,7 @@ class ForwardingDisk : public Disk {
     return below_.List(folder);
   }
   bool Exists(const std::string& path) override { return below_.Exists(path); }
+  StatusOr<DiskSpace> Space(const std::string& path) override { return below_.Space(path); }
   Status MakeFolders(const std::string& path) override { return below_.MakeFolders(path); }
   Status Rename(const std::string& from, const std::string& to) override {
     return below_.Rename(from, to);

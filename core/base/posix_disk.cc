@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/statvfs.h>
 
 #include <filesystem>
 
@@ -208,6 +209,12 @@ StatusOr<std::vector<std::string>> PosixDisk::List(const std::string& folder) {
 }
 
 bool PosixDisk::Exists(const std::string& path) { return access(path.c_str(), F_OK) == 0; }
+
+StatusOr<DiskSpace> PosixDisk::Space(const std::string& path) {
+  struct statvfs info;
+  if (statvfs(path.c_str(), &info) != 0) return ErrnoStatus(errno, "statvfs " + path);
+  return DiskSpace{info.f_blocks * info.f_frsize, info.f_bavail * info.f_frsize};
+}
 
 Status PosixDisk::MakeFolders(const std::string& path) {
   std::error_code error;

@@ -30,6 +30,7 @@ class PosixDisk final : public Disk {
   void SetAfterCompletions(std::function<void()> after) override;
   StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   bool Exists(const std::string& path) override;
+  StatusOr<DiskSpace> Space(const std::string& path) override;
   Status MakeFolders(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;

@@ -22,6 +22,8 @@ struct CopySlot {
   bool base_suspect = false;  // its base failed: looked through before it is used again
   std::string waits_for;      // what keeps it from draining; "": nothing
   Lsn log_suspect;            // a batch from here on could not be read; 0: none
+  // The position of the slowest member for which this copy retains log (LogRetention).
+  Lsn slowest_member = kMaxLsn;
   // Batches, headers, and ranges or single rows, since the daemon started:
   uint64_t damage_found = 0;
   uint64_t damage_mended = 0;

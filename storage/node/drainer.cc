@@ -111,6 +111,7 @@ void Drainer::Tick(Lsn pin) {
   NoteMoment(now_ms, feeder_.drainable());
   TrimSome();
   if (busy_) return;
+  RecycleLogs();  // Retained log is released between checkpoints, too.
   const Lsn target = OldEnough(now_ms);
   if (Meets(target)) return;
   const bool any = target != Lsn() && drained() != kMaxLsn && target > drained();
@@ -381,7 +382,7 @@ void Drainer::RecycleLogs() {
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
     const Lsn unneeded = std::min({slot->host->base_applied(), feeder_.log_needed_from(), pin_});
-    const Lsn end = slot->host->log().tail().end;
+    const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
     const Lsn kept_for_peers =
         end.value() > options_.keep_log_bytes ? end - options_.keep_log_bytes : Lsn();
     slot->host->RecycleBefore(std::min(unneeded, kept_for_peers));

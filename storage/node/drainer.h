@@ -37,7 +37,7 @@ struct DrainOptions {
   uint64_t age_min_ms = 1'000;
   uint64_t history_seconds = 0;  // the history window (copy/moments.h); 0: none
   uint64_t snapshot_age_max_ms = 86'400'000;
-  uint64_t keep_log_bytes = 256 << 20;  // for peers that are down
+  uint64_t keep_log_bytes = 256 << 20;  // Kept behind the slowest member (log_retention.h).
 };
 
 class Drainer {

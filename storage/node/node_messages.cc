@@ -1,4 +1,6 @@
 // How the daemon answers each message of the storage protocol.
+#include <tuple>
+
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
@@ -33,6 +35,14 @@ AckState AckStateFor(CopyState::AppendVerdict verdict) {
       break;
   }
   return AckState::kGap;
+}
+
+/// Prefers a log that has the batch at `from`, then the log that knows most, then the log that
+/// reaches further back.
+std::tuple<bool, Lsn, uint64_t> RankAsSource(const CopySlot& slot, Lsn from) {
+  const Lsn start = slot.host->log().start();
+  const Lsn known = slot.host->state().applicable();
+  return {start <= from && from < known, known, kMaxLsn - start};
 }
 
 SharedBatch TakeBatch(const BatchView& view) {
@@ -269,7 +279,7 @@ Lsn StorageNode::LogPin() const {
 }
 
 /// A candidate reads the very copy that it names, whatever is with its base: that may wait for what
-/// only a new epoch makes durable. Peers get the log that knows most.
+/// only a new epoch makes durable. Peers get the best log by RankAsSource().
 CopySlot* StorageNode::ToFetchFrom(const Session& session, const Fetch& fetch) const {
   CopySlot* from = nullptr;
   for (const auto& slot : slots_) {
@@ -281,12 +291,7 @@ CopySlot* StorageNode::ToFetchFrom(const Session& session, const Fetch& fetch) c
       continue;
     }
     if (!slot->serves()) continue;
-    if (from == nullptr) from = slot.get();
-    CopyHost &best = *from->host, &host = *slot->host;
-    const Lsn known = host.state().applicable();
-    // Of two that know as much, the one whose log reaches further back.
-    if (known > best.state().applicable() ||
-        (known == best.state().applicable() && host.log().start() < best.log().start()))
+    if (from == nullptr || RankAsSource(*slot, fetch.from) > RankAsSource(*from, fetch.from))
       from = slot.get();
   }
   return from;

@@ -1,6 +1,7 @@
 #include "storage/node/peer_links.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/bytes.h"
 #include "core/base/log.h"
@@ -43,6 +44,13 @@ void PeerLinks::KeepConnected() {
   }
 }
 
+void PeerLinks::RefreshReports() {
+  for (const auto& peer : peers_) {
+    if (!peer->greeted || std::exchange(peer->awaits_hello, true)) continue;
+    Ask(*peer, MessageType::kHello, hello_);
+  }
+}
+
 void PeerLinks::Connect(Peer& peer) {
   peer.connecting = true;
   network_.Connect(peer.address, [this, &peer, alive = alive_](auto made) {
@@ -76,6 +84,7 @@ void PeerLinks::OnMessage(Peer& peer, uint16_t type, std::string_view body) {
 }
 
 void PeerLinks::OnHello(Peer& peer, std::string_view body) {
+  peer.awaits_hello = false;
   auto reply = HelloReply::Decode(body);
   const Uuid volume = volume_();
   if (reply.ok() && reply->error.empty() && (volume.IsNil() || reply->volume == volume)) {

@@ -22,6 +22,7 @@ class PeerLinks {
     std::unique_ptr<Connection> connection;  // null: there is none
     bool greeted = false;                    // it can be asked
     HelloReply hello;
+    bool awaits_hello = false;
     bool connecting = false;
     uint64_t retry_at_ms = 0;
   };
@@ -42,6 +43,8 @@ class PeerLinks {
   void AddUser(User& user) { users_.push_back(&user); }
   /// Connects where there is no connection; again and again while somebody wants one.
   void KeepConnected();
+  /// Asks each connected peer for new reports of its copies, which replace Peer::hello.
+  void RefreshReports();
   const std::vector<std::unique_ptr<Peer>>& peers() const { return peers_; }
   size_t greeted() const;
   /// The next one that can be asked, in turn; null: none can.

@@ -8,6 +8,7 @@
 #include "storage/node/base_scrub.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/group_growth.h"
+#include "storage/node/log_retention.h"
 #include "storage/node/log_scrub.h"
 #include "storage/node/mounts.h"
 #include "storage/node/node_session.h"
@@ -53,6 +54,8 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
       seams.network, seams.clock, Hello{options.cluster_id, fmt::format("storage {}", options.az)},
       [raw = node.get()] { return raw->volume_; }, options.peers);
   node->catch_up_ = std::make_unique<PeerCatchUp>(*node);
+  node->retention_ = std::make_unique<LogRetention>(options.retain_log_bytes, node->seams_.disk,
+                                                    *node->links_, node->slots_);
   node->log_scrub_ = std::make_unique<LogScrub>(*node);
   node->base_scrub_ = std::make_unique<BaseScrub>(*node);
   node->switch_ = std::make_unique<CopySwitch>(*node);
@@ -222,6 +225,7 @@ void StorageNode::Tick() {
   // Before the drains: a rebuild begins between two of them, and a copy far behind, which it is
   // for, makes each tick begin one.
   catch_up_->Tick();
+  retention_->Tick(seams_.clock.MonotonicMillis());
   drainer_->Tick(LogPin());
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());

@@ -59,6 +59,7 @@ struct NodeOptions {
   DrainOptions drain;
   ScrubOptions scrub;
   ArchiveOptions archive;
+  uint64_t retain_log_bytes = 4ull << 30;  // The limit of LogRetention; 0 disables it.
   uint64_t recent_bytes = 512 << 20;
   uint64_t group_bytes = 10ull << 30;     // a larger protection group is split
   uint64_t read_hold_max_ms = 3'600'000;  // then the process that holds it is killed
@@ -69,6 +70,7 @@ struct Fetch;
 class GroupGrowth;
 class BaseScrub;
 class CopySwitch;
+class LogRetention;
 class LogScrub;
 class PeerCatchUp;
 class PeerLinks;
@@ -172,6 +174,7 @@ class StorageNode {
   std::unique_ptr<LogArchive> archive_;  // where one is asked for
   std::unique_ptr<PeerLinks> links_;
   std::unique_ptr<PeerCatchUp> catch_up_;
+  std::unique_ptr<LogRetention> retention_;
   std::unique_ptr<LogScrub> log_scrub_;
   std::unique_ptr<BaseScrub> base_scrub_;
   std::unique_ptr<CopySwitch> switch_;

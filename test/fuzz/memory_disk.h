@@ -41,6 +41,9 @@ class MemoryDisk final : public Disk {
     return names;
   }
   bool Exists(const std::string& path) override { return files_.contains(path); }
+  StatusOr<DiskSpace> Space(const std::string&) override {
+    return DiskSpace{UINT64_MAX, UINT64_MAX};
+  }
   Status MakeFolders(const std::string&) override { return OkStatus(); }
   Status Rename(const std::string& from, const std::string& to) override {
     files_[to] = files_[from];

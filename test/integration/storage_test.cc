@@ -269,25 +269,65 @@ TEST(StorageStory, an_az_that_lost_both_disks_is_rebuilt) {
   ExpectRows(cluster, 'c', last, 50, "v2");
 }
 
+/// Returns settings with which a copy recycles its log quickly unless it retains it for another.
+std::string ShortLogs(uint64_t retain_log_bytes) {
+  return fmt::format(
+      "segment_bytes: 1048576, drain_interval_ms: 100, keep_log_bytes: 2097152, retain_log_bytes: "
+      "{}",
+      retain_log_bytes);
+}
+
+/// Returns whether `field` of every copy in the AZs a and c is at least `lsn`.
+bool PeersOfBReached(const StorageCluster& cluster, const char* field, Lsn lsn) {
+  for (char az : {'a', 'c'}) {
+    const nlohmann::json status = cluster.Status(az);
+    if (status.is_null()) return false;
+    for (const auto& copy : status["copies"]) {
+      if (copy.value(field, uint64_t{0}) < lsn.value()) return false;
+    }
+  }
+  return true;
+}
+
 /// Writes until no log of the AZs a and c, nor what the writer keeps, reaches back to now.
 void OutrunLogs(const StorageCluster& cluster, VolumeWriter& writer) {
   const Lsn from = writer.durable();
   for (int i = 0; i < 40; ++i) PutRow(writer, 1000 + i, "filler", std::string(900'000, 'f'));
   EXPECT_TRUE(WaitFor([&] {
     PutRow(writer, 2000, "filler", std::string(900'000, 'f'));
-    for (char az : {'a', 'c'}) {
-      const nlohmann::json status = cluster.Status(az);
-      if (status.is_null()) return false;
-      for (const auto& copy : status["copies"]) {
-        if (copy["log_start_lsn"].get<uint64_t>() <= from.value()) return false;
-      }
-    }
-    return true;
+    return PeersOfBReached(cluster, "log_start_lsn", from + 1);
   }));
 }
 
+/// The outage covers more log than the writer holds, and 20 times keep_log_bytes. With the default
+/// settings that is longer than ten minutes under load. Both peers restart during it.
+TEST(StorageStory, an_absent_az_catches_up_from_retained_log) {
+  StorageCluster cluster(ShortLogs(256 << 20));
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  ASSERT_TRUE(writer.ok()) << writer.status();
+  const Lsn before = WriteRows(**writer, 50, "v1");
+  ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', before); }));
+  cluster.Kill('b');
+  for (int i = 0; i < 47; ++i) PutRow(**writer, 1000 + i, "filler", std::string(900'000, 'f'));
+  for (char az : {'a', 'c'}) {
+    cluster.Kill(az);
+    cluster.Start(az);
+  }
+  const Lsn last = WriteRows(**writer, 50, "v2");
+  ASSERT_TRUE(WaitFor([&] { return PeersOfBReached(cluster, "base_lsn", last); }));
+
+  cluster.Start('b');
+  ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
+  EXPECT_EQ(cluster.Log('b').find("rebuil"), std::string::npos);
+  ExpectRows(cluster, 'b', last, 50, "v2");
+  // The retained log is released without any further write.
+  EXPECT_TRUE(WaitFor([&] { return PeersOfBReached(cluster, "log_start_lsn", last - (8 << 20)); }));
+  EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
+}
+
 TEST(StorageStory, a_copy_whose_peers_recycled_their_log_is_rebuilt_from_a_base) {
-  StorageCluster cluster("segment_bytes: 1048576, drain_interval_ms: 100, keep_log_bytes: 2097152");
+  StorageCluster cluster(ShortLogs(4 << 20));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
@@ -297,6 +337,7 @@ TEST(StorageStory, a_copy_whose_peers_recycled_their_log_is_rebuilt_from_a_base)
   const Lsn last = WriteRows(**writer, 50, "v2");
   cluster.Start('b');
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
+  EXPECT_NE(cluster.Log('a').find("no longer retains log for copy 3"), std::string::npos);
   EXPECT_NE(cluster.Log('b').find("rebuilding from a base"), std::string::npos);
   ExpectRows(cluster, 'b', last, 50, "v2");
 }
@@ -313,7 +354,7 @@ size_t BasesRebuilt(std::string_view log) {
 /// The rebuilt copies' logs start where their images end, and rows go on coming meanwhile: none may
 /// be missing for the AZ's readers.
 TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
-  StorageCluster cluster("segment_bytes: 1048576, drain_interval_ms: 100, keep_log_bytes: 2097152");
+  StorageCluster cluster(ShortLogs(4 << 20));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();

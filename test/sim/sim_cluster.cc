@@ -115,6 +115,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.drain = options_.drain;
   options.scrub = options_.scrub;
   if (options_.archives) options.archive.folder = HostFolder(host);
+  options.retain_log_bytes = options_.retain_log_bytes;
   options.recent_bytes = options_.recent_bytes;
   options.group_bytes = options_.group_bytes;
   return options;

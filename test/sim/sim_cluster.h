@@ -26,6 +26,7 @@ struct ClusterOptions {
   storage::SegmentLogOptions log;
   storage::DrainOptions drain;
   storage::ScrubOptions scrub;
+  uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;
   uint64_t group_bytes = 1 << 20;
   storage::VolumeOptions volume;  // the writer's times and sizes

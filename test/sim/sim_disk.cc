@@ -280,6 +280,11 @@ bool SimDisk::Exists(const std::string& path) {
   return drives_.files_.contains(path) || std::filesystem::exists(path);
 }
 
+StatusOr<DiskSpace> SimDisk::Space(const std::string& path) {
+  constexpr uint64_t kDiskBytes = uint64_t{1} << 30;
+  return DiskSpace{kDiskBytes, drives_.MountOf(path).full ? 0 : kDiskBytes};
+}
+
 Status SimDisk::MakeFolders(const std::string& path) {
   RETURN_IF_ERROR(Request());
   std::error_code error;

@@ -96,6 +96,7 @@ class SimDisk final : public Disk {
   void SetAfterCompletions(std::function<void()> after) override { after_ = std::move(after); }
   StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   bool Exists(const std::string& path) override;
+  StatusOr<DiskSpace> Space(const std::string& path) override;
   Status MakeFolders(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;

@@ -78,6 +78,7 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   options.one_machine = seed % 5 == 0;
   if (seed % 4 == 2) options.drain.history_seconds = 2 + seed % 7;
   options.archives = seed % 7 == 3;
+  if (seed % 11 >= 6) options.retain_log_bytes = uint64_t{4 << 10} << seed % 11;
   if (adjust) adjust(options);
   cluster_ = std::make_unique<SimCluster>(world_, options, root);
   logging_cluster = cluster_.get();

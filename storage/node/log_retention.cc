@@ -1,0 +1,82 @@
+#include "storage/node/log_retention.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kRetentionPollMs = 1'000;
+constexpr uint64_t kRetentionDiskDivisor = 4;
+
+}  // namespace
+
+uint64_t RetentionBudget(uint64_t limit_bytes, const DiskSpace& space) {
+  return std::min({limit_bytes, space.total_bytes / kRetentionDiskDivisor, space.available_bytes});
+}
+
+void LogRetention::Tick(uint64_t now_ms) {
+  if (limit_bytes_ == 0) return;
+  if (now_ms >= next_poll_ms_) {
+    next_poll_ms_ = now_ms + kRetentionPollMs;
+    Poll();
+  }
+  UpdatePositions();
+  for (const auto& slot : slots_) {
+    if (slot->serves()) slot->slowest_member = SlowestRetainedMember(*slot);
+  }
+}
+
+/// A disk that does not report its space keeps its last budget, so that a copy which returns does
+/// not release its log at once.
+void LogRetention::Poll() {
+  links_.KeepConnected();
+  links_.RefreshReports();
+  for (const auto& slot : slots_) {
+    const StatusOr<DiskSpace> space = disk_.Space(slot->folder);
+    if (space.ok()) budget_bytes_[slot->number] = RetentionBudget(limit_bytes_, *space);
+  }
+}
+
+void LogRetention::UpdatePositions() {
+  for (const auto& peer : links_.peers()) {
+    for (const CopyReport& report : peer->hello.copies) positions_[report.copy] = report.vdl;
+  }
+  for (const auto& slot : slots_) {
+    if (slot->takes_part()) positions_[slot->id()] = slot->host->state().applicable();
+  }
+}
+
+Lsn LogRetention::SlowestRetainedMember(const CopySlot& slot) {
+  const SegmentLog& log = slot.host->log();
+  const Membership& membership = slot.host->state().membership();
+  std::set<CopyId>& over_budget = over_budget_[slot.number];
+  Lsn slowest = kMaxLsn;
+  for (const auto* members : {&membership.members, &membership.next}) {
+    for (const CopyId member : *members) {
+      const Lsn position = positions_.try_emplace(member, log.start()).first->second;
+      if (position < log.start()) {
+        if (over_budget.erase(member) > 0) ReportReleased(slot, member);
+      } else if (log.SealedBytesFrom(position) > budget_bytes_[slot.number]) {
+        over_budget.insert(member);
+      } else {
+        over_budget.erase(member);
+        slowest = std::min(slowest, position);
+      }
+    }
+  }
+  return slowest;
+}
+
+void LogRetention::ReportReleased(const CopySlot& slot, CopyId member) const {
+  SIM_MARK("retained log is released");
+  log::Warning(
+      "copy {} no longer retains log for copy {}, which is more than {} MiB behind and may need a "
+      "rebuild; retain_log_bytes and the free disk space limit the retained log",
+      slot.id(), member, budget_bytes_[slot.number] >> 20);
+}
+
+}  // namespace sixfold::storage

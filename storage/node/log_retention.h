@@ -1,0 +1,60 @@
+// Retains log for members that are absent or behind, so that they can catch up from the log and do
+// not need a new base.
+//
+// Once a second the daemon asks its peers how far their copies are. A member that does not answer
+// keeps its last known position. After a restart of this daemon, a member that has not answered yet
+// is assumed to need all the log that is still here.
+//
+// Invariants
+//  1. A copy retains log for a member only while that log is no larger than the configured limit,
+//     than a quarter of the copy's disk, and than the space that is still free there. A disk that
+//     fills up therefore releases the log before it is full.
+//  2. Nothing is retained for a member whose position lies before the start of the log, because it
+//     needs a new base anyway.
+//
+// Retention is an optimization: durability never depends on it. Nothing here is persistent. Home
+// thread only.
+#pragma once
+
+#include <array>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "core/base/disk.h"
+#include "storage/node/copy_slot.h"
+#include "storage/node/peer_links.h"
+
+namespace sixfold::storage {
+
+/// Returns how many bytes of log a copy may retain on a disk with this space (invariant 1).
+uint64_t RetentionBudget(uint64_t limit_bytes, const DiskSpace& space);
+
+class LogRetention {
+ public:
+  /// `limit_bytes` applies to each copy; 0 disables retention. The references outlive this object.
+  LogRetention(uint64_t limit_bytes, Disk& disk, PeerLinks& links,
+               const std::vector<std::unique_ptr<CopySlot>>& slots)
+      : limit_bytes_(limit_bytes), disk_(disk), links_(links), slots_(slots) {}
+
+  /// Updates CopySlot::slowest_member of each serving copy. Call it before logs are recycled.
+  void Tick(uint64_t now_ms);
+
+ private:
+  void Poll();
+  void UpdatePositions();
+  Lsn SlowestRetainedMember(const CopySlot& slot);
+  void ReportReleased(const CopySlot& slot, CopyId member) const;
+
+  const uint64_t limit_bytes_;
+  Disk& disk_;
+  PeerLinks& links_;
+  const std::vector<std::unique_ptr<CopySlot>>& slots_;
+  uint64_t next_poll_ms_ = 0;
+  std::map<CopyId, Lsn> positions_;              // Each member has the log up to this LSN.
+  std::array<uint64_t, 2> budget_bytes_{};       // Indexed by slot.
+  std::array<std::set<CopyId>, 2> over_budget_;  // Members whose log is about to be recycled.
+};
+
+}  // namespace sixfold::storage
