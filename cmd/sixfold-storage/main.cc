@@ -6,6 +6,7 @@
 #include <sys/file.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 
 #include "core/base/cluster_config.h"
@@ -81,7 +82,9 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.scrub.interval_ms = settings.scrub_interval_ms;
   options.scrub.bytes_per_s = settings.scrub_bytes_per_s;
   options.archive.folder = settings.archive_dir;
-  options.recent_bytes = settings.recent_bytes;
+  options.shared_memory.recent_bytes = settings.recent_bytes;
+  options.shared_memory.local_azs = std::ranges::count_if(
+      cluster.azs, [&](const AzConfig& each) { return cluster.IsLocal(each); });
   options.group_bytes = settings.group_bytes;
   return options;
 }
@@ -122,14 +125,20 @@ Status Run(const Arguments& arguments) {
   SystemRandom random;
   RETURN_IF_ERROR(disk.MakeFolders(cluster.RunDir()));
   ASSIGN_OR_RETURN(const UniqueFd lock, LockAz(cluster, arguments.az));
-  ASSIGN_OR_RETURN(const auto node, storage::StorageNode::Open(
-                                        {loop, disk, network, clock, random, &loop}, options));
+  Status outcome;
+  const auto restart = [&](const Status& cause) {
+    outcome = WithContext(cause, "exiting to rebuild shared memory");
+    loop.Stop();
+  };
+  ASSIGN_OR_RETURN(const auto node,
+                   storage::StorageNode::Open(
+                       {loop, disk, network, clock, random, &loop, {}, restart}, options));
   const auto on_term = loop.OnSignal(SIGTERM, [&] { loop.Stop(); });
   const auto on_int = loop.OnSignal(SIGINT, [&] { loop.Stop(); });
   log::Info("serving at {}", node->address());
   loop.Run();
   log::Info("stopped");
-  return OkStatus();
+  return outcome;
 }
 
 }  // namespace

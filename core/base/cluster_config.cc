@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include "core/base/check.h"
-#include "core/base/checksum.h"
 #include "core/base/size_class.h"
 
 namespace sixfold {
@@ -162,9 +161,6 @@ std::string ClusterConfig::LogFile(std::string_view program, std::string_view na
 }
 std::string ClusterConfig::CopyDir(const AzConfig& az, uint32_t n) const {
   return fmt::format("{}/sixfold-{}/copy-{}", az.mounts[n % az.mounts.size()], id, n);
-}
-std::string ClusterConfig::SharedMemoryDir(std::string_view az) const {
-  return fmt::format("/dev/shm/sixfold-{}-{:016x}-{}", id, Checksum64(data_dir), az);
 }
 
 StatusOr<std::unique_ptr<TlsIdentity>> LoadTlsIdentity(const ClusterConfig& cluster) {

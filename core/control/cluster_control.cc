@@ -12,6 +12,7 @@
 #include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/base/replace_file.h"
+#include "core/base/shared_memory_directories.h"
 #include "core/base/uuid.h"
 #include "core/control/endpoint_sockets.h"
 #include "core/control/etcd_store.h"
@@ -56,6 +57,15 @@ void StopEach(const std::vector<Supervised*>& children, std::function<void()> do
   };
   for (Supervised* child : children) child->Stop(one_less);
   one_less();
+}
+
+/// Removes the rows that the stopped processes have cached. The next start reads the log instead.
+void RemoveSharedMemory(const ClusterConfig& config) {
+  for (const AzConfig& az : config.azs) {
+    if (!config.IsLocal(az)) continue;
+    const Status removed = SharedMemoryDirectories(config.id, config.data_dir, az.name).Remove();
+    if (!removed.ok()) log::Warning("cannot remove shared memory: {}", MessageOf(removed));
+  }
 }
 
 }  // namespace
@@ -459,6 +469,7 @@ void ClusterControl::StopStorage(std::function<void()> done) {
   for (const auto& child : storage_)
     if (child != nullptr) children.push_back(child.get());
   StopEach(children, [this, done = std::move(done)] {
+    RemoveSharedMemory(config_);
     log::Info("cluster {}: stopped", config_.id);
     done();
   });

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "core/base/shared_memory_directories.h"
 #include "core/control/cluster_control.h"
 #include "core/control/metrics_text.h"
 #include "core/control/os_metrics.h"
@@ -43,17 +44,17 @@ std::vector<std::pair<std::string, uint64_t>> ClusterControl::LocalProcesses() c
 }
 
 std::unique_ptr<OsMetrics> ClusterControl::MakeOsMetrics() {
-  return std::make_unique<OsMetrics>(loop_, clock_, OsDocumentOwner{HostName(config_), config_.id},
-                                     [this] {
-                                       OsTargets targets;
-                                       targets.processes = LocalProcesses();
-                                       targets.folders.emplace_back("data_dir", config_.data_dir);
-                                       for (const AzConfig& az : config_.azs)
-                                         for (const std::string& mount : az.mounts)
-                                           if (config_.IsLocal(az))
-                                             targets.folders.emplace_back(az.name, mount);
-                                       return targets;
-                                     });
+  return std::make_unique<OsMetrics>(
+      loop_, clock_, OsDocumentOwner{HostName(config_), config_.id}, [this] {
+        OsTargets targets;
+        targets.processes = LocalProcesses();
+        targets.folders.emplace_back("data_dir", config_.data_dir);
+        targets.folders.emplace_back("shared_memory", SharedMemoryDirectories::kMemoryParent);
+        for (const AzConfig& az : config_.azs)
+          for (const std::string& mount : az.mounts)
+            if (config_.IsLocal(az)) targets.folders.emplace_back(az.name, mount);
+        return targets;
+      });
 }
 
 void ClusterControl::AnswerOsMetrics(const ApiRequest& request, const ApiReply& reply) const {

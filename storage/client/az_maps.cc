@@ -11,13 +11,8 @@ namespace {
 constexpr size_t kPooledStates = 256;
 constexpr size_t kSpareSlots = 64;
 
-StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) {
-  if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
-  auto places = std::make_shared<ReadPlaces>();
-  places->generation = named.generation;
-  ASSIGN_OR_RETURN(places->recent, RecentEnv::OpenToRead(named.recent_folder));
-  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
-  return places;
+Status BeingRebuilt() {
+  return Unavailable("the AZ's shared memory is being rebuilt from the log; try again");
 }
 
 }  // namespace
@@ -25,14 +20,17 @@ StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) 
 bool ReadPlaces::faulted() const { return recent->faulted() || base->faulted(); }
 
 Status ReadState::Renew(Lsn lsn) {
-  if (places->recent->faulted()) [[unlikely]]
-    return Corrupt("a page of the recent layer cannot be read");
+  if (places->recent->faulted() || az->corrupt()) [[unlikely]]
+    return BeingRebuilt();
   if (const Lsn covered_from(az->page().covered_from.load()); lsn <= covered_from) {
     recent->Release();
     base->Renew(lsn, covered_from);
     return OkStatus();
   }
+  const uint64_t committed_txn = az->page().recent_txn.load(std::memory_order_acquire);
   RETURN_IF_ERROR(recent->Renew().status());
+  if (recent->id() < committed_txn && az->IsCurrent(*this)) [[unlikely]]
+    return places->recent->Failed(Corrupt("it was overwritten with an older state"));
   base->Renew(lsn, Lsn(az->page().covered_from.load()));  // a trim may have come between
   return recent_cursor->Renew(lsn);
 }
@@ -45,20 +43,61 @@ void ReadState::Release() {
 StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& folder) {
   ASSIGN_OR_RETURN(Progress progress, Progress::Open(folder));
   ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(folder, false));
-  std::unique_ptr<AzMaps> maps(new AzMaps(std::move(progress), std::move(snapshots)));
+  ASSIGN_OR_RETURN(WatchedFile file, WatchedFile::At(folder + "/snapshots"));
+  std::unique_ptr<AzMaps> maps(
+      new AzMaps(std::move(progress), std::move(snapshots), std::move(file)));
   std::lock_guard lock(maps->mutex_);
   RETURN_IF_ERROR(maps->CurrentPlaces().status());
   return maps;
 }
 
 AzMaps::~AzMaps() {
-  for (auto& [lsn, slot] : held_) SnapshotTable::Withdraw(slot);
+  for (auto& [lsn, registration] : held_) SnapshotTable::Withdraw(registration.slot);
   for (SnapshotSlot* slot : spare_slots_) SnapshotTable::Withdraw(slot);
+}
+
+Lsn AzMaps::catalog() const {
+  const uint64_t catalog = page().catalog.load(std::memory_order_acquire);
+  // If the number is corrupt, any commit may have changed the catalog.
+  return catalog == page().catalog.kSafest ? applied() : Lsn(catalog);
+}
+
+/// A daemon that does not inherit a directory removes all of it, so one file stands for all.
+bool AzMaps::Abandoned() const { return !snapshots_file_.Check().ok(); }
+
+void AzMaps::Retire() {
+  std::lock_guard lock(mutex_);
+  retired_ = true;
+  pool_.clear();
+  places_.reset();
+  snapshots_.Detach();
+}
+
+void AzMaps::ReleaseStalePlaces() {
+  std::lock_guard lock(mutex_);
+  if (places_ == nullptr || places_->generation == page().generation.load()) return;
+  pool_.clear();
+  places_.reset();
+}
+
+StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places& named) const {
+  if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
+  auto recent = RecentEnv::OpenToRead(named.recent_folder);
+  const bool unusable =
+      absl::IsDataLoss(recent.status()) || absl::IsFailedPrecondition(recent.status());
+  if (unusable && page().generation.load() == named.generation) ReportCorruption();
+  auto places = std::make_shared<ReadPlaces>();
+  places->generation = named.generation;
+  ASSIGN_OR_RETURN(places->recent, std::move(recent));
+  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
+  return places;
 }
 
 // Under mutex_.
 StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
-  if (places_ != nullptr && places_->faulted()) {  // opened anew once nobody uses it any more
+  if (retired_ || corrupt()) return BeingRebuilt();
+  if (places_ != nullptr && places_->faulted()) {  // reopened once nobody uses it any more
+    if (places_->recent->faulted()) ReportCorruption();
     pool_.clear();
     places_.reset();
   }
@@ -118,7 +157,7 @@ Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
     spare_slots_.push_back(slot);
     return MakeStatus(StatusCode::kOutOfRange, "snapshot too old: {} cannot be held any more", lsn);
   }
-  held_[lsn] = slot;
+  held_[lsn] = {slot, now_ns};
   return OkStatus();
 }
 
@@ -127,17 +166,24 @@ void AzMaps::Unregister(Lsn lsn) {
   auto held = held_.find(lsn);
   if (held == held_.end()) return;
   if (spare_slots_.size() < kSpareSlots) {
-    SnapshotTable::Empty(held->second);
-    spare_slots_.push_back(held->second);
+    SnapshotTable::Empty(held->second.slot);
+    spare_slots_.push_back(held->second.slot);
   } else {
-    SnapshotTable::Withdraw(held->second);
+    SnapshotTable::Withdraw(held->second.slot);
   }
   held_.erase(held);
 }
 
+/// Asked after a read transaction of the base store has begun. If the registration is still there
+/// and the daemon can see it, no checkpoint up to then has missed it.
 bool AzMaps::Holds(Lsn lsn) const {
-  std::lock_guard lock(mutex_);
-  return held_.contains(lsn);
+  {
+    std::lock_guard lock(mutex_);
+    const auto held = held_.find(lsn);
+    if (held == held_.end() || !snapshots_.Shows(held->second.slot, lsn, held->second.since_ns))
+      return false;
+  }
+  return !Abandoned();
 }
 
 }  // namespace sixfold::storage

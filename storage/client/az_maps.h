@@ -13,6 +13,7 @@
 #include "storage/recent/progress_page.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/snapshot_table.h"
+#include "storage/recent/watched_file.h"
 
 namespace sixfold::storage {
 
@@ -54,8 +55,21 @@ class AzMaps final : public SnapshotRegistry {
   Lsn applied() const { return Lsn(page().applied.load(std::memory_order_acquire)); }
   /// It has reached `lsn`, and its base still has what was replaced since (a rebuilt one has not).
   bool CanRead(Lsn lsn) const {
-    return applied() >= lsn && page().floor.load(std::memory_order_relaxed) <= lsn.value();
+    return applied() >= lsn && page().floor.load(std::memory_order_relaxed) <= lsn.value() &&
+           !corrupt();
   }
+  /// Returns the LSN of the last catalog change that is readable here.
+  Lsn catalog() const;
+  /// Returns true if any process has found corruption in this AZ's shared memory.
+  bool corrupt() const { return page().corrupt.load(std::memory_order_relaxed) != 0; }
+  /// Stops all readers of this AZ, and makes its daemon rebuild the shared memory.
+  void ReportCorruption() const { progress_.page().corrupt.store(1); }
+  /// Returns true if the files were deleted or replaced, so that no daemon will see them again.
+  bool Abandoned() const;
+  /// Releases the memory of abandoned maps. Threads that still use this object get errors.
+  void Retire();
+  /// Closes environments that the daemon has replaced, so that their space is freed.
+  void ReleaseStalePlaces();
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) const {
     return progress_.WaitApplied(lsn, timeout_us);
   }
@@ -72,19 +86,29 @@ class AzMaps final : public SnapshotRegistry {
   bool Holds(Lsn lsn) const override;
 
  private:
-  AzMaps(Progress progress, SnapshotTable snapshots)
-      : progress_(std::move(progress)), snapshots_(std::move(snapshots)) {}
+  struct Registration {
+    SnapshotSlot* slot;
+    uint64_t since_ns;
+  };
+
+  AzMaps(Progress progress, SnapshotTable snapshots, WatchedFile snapshots_file)
+      : progress_(std::move(progress)),
+        snapshots_(std::move(snapshots)),
+        snapshots_file_(std::move(snapshots_file)) {}
+  StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) const;
   StatusOr<std::shared_ptr<const ReadPlaces>> CurrentPlaces();
 
   Progress progress_;
   SnapshotTable snapshots_;
+  const WatchedFile snapshots_file_;
 
   // Guarded by mutex_.
   mutable std::mutex mutex_;
   std::shared_ptr<const ReadPlaces> places_;
   std::vector<std::unique_ptr<ReadState>> pool_;
-  std::map<Lsn, SnapshotSlot*> held_;
+  std::map<Lsn, Registration> held_;
   std::vector<SnapshotSlot*> spare_slots_;  // claimed, empty
+  bool retired_ = false;
 };
 
 }  // namespace sixfold::storage

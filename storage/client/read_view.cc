@@ -25,7 +25,8 @@ Status MappedReadView::Renew(Lsn lsn) {
   ++renewals_;
   active_ = false;
   AzMaps* az = reader_.AzFor(lsn);
-  if (az == nullptr) return FailedPrecondition("open view at {}: no AZ here is so far", lsn);
+  if (az == nullptr)
+    return FailedPrecondition("cannot read at LSN {}: no AZ on this host has applied it yet", lsn);
   if (state_ == nullptr || state_->az != az || !az->IsCurrent(*state_)) {
     for (MergedCursor* cursor : cursors_) cursor->Detach();
     GiveBackState();
@@ -37,6 +38,11 @@ Status MappedReadView::Renew(Lsn lsn) {
   RETURN_IF_ERROR(Noted(state_->Renew(lsn)));
   active_ = true;
   return OkStatus();
+}
+
+void MappedReadView::NoteFailure(const Status& status) const {
+  if (state_->places->recent->faulted()) state_->az->ReportCorruption();
+  reader_.NoteFailure(*state_->az, status);
 }
 
 Status MappedReadView::Verify() const {
@@ -116,13 +122,13 @@ Status MergedCursor::Position(bool forward, std::string_view target) {
 }
 
 Status MergedCursor::SeekForward(std::string_view target) {
-  RETURN_IF_ERROR(Prepare());
+  RETURN_IF_ERROR(view_.Noted(Prepare()));
   RETURN_IF_ERROR(view_.Noted(Position(true, std::max<std::string_view>(target, begin_))));
   return view_.Noted(Settle());
 }
 
 Status MergedCursor::SeekBackward(std::string_view target) {
-  RETURN_IF_ERROR(Prepare());
+  RETURN_IF_ERROR(view_.Noted(Prepare()));
   bool to_end = target.empty() || (!end_.empty() && target > end_);
   RETURN_IF_ERROR(view_.Noted(Position(false, to_end ? std::string_view(end_) : target)));
   return view_.Noted(Settle());

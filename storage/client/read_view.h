@@ -35,9 +35,10 @@ class MappedReadView final : public ReadView {
   /// Passes a read's status on; failures that blame the AZ are told to the reader.
   Status Noted(Status status) const {
     if (!status.ok()) [[unlikely]]
-      reader_.NoteFailure(*state_->az, status);
+      NoteFailure(status);
     return status;
   }
+  void NoteFailure(const Status& status) const;
 
   MappedVolumeReader& reader_;
   std::unique_ptr<ReadState> state_;

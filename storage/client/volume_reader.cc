@@ -7,7 +7,6 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/client/read_view.h"
-#include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {
 namespace {
@@ -17,7 +16,7 @@ constexpr uint64_t kSilentNs = 200'000'000;    // longer than elsewhere: we move
 constexpr uint64_t kHomeSlackNs = 50'000'000;  // home may be this much behind in hearing
 constexpr uint64_t kTellAgainNs = 60'000'000'000;
 constexpr uint64_t kShunNs = 5'000'000'000;
-constexpr uint64_t kRetryOpenNs = 500'000'000;
+constexpr uint64_t kRefreshMapsNs = 100'000'000;
 constexpr uint64_t kReaderPatienceUs = 20'000;  // for our AZ to reach what another has
 
 class HeldSnapshot final : public SnapshotHold {
@@ -51,46 +50,80 @@ MappedVolumeReader::~MappedVolumeReader() {
   CHECK(held_.empty(), "a snapshot outlives its volume reader");
 }
 
-StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::Open(
-    std::vector<std::string> folders, const Clock& clock) {
-  CHECK(!folders.empty());
+StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::OpenAzs(
+    const std::vector<SharedMemoryDirectories>& azs, const Clock& clock) {
   std::unique_ptr<MappedVolumeReader> reader(new MappedVolumeReader(clock));
-  Status first_error;
-  for (std::string& folder : folders) {
-    auto az = std::make_unique<Az>();
-    auto maps = AzMaps::Open(folder);
-    if (maps.ok()) {
-      az->owned = std::move(*maps);
-      az->maps = az->owned.get();
-    } else if (first_error.ok()) {
-      first_error = maps.status();
-    }
-    az->folder = std::move(folder);
-    reader->azs_.push_back(std::move(az));
+  for (const SharedMemoryDirectories& directories : azs) {
+    Az& az = *reader->azs_.emplace_back(std::make_unique<Az>());
+    az.name = directories.az();
+    az.list_folders = [directories] { return directories.List(); };
   }
-  for (size_t i = 0; i < reader->azs_.size(); ++i) {
-    if (reader->azs_[i]->maps == nullptr) continue;
-    reader->current_ = i;
-    return reader;
+  RETURN_IF_ERROR(reader->AttachAll());
+  return reader;
+}
+
+StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::Open(
+    const std::vector<std::string>& folders, const Clock& clock) {
+  std::unique_ptr<MappedVolumeReader> reader(new MappedVolumeReader(clock));
+  for (const std::string& folder : folders) {
+    Az& az = *reader->azs_.emplace_back(std::make_unique<Az>());
+    az.name = folder;
+    az.list_folders = [folder] { return std::vector<std::string>{folder}; };
+  }
+  RETURN_IF_ERROR(reader->AttachAll());
+  return reader;
+}
+
+/// Makes the first AZ that can be opened the current one. Fails with the own AZ's error if none
+/// can.
+Status MappedVolumeReader::AttachAll() {
+  CHECK(!azs_.empty());
+  Status first_error;
+  for (const auto& az : azs_) first_error.Update(Attach(*az, 0));
+  for (size_t i = 0; i < azs_.size(); ++i) {
+    if (azs_[i]->maps == nullptr) continue;
+    current_ = i;
+    return OkStatus();
   }
   return first_error;
 }
 
-void MappedVolumeReader::OpenMissing() const {
-  uint64_t now = clock_.MonotonicNanos();
-  uint64_t due = next_try_ns_.load();
-  if (now < due || !next_try_ns_.compare_exchange_strong(due, now + kRetryOpenNs)) return;
+StatusOr<std::unique_ptr<AzMaps>> MappedVolumeReader::Az::OpenMaps() const {
+  Status first_error;
+  for (const std::string& folder : list_folders()) {
+    auto opened = AzMaps::Open(folder);
+    if (opened.ok()) return opened;
+    first_error.Update(opened.status());
+  }
+  first_error.Update(Unavailable("the storage daemon of {} has not started yet", name));
+  return first_error;
+}
+
+// Under mutex_, once the reader is shared.
+Status MappedVolumeReader::Attach(Az& az, uint64_t now_ns) const {
+  ASSIGN_OR_RETURN(std::unique_ptr<AzMaps> maps, az.OpenMaps());
+  for (const auto& [lsn, held] : held_) {
+    // Refused where a checkpoint there has gone beyond it: that AZ will not read this snapshot.
+    (void)maps->Register(lsn, held.owner, now_ns);
+  }
+  AzMaps* const old = az.maps.exchange(az.owned.emplace_back(std::move(maps)).get());
+  if (old == nullptr) return OkStatus();
+  SIM_MARK("a reader moves to new shared memory");
+  old->Retire();
+  az.shunned_until_ns.store(0);
+  return OkStatus();
+}
+
+void MappedVolumeReader::RefreshMaps() const {
+  const uint64_t now = clock_.RecentNanos();
+  uint64_t due = next_try_ns_.load(std::memory_order_relaxed);
+  if (now < due || !next_try_ns_.compare_exchange_strong(due, now + kRefreshMapsNs)) [[likely]]
+    return;
   std::lock_guard lock(mutex_);
   for (const auto& az : azs_) {
-    if (az->maps.load() != nullptr) continue;
-    auto maps = AzMaps::Open(az->folder);
-    if (!maps.ok()) continue;
-    for (const auto& [lsn, held] : held_) {
-      // Refused where a drain there has gone beyond it: that AZ will not read this snapshot.
-      (void)(*maps)->Register(lsn, held.owner, now);
-    }
-    az->owned = std::move(*maps);
-    az->maps = az->owned.get();
+    AzMaps* const maps = az->maps.load();
+    if (maps != nullptr) maps->ReleaseStalePlaces();
+    if (maps == nullptr || maps->Abandoned()) Attach(*az, clock_.MonotonicNanos()).IgnoreError();
   }
 }
 
@@ -101,12 +134,12 @@ bool MappedVolumeReader::IsNews(std::atomic<uint64_t>* next_told_ns) const {
 }
 
 void MappedVolumeReader::Reconsider() const {
+  RefreshMaps();
   size_t at = current_.load(std::memory_order_acquire);
   const ProgressPage& here = azs_[at]->maps.load()->page();
   uint64_t heard = here.heard_ns.load(std::memory_order_relaxed);
   if (at == 0 && clock_.RecentNanos() < heard + kQuietNs) [[likely]]
     return;
-  OpenMissing();
   if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
     bool shunned = clock_.MonotonicNanos() < azs_[0]->shunned_until_ns.load();
     if (!shunned && home->page().heard_ns.load() + kHomeSlackNs >= heard &&
@@ -126,7 +159,7 @@ void MappedVolumeReader::Reconsider() const {
     if (!current_.compare_exchange_strong(at, i)) return;
     SIM_MARK("reads leave a silent AZ");
     if (IsNews(&next_told_away_ns_))
-      log::Warning("{} is silent: reads go to {}", azs_[at]->folder, azs_[i]->folder);
+      log::Warning("{} is silent: reads go to {}", azs_[at]->name, azs_[i]->name);
     return;
   }
 }
@@ -145,18 +178,19 @@ void MappedVolumeReader::NoteFailure(const AzMaps& az, const Status& status) con
                HasAllOf(other->page(), az.page());
     if (!fit || !current_.compare_exchange_strong(at, i)) continue;
     SIM_MARK("reads leave a damaged AZ");
-    log::Warning("reads go to {}: {}", azs_[i]->folder, ToString(status));
+    log::Warning("reads go to {}: {}", azs_[i]->name, ToString(status));
     return;
   }
 }
 
 VolumeProgress MappedVolumeReader::Progress() const {
   Reconsider();
-  const ProgressPage& page = current().page();
+  const AzMaps& here = current();
+  const ProgressPage& page = here.page();
   VolumeProgress progress;
   progress.epoch = Epoch(page.epoch.load(std::memory_order_acquire));
   // In this order: each is at or below the next, as a statement expects.
-  progress.catalog = Lsn(page.catalog.load(std::memory_order_acquire));
+  progress.catalog = NeverBack(shown_catalog_, here.catalog().value());
   progress.applied = NeverBack(shown_applied_, page.applied.load(std::memory_order_acquire));
   progress.durable = NeverBack(shown_durable_, page.durable.load(std::memory_order_acquire));
   progress.heard_ns = page.heard_ns.load(std::memory_order_relaxed);
@@ -251,8 +285,8 @@ void MappedVolumeReader::Drop(Lsn lsn) {
 
 StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& options) {
   static const SystemClock clock;
-  std::vector<std::string> folders = {
-      RecentFolder(options.cluster_id, options.runtime_dir, options.az)};
+  std::vector<SharedMemoryDirectories> azs = {
+      {options.cluster_id, options.runtime_dir, options.az}};
   // The other AZs' names are in their sockets' (…/storage-<az>.sock).
   constexpr std::string_view kBefore = "storage-", kBehind = ".sock";
   for (std::string_view socket : options.storage_sockets) {
@@ -260,10 +294,9 @@ StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& op
     if (at == std::string_view::npos || !socket.ends_with(kBehind)) continue;
     socket.remove_prefix(at + kBefore.size());
     socket.remove_suffix(kBehind.size());
-    std::string folder = RecentFolder(options.cluster_id, options.runtime_dir, socket);
-    if (folder != folders[0]) folders.push_back(std::move(folder));
+    if (socket != options.az) azs.emplace_back(options.cluster_id, options.runtime_dir, socket);
   }
-  ASSIGN_OR_RETURN(auto reader, MappedVolumeReader::Open(std::move(folders), clock));
+  ASSIGN_OR_RETURN(auto reader, MappedVolumeReader::OpenAzs(azs, clock));
   return std::unique_ptr<VolumeReader>(std::move(reader));
 }
 

@@ -7,11 +7,15 @@
 // when home has caught up. Snapshots are registered in every AZ of the host, so they survive a
 // move.
 //
+// A daemon that cannot trust its shared memory starts in a new directory. The reader looks for that
+// ten times a second, and registers its snapshots there again.
+//
 // Threads: everything but ReadViews is thread-safe. A ReadView belongs to one thread at a time.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -19,6 +23,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/shared_memory_directories.h"
 #include "storage/client/az_maps.h"
 #include "storage/client/volume.h"
 
@@ -26,9 +31,12 @@ namespace sixfold::storage {
 
 class MappedVolumeReader final : public VolumeReader {
  public:
-  /// Folders of recent layers: its own AZ's, then the others'. Unavailable while none can be
-  /// opened; missing ones are tried again later.
-  static StatusOr<std::unique_ptr<MappedVolumeReader>> Open(std::vector<std::string> folders,
+  /// Reads in the given AZs, of which the first is its own. Unavailable while none can be opened;
+  /// missing ones are tried again later.
+  static StatusOr<std::unique_ptr<MappedVolumeReader>> OpenAzs(
+      const std::vector<SharedMemoryDirectories>& azs, const Clock& clock);
+  /// Works like OpenAzs() for recent layers whose directories have fixed names.
+  static StatusOr<std::unique_ptr<MappedVolumeReader>> Open(const std::vector<std::string>& folders,
                                                             const Clock& clock);
   ~MappedVolumeReader() override;
 
@@ -50,9 +58,13 @@ class MappedVolumeReader final : public VolumeReader {
  private:
   StatusOr<VolumeSize> SizeNow();
   struct Az {
-    std::string folder;
-    std::unique_ptr<AzMaps> owned;        // guarded by mutex_
-    std::atomic<AzMaps*> maps = nullptr;  // null: not open yet; set once
+    StatusOr<std::unique_ptr<AzMaps>> OpenMaps() const;
+
+    std::string name;
+    std::function<std::vector<std::string>()> list_folders;
+    // The last one is current. The others are retired, but threads may still point to them.
+    std::vector<std::unique_ptr<AzMaps>> owned;  // guarded by mutex_
+    std::atomic<AzMaps*> maps = nullptr;         // null: not open yet
     std::atomic<uint64_t> shunned_until_ns = 0;
   };
   struct Held {
@@ -64,7 +76,10 @@ class MappedVolumeReader final : public VolumeReader {
   AzMaps& current() const { return *azs_[current_.load(std::memory_order_acquire)]->maps.load(); }
   /// Leaves an AZ that went silent, and goes home; cheap while all is well.
   void Reconsider() const;
-  void OpenMissing() const;
+  /// Opens the AZs that are missing or have new shared memory, and releases what is stale.
+  void RefreshMaps() const;
+  Status Attach(Az& az, uint64_t now_ns) const;
+  Status AttachAll();
   /// A host that is short of processors makes reads move all the time: that is told once a minute.
   bool IsNews(std::atomic<uint64_t>* next_told_ns) const;
 
@@ -73,7 +88,8 @@ class MappedVolumeReader final : public VolumeReader {
   mutable std::atomic<size_t> current_ = 0;
   mutable std::atomic<uint64_t> shown_applied_ = 0;  // the most that Progress has told
   mutable std::atomic<uint64_t> shown_durable_ = 0;
-  mutable std::atomic<uint64_t> next_try_ns_ = 0;  // to open what is missing
+  mutable std::atomic<uint64_t> shown_catalog_ = 0;
+  mutable std::atomic<uint64_t> next_try_ns_ = 0;  // of RefreshMaps()
   mutable std::atomic<uint64_t> next_told_away_ns_ = 0;
   mutable std::atomic<uint64_t> next_told_home_ns_ = 0;
 

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 #include <thread>
 
@@ -201,6 +202,48 @@ TEST_F(TwoAzTest, ASnapshotIsKeptInBothAzs) {
   }
   hold->reset();
   for (TestAz& az : azs_) EXPECT_TRUE(az.recent->snapshots().Collect().empty());
+}
+
+TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
+  Put(0, Lsn(10), "old");
+  OpenReader();
+  const auto hold = reader_->Hold(Lsn(10), ConnectionId(1));
+  EXPECT_EQ(Get(Lsn(10)), "old");
+  azs_[0].recent.reset();
+  azs_[0].base.reset();
+  std::filesystem::remove_all(azs_[0].folder);
+  Start(0);
+  Put(0, Lsn(10), "new");
+  clock_.now_ns += 1'000'000'000;
+  Hear(0);
+  EXPECT_EQ(reader_->Progress().applied, Lsn(10));
+  EXPECT_EQ(Get(Lsn(10)), "new");
+  EXPECT_EQ(azs_[0].recent->snapshots().Collect().size(), 1u);
+}
+
+/// A checkpoint that misses a snapshot discards its versions, and would leave it with older ones.
+TEST_F(TwoAzTest, ARegistrationThatTheDaemonCannotSeeDoesNotCount) {
+  const auto maps = *AzMaps::Open(azs_[0].folder);
+  ASSERT_TRUE(maps->Register(Lsn(10), ConnectionId(1), 1).ok());
+  ASSERT_TRUE(maps->Register(Lsn(20), ConnectionId(2), 1).ok());
+  const auto table = *SharedMapping::Open(azs_[0].folder + "/snapshots", 4096, false);
+  std::memset(static_cast<char*>(table.data()) + 64, 0, sizeof(SnapshotSlot));
+  EXPECT_FALSE(maps->Holds(Lsn(10)));
+  EXPECT_TRUE(maps->Holds(Lsn(20)));
+  std::filesystem::remove(azs_[0].folder + "/snapshots");
+  EXPECT_FALSE(maps->Holds(Lsn(20)));
+}
+
+TEST_F(TwoAzTest, AReaderThatFindsCorruptionTellsTheDaemonAndReadsElsewhere) {
+  const std::string value(1'000, 'v');
+  Put(0, Lsn(10), value);
+  Put(1, Lsn(10), value);
+  OpenReader();
+  azs_[0].recent->env().values().data()[500] = 'x';
+  RowView row;
+  EXPECT_EQ((*reader_->OpenView(Lsn(10)))->Get("k", &row).status().code(), StatusCode::kDataLoss);
+  EXPECT_EQ(azs_[0].recent->Verify().code(), StatusCode::kDataLoss);
+  EXPECT_EQ(Get(Lsn(10)), value);
 }
 
 TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {

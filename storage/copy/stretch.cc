@@ -1,11 +1,10 @@
 #include "storage/copy/stretch.h"
 
-#include <lmdb.h>
-
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "storage/recent/lmdb_val.h"
+#include "storage/copy/verified_stretch.h"
+#include "storage/recent/recent_entries.h"
 #include "storage/recent/recent_layer.h"
 #include "storage/recent/version_key.h"
 
@@ -18,10 +17,9 @@ namespace {
 /// trimmed.
 class RecentKeys final : public StretchKeys {
  public:
-  RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, MDB_cursor* cursor, Lsn from,
-             Lsn to, std::string_view end)
-      : env_(env), txn_(std::move(txn)), cursor_(cursor), from_(from), to_(to), end_(end) {}
-  ~RecentKeys() override { mdb_cursor_close(cursor_); }
+  RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, Lsn from, Lsn to,
+             std::string_view end)
+      : env_(env), txn_(std::move(txn)), entries_(env), from_(from), to_(to), end_(end) {}
 
   Status BeginAt(std::string_view begin) {
     KeyBuffer first;
@@ -34,22 +32,22 @@ class RecentKeys final : public StretchKeys {
     while (true) {
       if (NextOfBucket(key, versions)) return true;
       if (steps_ >= kStepsATransaction) RETURN_IF_ERROR(Renew());
-      if (!there_ || (!end_.empty() && WithoutVersion(stored_) >= end_)) return End();
-      std::string_view plain = WithoutVersion(stored_);
+      if (!there_ || (!end_.empty() && WithoutVersion(entries_.key()) >= end_)) return End();
+      std::string_view plain = WithoutVersion(entries_.key());
       if (plain.empty()) {
         RETURN_IF_ERROR(Step());
         continue;
       }
       if (IsBucketKey(plain)) {
-        if (!ParseBucket(payload_, &bucket_)) return Corrupt("recent bucket is damaged");
+        if (!ParseBucket(entries_.payload(), &bucket_)) return Corrupt("recent bucket is damaged");
         bucket_at_ = 0;
         bucket_prefix_ = plain.substr(0, kMaxPlainKeyBytes);
         RETURN_IF_ERROR(Step());
         continue;
       }
-      while (there_ && WithoutVersion(stored_) == plain) {
+      while (there_ && WithoutVersion(entries_.key()) == plain) {
         RecentVersion version;
-        RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), &version));
+        RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), &version));
         Take(version, versions);
         RETURN_IF_ERROR(Step());
       }
@@ -91,10 +89,8 @@ class RecentKeys final : public StretchKeys {
     steps_ = 0;
     if (!there_) return OkStatus();
     KeyBuffer next;
-    next.SetRawVersioned(WithoutVersion(stored_), kMaxLsn);
+    next.SetRawVersioned(WithoutVersion(entries_.key()), kMaxLsn);
     RETURN_IF_ERROR(txn_->Renew().status());
-    if (int code = mdb_cursor_renew(txn_->get(), cursor_))
-      return LmdbStatus(code, "renew recent cursor");
     return Seek(next);
   }
   bool End() {
@@ -103,36 +99,24 @@ class RecentKeys final : public StretchKeys {
     return false;
   }
   Status Seek(const KeyBuffer& stored) {
-    MDB_val key = ValOf(stored.view()), value;
-    return Arrived(mdb_cursor_get(cursor_, &key, &value, MDB_SET_RANGE), key, value);
+    RETURN_IF_ERROR(entries_.Attach(txn_->get()));
+    ASSIGN_OR_RETURN(there_, entries_.Seek(stored.view()));
+    return OkStatus();
   }
   Status Step() {
     ++steps_;
-    MDB_val key, value;
-    const int code = mdb_cursor_get(cursor_, &key, &value, MDB_NEXT);
-    return Arrived(code, key, value);
-  }
-  Status Arrived(int code, const MDB_val& key, const MDB_val& value) {
-    there_ = code == MDB_SUCCESS;
-    if (there_) {
-      stored_ = ViewOf(key);
-      payload_ = ViewOf(value);
-      if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
-    }
-    if (!there_ && code != MDB_NOTFOUND) return LmdbStatus(code, "read recent layer");
+    ASSIGN_OR_RETURN(there_, entries_.Next());
     return OkStatus();
   }
 
   const RecentEnv& env_;
   std::unique_ptr<LmdbReadTxn> txn_;
-  MDB_cursor* cursor_;
+  RecentEntries entries_;
   Lsn from_;
   Lsn to_;
   const std::string end_;
   size_t steps_ = 0;  // since the transaction was renewed
   bool there_ = false;
-  std::string_view stored_;
-  std::string_view payload_;
   std::vector<BucketEntry> bucket_;
   size_t bucket_at_ = 0;
   std::string bucket_prefix_;
@@ -141,22 +125,19 @@ class RecentKeys final : public StretchKeys {
 
 class RecentStretch final : public Stretch {
  public:
-  RecentStretch(RecentLayer& recent, Lsn from, Lsn to) : recent_(recent), from_(from), to_(to) {}
+  RecentStretch(std::shared_ptr<const RecentEnv> env, Lsn from, Lsn to)
+      : env_(std::move(env)), from_(from), to_(to) {}
 
   StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
                                               std::string_view end) override {
-    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(recent_.env().tree()));
-    MDB_cursor* cursor = nullptr;
-    if (int code = mdb_cursor_open(txn->get(), recent_.env().table(), &cursor))
-      return LmdbStatus(code, "open recent cursor");
-    auto keys =
-        std::make_unique<RecentKeys>(recent_.env(), std::move(txn), cursor, from_, to_, end);
+    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(env_->tree()));
+    auto keys = std::make_unique<RecentKeys>(*env_, std::move(txn), from_, to_, end);
     RETURN_IF_ERROR(keys->BeginAt(begin));
     return keys;
   }
 
  private:
-  RecentLayer& recent_;
+  const std::shared_ptr<const RecentEnv> env_;
   const Lsn from_;
   const Lsn to_;
 };
@@ -169,7 +150,9 @@ StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn fr
                               recent.covered_from());
   }
   CHECK_LE(to, recent.applied());
-  return std::make_unique<RecentStretch>(recent, from, to);
+  return VerifyStretch(std::make_unique<RecentStretch>(recent.ShareEnv(), from, to),
+                       recent.digests().Sum(from, to),
+                       [&recent](const Status& cause) { recent.MarkCorrupt(cause); });
 }
 
 Status RecordStretch::Add(const DurableRecord& record) {

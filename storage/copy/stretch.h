@@ -61,7 +61,8 @@ class Stretch {
 };
 
 /// Versions with from < LSN <= to of a recent layer that covers them (covered_from() <= from).
-/// Dropped prefixes are not in the recent layer: the caller adds them from the log.
+/// Dropped prefixes are not in the recent layer: the caller adds them from the log. The versions
+/// are verified (verified_stretch.h): on a mismatch reading fails and the layer is marked corrupt.
 StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn from, Lsn to);
 
 /// Collects records by ascending LSN. The records' bytes must live as long as the stretch.

@@ -1,9 +1,12 @@
 #include "storage/copy/stretch.h"
 
 #include <gtest/gtest.h>
+#include <lmdb.h>
 
 #include "core/base/temporary_folder.h"
+#include "storage/recent/lmdb_val.h"
 #include "storage/recent/recent_layer.h"
+#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
@@ -32,6 +35,26 @@ class RecentStretchTest : public testing::Test {
     ASSERT_TRUE(layer_->Apply(std::span(&record, 1), lsn).ok());
   }
 
+  /// Removes a version without a trace: every entry that is left has a valid checksum.
+  void LoseVersion(size_t number, Lsn lsn) {
+    KeyBuffer stored;
+    stored.SetVersioned(KeyOf(number), lsn);
+    auto txn = LmdbWriteTxn::Begin(layer_->env().tree());
+    MDB_val key = ValOf(stored.view());
+    ASSERT_EQ(mdb_del(txn->get(), layer_->env().table(), &key, nullptr), MDB_SUCCESS);
+    ASSERT_TRUE(txn->Commit().ok());
+  }
+  static StatusOr<size_t> CountKeys(Stretch& stretch, std::string_view begin,
+                                    std::string_view end) {
+    ASSIGN_OR_RETURN(const auto keys, stretch.Keys(begin, end));
+    std::string_view key;
+    std::vector<StretchVersion> versions;
+    for (size_t count = 0;; ++count) {
+      ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
+      if (!more) return count;
+    }
+  }
+
   const TemporaryFolder folder_{"stretch"};
   const std::unique_ptr<RecentLayer> layer_ =
       *RecentLayer::Open({.folder = folder_ / "recent", .map_bytes = size_t{1} << 30});
@@ -56,6 +79,27 @@ TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFrom
   EXPECT_TRUE(layer_->env().tree()->Readers().empty());
   // Each Put copies three pages or more: one transaction for all would have kept 60 MB.
   EXPECT_LT(layer_->env().tree()->used_bytes(), bytes_before + (10 << 20));
+}
+
+TEST_F(RecentStretchTest, AMissingVersionIsNoticedBeforeACheckpoint) {
+  for (size_t i = 0; i < 100; ++i) Put(i);
+  LoseVersion(50, Lsn(51));
+  EXPECT_TRUE(StretchFromRecent(*layer_, Lsn(), Lsn(50)).ok());
+  EXPECT_FALSE(layer_->corrupt());
+  EXPECT_EQ(StretchFromRecent(*layer_, Lsn(), Lsn(51)).status().code(), StatusCode::kDataLoss);
+  EXPECT_TRUE(layer_->corrupt());
+}
+
+TEST_F(RecentStretchTest, AVersionThatIsLostDuringACheckpointFailsItsRange) {
+  for (size_t i = 0; i < 2'000; ++i) Put(i);
+  const auto stretch = *StretchFromRecent(*layer_, Lsn(), layer_->applied());
+  EXPECT_EQ(*CountKeys(*stretch, KeyOf(610), KeyOf(1'710)), 1'100u);
+  EXPECT_EQ(*CountKeys(*stretch, KeyOf(610), KeyOf(610)), 0u);
+  LoseVersion(1'650, Lsn(1'651));
+  EXPECT_EQ(*CountKeys(*stretch, "", KeyOf(610)), 610u);
+  EXPECT_FALSE(layer_->corrupt());
+  EXPECT_EQ(CountKeys(*stretch, KeyOf(610), "").status().code(), StatusCode::kDataLoss);
+  EXPECT_TRUE(layer_->corrupt());
 }
 
 }  // namespace

@@ -265,7 +265,8 @@ Status Drainer::Work::Run(RecentLayer& recent, const DrainFloors& floors,
   const auto drained = slot->base->Drain(**stretch, to, floors, &worker);
   if (drained.ok()) rows_lost = drained->rows_lost;
   // A full disk is tried again; a failing one is not.
-  disk_failed = !drained.ok() && drained.status().code() != StatusCode::kResourceExhausted;
+  disk_failed = !drained.ok() && drained.status().code() != StatusCode::kResourceExhausted &&
+                !recent.corrupt();
   return drained.status();
 }
 

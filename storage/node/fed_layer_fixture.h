@@ -41,10 +41,7 @@ class FedLayerTest : public testing::Test {
     options.map_bytes = size_t{1} << 30;
     auto layer = RecentLayer::Open(options);
     ASSERT_TRUE(layer.ok()) << layer.status();
-    const FeedSource source{true, kFirstLogLsn, host_->state().applicable(), Lsn()};
-    auto feeder = RecentFeeder::Open(std::move(*layer), {&source, 1});
-    ASSERT_TRUE(feeder.ok()) << feeder.status();
-    feeder_ = std::move(*feeder);
+    feeder_ = std::make_unique<RecentFeeder>(std::move(*layer));
   }
 
   template <typename Condition>

@@ -29,8 +29,8 @@ std::optional<size_t> ChooseFeed(std::span<const FeedSource> sources, Lsn positi
 /// that as many copies as possible drain from it. Nothing: no copy serves.
 std::optional<Lsn> ChooseSeat(std::span<const FeedSource> sources);
 
-/// Where a layer that survived, covering (covered_from, applied], is replayed from: the lowest base
-/// it can be read with. Nothing: it is of no use.
+/// Returns where to start rebuilding a layer that readers still use, and that covers (covered_from,
+/// applied]: the lowest base store that it can be read with. Nothing: there is none.
 std::optional<Lsn> ChooseReplay(std::span<const FeedSource> sources, Lsn covered_from, Lsn applied);
 
 }  // namespace sixfold::storage

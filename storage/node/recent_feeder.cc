@@ -1,6 +1,10 @@
 #include "storage/node/recent_feeder.h"
 
+#include <cstring>
+
+#include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/base/checksum.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 
@@ -14,18 +18,12 @@ constexpr size_t kFreshBytesLimit = 2 * kMaxAheadBytes;
 
 }  // namespace
 
-StatusOr<std::unique_ptr<RecentFeeder>> RecentFeeder::Open(std::unique_ptr<RecentLayer> recent,
-                                                           std::span<const FeedSource> sources) {
-  std::unique_ptr<RecentFeeder> feeder(new RecentFeeder(std::move(recent)));
-  RecentLayer& layer = *feeder->recent_;
-  const auto replay = ChooseReplay(sources, layer.covered_from(), layer.applied());
-  if (!replay.has_value()) {
-    RETURN_IF_ERROR(feeder->Reset(ChooseSeat(sources).value_or(Lsn()), ""));
-  } else {
-    // From the base on again even where the layer has it: for dropped prefixes and open parts.
-    feeder->position_ = feeder->changes_from_ = *replay;
-  }
-  return feeder;
+uint64_t LogFingerprint(const Uuid& volume, Epoch epoch, Lsn end, uint64_t batch_checksum) {
+  char bytes[sizeof(volume.bytes) + 2 * sizeof(uint64_t)];
+  std::memcpy(bytes, volume.bytes.data(), sizeof(volume.bytes));
+  StoreFixed(bytes + sizeof(volume.bytes), epoch.value());
+  StoreFixed(bytes + sizeof(volume.bytes) + sizeof(uint64_t), end.value());
+  return Checksum64({bytes, sizeof(bytes)}, batch_checksum);
 }
 
 Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
@@ -39,15 +37,6 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
   dropped_.clear();
   group_changes_.clear();
   return recent_->Reset(base_applied, base_folder);
-}
-
-void RecentFeeder::GoOnFrom(Lsn base_applied) {
-  CHECK(!amid_round());
-  CHECK_GE(base_applied, position_);
-  CHECK_LE(base_applied, recent_->applied());
-  // No base holds a part of what is still open there (drainable()).
-  assembler_ = RecordAssembler();
-  position_ = changes_from_ = base_applied;
 }
 
 void RecentFeeder::Remember(const SharedBatch& batch) {
@@ -120,6 +109,8 @@ Status RecentFeeder::Take(const BatchView& batch, Lsn end) {
       dropped_.push_back({std::string(prefix), ready_[i].lsn});
   }
   position_ = end;
+  const BatchHeader& header = batch.header();
+  fingerprint_ = LogFingerprint(header.volume, header.epoch, end, header.checksum);
   return OkStatus();
 }
 
@@ -140,7 +131,7 @@ Status RecentFeeder::ApplySlice() {
   if (!last) {
     status = recent_->ApplySlice(records_);
   } else if (position_ > recent_->applied()) {
-    status = recent_->Apply(records_, position_);
+    status = recent_->Apply(records_, position_, fingerprint_);
   }
   if (!status.ok()) {
     SIM_MARK("a round is applied again");

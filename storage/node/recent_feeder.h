@@ -16,11 +16,15 @@
 
 namespace sixfold::storage {
 
+/// Returns a number that identifies the batch that ends at `end`, and through the chain of
+/// checksums the whole log up to there.
+uint64_t LogFingerprint(const Uuid& volume, Epoch epoch, Lsn end, uint64_t batch_checksum);
+
 class RecentFeeder {
  public:
-  /// Keeps what is in the layer where a base reaches it, else starts it over (feed_choice.h).
-  static StatusOr<std::unique_ptr<RecentFeeder>> Open(std::unique_ptr<RecentLayer> recent,
-                                                      std::span<const FeedSource> sources);
+  /// Feeds an empty layer from the LSN at which it starts.
+  explicit RecentFeeder(std::unique_ptr<RecentLayer> recent)
+      : recent_(std::move(recent)), position_(recent_->applied()) {}
 
   /// A batch a copy accepted; kept until applied.
   void Remember(const SharedBatch& batch);
@@ -32,9 +36,6 @@ class RecentFeeder {
   bool amid_round() const { return !ready_.empty(); }
   /// Starts over from the base in `base_folder`, which holds all up to `base_applied`.
   Status Reset(Lsn base_applied, std::string_view base_folder);
-  /// Looks at nothing below `base_applied` any more, which lies between position() and what the
-  /// layer has applied: a base has all of it.
-  void GoOnFrom(Lsn base_applied);
 
   RecentLayer& recent() { return *recent_; }
   /// Where the next batch to look at starts.
@@ -64,7 +65,6 @@ class RecentFeeder {
   void ForgetDrained(Lsn lsn);
 
  private:
-  explicit RecentFeeder(std::unique_ptr<RecentLayer> recent) : recent_(std::move(recent)) {}
   Status Gather(CopyHost& copy, Lsn limit);
   Status GatherFromLog(CopyHost& copy, Lsn from, Lsn limit);
   Status Take(const BatchView& batch, Lsn end);
@@ -73,6 +73,7 @@ class RecentFeeder {
   std::unique_ptr<RecentLayer> recent_;
   RecordAssembler assembler_;
   Lsn position_;
+  uint64_t fingerprint_ = 0;  // of the batch that ends at position_
   std::deque<SharedBatch> fresh_;
   Lsn changes_from_;  // The next two lists are complete above this LSN.
   std::vector<DroppedPrefix> dropped_;

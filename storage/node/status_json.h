@@ -18,7 +18,10 @@ struct NodeStatus {
   Lsn archived;
   Lsn recent_applied;
   size_t recent_bytes = 0;
-  uint64_t log_checks = 0;  // passes since the daemon started
+  size_t recent_limit_bytes = 0;
+  bool recent_on_disk = false;
+  std::vector<std::string> warnings;  // for the operator; they do not affect health
+  uint64_t log_checks = 0;            // passes since the daemon started
   uint64_t row_checks = 0;
   std::vector<const CopySlot*> slots;
 };

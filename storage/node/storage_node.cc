@@ -27,8 +27,8 @@ constexpr uint64_t kDeathsAmidDrains = 2;  // in a row: then a base may be what 
 
 StorageNode::StorageNode(const Seams& seams, const NodeOptions& options)
     : fault_disk_(seams.disk, seams.loop, seams.clock, seams.random),
-      seams_{seams.loop,   fault_disk_,   seams.network,    seams.clock,
-             seams.random, seams.sockets, seams.make_worker},
+      seams_{seams.loop,   fault_disk_,   seams.network,     seams.clock,
+             seams.random, seams.sockets, seams.make_worker, seams.restart},
       options_(options),
       read_watch_(seams.clock, options.read_hold_max_ms) {}
 
@@ -126,20 +126,20 @@ Status StorageNode::OpenSlot(CopySlot& slot) {
 
 /// Once the volume's id is known: at once, or when a peer told an AZ that lost both disks.
 Status StorageNode::StartVolume() {
-  RecentOptions options;
-  options.folder = RecentFolder(options_.cluster_id, options_.data_dir, options_.az);
-  options.volume = volume_;
-  options.full_bytes = options_.recent_bytes;
-  ASSIGN_OR_RETURN(auto recent, RecentLayer::Open(options));
-  std::atomic<uint64_t>& unfinished = recent->progress().page().drains_unfinished;
-  if (unfinished.load() >= kDeathsAmidDrains) {
+  shared_memory_ = std::make_unique<SharedMemory>(
+      SharedMemoryDirectories(options_.cluster_id, options_.data_dir, options_.az),
+      options_.shared_memory, volume_);
+  uint64_t unfinished = shared_memory_->unfinished_checkpoints();
+  if (unfinished >= kDeathsAmidDrains) {
     VerifyBases();
-    unfinished.store(0);
+    unfinished = 0;
   }
+  ASSIGN_OR_RETURN(auto recent, shared_memory_->OpenLayer(slots_, Sources(), seams_.random));
+  if (const auto warning = shared_memory_->SizeWarning()) log::Warning("{}", *warning);
+  recent->progress().page().drains_unfinished.store(unfinished);
   recent->set_base_lookup(
       [this](std::string_view key, std::string* value) { return NewestInBase(key, value); });
-  shown_ = recent->applied();
-  ASSIGN_OR_RETURN(feeder_, RecentFeeder::Open(std::move(recent), Sources()));
+  feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
   DrainOptions drain = options_.drain;
   const size_t azs = options_.peers.size() + 1;
   drain.phase_ms = drain.interval_ms * options_.az_index / azs;
@@ -189,6 +189,22 @@ void StorageNode::VerifyBases() {
   }
 }
 
+/// Shared memory is rebuilt in one way only, by the start of a daemon. Returns false if it must be.
+bool StorageNode::VerifySharedMemory() {
+  const Status verified = shared_memory_->Verify(feeder_->recent());
+  if (verified.ok()) return true;
+  if (const auto restart = std::exchange(seams_.restart, nullptr)) {
+    SIM_MARK("shared memory is discarded while the daemon runs");
+    log::Error(
+        "shared memory is unusable: {}. No data is lost: the storage daemon restarts and "
+        "rebuilds it from the log",
+        MessageOf(verified));
+    shared_memory_->Discard();
+    restart(verified);
+  }
+  return false;
+}
+
 Status StorageNode::Listen() {
   const auto accept = [this](bool remote) {
     return [this, remote](std::unique_ptr<Connection> connection) {
@@ -215,6 +231,7 @@ void StorageNode::Tick() {
     catch_up_->Tick();
     return;
   }
+  if (!VerifySharedMemory()) return;
   for (const auto& slot : slots_) {
     if (slot->serves()) KeepsSnapshots(*slot);
   }
@@ -317,11 +334,8 @@ bool StorageNode::KeepsSnapshots(CopySlot& slot) {
   return true;
 }
 
-/// Names the base to readers, once this AZ is again where they have seen it.
-void StorageNode::Publish() {
-  hidden_ = feeder_->recent().applied() < shown_;
-  feeder_->recent().ServeBase(hidden_ ? "" : served_->base->folder());
-}
+/// Names the served base store to readers.
+void StorageNode::Publish() { feeder_->recent().ServeBase(served_->base->folder()); }
 
 /// Readers are told before they could meet what it no longer has, and read elsewhere.
 void StorageNode::PublishFloor() {
@@ -375,8 +389,6 @@ void StorageNode::ReseatRecent() {
   if (ChooseFeed(sources, feeder_->position()).has_value()) return;
   const auto seat = ChooseSeat(sources);
   if (!seat.has_value() || *seat <= feeder_->position()) return;
-  // After a restart the log was to be read again from a base that is behind; it is gone.
-  if (*seat <= feeder_->recent().applied()) return feeder_->GoOnFrom(*seat);
   CopySlot* seated = nullptr;
   for (const auto& slot : slots_) {
     if (slot->serves() && slot->base->applied_lsn() >= *seat) seated = slot.get();
@@ -395,7 +407,7 @@ void StorageNode::ReseatRecent() {
 }
 
 void StorageNode::AdvanceRecent() {
-  if (feeder_ == nullptr) return;
+  if (feeder_ == nullptr || feeder_->recent().corrupt()) return;
   const auto feed = ChooseFeed(Sources(), feeder_->position());
   if (!feed.has_value() && !feeder_->amid_round()) return;
   auto more = feeder_->Advance(feed.has_value() ? slots_[*feed]->host.get() : nullptr);
@@ -405,8 +417,6 @@ void StorageNode::AdvanceRecent() {
     log::Error("apply: {}", ToString(more.status()));
     return;
   }
-  if (hidden_ && served_ != nullptr && served_->serves() && feeder_->recent().applied() >= shown_)
-    Publish();
   if (feeder_->recent().applied() >= heard_vdl_ && heard_sent_ns_ != 0) {
     const uint64_t now = seams_.clock.MonotonicNanos();
     feeder_->recent().progress().page().lag_us.store(
@@ -493,6 +503,9 @@ std::string StorageNode::StatusJson() const {
   if (feeder_ != nullptr) {
     status.recent_applied = feeder_->recent().applied();
     status.recent_bytes = feeder_->recent().bytes();
+    status.recent_limit_bytes = feeder_->recent().full_bytes();
+    status.recent_on_disk = feeder_->recent().medium() == Medium::kDisk;
+    if (auto warning = shared_memory_->SizeWarning()) status.warnings.push_back(*warning);
   }
   if (archive_ != nullptr) status.archived = archive_->archived();
   if (log_scrub_ != nullptr) status.log_checks = log_scrub_->passes();

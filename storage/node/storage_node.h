@@ -27,8 +27,8 @@
 #include "storage/node/fault_disk.h"
 #include "storage/node/log_archive.h"
 #include "storage/node/read_watch.h"
-#include "storage/node/recent_feeder.h"
 #include "storage/node/scrub_options.h"
+#include "storage/node/shared_memory.h"
 
 namespace sixfold {
 class EventLoop;
@@ -60,7 +60,7 @@ struct NodeOptions {
   ScrubOptions scrub;
   ArchiveOptions archive;
   uint64_t retain_log_bytes = 4ull << 30;  // The limit of LogRetention; 0 disables it.
-  uint64_t recent_bytes = 512 << 20;
+  SharedMemoryOptions shared_memory;
   uint64_t group_bytes = 10ull << 30;     // a larger protection group is split
   uint64_t read_hold_max_ms = 3'600'000;  // then the process that holds it is killed
   uint64_t replace_after_ms = 0;          // a copy that is out so long is built anew; 0: never
@@ -89,6 +89,8 @@ class StorageNode {
     EventLoop* sockets = nullptr;  // watches the control socket where there is one
     /// For drains. Empty: a thread of its own.
     std::function<std::unique_ptr<BackgroundWorker>()> make_worker = {};
+    /// Called once when the daemon must be restarted to rebuild its shared memory.
+    std::function<void(const Status& cause)> restart = {};
   };
 
   /// Checks the mounts, opens (or formats) the copies and listens. Touches nothing when it fails.
@@ -116,6 +118,7 @@ class StorageNode {
   Status StartVolume();
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
   void VerifyBases();
+  bool VerifySharedMemory();
   Status Listen();
   void Tick();
 
@@ -168,6 +171,7 @@ class StorageNode {
   NodeOptions options_;
   Uuid volume_;
   std::vector<std::unique_ptr<CopySlot>> slots_;
+  std::unique_ptr<SharedMemory> shared_memory_;
   std::unique_ptr<RecentFeeder> feeder_;
   std::unique_ptr<Drainer> drainer_;
   std::unique_ptr<GroupGrowth> growth_;
@@ -191,8 +195,6 @@ class StorageNode {
   Lsn heard_vdl_;
   uint64_t heard_sent_ns_ = 0;
   const CopySlot* served_ = nullptr;
-  bool hidden_ = false;  // served_ is not shown to readers
-  Lsn shown_;            // up to here this AZ was read before the daemon started
   TaskLoop::Timer tick_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -102,9 +102,11 @@ class StorageNodeTest : public testing::Test {
     options.create = true;
     options.volume = kVolume;
     options.log.segment_bytes = 64 << 10;
-    recent_ = RecentFolder(options.cluster_id, options.data_dir, options.az);
     cluster_ = options.cluster_id;
     Start();
+  }
+  SharedMemoryDirectories Directories() const {
+    return {options_.cluster_id, options_.data_dir, options_.az};
   }
   void Start() {
     auto node = StorageNode::Open({loop_, *disk_, network_, clock_, random_}, options_);
@@ -158,7 +160,7 @@ class StorageNodeTest : public testing::Test {
     writers_.clear();
     node_.reset();
     disk_.reset();
-    std::filesystem::remove_all(recent_);
+    EXPECT_TRUE(Directories().Remove().ok());
   }
 
   template <typename Condition>
@@ -223,7 +225,7 @@ class StorageNodeTest : public testing::Test {
   SystemClock clock_;
   SystemRandom random_;
   const TemporaryFolder folder_{"node"};
-  std::string recent_, cluster_;
+  std::string cluster_;
   NodeOptions options_;
   std::unique_ptr<StorageNode> node_;
   std::vector<std::unique_ptr<TestWriter>> writers_;
@@ -322,11 +324,81 @@ TEST_F(StorageNodeTest, AMountThatIsMissingAtTheStartTakesOutItsCopyAlone) {
   EXPECT_TRUE(Until([&] { return CopiesInState("ok") == 2; }));
 }
 
+/// Tests what a daemon does with the shared memory that it finds.
+class InheritedMemoryTest : public StorageNodeTest {
+ protected:
+  /// Opens an epoch, commits one row, and waits until readers can see it. Returns its LSN.
+  Lsn CommitRow(std::string_view value) {
+    TestWriter& writer = Connect();
+    Promise(writer, 1);
+    writer.Append(true, {MutationKind::kPut, "k", value});
+    const Lsn lsn = writer.vdl = writer.tail.end;
+    writer.Append(false);
+    EXPECT_TRUE(Until([&] { return writer.Acknowledged() && Published() == lsn; }));
+    return lsn;
+  }
+  Lsn Published() const {
+    return Lsn(Progress::Open(Directories().List().at(0))->page().applied.load());
+  }
+  /// Also ends the disk's background work, which creates files.
+  void Stop() {
+    writers_.clear();
+    node_.reset();
+    disk_.reset();
+    disk_ = std::make_unique<PosixDisk>(loop_);
+  }
+  static void CopyDirectory(const std::string& from, const std::string& to) {
+    std::filesystem::remove_all(to);
+    std::filesystem::copy(from, to, std::filesystem::copy_options::recursive);
+  }
+};
+
+TEST_F(InheritedMemoryTest, ADirectoryThatMatchesTheLogIsKept) {
+  const Lsn lsn = CommitRow("v");
+  const std::vector<std::string> before = Directories().List();
+  Restart();
+  EXPECT_EQ(Directories().List(), before);
+  EXPECT_EQ(Published(), lsn);
+}
+
+/// Volume, epoch and LSN are the same in both histories. Only the checksum tells them apart.
+TEST_F(InheritedMemoryTest, ADirectoryOfAnotherHistoryIsDiscarded) {
+  Stop();
+  for (const std::string& mount : options_.mounts) CopyDirectory(mount, mount + "-empty");
+  Restart();
+  const Lsn lsn = CommitRow("one history");
+  Stop();
+  for (const std::string& mount : options_.mounts) {
+    CopyDirectory(mount, mount + "-first");
+    CopyDirectory(mount + "-empty", mount);
+  }
+  Restart();
+  EXPECT_EQ(Published(), Lsn()) << "shared memory that is ahead of the log was kept";
+  ASSERT_EQ(CommitRow("the other 1"), lsn);
+  Stop();
+  const std::vector<std::string> before = Directories().List();
+  for (const std::string& mount : options_.mounts) CopyDirectory(mount + "-first", mount);
+  Restart();
+  EXPECT_EQ(Directories().List().size(), 1u);
+  EXPECT_NE(Directories().List(), before);
+}
+
+TEST_F(InheritedMemoryTest, ADirectoryThatOthersCanAccessIsDiscarded) {
+  CommitRow("v");
+  Stop();
+  const std::string exposed = Directories().List().at(0);
+  std::filesystem::permissions(exposed, std::filesystem::perms::all);
+  Restart();
+  EXPECT_FALSE(std::filesystem::exists(exposed));
+  EXPECT_EQ(Directories().List().size(), 1u);
+}
+
 /// Two deaths amid drains, one after the other: a base may be what kills the daemon.
 TEST_F(StorageNodeTest, BasesAreReadThroughAfterDeathsAmidDrains) {
   node_.reset();
   {
-    auto mapping = SharedMapping::Open(recent_ + "/progress", sizeof(ProgressPage), false);
+    auto mapping =
+        SharedMapping::Open(Directories().List().at(0) + "/progress", sizeof(ProgressPage), false);
     ASSERT_TRUE(mapping.ok());
     static_cast<ProgressPage*>(mapping->data())->drains_unfinished.store(2);
   }
@@ -340,7 +412,7 @@ TEST_F(StorageNodeTest, BasesAreReadThroughAfterDeathsAmidDrains) {
 /// A counter that grows needs its row. Where that is damaged the other copy's will do.
 TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
   node_.reset();
-  std::filesystem::remove_all(recent_);
+  EXPECT_TRUE(Directories().Remove().ok());
   for (size_t copy = 0; copy < 2; ++copy) DrainRow(copy, "n", "9 was counted");
   DamageRow(0, "9 was counted");
   options_.drain.interval_ms = options_.drain.age_min_ms = 100;
@@ -380,21 +452,17 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
   const Lsn second = writer.vdl;
   writers_.clear();
   node_.reset();
-  std::filesystem::remove_all(recent_);
+  EXPECT_TRUE(Directories().Remove().ok());
   DrainRow(0, "n", "9", second);
   Restart();
   const std::string applied = fmt::format("\"applied_lsn\":{}", second);
   ASSERT_TRUE(Until([&] { return node_->StatusJson().find(applied) != std::string::npos; }))
       << node_->StatusJson();
-  node_.reset();
-  RecentOptions options;
-  options.folder = recent_;
-  options.volume = kVolume;
-  const auto recent = RecentLayer::Open(options);
-  ASSERT_TRUE(recent.ok()) << recent.status();
-  EXPECT_LT((*recent)->covered_from(), first);
-  const auto read = LmdbReadTxn::Begin((*recent)->env().tree());
-  const auto cursor = RecentCursor::Open((*recent)->env(), **read);
+  const Progress progress = *Progress::Open(Directories().List().at(0));
+  EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
+  const auto env = *RecentEnv::OpenToRead(progress.ReadPlaces()->recent_folder);
+  const auto read = LmdbReadTxn::Begin(env->tree());
+  const auto cursor = RecentCursor::Open(*env, **read);
   RecentVersion version;
   ASSERT_TRUE((*cursor)->Renew(first).ok());
   ASSERT_TRUE((*cursor)->Get("n", &version).value());
@@ -403,7 +471,7 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
 
 TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedInBothCopiesIsFetchedFromPeers) {
   node_.reset();
-  std::filesystem::remove_all(recent_);
+  EXPECT_TRUE(Directories().Remove().ok());
   for (size_t copy = 0; copy < 2; ++copy) {
     DrainRow(copy, "n", "9 was counted");
     DamageRow(copy, "9 was counted");

@@ -15,6 +15,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/checksum.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
@@ -44,7 +45,7 @@ void StorePath(char* to, std::string_view path) {
 }  // namespace
 
 StatusOr<SharedMapping> SharedMapping::Open(const std::string& path, size_t bytes, bool create) {
-  UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0644));
+  UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0600));
   if (!file.valid()) {
     if (errno == ENOENT) return Unavailable("open {}: no storage daemon has made it", path);
     return ErrnoStatus(errno, "open " + path);
@@ -78,16 +79,40 @@ SharedMapping::~SharedMapping() {
   if (data_ != nullptr) ::munmap(data_, bytes_);
 }
 
+void SharedMapping::Detach() {
+  CHECK(::mmap(data_, bytes_, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1,
+               0) == data_);
+}
+
 namespace {
 
-/// All but `generation`, which readers compare, and the daemon's name.
+template <typename Visit>
+void ForEachMirroredNumber(ProgressPage& page, Visit visit) {
+  for (auto* number : {&page.epoch, &page.durable, &page.applied, &page.heard_ns,
+                       &page.fault_until_ns, &page.recent_txn}) {
+    visit(*number);
+  }
+  for (auto* number : {&page.catalog, &page.drain_target, &page.floor, &page.covered_from})
+    visit(*number);
+}
+
+/// Clears all but `generation`, which readers compare.
 void ClearPage(ProgressPage& page, const Uuid& volume) {
-  for (auto* number : {&page.applied, &page.durable, &page.catalog, &page.epoch, &page.heard_ns,
-                       &page.lag_us, &page.drain_target, &page.floor, &page.covered_from,
-                       &page.keeps_snapshots[0], &page.keeps_snapshots[1]}) {
+  ForEachMirroredNumber(page, [](auto& number) { number.store(0); });
+  for (auto* number : {&page.lag_us, &page.keeps_snapshots[0], &page.keeps_snapshots[1],
+                       &page.fingerprints[0], &page.fingerprints[1], &page.corrupt}) {
     number->store(0);
   }
   std::memcpy(page.volume, volume.bytes.data(), sizeof(page.volume));
+}
+
+bool HasCurrentFormat(const ProgressPage& page) {
+  return page.magic.load() == ProgressPage::kMagic && page.version == ProgressPage::kVersion;
+}
+
+uint64_t PlacesChecksum(uint64_t generation, std::string_view recent_folder,
+                        std::string_view base_folder) {
+  return Checksum64(base_folder, Checksum64(recent_folder, generation));
 }
 
 bool DaemonLives(const ProgressPage& page) {
@@ -102,21 +127,51 @@ StatusOr<Progress> Progress::Create(const std::string& folder, const Uuid& volum
                    SharedMapping::Open(folder + "/progress", sizeof(ProgressPage), true));
   Progress progress(std::move(mapping));
   ProgressPage& page = progress.page();
-  if (page.magic.load() == 0) {
-    page.version = ProgressPage::kVersion;
-    page.magic.store(ProgressPage::kMagic);
-  }
-  if (page.magic.load() != ProgressPage::kMagic || page.version != ProgressPage::kVersion) {
-    return FailedPrecondition("open {}/progress: of another version ({})", folder, page.version);
-  }
-  if (std::memcmp(page.volume, volume.bytes.data(), sizeof(page.volume)) != 0) {
-    page.daemon_start.store(0);
-    ClearPage(page, volume);
-    progress.PublishPlaces("", "");
-  }
-  page.daemon_pid.store(static_cast<uint64_t>(::getpid()));
-  page.daemon_start.store(ProcessStartTime(::getpid()));
+  page.daemon_start.store(0);
+  ClearPage(page, volume);
+  progress.PublishPlaces("", "");
+  page.version = ProgressPage::kVersion;
+  page.magic.store(ProgressPage::kMagic);
+  progress.TakeOver();
   return progress;
+}
+
+StatusOr<Progress> Progress::OpenAbandoned(const std::string& folder) {
+  ASSIGN_OR_RETURN(SharedMapping mapping,
+                   SharedMapping::Open(folder + "/progress", sizeof(ProgressPage), false));
+  Progress progress(std::move(mapping));
+  if (!HasCurrentFormat(progress.page())) return Corrupt("its progress page has another format");
+  bool plausible = true;
+  ForEachMirroredNumber(progress.page(), [&](const auto& number) {
+    plausible = plausible && (number.intact() || number.load() != number.kSafest);
+  });
+  if (!plausible) return Corrupt("its progress page is corrupt");
+  return progress;
+}
+
+void Progress::TakeOver() {
+  ProgressPage& p = page();
+  // The previous daemon may have died between the two words of a number.
+  ForEachMirroredNumber(p, [](auto& number) { number.store(number.load()); });
+  own_start_ = ProcessStartTime(::getpid());
+  p.daemon_pid.store(static_cast<uint64_t>(::getpid()));
+  p.daemon_start.store(own_start_);
+}
+
+bool Progress::NumbersAreIntact() const {
+  bool intact = true;
+  ForEachMirroredNumber(page(), [&](const auto& number) { intact = intact && number.intact(); });
+  return intact;
+}
+
+Status Progress::Verify(const Uuid& volume) const {
+  const ProgressPage& p = page();
+  const bool intact = HasCurrentFormat(p) &&
+                      p.daemon_pid.load() == static_cast<uint64_t>(::getpid()) &&
+                      p.daemon_start.load() == own_start_ &&
+                      std::memcmp(p.volume, volume.bytes.data(), sizeof(p.volume)) == 0 &&
+                      NumbersAreIntact() && ReadPlaces().ok();
+  return intact ? OkStatus() : Corrupt("the progress page was overwritten");
 }
 
 StatusOr<Progress> Progress::Open(const std::string& folder) {
@@ -125,16 +180,17 @@ StatusOr<Progress> Progress::Open(const std::string& folder) {
   Progress progress(std::move(mapping));
   ProgressPage& page = progress.page();
   if (page.magic.load() == 0) return Unavailable("open {}/progress: not ready", folder);
-  if (page.magic.load() != ProgressPage::kMagic || page.version != ProgressPage::kVersion) {
+  if (!HasCurrentFormat(page)) {
     return FailedPrecondition("open {}/progress: of another version ({})", folder, page.version);
   }
   if (!DaemonLives(page)) return Unavailable("open {}/progress: its daemon is gone", folder);
   return progress;
 }
 
-void Progress::PublishApplied(Lsn applied, Lsn catalog) {
+void Progress::PublishApplied(Lsn applied, Lsn catalog, uint64_t fingerprint) {
   ProgressPage& p = page();
-  DCHECK(applied.value() >= p.applied.load());
+  p.fingerprints[1].store(p.fingerprints[0].load(), std::memory_order_release);
+  p.fingerprints[0].store(fingerprint, std::memory_order_release);
   if (catalog.value() > p.catalog.load(std::memory_order_relaxed)) p.catalog.store(catalog.value());
   p.applied.store(applied.value());
   if (p.waiters.load() == 0) return;
@@ -171,7 +227,9 @@ void Progress::PublishPlaces(std::string_view recent_folder, std::string_view ba
   p.generation.store(before | 1);  // odd already: the daemon died in here
   StorePath(p.recent_folder, recent_folder);
   StorePath(p.base_folder, base_folder);
-  p.generation.store((before | 1) + 1);
+  const uint64_t generation = (before | 1) + 1;
+  p.places_checksum.store(PlacesChecksum(generation, recent_folder, base_folder));
+  p.generation.store(generation);
 }
 
 StatusOr<Progress::Places> Progress::ReadPlaces() const {
@@ -186,10 +244,13 @@ StatusOr<Progress::Places> Progress::ReadPlaces() const {
   places.recent_folder.assign(text, strnlen(text, sizeof(text)));
   std::memcpy(text, p.base_folder, sizeof(text));
   places.base_folder.assign(text, strnlen(text, sizeof(text)));
+  const uint64_t checksum = p.places_checksum.load();
   std::atomic_thread_fence(std::memory_order_seq_cst);
   if (p.generation.load() != places.generation) {
     return Unavailable("the storage daemon is changing what it serves");
   }
+  if (checksum != PlacesChecksum(places.generation, places.recent_folder, places.base_folder))
+    return Corrupt("the progress page in shared memory is corrupt");
   return places;
 }
 
@@ -197,7 +258,7 @@ StatusOr<Progress::Places> Progress::AwaitPlaces() const {
   auto places = ReadPlaces();
   if (places.ok() || page().generation.load() == 0) return places;
   const uint64_t deadline = NowMicros() + kChangeMaxUs;
-  while (!places.ok() && DaemonLives(page()) && NowMicros() < deadline) {
+  while (absl::IsUnavailable(places.status()) && DaemonLives(page()) && NowMicros() < deadline) {
     ::sched_yield();
     places = ReadPlaces();
   }

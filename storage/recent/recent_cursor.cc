@@ -1,9 +1,6 @@
 #include "storage/recent/recent_cursor.h"
 
-#include <lmdb.h>
-
 #include "core/base/check.h"
-#include "storage/recent/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {
@@ -14,44 +11,15 @@ constexpr int kStepsBeforeSeek = 4;
 
 StatusOr<std::unique_ptr<RecentCursor>> RecentCursor::Open(const RecentEnv& env, LmdbReadTxn& txn) {
   std::unique_ptr<RecentCursor> cursor(new RecentCursor(env, txn));
-  if (int code = GuardedCursorOpen(txn.get(), env.table(), &cursor->cursor_)) {
-    return LmdbStatus(code, "open recent cursor");
-  }
+  RETURN_IF_ERROR(cursor->entries_.Attach(txn.get()));
   return cursor;
-}
-
-RecentCursor::~RecentCursor() {
-  if (cursor_ != nullptr) mdb_cursor_close(cursor_);
 }
 
 Status RecentCursor::Renew(Lsn snapshot) {
   snapshot_ = snapshot;
   valid_ = false;
   bucket_.clear();
-  if (int code = GuardedCursorRenew(txn_.get(), cursor_)) return LmdbStatus(code, "renew cursor");
-  return OkStatus();
-}
-
-StatusOr<bool> RecentCursor::Step(int operation) {
-  MDB_val key, value;
-  int code = GuardedCursorGet(cursor_, &key, &value, operation);
-  if (code == MDB_NOTFOUND) return false;
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "step recent cursor");
-  stored_ = ViewOf(key);
-  payload_ = ViewOf(value);
-  if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
-  return true;
-}
-
-StatusOr<bool> RecentCursor::SetRange(std::string_view from) {
-  MDB_val key = ValOf(from), value;
-  int code = GuardedCursorGet(cursor_, &key, &value, MDB_SET_RANGE);
-  if (code == MDB_NOTFOUND) return false;
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "seek recent cursor");
-  stored_ = ViewOf(key);
-  payload_ = ViewOf(value);
-  if (stored_.size() < kVersionBytes) return Corrupt("recent key of {} bytes", stored_.size());
-  return true;
+  return entries_.Attach(txn_.get());
 }
 
 StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* version) {
@@ -60,12 +28,13 @@ StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* versi
   valid_ = false;
   buffer_.SetVersioned(user_key, snapshot_);
   std::string_view from = buffer_.view();
-  ASSIGN_OR_RETURN(bool found, SetRange(from));
-  if (!found || stored_.size() != from.size() || WithoutVersion(stored_) != WithoutVersion(from)) {
+  ASSIGN_OR_RETURN(bool found, entries_.Seek(from));
+  if (!found || entries_.key().size() != from.size() ||
+      WithoutVersion(entries_.key()) != WithoutVersion(from)) {
     return false;
   }
   if (!IsLongKey(user_key)) [[likely]] {
-    RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), version));
+    RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), version));
     return true;
   }
   RETURN_IF_ERROR(LoadBucket());
@@ -82,7 +51,8 @@ StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* versi
 
 Status RecentCursor::LoadBucket() {
   bucket_.clear();
-  if (!ParseBucket(payload_, &parsed_)) return Corrupt("recent bucket is damaged");
+  if (!ParseBucket(entries_.payload(), &parsed_))
+    return env_.Failed(Corrupt("a bucket is malformed"));
   for (const BucketEntry& entry : parsed_) {
     ASSIGN_OR_RETURN(RecentVersion version, DecodeRecentBucketPayload(entry.payload));
     bool newer = version.lsn > snapshot_;
@@ -93,9 +63,9 @@ Status RecentCursor::LoadBucket() {
 }
 
 Status RecentCursor::EmitPlain() {
-  RETURN_IF_ERROR(env_.Decode(payload_, VersionOf(stored_), &version_));
+  RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), &version_));
   valid_ = true;
-  key_ = WithoutVersion(stored_);
+  key_ = WithoutVersion(entries_.key());
   return OkStatus();
 }
 
@@ -103,7 +73,7 @@ void RecentCursor::EmitBucket(size_t index) {
   valid_ = true;
   bucket_index_ = index;
   const BucketEntry& entry = bucket_[index];
-  long_key_.assign(stored_.substr(0, kMaxPlainKeyBytes));
+  long_key_.assign(entries_.key().substr(0, kMaxPlainKeyBytes));
   long_key_.append(entry.suffix);
   key_ = long_key_;
   version_ = *DecodeRecentBucketPayload(entry.payload);
@@ -114,8 +84,8 @@ Status RecentCursor::SeekForward(std::string_view target) {
   valid_ = false;
   bucket_.clear();
   buffer_.SetVersioned(target, kMaxLsn);
-  ASSIGN_OR_RETURN(bool found, SetRange(buffer_.view()));
-  if (found && IsLongKey(target) && stored_ == buffer_.view()) {
+  ASSIGN_OR_RETURN(bool found, entries_.Seek(buffer_.view()));
+  if (found && IsLongKey(target) && entries_.key() == buffer_.view()) {
     RETURN_IF_ERROR(LoadBucket());
     std::string_view suffix = SuffixOf(target);
     for (size_t i = 0; i < bucket_.size(); ++i) {
@@ -124,7 +94,7 @@ Status RecentCursor::SeekForward(std::string_view target) {
       return OkStatus();
     }
     bucket_.clear();
-    ASSIGN_OR_RETURN(found, Step(MDB_NEXT));
+    ASSIGN_OR_RETURN(found, entries_.Next());
   }
   return SettleForward(found);
 }
@@ -132,22 +102,22 @@ Status RecentCursor::SeekForward(std::string_view target) {
 Status RecentCursor::SettleForward(bool found) {
   valid_ = false;
   while (found) {
-    std::string_view key = WithoutVersion(stored_);
+    std::string_view key = WithoutVersion(entries_.key());
     if (key.empty()) {
-      ASSIGN_OR_RETURN(found, Step(MDB_NEXT));
+      ASSIGN_OR_RETURN(found, entries_.Next());
     } else if (IsBucketKey(key)) {
       RETURN_IF_ERROR(LoadBucket());
       if (in_bucket()) {
         EmitBucket(0);
         return OkStatus();
       }
-      ASSIGN_OR_RETURN(found, Step(MDB_NEXT));
-    } else if (VersionOf(stored_) <= snapshot_) {
+      ASSIGN_OR_RETURN(found, entries_.Next());
+    } else if (VersionOf(entries_.key()) <= snapshot_) {
       return EmitPlain();
     } else {
       // Newer than S: on to this key's newest version <= S, or to the next key.
       buffer_.SetRawVersioned(key, snapshot_);
-      ASSIGN_OR_RETURN(found, SetRange(buffer_.view()));
+      ASSIGN_OR_RETURN(found, entries_.Seek(buffer_.view()));
     }
   }
   return OkStatus();
@@ -161,16 +131,16 @@ Status RecentCursor::Next() {
       return OkStatus();
     }
     bucket_.clear();
-    ASSIGN_OR_RETURN(bool found, Step(MDB_NEXT));
+    ASSIGN_OR_RETURN(bool found, entries_.Next());
     return SettleForward(found);
   }
   std::string_view key = key_;
   for (int i = 0; i < kStepsBeforeSeek; ++i) {
-    ASSIGN_OR_RETURN(bool found, Step(MDB_NEXT));
-    if (!found || WithoutVersion(stored_) != key) return SettleForward(found);
+    ASSIGN_OR_RETURN(bool found, entries_.Next());
+    if (!found || WithoutVersion(entries_.key()) != key) return SettleForward(found);
   }
   buffer_.SetRawVersioned(key, Lsn(0));
-  ASSIGN_OR_RETURN(bool found, SetRange(buffer_.view()));
+  ASSIGN_OR_RETURN(bool found, entries_.Seek(buffer_.view()));
   return SettleForward(found);
 }
 
@@ -179,12 +149,12 @@ Status RecentCursor::SeekBackward(std::string_view target) {
   valid_ = false;
   bucket_.clear();
   if (target.empty()) {
-    ASSIGN_OR_RETURN(bool found, Step(MDB_LAST));
+    ASSIGN_OR_RETURN(bool found, entries_.Last());
     return SettleBackward(found);
   }
   buffer_.SetVersioned(target, kMaxLsn);
-  ASSIGN_OR_RETURN(bool found, SetRange(buffer_.view()));
-  if (found && IsLongKey(target) && stored_ == buffer_.view()) {
+  ASSIGN_OR_RETURN(bool found, entries_.Seek(buffer_.view()));
+  if (found && IsLongKey(target) && entries_.key() == buffer_.view()) {
     RETURN_IF_ERROR(LoadBucket());
     std::string_view suffix = SuffixOf(target);
     for (size_t i = bucket_.size(); i-- > 0;) {
@@ -194,7 +164,7 @@ Status RecentCursor::SeekBackward(std::string_view target) {
     }
     bucket_.clear();
   }
-  ASSIGN_OR_RETURN(found, Step(found ? MDB_PREV : MDB_LAST));
+  ASSIGN_OR_RETURN(found, found ? entries_.Prev() : entries_.Last());
   return SettleBackward(found);
 }
 
@@ -202,7 +172,7 @@ Status RecentCursor::SeekBackward(std::string_view target) {
 Status RecentCursor::SettleBackward(bool found) {
   valid_ = false;
   while (found) {
-    std::string_view key = WithoutVersion(stored_);
+    std::string_view key = WithoutVersion(entries_.key());
     if (key.empty()) return OkStatus();
     if (IsBucketKey(key)) {
       RETURN_IF_ERROR(LoadBucket());
@@ -210,17 +180,18 @@ Status RecentCursor::SettleBackward(bool found) {
         EmitBucket(bucket_.size() - 1);
         return OkStatus();
       }
-    } else if (VersionOf(stored_) <= snapshot_) {
+    } else if (VersionOf(entries_.key()) <= snapshot_) {
       buffer_.SetRawVersioned(key, snapshot_);
-      ASSIGN_OR_RETURN(bool there, SetRange(buffer_.view()));
-      if (!there || WithoutVersion(stored_) != key) return Corrupt("recent layer is out of order");
+      ASSIGN_OR_RETURN(bool there, entries_.Seek(buffer_.view()));
+      if (!there || WithoutVersion(entries_.key()) != key)
+        return env_.Failed(Corrupt("entries are out of order"));
       return EmitPlain();
     } else {
       buffer_.SetRawVersioned(key, kMaxLsn);
-      ASSIGN_OR_RETURN(bool there, SetRange(buffer_.view()));
-      if (!there) return Corrupt("recent layer is out of order");
+      ASSIGN_OR_RETURN(bool there, entries_.Seek(buffer_.view()));
+      if (!there) return env_.Failed(Corrupt("entries are out of order"));
     }
-    ASSIGN_OR_RETURN(found, Step(MDB_PREV));
+    ASSIGN_OR_RETURN(found, entries_.Prev());
   }
   return OkStatus();
 }
@@ -233,18 +204,18 @@ Status RecentCursor::Prev() {
       return OkStatus();
     }
     bucket_.clear();
-    ASSIGN_OR_RETURN(bool found, Step(MDB_PREV));
+    ASSIGN_OR_RETURN(bool found, entries_.Prev());
     return SettleBackward(found);
   }
   std::string_view key = key_;
   for (int i = 0; i < kStepsBeforeSeek; ++i) {
-    ASSIGN_OR_RETURN(bool found, Step(MDB_PREV));
-    if (!found || WithoutVersion(stored_) != key) return SettleBackward(found);
+    ASSIGN_OR_RETURN(bool found, entries_.Prev());
+    if (!found || WithoutVersion(entries_.key()) != key) return SettleBackward(found);
   }
   buffer_.SetRawVersioned(key, kMaxLsn);
-  ASSIGN_OR_RETURN(bool found, SetRange(buffer_.view()));
-  if (!found) return Corrupt("recent layer is out of order");
-  ASSIGN_OR_RETURN(found, Step(MDB_PREV));
+  ASSIGN_OR_RETURN(bool found, entries_.Seek(buffer_.view()));
+  if (!found) return env_.Failed(Corrupt("entries are out of order"));
+  ASSIGN_OR_RETURN(found, entries_.Prev());
   return SettleBackward(found);
 }
 

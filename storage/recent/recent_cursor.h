@@ -10,6 +10,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/recent/recent_entries.h"
 #include "storage/recent/recent_env.h"
 #include "storage/recent/version_key.h"
 
@@ -19,7 +20,6 @@ class RecentCursor {
  public:
   /// `txn`, of `env`, is active at each call; both outlive the cursor.
   static StatusOr<std::unique_ptr<RecentCursor>> Open(const RecentEnv& env, LmdbReadTxn& txn);
-  ~RecentCursor();
   RecentCursor(const RecentCursor&) = delete;
   RecentCursor& operator=(const RecentCursor&) = delete;
 
@@ -40,11 +40,8 @@ class RecentCursor {
   const RecentVersion& version() const { return version_; }
 
  private:
-  RecentCursor(const RecentEnv& env, LmdbReadTxn& txn) : env_(env), txn_(txn) {}
+  RecentCursor(const RecentEnv& env, LmdbReadTxn& txn) : env_(env), txn_(txn), entries_(env) {}
 
-  /// LMDB cursor steps: false when there is no such entry. They set stored_ and payload_.
-  StatusOr<bool> Step(int operation);
-  StatusOr<bool> SetRange(std::string_view from);
   Status SettleForward(bool found);
   Status SettleBackward(bool found);
   Status LoadBucket();
@@ -54,12 +51,9 @@ class RecentCursor {
 
   const RecentEnv& env_;
   LmdbReadTxn& txn_;
-  MDB_cursor* cursor_ = nullptr;
+  RecentEntries entries_;
   Lsn snapshot_;
   KeyBuffer buffer_;
-
-  std::string_view stored_;  // key and value under the LMDB cursor
-  std::string_view payload_;
 
   bool valid_ = false;
   std::string_view key_;

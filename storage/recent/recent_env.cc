@@ -6,23 +6,17 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/checksum.h"
 #include "storage/recent/lmdb_val.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {
 
-constexpr uint32_t kRecentFormat = 2;
-constexpr char kStateKey[kVersionBytes] = {};  // the empty user key
-
-// Value of the environment's own entry.
-struct StoredState {
-  uint32_t version;
-  uint32_t flags;
-  uint8_t volume[16];
-  uint64_t covered_from;
-};
-static_assert(sizeof(StoredState) == 32);
+// The state entry has the lowest possible key: the empty user key with the newest version.
+constexpr char kStateKeyBytes[kVersionBytes] = {};
+constexpr std::string_view kStateKey(kStateKeyBytes, kVersionBytes);
+constexpr std::string_view kStatePayload = "recent layer, format 3";
 
 }  // namespace
 
@@ -42,6 +36,7 @@ StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload) {
 StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Open(const std::string& folder,
                                                      LmdbOptions options) {
   auto env = std::make_unique<RecentEnv>();
+  env->checksum_seed_ = Checksum64(folder);
   options.memory_only = true;
   ASSIGN_OR_RETURN(env->tree_, LmdbEnv::Open(folder, options));
   if (options.writable) RETURN_IF_ERROR(env->tree_->Reserve(size_t{1} << 20));
@@ -50,15 +45,17 @@ StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Open(const std::string& folder,
   return env;
 }
 
-StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::OpenToWrite(const std::string& folder,
-                                                            size_t map_bytes) {
-  return Open(folder, {.writable = true, .map_bytes = map_bytes});
+StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Create(const std::string& folder,
+                                                       size_t map_bytes) {
+  RETURN_IF_ERROR(Remove(folder));
+  ASSIGN_OR_RETURN(auto env, Open(folder, {.writable = true, .map_bytes = map_bytes}));
+  RETURN_IF_ERROR(env->PutStateEntry());
+  return env;
 }
 
 StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::OpenToRead(const std::string& folder) {
   ASSIGN_OR_RETURN(auto env, Open(folder, {}));
-  ASSIGN_OR_RETURN(const auto read, LmdbReadTxn::Begin(env->tree_));
-  RETURN_IF_ERROR(env->ReadState(read->get()).status());
+  RETURN_IF_ERROR(env->VerifyStateEntry());
   return env;
 }
 
@@ -72,27 +69,50 @@ Status RecentEnv::Remove(const std::string& folder) {
   return OkStatus();
 }
 
-StatusOr<RecentState> RecentEnv::ReadState(MDB_txn* txn) const {
-  MDB_val key = ValOf({kStateKey, sizeof(kStateKey)}), value;
-  if (int code = GuardedGet(txn, table_, &key, &value))
-    return LmdbStatus(code, "read state of recent layer");
-  StoredState stored;
-  if (value.mv_size != sizeof(stored)) return Corrupt("state of recent layer is damaged");
-  std::memcpy(&stored, value.mv_data, sizeof(stored));
-  if (stored.version != kRecentFormat) {
-    return FailedPrecondition("{} has format {}, not {}: it is of another release", tree_->folder(),
-                              stored.version, kRecentFormat);
-  }
-  RecentState state{.covered_from = Lsn(stored.covered_from)};
-  std::memcpy(state.volume.bytes.data(), stored.volume, sizeof(stored.volume));
-  return state;
+Status RecentEnv::PutStateEntry() const {
+  std::string bytes(kStatePayload);
+  PutFixed(&bytes, EntryChecksum(kStateKey, kStatePayload));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, LmdbWriteTxn::Begin(tree_));
+  MDB_val key = ValOf(kStateKey), value = ValOf(bytes);
+  if (int code = mdb_put(txn.get(), table_, &key, &value, 0))
+    return LmdbStatus(code, "write the state entry");
+  return txn.Commit();
 }
 
-Status RecentEnv::PutState(MDB_txn* txn, const RecentState& state) const {
-  StoredState stored{.version = kRecentFormat, .covered_from = state.covered_from.value()};
-  std::memcpy(stored.volume, state.volume.bytes.data(), sizeof(stored.volume));
-  MDB_val key = ValOf({kStateKey, sizeof(kStateKey)}), value{sizeof(stored), &stored};
-  if (int code = mdb_put(txn, table_, &key, &value, 0)) return LmdbStatus(code, "put state");
+Status RecentEnv::VerifyStateEntry() const {
+  ASSIGN_OR_RETURN(const auto read, LmdbReadTxn::Begin(tree_));
+  MDB_val key = ValOf(kStateKey), value;
+  if (int code = GuardedGet(read->get(), table_, &key, &value))
+    return Failed(LmdbStatus(code, "read the state entry"));
+  std::string_view payload = ViewOf(value);
+  RETURN_IF_ERROR(VerifyEntry(kStateKey, &payload));
+  return payload == kStatePayload ? OkStatus() : Failed(Corrupt("its format is unknown"));
+}
+
+Status RecentEnv::Failed(const Status& error) const {
+  if (absl::IsResourceExhausted(error)) return error;
+  corrupt_.store(true, std::memory_order_relaxed);
+  return Corrupt("the recent layer in {} is corrupt: {}", tree_->folder(), MessageOf(error));
+}
+
+uint32_t RecentEnv::EntryChecksum(std::string_view stored_key, std::string_view payload) const {
+  return static_cast<uint32_t>(Checksum64(payload, Checksum64(stored_key, checksum_seed_)));
+}
+
+uint32_t RecentEnv::ValueChecksum(std::string_view value) const {
+  return static_cast<uint32_t>(Checksum64(value));
+}
+
+Status RecentEnv::VerifyEntry(std::string_view stored_key, std::string_view* value) const {
+  if (stored_key.size() < kVersionBytes || stored_key.size() > kBucketKeyBytes + kVersionBytes ||
+      value->size() < kEntryChecksumBytes) [[unlikely]] {
+    return Failed(Corrupt("an entry has an impossible size"));
+  }
+  value->remove_suffix(kEntryChecksumBytes);
+  if (LoadFixed<uint32_t>(value->data() + value->size()) != EntryChecksum(stored_key, *value))
+      [[unlikely]] {
+    return Failed(Corrupt("the checksum of an entry does not match"));
+  }
   return OkStatus();
 }
 
@@ -100,9 +120,13 @@ Status RecentEnv::Decode(std::string_view payload, Lsn lsn, RecentVersion* versi
   *version = DecodeRecentValue(payload, lsn);
   if (payload.empty() || (payload[0] & kRecentValueApart) == 0) return OkStatus();
   ValuePlace place;
-  if (version->value.size() != sizeof(place)) return Corrupt("recent version {} is damaged", lsn);
+  if (version->value.size() != sizeof(place))
+    return Failed(Corrupt("the version at LSN {} has an impossible size", lsn));
   std::memcpy(&place, version->value.data(), sizeof(place));
-  return values_->Read(place, &version->value);
+  if (const Status read = values_->Read(place, &version->value); !read.ok()) return Failed(read);
+  if (ValueChecksum(version->value) != place.checksum) [[unlikely]]
+    return Failed(Corrupt("the checksum of the value at LSN {} does not match", lsn));
+  return OkStatus();
 }
 
 }  // namespace sixfold::storage

@@ -1,8 +1,10 @@
 // One environment `recent-<n>` of a recent layer, as its writer or a reader has it open: LMDB's
-// tree of versions, and the file with the values that lie beside it (docs/formats/recent.md).
-// Thread-safe.
+// tree of versions, and the file with the values that are too large for the tree
+// (docs/formats/recent.md). Every entry and every value has a checksum that is valid only in this
+// environment. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -10,7 +12,6 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
-#include "core/base/uuid.h"
 #include "storage/recent/lmdb_env.h"
 #include "storage/recent/value_file.h"
 
@@ -25,45 +26,50 @@ struct RecentVersion {
 /// A version is stored as u8 flags, bytes. In a bucket u64 LSN stands before it.
 inline constexpr uint8_t kRecentTombstone = 1;
 inline constexpr uint8_t kRecentValueApart = 2;  // the bytes are a ValuePlace; never in a bucket
+/// The value of every LMDB entry ends with a u32 checksum.
+inline constexpr size_t kEntryChecksumBytes = 4;
 
-/// Of a version whose value is in `payload` itself.
+/// Decodes a version whose value is in `payload` itself.
 RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn);
 StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 
-/// What an environment says of itself.
-struct RecentState {
-  Uuid volume;
-  Lsn covered_from;
-};
-
 class RecentEnv {
  public:
-  /// Creates what is missing; a new one has no state yet.
-  static StatusOr<std::unique_ptr<RecentEnv>> OpenToWrite(const std::string& folder,
-                                                          size_t map_bytes);
-  /// FailedPrecondition where its daemon writes another format.
+  /// Creates an environment that holds only its state entry. Replaces whatever is at `folder`.
+  static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& folder, size_t map_bytes);
+  /// Fails with DataLoss if the state entry is corrupt or belongs to another environment.
   static StatusOr<std::unique_ptr<RecentEnv>> OpenToRead(const std::string& folder);
-  /// Who has it open keeps it.
+  /// Removes the files. Processes that have them open can continue to read them.
   static Status Remove(const std::string& folder);
 
   const std::shared_ptr<LmdbEnv>& tree() const { return tree_; }
   unsigned table() const { return table_; }
   ValueFile& values() const { return *values_; }
-  /// A page could not be read and shows zeros (map_guard.h).
-  bool faulted() const { return tree_->faulted() || values_->faulted(); }
+  /// Returns true if this process has found corruption, or a page that cannot be read.
+  bool faulted() const {
+    return corrupt_.load(std::memory_order_relaxed) || tree_->faulted() || values_->faulted();
+  }
+  /// Classifies an error of this environment. Lack of space is returned unchanged. Anything else
+  /// marks the environment as corrupt and becomes DataLoss.
+  Status Failed(const Status& error) const;
 
-  /// FailedPrecondition where it is of another format.
-  StatusOr<RecentState> ReadState(MDB_txn* txn) const;
-  Status PutState(MDB_txn* txn, const RecentState& state) const;
-  /// What is stored at a plain key. The view lives as long as the transaction that gave `payload`.
+  uint32_t EntryChecksum(std::string_view stored_key, std::string_view payload) const;
+  uint32_t ValueChecksum(std::string_view value) const;
+  /// Verifies an entry as LMDB returned it, and removes the checksum from the end of *value.
+  Status VerifyEntry(std::string_view stored_key, std::string_view* value) const;
+  /// Decodes the verified payload of a plain key. The view lives as long as `payload` does.
   Status Decode(std::string_view payload, Lsn lsn, RecentVersion* version) const;
 
  private:
   static StatusOr<std::unique_ptr<RecentEnv>> Open(const std::string& folder, LmdbOptions options);
+  Status PutStateEntry() const;
+  Status VerifyStateEntry() const;
 
   std::shared_ptr<LmdbEnv> tree_;
   unsigned table_ = 0;
   std::unique_ptr<ValueFile> values_;
+  uint64_t checksum_seed_ = 0;
+  mutable std::atomic<bool> corrupt_ = false;
 };
 
 }  // namespace sixfold::storage

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/random.h"
+#include "core/base/temporary_folder.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/value_heap.h"
 
@@ -16,24 +17,24 @@ namespace {
 
 class RecentLayerTest : public testing::Test {
  protected:
-  void SetUp() override {
-    folder_ = testing::TempDir() + "recent-" + std::to_string(::getpid());
-    std::filesystem::remove_all(folder_);
-    Open();
-  }
-  void TearDown() override {
-    layer_.reset();
-    std::filesystem::remove_all(folder_);
+  void SetUp() override { Open(); }
+  RecentOptions Options(Lsn start = Lsn()) const {
+    return {.folder = folder_, .map_bytes = size_t{1} << 30, .start = start, .space = space_};
   }
   void Open() {
     layer_.reset();
-    RecentOptions options;
-    options.folder = folder_;
-    options.map_bytes = size_t{1} << 30;
-    auto layer = RecentLayer::Open(options);
+    auto layer = RecentLayer::Open(Options());
     ASSERT_TRUE(layer.ok()) << layer.status();
     layer_ = std::move(*layer);
   }
+  /// Restarts as a daemon does that has found the directory to match its log.
+  void Inherit(Lsn start) {
+    layer_.reset();
+    auto layer = RecentLayer::Inherit(Options(start), *Progress::OpenAbandoned(folder_));
+    ASSERT_TRUE(layer.ok()) << layer.status();
+    layer_ = std::move(*layer);
+  }
+  std::string PublishedFolder() const { return layer_->progress().ReadPlaces()->recent_folder; }
   void Apply(Lsn lsn, std::vector<Mutation> mutations) {
     std::sort(mutations.begin(), mutations.end(),
               [](const Mutation& a, const Mutation& b) { return a.key < b.key; });
@@ -50,12 +51,16 @@ class RecentLayerTest : public testing::Test {
     Apply(lsn, {{MutationKind::kPut, key, value}});
   }
   std::string Get(Lsn lsn, std::string_view key) {
-    auto txn = LmdbReadTxn::Begin(layer_->env().tree());
-    auto cursor = RecentCursor::Open(layer_->env(), **txn);
+    const auto env = *RecentEnv::OpenToRead(PublishedFolder());
+    auto txn = LmdbReadTxn::Begin(env->tree());
+    auto cursor = RecentCursor::Open(*env, **txn);
     EXPECT_TRUE((*cursor)->Renew(lsn).ok());
     RecentVersion version;
     auto found = (*cursor)->Get(key, &version);
-    EXPECT_TRUE(found.ok()) << found.status();
+    if (!found.ok()) {
+      EXPECT_TRUE(absl::IsDataLoss(found.status()) && env->faulted()) << found.status();
+      return "corrupt";
+    }
     if (!*found) return "none";
     return version.tombstone ? "gone" : std::string(version.value);
   }
@@ -78,7 +83,21 @@ class RecentLayerTest : public testing::Test {
     return lsn;
   }
 
-  std::string folder_;
+  /// Changes one bit of every occurrence of `bytes` in a file of the environment.
+  void FlipBitOf(std::string_view bytes, size_t index, bool in_value_file = false) {
+    const RecentEnv& env = layer_->env();
+    char* const map = in_value_file ? env.values().data()
+                                    : static_cast<char*>(const_cast<void*>(env.tree()->map()));
+    const std::string_view file(map,
+                                in_value_file ? env.values().size() : env.tree()->used_bytes());
+    ASSERT_NE(file.find(bytes), std::string_view::npos);
+    for (size_t at = file.find(bytes); at != std::string_view::npos; at = file.find(bytes, at + 1))
+      map[at + index] ^= 0x20;
+  }
+
+  const TemporaryFolder root_{"recent"};
+  const std::string folder_ = root_ / "memory";
+  RecentSpace space_;
   std::unique_ptr<RecentLayer> layer_;
 };
 
@@ -113,30 +132,131 @@ TEST_F(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
   EXPECT_EQ(Get(Lsn(50), lng), "7");
 }
 
-TEST_F(RecentLayerTest, SurvivesReopeningAndKeepsWhatItCovers) {
+TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "b", "2");
-  Open();
-  EXPECT_EQ(layer_->applied(), Lsn(20));
+  const std::string inherited = PublishedFolder();
+  Inherit(Lsn(5));
+  EXPECT_EQ(layer_->applied(), Lsn(5));
+  Put(Lsn(10), "a", "1 from the log");
+  EXPECT_EQ(layer_->progress().page().applied.load(), 20u);
   EXPECT_EQ(Get(Lsn(20), "a"), "1");
-  ASSERT_TRUE(layer_->Trim(Lsn(10)).ok());
-  EXPECT_EQ(Get(Lsn(20), "a"), "none");
   EXPECT_EQ(Get(Lsn(20), "b"), "2");
-  Open();
-  EXPECT_EQ(layer_->covered_from(), Lsn(10));
+  EXPECT_TRUE(layer_->Verify().ok());
+  Inherit(Lsn(5));  // a second restart, before it has caught up
+  EXPECT_EQ(Get(Lsn(20), "b"), "2");
+  Put(Lsn(10), "a", "1 from the log");
+  Put(Lsn(20), "b", "2 from the log");
+  EXPECT_EQ(Get(Lsn(20), "a"), "1 from the log");
+  EXPECT_FALSE(std::filesystem::exists(inherited));
+  EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_F(RecentLayerTest, KeepsValuesOfEverySizeOverARestart) {
+TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
+  space_ = {.disk_folder = root_ / "disk", .memory_limit_bytes = 20 << 20};
+  Open();
   const std::vector<size_t> sizes = {
       0, 256, 257, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
   const auto value = [&](size_t i) { return std::string(sizes[i], static_cast<char>('a' + i)); };
-  for (size_t i = 0; i < sizes.size(); ++i) Put(Lsn(10 + i), "k", value(i));
-  const size_t bytes = layer_->bytes();
-  EXPECT_GT(bytes, 2 * ValueHeap::kValueBytesMax);
-  Open();
-  EXPECT_EQ(layer_->bytes(), bytes);
-  Put(Lsn(100), "k", std::string(2'000, 'z'));
-  for (size_t i = 0; i < sizes.size(); ++i) EXPECT_TRUE(Get(Lsn(10 + i), "k") == value(i)) << i;
+  const std::string long_key(600, 'k');
+  const auto put_all = [&](uint64_t lsn) {
+    for (size_t i = 0; i < sizes.size(); ++i)
+      Apply(Lsn(lsn + i),
+            {{MutationKind::kPut, "k", value(i)}, {MutationKind::kPut, long_key, "v"}});
+  };
+  const auto expect_all = [&](uint64_t lsn) {
+    for (size_t i = 0; i < sizes.size(); ++i) EXPECT_TRUE(Get(Lsn(lsn + i), "k") == value(i)) << i;
+    EXPECT_EQ(Get(Lsn(lsn), long_key), "v");
+  };
+  put_all(10);
+  EXPECT_EQ(layer_->medium(), Medium::kMemory);
+  for (uint64_t lsn = 100; lsn < 108; ++lsn) PutLargeRows(Lsn(lsn), 'x');
+  EXPECT_EQ(layer_->medium(), Medium::kDisk);
+  EXPECT_THAT(PublishedFolder(), testing::StartsWith(space_.disk_folder));
+  expect_all(10);
+  put_all(200);
+  ASSERT_TRUE(layer_->Trim(Lsn(199)).ok());
+  EXPECT_EQ(layer_->medium(), Medium::kMemory);
+  EXPECT_TRUE(std::filesystem::is_empty(space_.disk_folder));
+  expect_all(200);
+  EXPECT_TRUE(layer_->Verify().ok());
+}
+
+TEST_F(RecentLayerTest, ACorruptValueIsNotReturned) {
+  Put(Lsn(10), "small", "in the tree");
+  Put(Lsn(20), "large", "in the value file" + std::string(1'000, '.'));
+  FlipBitOf("in the tree", 3);
+  EXPECT_EQ(Get(Lsn(20), "small"), "corrupt");
+  FlipBitOf("in the value file", 3, /*in_value_file=*/true);
+  EXPECT_EQ(Get(Lsn(20), "large"), "corrupt");
+}
+
+/// The reader would go on to the base store, and return an older row.
+TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
+  const auto key = [](int i) { return fmt::format("key {:04} end", i); };
+  for (int i = 0; i < 600; ++i) Put(Lsn(10 + i), key(i), "value");
+  for (int i = 0; i < 600; i += 37) FlipBitOf(key(i), i % 2 == 0 ? 0 : 5);  // lower and higher
+  for (int i = 0; i < 600; ++i) {
+    EXPECT_THAT(Get(Lsn(1000), key(i)), testing::AnyOf("value", "corrupt")) << i;
+    if (i % 37 == 0) {
+      EXPECT_EQ(Get(Lsn(1000), key(i)), "corrupt") << i;
+    }
+  }
+}
+
+TEST_F(RecentLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
+  Put(Lsn(10), "a key", "1");
+  FlipBitOf("a key", 0);
+  EXPECT_EQ(layer_->Trim(Lsn(10)).code(), StatusCode::kUnavailable);
+  EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
+  EXPECT_NE(layer_->progress().page().corrupt.load(), 0u);
+  EXPECT_FALSE(layer_->Apply({}, Lsn(20)).ok());
+}
+
+TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
+  for (const char* name : {"../progress", "../snapshots", "data.mdb", "lock.mdb", "values"}) {
+    Open();
+    EXPECT_TRUE(layer_->Verify().ok());
+    ASSERT_TRUE(std::filesystem::remove(PublishedFolder() + "/" + name));
+    EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss) << name;
+  }
+}
+
+TEST_F(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
+  for (size_t bit = 0; bit < 128; bit += 3) {
+    Open();
+    Put(Lsn(1000), "a", "1");
+    ASSERT_TRUE(layer_->Trim(Lsn(500)).ok());
+    ProgressPage& page = layer_->progress().page();
+    reinterpret_cast<char*>(&page.applied)[bit / 8] ^= static_cast<char>(1 << bit % 8);
+    reinterpret_cast<char*>(&page.covered_from)[bit / 8] ^= static_cast<char>(1 << bit % 8);
+    EXPECT_LE(page.applied.load(), 1000u);
+    EXPECT_GE(page.covered_from.load(), 500u);
+    EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
+  }
+}
+
+TEST_F(RecentLayerTest, TheDigestCountsAVersionThatIsAppliedAgainOnce) {
+  const std::string long_key(600, 'k');
+  for (const char* value : {"first", "first", "last"})
+    Apply(Lsn(10), {{MutationKind::kPut, "a", value}, {MutationKind::kPut, long_key, value}});
+  EXPECT_EQ(
+      layer_->digests().Sum(Lsn(), Lsn(10)),
+      VersionDigest("a", Lsn(10), false, "last") + VersionDigest(long_key, Lsn(10), false, "last"));
+}
+
+TEST(RecentSpace, TheLayerIsSizedFromTheSpaceThatExists) {
+  constexpr uint64_t kMiB = 1 << 20, kGiB = 1 << 30;
+  const auto size = [](uint64_t wanted, uint64_t shm_bytes) {
+    const RecentSizing sizing =
+        SizeRecentLayer(wanted, SharedMemoryShare(shm_bytes, 3), 100 * kGiB);
+    return std::pair(sizing.full_bytes, sizing.preferred);
+  };
+  EXPECT_EQ(size(kGiB, 24 * kGiB), std::pair(kGiB, Medium::kMemory));
+  EXPECT_EQ(size(kGiB, 3 * kGiB), std::pair(256 * kMiB, Medium::kMemory));
+  EXPECT_EQ(size(kGiB, kGiB).second, Medium::kMemory);
+  EXPECT_EQ(size(kGiB, 64 * kMiB), std::pair(128 * kMiB, Medium::kDisk));
+  EXPECT_EQ(size(8 * kMiB, 128 * kMiB), std::pair(8 * kMiB, Medium::kMemory));
 }
 
 TEST_F(RecentLayerTest, MaxComparesWithAValueBesideTheTree) {
@@ -151,7 +271,6 @@ TEST_F(RecentLayerTest, UsesTheRoomOfTrimmedValuesAgain) {
   Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
   const size_t file_bytes = layer_->env().values().size();
   lsn = ReplaceLargeRows(lsn, 5, 'c');
-  Open();
   lsn = ReplaceLargeRows(lsn, 5, 'd');
   EXPECT_EQ(layer_->env().values().size(), file_bytes);
   EXPECT_LT(layer_->env().tree()->used_bytes(), size_t{256} << 10);
@@ -169,15 +288,14 @@ TEST_F(RecentLayerTest, ATrimmedValueStaysForItsReaderAlsoOverARestart) {
   RecentVersion version;
   ASSERT_TRUE(*cursor->Get("m", &version));
   const Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
-  Open();
+  Inherit(lsn);
   ReplaceLargeRows(lsn, 3, 'c');
   EXPECT_TRUE(version.value == std::string(100'000, 'a'));
 }
 
-TEST_F(RecentLayerTest, ValuesThatATrimCutShortHasLeftStayOverARestart) {
+TEST_F(RecentLayerTest, ValuesThatAnUnfinishedTrimHasLeftStay) {
   PutLargeRows(Lsn(10), 'a');
   ASSERT_FALSE(*layer_->TrimStep(Lsn(10), 5));
-  Open();
   for (uint64_t lsn = 20; lsn < 50; ++lsn) Put(Lsn(lsn), "other", std::string(100'000, 'b'));
   EXPECT_TRUE(Get(Lsn(10), "a") == std::string(100'000, 'a'));
 }

@@ -14,18 +14,18 @@ StatusOr<SnapshotTable> SnapshotTable::Open(const std::string& folder, bool crea
   ASSIGN_OR_RETURN(SharedMapping mapping,
                    SharedMapping::Open(folder + "/snapshots", kBytes, create));
   SnapshotTable table(std::move(mapping));
+  table.own_pid_ = static_cast<uint64_t>(::getpid());
   table.own_start_ = ProcessStartTime(::getpid());
   return table;
 }
 
 StatusOr<SnapshotSlot*> SnapshotTable::Publish(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
   CHECK_GT(lsn.value(), 0u);
-  uint64_t pid = static_cast<uint64_t>(::getpid());
   for (size_t i = 0; i < kSlots; ++i) {
     SnapshotSlot& slot = slots()[i];
     uint64_t none = 0;
     if (slot.pid.load(std::memory_order_relaxed) != 0 ||
-        !slot.pid.compare_exchange_strong(none, pid)) {
+        !slot.pid.compare_exchange_strong(none, own_pid_)) {
       continue;
     }
     uint64_t used = header().used.load();
@@ -49,6 +49,12 @@ void SnapshotTable::Withdraw(SnapshotSlot* slot) {
   slot->lsn.store(0);
   slot->process_start.store(0);
   slot->pid.store(0);
+}
+
+bool SnapshotTable::Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const {
+  return static_cast<uint64_t>(slot - slots()) < header().used.load() &&
+         slot->pid.load() == own_pid_ && slot->process_start.load() == own_start_ &&
+         slot->lsn.load() == lsn.value() && slot->since_ns.load() == since_ns;
 }
 
 std::vector<SnapshotTable::Live> SnapshotTable::Collect() {

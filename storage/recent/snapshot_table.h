@@ -42,6 +42,12 @@ class SnapshotTable {
   static void Empty(SnapshotSlot* slot) { slot->lsn.store(0); }
   static void Republish(SnapshotSlot* slot, Lsn lsn, ConnectionId owner, uint64_t now_ns);
 
+  /// Returns true if Collect() would report `slot` with this snapshot. A reader asks before it
+  /// relies on its registration, because corruption may have removed it.
+  bool Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const;
+  /// Releases the shared memory. Slots remain valid addresses, but nobody else sees them.
+  void Detach() { mapping_.Detach(); }
+
   struct Live {
     Lsn lsn;
     int pid;
@@ -63,6 +69,7 @@ class SnapshotTable {
   SnapshotSlot* slots() const { return reinterpret_cast<SnapshotSlot*>(&header() + 1); }
 
   SharedMapping mapping_;
+  uint64_t own_pid_ = 0;
   uint64_t own_start_ = 0;
 };
 

@@ -14,7 +14,7 @@ StatusOr<std::unique_ptr<ValueFile>> ValueFile::Open(const std::string& folder, 
   std::unique_ptr<ValueFile> values(new ValueFile(PathIn(folder)));
   const std::string& path = values->path_;
   values->file_.Reset(
-      ::open(path.c_str(), O_CLOEXEC | (writable ? O_RDWR | O_CREAT : O_RDONLY), 0644));
+      ::open(path.c_str(), O_CLOEXEC | (writable ? O_RDWR | O_CREAT : O_RDONLY), 0600));
   struct stat info;
   if (!values->file_.valid() || ::fstat(values->file_.get(), &info) != 0)
     return ErrnoStatus(errno, "open " + path);

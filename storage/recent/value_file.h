@@ -24,8 +24,9 @@ namespace sixfold::storage {
 struct [[gnu::packed]] ValuePlace {
   uint64_t offset;
   uint32_t bytes;
+  uint32_t checksum;  // RecentEnv::ValueChecksum()
 };
-static_assert(sizeof(ValuePlace) == 12);
+static_assert(sizeof(ValuePlace) == 16);
 
 class ValueFile {
  public:

@@ -9,36 +9,17 @@
 
 namespace sixfold::storage {
 
-ValueHeap::ValueHeap(ValueFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {
-  for (uint64_t extent = 0; extent + kExtentBytes <= file.size(); extent += kExtentBytes) {
-    Header& header = HeaderOf(extent);
-    if (header.newest == 0) {
-      retired_.push_back({extent, tree.last_txn_id()});  // readers outlive a daemon
-    } else {
-      header.value_bytes = std::min<uint64_t>(header.value_bytes, kValueBytesMax);
-      bytes_ += header.value_bytes;
-      filled_.push_back(extent);
-    }
-  }
-  std::ranges::sort(filled_, {}, [this](uint64_t extent) { return HeaderOf(extent).newest; });
-}
-
-ValueHeap::Header& ValueHeap::HeaderOf(uint64_t extent) const {
-  return *reinterpret_cast<Header*>(file_.data() + extent);
-}
-
 StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
   CHECK_LE(bytes, kValueBytesMax);
   CHECK_GT(lsn, Lsn());
-  if (filled_.empty() || HeaderOf(filled_.back()).value_bytes + bytes > kValueBytesMax) {
+  if (filled_.empty() || filled_.back().value_bytes + bytes > kValueBytesMax) {
     ASSIGN_OR_RETURN(const uint64_t extent, TakeFree());
-    HeaderOf(extent) = {};
-    filled_.push_back(extent);
+    filled_.push_back({extent, lsn});
   }
-  Header& header = HeaderOf(filled_.back());
-  const uint64_t offset = filled_.back() + kHeaderBytes + header.value_bytes;
-  header.newest = std::max(header.newest, lsn.value());  // a round may be applied again
-  header.value_bytes += bytes;
+  Filled& last = filled_.back();
+  const uint64_t offset = last.extent + last.value_bytes;
+  last.newest = std::max(last.newest, lsn);  // a round may be applied again
+  last.value_bytes += bytes;
   bytes_ += bytes;
   return offset;
 }
@@ -65,12 +46,10 @@ void ValueHeap::FreeUnseen() {
 }
 
 void ValueHeap::Retire(Lsn lsn) {
-  std::erase_if(filled_, [&](uint64_t extent) {
-    Header& header = HeaderOf(extent);
-    if (header.newest > lsn.value()) return false;
-    bytes_ -= header.value_bytes;
-    header.newest = 0;
-    retired_.push_back({extent, tree_.last_txn_id()});
+  std::erase_if(filled_, [&](const Filled& filled) {
+    if (filled.newest > lsn) return false;
+    bytes_ -= filled.value_bytes;
+    retired_.push_back({filled.extent, tree_.last_txn_id()});
     return true;
   });
 }

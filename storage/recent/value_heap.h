@@ -4,12 +4,10 @@
 //   free --Allocate--> filled --Retire--> retired --no reader is as old--> free
 //
 // Invariants:
-//  1. No entry of the tree with an LSN above an extent's `newest` points into it, and none at all
-//     where that is 0. Both stand in the extent's header before the entry is committed, so the next
-//     daemon knows after a crash.
+//  1. No entry of the tree with an LSN above an extent's `newest` points into it.
 //  2. An extent is written again only when every read transaction that could see an entry pointing
 //     into it has ended: the rule by which LMDB uses its own pages again.
-// The writer's thread only.
+// All bookkeeping is in private memory. The writer's thread only.
 #pragma once
 
 #include <cstddef>
@@ -28,11 +26,10 @@ class ValueFile;
 class ValueHeap {
  public:
   static constexpr size_t kExtentBytes = size_t{1} << 20;
-  static constexpr size_t kHeaderBytes = 16;
-  static constexpr size_t kValueBytesMax = kExtentBytes - kHeaderBytes;
+  static constexpr size_t kValueBytesMax = kExtentBytes;
 
-  /// Takes over what the file holds. `tree` has the entries that point into it; both outlive this.
-  ValueHeap(ValueFile& file, const LmdbEnv& tree);
+  /// Starts with an empty file. `tree` has the entries that point into it; both outlive this.
+  ValueHeap(ValueFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {}
 
   /// Where in the file a value of the version `lsn` may be written, of at most kValueBytesMax.
   /// ResourceExhausted where the file cannot grow.
@@ -43,25 +40,24 @@ class ValueHeap {
   size_t bytes() const { return bytes_; }
 
  private:
-  struct Header {
-    uint64_t newest;  // LSN
-    uint64_t value_bytes;
+  struct Filled {
+    uint64_t extent;
+    Lsn newest;
+    size_t value_bytes = 0;
   };
-  static_assert(sizeof(Header) == kHeaderBytes);
   struct Retired {
     uint64_t extent;
     size_t txn_id;  // the first transaction whose readers cannot see it
   };
 
-  Header& HeaderOf(uint64_t extent) const;
   StatusOr<uint64_t> TakeFree();
   void FreeUnseen();
 
   ValueFile& file_;
   const LmdbEnv& tree_;
   // Extents, by their offsets:
-  std::vector<uint64_t> filled_;  // the last one is appended to
-  std::deque<Retired> retired_;   // oldest first
+  std::vector<Filled> filled_;   // the last one is appended to
+  std::deque<Retired> retired_;  // oldest first
   std::vector<uint64_t> free_;
   size_t bytes_ = 0;
 };

@@ -277,7 +277,7 @@ std::pair<size_t, size_t> FreePagesIn(const std::string& folder) {
 }
 
 std::string RecentOf(const StorageCluster& cluster) {
-  const std::string folder = cluster.cluster().SharedMemoryDir("az-a");
+  const std::string folder = cluster.SharedMemoryOf('a').List().at(0);
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
     if (entry.path().filename().string().starts_with("recent-")) return entry.path();
   }

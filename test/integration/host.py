@@ -30,7 +30,7 @@ class OsMetrics(Story):
                 self.assertEqual(process["parentID"], os.getpid() if process["name"] == "sixfoldd" else cluster.daemon.pid)
                 self.assertGreater(process["vss"], process["rss"])
                 self.assertGreater(process["rss"], 1000)
-            self.assertIn(str(cluster.folder / "az-b/disk2"), {mount["mountPoint"] for mount in newest["fileSys"]})
+            self.assertLessEqual({str(cluster.folder / "az-b/disk2"), "/dev/shm"}, {mount["mountPoint"] for mount in newest["fileSys"]})
             self.assertEqual(newest["numVCPUs"], os.cpu_count())
             for figure in ("cpuUtilization", "loadAverageMinute", "memory", "swap", "tasks", "diskIO", "network", "uptime"):
                 self.assertIn(figure, newest)

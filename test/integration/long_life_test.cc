@@ -129,7 +129,7 @@ TEST_F(LongLife, a_deleted_row_is_read_as_it_was_after_a_reboot) {
   WaitDrained(
       CommitLater(*writer_, TxnId(1'000'001), {{MutationKind::kDelete, "kept", ""}}).get().lsn);
   cluster_->Kill('a');
-  std::filesystem::remove_all(cluster_->cluster().SharedMemoryDir("az-a"));
+  ASSERT_TRUE(cluster_->SharedMemoryOf('a').Remove().ok());
   cluster_->Start('a');
   PutRow(*writer_, 1'000'002, "kept", "again");
   WaitForMomentWith("again");

@@ -18,6 +18,7 @@
 #include <thread>
 
 #include "core/base/cluster_config.h"
+#include "core/base/shared_memory_directories.h"
 #include "core/base/temporary_folder.h"
 #include "core/topology/control_socket.h"
 #include "storage/client/volume.h"
@@ -68,7 +69,7 @@ class StorageCluster {
       for (char az : kAzs) PrintLog(az);
     }
     for (char az : kAzs) Kill(az);
-    for (char az : kAzs) std::filesystem::remove_all(RecentFolder(id_, cluster_.data_dir, Az(az)));
+    for (char az : kAzs) SharedMemoryOf(az).Remove().IgnoreError();
   }
 
   static constexpr char kAzs[] = {'a', 'b', 'c'};
@@ -77,6 +78,7 @@ class StorageCluster {
   std::string CopyFolder(char az, uint32_t n) const {
     return cluster_.CopyDir(*cluster_.FindAz(Az(az)), n);
   }
+  SharedMemoryDirectories SharedMemoryOf(char az) const { return {id_, cluster_.data_dir, Az(az)}; }
   std::string config_path() const { return folder_ / "sixfold.yaml"; }
   const ClusterConfig& cluster() const { return cluster_; }
 

@@ -261,7 +261,7 @@ TEST(StorageStory, an_az_that_lost_both_disks_is_rebuilt) {
     std::filesystem::remove_all(cluster.Mount('c', disk));
     std::filesystem::create_directories(cluster.Mount('c', disk));
   }
-  std::filesystem::remove_all(cluster.cluster().SharedMemoryDir("az-c"));
+  ASSERT_TRUE(cluster.SharedMemoryOf('c').Remove().ok());
   const Lsn last = WriteRows(**writer, 50, "v2");
   cluster.Start('c');
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('c', last); })) << cluster.Status('c').dump(1);

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
-#include "storage/recent/recent_layer.h"
 #include "test/sim/sim_worker.h"
 
 namespace sixfold::sim {
@@ -40,10 +39,14 @@ SimNode::~SimNode() {
 Status SimNode::Open(bool create) {
   storage::NodeOptions options = cluster_.NodeOptionsOf(host_);
   options.create = create;
-  const storage::StorageNode::Seams seams{
-      process_.loop(), disk_, network_, process_.clock(), process_.random(), nullptr, [this] {
-        return std::make_unique<SimWorker>(process_);
-      }};
+  const storage::StorageNode::Seams seams{process_.loop(),
+                                          disk_,
+                                          network_,
+                                          process_.clock(),
+                                          process_.random(),
+                                          nullptr,
+                                          [this] { return std::make_unique<SimWorker>(process_); },
+                                          [this](const Status&) { process_.Doom(); }};
   auto node = storage::StorageNode::Open(seams, options);
   if (!node.ok()) return node.status();
   node_ = std::move(*node);
@@ -81,8 +84,8 @@ std::string SimCluster::MountOf(size_t host, size_t copy) const {
 std::string SimCluster::CopyFolderOf(size_t host, size_t copy) const {
   return fmt::format("{}/sixfold-{}/copy-{}", MountOf(host, copy), kClusterId, copy);
 }
-std::string SimCluster::RecentFolderOf(size_t host) const {
-  return storage::RecentFolder(kClusterId, HostFolder(host), AzName(host));
+SharedMemoryDirectories SimCluster::SharedMemoryOf(size_t host) const {
+  return {kClusterId, HostFolder(host), AzName(host)};
 }
 
 std::string SimCluster::WithoutPaths(std::string_view text) const {
@@ -92,7 +95,7 @@ std::string SimCluster::WithoutPaths(std::string_view text) const {
       out.replace(at, path.size(), by);
   };
   replace(root_, "");
-  for (size_t n = 0; n < kHosts; ++n) replace(RecentFolderOf(n), "recent");
+  for (size_t n = 0; n < kHosts; ++n) replace(SharedMemoryOf(n).name_prefix(), "recent-");
   return out;
 }
 
@@ -116,7 +119,8 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.scrub = options_.scrub;
   if (options_.archives) options.archive.folder = HostFolder(host);
   options.retain_log_bytes = options_.retain_log_bytes;
-  options.recent_bytes = options_.recent_bytes;
+  options.shared_memory.recent_bytes = options_.recent_bytes;
+  options.shared_memory.memory_share_bytes = options_.memory_share_bytes;
   options.group_bytes = options_.group_bytes;
   return options;
 }
@@ -133,6 +137,8 @@ storage::VolumeOptions SimCluster::VolumeOptionsOf(size_t host) const {
 void SimCluster::StartNode(size_t n) {
   Host& at = host(n);
   if (at.node != nullptr) return;
+  std::filesystem::create_directories(SharedMemoryOf(n).disk_parent());
+  NoteSharedMemoryFault();
   at.node = std::make_unique<SimNode>(*this, n);
   const Status status = at.node->Open(!at.formatted);
   if (at.node->process().doomed()) return;  // buried next
@@ -245,7 +251,7 @@ void SimCluster::PowerOff(size_t n) {
   at.instances.clear();
   at.node.reset();
   at.nodes_started = 0;
-  std::filesystem::remove_all(RecentFolderOf(n));
+  CHECK(SharedMemoryOf(n).Remove().ok());
   if (cut_ == nullptr || cut_host_ != n) return;
   cut_->LeaveOnDisk();
   cut_.reset();

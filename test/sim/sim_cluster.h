@@ -28,6 +28,7 @@ struct ClusterOptions {
   storage::ScrubOptions scrub;
   uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;
+  uint64_t memory_share_bytes = uint64_t{1} << 30;  // of /dev/shm, for each AZ
   uint64_t group_bytes = 1 << 20;
   storage::VolumeOptions volume;  // the writer's times and sizes
   WorkloadOptions workload;
@@ -149,6 +150,11 @@ class SimCluster {
   /// A disk is replaced by an empty one; its daemon ends first.
   void WipeDisk(size_t host, size_t copy);
 
+  /// Notes that a host's shared memory was tampered with, which its readers may notice for a while.
+  void NoteSharedMemoryFault() { shared_memory_fault_ns_ = world_.now_ns(); }
+  /// Returns the time of the last such fault or of the last start of a daemon, whichever is later.
+  uint64_t shared_memory_fault_ns() const { return shared_memory_fault_ns_; }
+
   /// No fault happens any more.
   void BeCalm() { calm_ = true; }
   bool calm() const { return calm_; }
@@ -167,7 +173,7 @@ class SimCluster {
 
   storage::NodeOptions NodeOptionsOf(size_t host) const;
   storage::VolumeOptions VolumeOptionsOf(size_t host) const;
-  std::string RecentFolderOf(size_t host) const;
+  SharedMemoryDirectories SharedMemoryOf(size_t host) const;
   std::string CopyFolderOf(size_t host, size_t copy) const;
   std::string MountOf(size_t host, size_t copy) const;
   /// The same text whatever the run's folders are called.
@@ -178,6 +184,7 @@ class SimCluster {
 
   bool calm_ = false;
   bool rotten_ = false;
+  uint64_t shared_memory_fault_ns_ = 0;
   std::string HostFolder(size_t host) const;
 
   SimWorld& world_;

@@ -52,11 +52,11 @@ bool SimInstance::HaveReader() {
   if (reader_ != nullptr) return true;
   // Where no daemon ran since the host was booted there is nothing to map.
   if (cluster_.host(host_).nodes_started == 0 || cluster_.host(host_).node == nullptr) return false;
-  std::vector<std::string> folders = {cluster_.RecentFolderOf(host_)};
+  std::vector<SharedMemoryDirectories> azs = {cluster_.SharedMemoryOf(host_)};
   for (size_t n = 0; cluster_.options().one_machine && n < kHosts; ++n) {
-    if (n != host_) folders.push_back(cluster_.RecentFolderOf(n));
+    if (n != host_) azs.push_back(cluster_.SharedMemoryOf(n));
   }
-  auto reader = storage::MappedVolumeReader::Open(std::move(folders), process_.clock());
+  auto reader = storage::MappedVolumeReader::OpenAzs(azs, process_.clock());
   if (!reader.ok()) return false;
   reader_ = std::move(*reader);
   return true;
@@ -109,6 +109,8 @@ bool SimInstance::LookAt(Lsn at, std::vector<const LaneStep*>* heads) {
 /// What is newest can be read wherever nothing is amiss.
 void SimInstance::ExpectReadable(const Status& refused) {
   if (!cluster_.calm()) return;
+  // A daemon and then its readers need a moment to notice that shared memory must be replaced.
+  if (cluster_.world().now_ns() < cluster_.shared_memory_fault_ns() + kSecond / 2) return;
   for (size_t n = 0; n < kHosts; ++n) {
     const bool read_there = n == host_ || cluster_.options().one_machine;
     if (read_there && !cluster_.IsWell(n)) return;

@@ -1,0 +1,56 @@
+// A cursor over the LMDB entries of a recent environment that trusts nothing it reads. Every read
+// of the environment's tree goes through it.
+//
+//  1. An entry is returned only if its checksum, which covers key and payload, matches.
+//  2. A seek also verifies the entry before its result. A corrupt key or branch page misleads the
+//     binary search, and would otherwise make a version appear to be absent.
+//
+// Every error marks the environment as corrupt (RecentEnv::faulted()). One thread at a time.
+#pragma once
+
+#include <string_view>
+
+#include "core/base/status.h"
+#include "storage/recent/recent_env.h"
+
+namespace sixfold::storage {
+
+class RecentEntries {
+ public:
+  explicit RecentEntries(const RecentEnv& env) : env_(env) {}
+  /// Must run before a write transaction that the cursor belongs to ends.
+  ~RecentEntries();
+  RecentEntries(const RecentEntries&) = delete;
+  RecentEntries& operator=(const RecentEntries&) = delete;
+
+  /// Attaches the cursor to a transaction. A read transaction needs this after each renewal.
+  Status Attach(MDB_txn* txn);
+
+  // Each of these moves the cursor and returns false if there is no such entry.
+  /// Moves to the first entry whose stored key is at or after `target`.
+  StatusOr<bool> Seek(std::string_view target);
+  StatusOr<bool> Next();
+  StatusOr<bool> Prev();
+  StatusOr<bool> Last();
+
+  /// Deletes the current entry. Requires a write transaction.
+  Status Delete();
+
+  /// Returns the stored key, with its version. Views live as long as the transaction's state.
+  std::string_view key() const { return key_; }
+  /// Returns the entry's value, without its checksum.
+  std::string_view payload() const { return payload_; }
+
+ private:
+  StatusOr<bool> Move(int operation, std::string_view target = {});
+  Status VerifyPredecessor(int operation, std::string_view target);
+  Status ReturnToEntry();
+
+  const RecentEnv& env_;
+  MDB_cursor* cursor_ = nullptr;
+  bool on_predecessor_ = false;  // the LMDB cursor is one entry before key()
+  std::string_view key_;
+  std::string_view payload_;
+};
+
+}  // namespace sixfold::storage

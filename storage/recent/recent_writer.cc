@@ -1,0 +1,292 @@
+#include "storage/recent/recent_writer.h"
+
+#include <lmdb.h>
+
+#include <cstring>
+
+#include "core/base/check.h"
+#include "storage/recent/lmdb_val.h"
+#include "storage/recent/version_key.h"
+
+namespace sixfold::storage {
+namespace {
+
+// Up to here a value stays in the tree, where a reader has it without another miss of the cache.
+constexpr size_t kInTreeBytesMax = 256;
+constexpr size_t kCopyTransactionBytes = size_t{1} << 20;
+constexpr size_t kCopyReserveBytes = 4 * kCopyTransactionBytes;
+
+size_t TableBytes(MDB_txn* txn, unsigned table) {
+  MDB_stat stat;
+  mdb_stat(txn, table, &stat);
+  return (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * stat.ms_psize;
+}
+
+uint64_t DigestOf(std::string_view key, const RecentVersion& version) {
+  return VersionDigest(key, version.lsn, version.tombstone, version.value);
+}
+
+char FlagsOf(const RecentVersion& version) {
+  return static_cast<char>(version.tombstone ? kRecentTombstone : 0);
+}
+
+/// Moves to the last entry at or before `position`, or to the last of all if that is empty.
+StatusOr<bool> SeekLastUpTo(RecentEntries& entries, const std::string& position) {
+  if (position.empty()) return entries.Last();
+  ASSIGN_OR_RETURN(const bool found, entries.Seek(position));
+  if (!found) return entries.Last();
+  return entries.key() == position ? true : entries.Prev();
+}
+
+}  // namespace
+
+RecentWriter::RecentWriter(std::shared_ptr<RecentEnv> env)
+    : env_(std::move(env)),
+      heap_(env_->values(), *env_->tree()),
+      last_txn_id_(env_->tree()->last_txn_id()),
+      used_bytes_(env_->tree()->used_bytes()) {}
+
+StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& folder,
+                                                             size_t map_bytes) {
+  ASSIGN_OR_RETURN(auto env, RecentEnv::Create(folder, map_bytes));
+  std::unique_ptr<RecentWriter> writer(new RecentWriter(std::move(env)));
+  for (const std::string& path :
+       {folder + "/data.mdb", folder + "/lock.mdb", ValueFile::PathIn(folder)}) {
+    ASSIGN_OR_RETURN(writer->files_.emplace_back(), WatchedFile::At(path));
+  }
+  return writer;
+}
+
+Status RecentWriter::Verify() const {
+  for (const WatchedFile& file : files_) RETURN_IF_ERROR(file.Check());
+  if (env_->tree()->last_txn_id() == last_txn_id_) return OkStatus();
+  return env_->Failed(Corrupt("its meta pages were overwritten"));
+}
+
+Status RecentWriter::Begin(size_t reserve_bytes) {
+  CHECK(!txn_.has_value());
+  LmdbEnv& tree = *env_->tree();
+  if (tree.last_txn_id() != last_txn_id_ || tree.used_bytes() != used_bytes_)
+    return env_->Failed(Corrupt("its meta pages were overwritten"));
+  RETURN_IF_ERROR(tree.Reserve(reserve_bytes));
+  auto txn = LmdbWriteTxn::Begin(env_->tree());
+  if (!txn.ok()) return env_->Failed(txn.status());
+  // LMDB takes the id, and with it the choice of the meta page, from the lock file.
+  if (mdb_txn_id(txn->get()) != last_txn_id_ + 1)
+    return env_->Failed(Corrupt("its lock file was overwritten"));
+  txn_.emplace(*std::move(txn));
+  return OkStatus();
+}
+
+Status RecentWriter::Commit(VersionDigests* digests) {
+  RETURN_IF_ERROR(FlushBuckets());
+  const size_t tree_bytes = TableBytes(txn_->get(), env_->table());
+  entries_.reset();
+  if (const Status committed = txn_->Commit(); !committed.ok()) return env_->Failed(committed);
+  txn_.reset();
+  tree_bytes_ = tree_bytes;
+  last_txn_id_ = env_->tree()->last_txn_id();
+  used_bytes_ = env_->tree()->used_bytes();
+  if (digests != nullptr) digests->Add(digest_changes_);
+  digest_changes_.clear();
+  return OkStatus();
+}
+
+void RecentWriter::Abort() {
+  entries_.reset();
+  txn_.reset();
+  buckets_.clear();
+  digest_changes_.clear();
+}
+
+void RecentWriter::ChangeDigest(Lsn lsn, uint64_t amount) {
+  if (digest_changes_.empty() || digest_changes_.back().lsn != lsn)
+    digest_changes_.push_back({lsn});
+  digest_changes_.back().amount += amount;
+}
+
+StatusOr<bool> RecentWriter::SeekInTransaction(std::string_view stored_key) {
+  if (!entries_.has_value()) RETURN_IF_ERROR(entries_.emplace(*env_).Attach(txn_->get()));
+  return entries_->Seek(stored_key);
+}
+
+Status RecentWriter::Put(std::string_view key, const RecentVersion& version) {
+  ChangeDigest(version.lsn, DigestOf(key, version));
+  if (IsLongKey(key)) [[unlikely]]
+    return PutLongKey(key, version);
+  KeyBuffer stored;
+  stored.SetVersioned(key, version.lsn);
+  const Status put = PutPlainKey(stored.view(), version, MDB_NOOVERWRITE);
+  if (!absl::IsAlreadyExists(put)) [[likely]]
+    return put;
+  // A slice is applied again, or a later part of a large transaction changes the same key.
+  ASSIGN_OR_RETURN(const bool found, SeekInTransaction(stored.view()));
+  if (!found) return env_->Failed(Corrupt("an entry is missing"));
+  RecentVersion replaced;
+  RETURN_IF_ERROR(env_->Decode(entries_->payload(), version.lsn, &replaced));
+  ChangeDigest(version.lsn, -DigestOf(key, replaced));
+  return PutPlainKey(stored.view(), version, 0);
+}
+
+Status RecentWriter::PutLongKey(std::string_view key, const RecentVersion& version) {
+  ASSIGN_OR_RETURN(Bucket * bucket, LoadBucket(key));
+  std::string& payload = (*bucket)[std::string(SuffixOf(key))][version.lsn];
+  if (!payload.empty())
+    ChangeDigest(version.lsn, -DigestOf(key, DecodeRecentValue(payload, version.lsn)));
+  payload.assign(1, FlagsOf(version)).append(version.value);
+  return OkStatus();
+}
+
+Status RecentWriter::PutPlainKey(std::string_view stored_key, const RecentVersion& version,
+                                 unsigned put_flags) {
+  const std::string_view value = version.value;
+  char flags = FlagsOf(version);
+  if (value.size() <= kInTreeBytesMax || value.size() > ValueHeap::kValueBytesMax)
+    return PutEntry(stored_key, {&flags, 1}, value, put_flags);
+  ASSIGN_OR_RETURN(const uint64_t offset, heap_.Allocate(value.size(), version.lsn));
+  txn_->OrderAfterReaders();
+  std::memcpy(env_->values().data() + offset, value.data(), value.size());
+  const ValuePlace place{offset, static_cast<uint32_t>(value.size()), env_->ValueChecksum(value)};
+  flags |= kRecentValueApart;
+  return PutEntry(stored_key, {&flags, 1}, {reinterpret_cast<const char*>(&place), sizeof(place)},
+                  put_flags);
+}
+
+/// Stores `head`, `rest` and their checksum. Fails with AlreadyExists under MDB_NOOVERWRITE.
+Status RecentWriter::PutEntry(std::string_view stored_key, std::string_view head,
+                              std::string_view rest, unsigned put_flags) {
+  const size_t payload_bytes = head.size() + rest.size();
+  MDB_val key = ValOf(stored_key), room{payload_bytes + kEntryChecksumBytes, nullptr};
+  const int code = GuardedPut(txn_->get(), env_->table(), &key, &room, put_flags | MDB_RESERVE);
+  if (code == MDB_KEYEXIST && put_flags == MDB_NOOVERWRITE) return AlreadyExists("entry");
+  if (code != MDB_SUCCESS) return env_->Failed(LmdbStatus(code, "write an entry"));
+  txn_->OrderAfterReaders();
+  char* const to = static_cast<char*>(room.mv_data);
+  std::ranges::copy(rest, std::ranges::copy(head, to).out);
+  StoreFixed(to + payload_bytes, env_->EntryChecksum(stored_key, {to, payload_bytes}));
+  return OkStatus();
+}
+
+StatusOr<RecentWriter::Bucket*> RecentWriter::LoadBucket(std::string_view key) {
+  const std::string_view prefix = key.substr(0, kMaxPlainKeyBytes);
+  if (const auto known = buckets_.find(prefix); known != buckets_.end()) return &known->second;
+  Bucket& bucket = buckets_[std::string(prefix)];
+  KeyBuffer stored;
+  stored.SetVersioned(key, kMaxLsn);
+  ASSIGN_OR_RETURN(const bool found, SeekInTransaction(stored.view()));
+  if (!found || entries_->key() != stored.view()) return &bucket;
+  std::vector<BucketEntry> entries;
+  if (!ParseBucket(entries_->payload(), &entries))
+    return env_->Failed(Corrupt("a bucket is malformed"));
+  for (const BucketEntry& entry : entries) {
+    const auto version = DecodeRecentBucketPayload(entry.payload);
+    if (!version.ok()) return env_->Failed(version.status());
+    bucket[std::string(entry.suffix)][version->lsn] = entry.payload.substr(sizeof(uint64_t));
+  }
+  return &bucket;
+}
+
+Status RecentWriter::FlushBuckets() {
+  for (const auto& [prefix, bucket] : buckets_) {
+    std::string value;
+    for (const auto& [suffix, versions] : bucket) {
+      for (const auto& [lsn, bytes] : versions) {
+        std::string payload;
+        PutFixed(&payload, lsn.value());
+        payload += bytes;
+        AppendBucketEntry(&value, suffix, payload);
+      }
+    }
+    const std::string stored_key = prefix + '\0' + std::string(kVersionBytes, '\0');
+    if (!value.empty()) {
+      RETURN_IF_ERROR(PutEntry(stored_key, value, {}, 0));
+      continue;
+    }
+    MDB_val key = ValOf(stored_key);
+    const int code = GuardedDel(txn_->get(), env_->table(), &key, nullptr);
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
+      return env_->Failed(LmdbStatus(code, "delete a bucket"));
+  }
+  buckets_.clear();
+  return OkStatus();
+}
+
+StatusOr<std::optional<RecentVersion>> RecentWriter::NewestBefore(std::string_view key, Lsn lsn) {
+  std::optional<RecentVersion> version;
+  if (IsLongKey(key)) {
+    ASSIGN_OR_RETURN(const Bucket* bucket, LoadBucket(key));
+    const auto versions = bucket->find(SuffixOf(key));
+    if (versions == bucket->end()) return version;
+    const auto older = versions->second.upper_bound(lsn);  // they are ordered newest first
+    if (older != versions->second.end()) version = DecodeRecentValue(older->second, older->first);
+    return version;
+  }
+  KeyBuffer stored;
+  stored.SetVersioned(key, lsn - 1);
+  ASSIGN_OR_RETURN(const bool found, SeekInTransaction(stored.view()));
+  if (found && WithoutVersion(entries_->key()) == key) {
+    RETURN_IF_ERROR(
+        env_->Decode(entries_->payload(), VersionOf(entries_->key()), &version.emplace()));
+  }
+  return version;
+}
+
+/// Works backward, so that the oldest versions of a key go first. What a step leaves of a key is
+/// then its newest version, which hides nothing that the base store has.
+StatusOr<bool> RecentWriter::Trim(Lsn up_to, size_t entries, std::string* position) {
+  RecentEntries entry(*env_);
+  RETURN_IF_ERROR(entry.Attach(txn_->get()));
+  ASSIGN_OR_RETURN(bool found, SeekLastUpTo(entry, *position));
+  for (size_t seen = 0; found && seen < entries; ++seen) {
+    RETURN_IF_ERROR(TrimEntry(entry, up_to));
+    ASSIGN_OR_RETURN(found, entry.Prev());
+  }
+  *position = found ? entry.key() : std::string_view();
+  return !found;
+}
+
+Status RecentWriter::TrimEntry(RecentEntries& entry, Lsn up_to) {
+  const std::string_view key = WithoutVersion(entry.key());
+  if (!IsBucketKey(key))
+    return !key.empty() && VersionOf(entry.key()) <= up_to ? entry.Delete() : OkStatus();
+  ASSIGN_OR_RETURN(Bucket * bucket, LoadBucket(key));
+  for (auto versions = bucket->begin(); versions != bucket->end();) {
+    std::erase_if(versions->second, [&](const auto& version) { return version.first <= up_to; });
+    versions = versions->second.empty() ? bucket->erase(versions) : std::next(versions);
+  }
+  return OkStatus();
+}
+
+Status RecentWriter::CopyTo(RecentWriter& target) const {
+  ASSIGN_OR_RETURN(const auto txn, LmdbReadTxn::Begin(env_->tree()));
+  RecentEntries entry(*env_);
+  RETURN_IF_ERROR(entry.Attach(txn->get()));
+  KeyBuffer state_key;
+  state_key.SetVersioned("", kMaxLsn);
+  RETURN_IF_ERROR(entry.Seek(state_key.view()).status());
+  ASSIGN_OR_RETURN(bool found, entry.Next());
+  while (found) {
+    RETURN_IF_ERROR(target.Begin(kCopyReserveBytes));
+    for (size_t bytes = 0; found && bytes < kCopyTransactionBytes;) {
+      RETURN_IF_ERROR(target.AppendEntry(*env_, entry, &bytes));
+      ASSIGN_OR_RETURN(found, entry.Next());
+    }
+    RETURN_IF_ERROR(target.Commit(nullptr));
+  }
+  return OkStatus();
+}
+
+/// Appends an entry of another environment, and adds its size to *bytes.
+Status RecentWriter::AppendEntry(const RecentEnv& source, const RecentEntries& entry,
+                                 size_t* bytes) {
+  *bytes += entry.key().size() + entry.payload().size();
+  if (entry.payload().size() > kCopyTransactionBytes)
+    RETURN_IF_ERROR(env_->tree()->Reserve(kCopyReserveBytes + entry.payload().size()));
+  if (IsBucketKey(WithoutVersion(entry.key())))
+    return PutEntry(entry.key(), entry.payload(), {}, MDB_APPEND);
+  RecentVersion version;
+  RETURN_IF_ERROR(source.Decode(entry.payload(), VersionOf(entry.key()), &version));
+  return PutPlainKey(entry.key(), version, MDB_APPEND);
+}
+
+}  // namespace sixfold::storage

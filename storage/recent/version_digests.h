@@ -1,0 +1,41 @@
+// What the recent layer must contain, kept in the daemon's private memory: for each commit, the sum
+// of the hashes of its row versions. A checkpoint compares the sum with what it reads from shared
+// memory (storage/copy/verified_stretch.h), which also reveals versions that are missing.
+//
+// The hash covers a version's meaning and not its encoding, and a sum does not depend on order. The
+// check therefore does not depend on the layer's data structure. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <span>
+#include <string_view>
+
+#include "core/base/ids.h"
+
+namespace sixfold::storage {
+
+/// Returns the hash of one row version.
+uint64_t VersionDigest(std::string_view key, Lsn lsn, bool tombstone, std::string_view value);
+
+/// An amount that is added, modulo 2^64, to the digest of the commit at `lsn`.
+struct DigestChange {
+  Lsn lsn;
+  uint64_t amount = 0;
+};
+
+class VersionDigests {
+ public:
+  void Add(std::span<const DigestChange> changes);
+  /// Returns the sum of the digests of the commits with from < LSN <= to.
+  uint64_t Sum(Lsn from, Lsn to) const;
+  /// Forgets the commits at or below `lsn`.
+  void ForgetUpTo(Lsn lsn);
+
+ private:
+  mutable std::mutex mutex_;
+  std::deque<DigestChange> commits_;  // by ascending LSN; guarded by mutex_
+};
+
+}  // namespace sixfold::storage
