@@ -15,7 +15,8 @@ constexpr uint64_t kWaitForWritesNs = 50 * kUs;
 
 }  // namespace
 
-Scenario::Scenario(uint64_t seed, bool print) : stage_(seed, print) {
+Scenario::Scenario(uint64_t seed, bool print)
+    : stage_(seed, print), shared_memory_faults_(stage_, seed) {
   victim_host_ = world().random().Uniform(kHosts);
   victim_copy_ = world().random().Uniform(2);
   const Fault end = seed >= kFirstLosingSeed ? Fault::kCount : kFirstLosingFault;
@@ -31,6 +32,7 @@ Outcome Scenario::Run() {
   return stage_.Play([this] {
     const uint64_t calm_ns = world().Between(0, 2) * 500 * kMs;
     stage_.Later(calm_ns, [this] { Strike(); });
+    shared_memory_faults_.Start();
     const uint64_t until_ns = calm_ns + world().Between(2, 6) * kSecond;
     world().RunUntil(until_ns, [this] { return cluster().oracle().failed(); });
   });

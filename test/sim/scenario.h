@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "test/sim/shared_memory_faults.h"
 #include "test/sim/stage.h"
 
 namespace sixfold::sim {
@@ -54,6 +55,7 @@ class Scenario {
   void PauseFor(SimProcess& process, uint64_t longest_ns);
 
   Stage stage_;
+  SharedMemoryFaults shared_memory_faults_;
   std::vector<Fault> faults_;  // of this history
   // Where disks lose what they had. In one place, so that there is always enough left.
   size_t victim_host_ = 0;

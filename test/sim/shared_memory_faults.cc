@@ -1,0 +1,152 @@
+#include "test/sim/shared_memory_faults.h"
+
+#include <fcntl.h>
+
+#include <filesystem>
+
+#include "core/base/check.h"
+#include "storage/recent/progress_page.h"
+#include "storage/recent/recent_entries.h"
+#include "storage/recent/version_key.h"
+
+namespace sixfold::sim {
+namespace {
+
+constexpr uint64_t kSharedMemoryStream = 0x73686d'6661756c;
+
+/// Returns the directory of the environment that a progress page names; empty if there is none.
+std::string PublishedEnvironment(const std::string& folder) {
+  const auto progress = storage::Progress::OpenAbandoned(folder);
+  if (!progress.ok()) return "";
+  const auto places = progress->ReadPlaces();
+  return places.ok() ? places->recent_folder : "";
+}
+
+/// Reads a sparse file up to the end of its data.
+std::string ReadUsedPart(const std::string& path) {
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  off_t end = 0;
+  for (off_t data; (data = ::lseek(file.get(), end, SEEK_DATA)) >= 0;)
+    end = ::lseek(file.get(), data, SEEK_HOLE);
+  std::string bytes(static_cast<size_t>(end), '\0');
+  CHECK_EQ(::pread(file.get(), bytes.data(), bytes.size(), 0), end);
+  return bytes;
+}
+
+}  // namespace
+
+SharedMemoryFaults::SharedMemoryFaults(Stage& stage, uint64_t seed)
+    : stage_(stage), random_(seed ^ kSharedMemoryStream) {}
+
+void SharedMemoryFaults::Start() {
+  if (random_.Uniform(2) == 0) stage_.Later(random_.Uniform(kSecond), [this] { Strike(); });
+}
+
+void SharedMemoryFaults::Strike() {
+  SimCluster& cluster = stage_.cluster();
+  if (cluster.calm()) return;
+  stage_.Later((100 + random_.Uniform(1400)) * kMs, [this] { Strike(); });
+  const size_t host = random_.Uniform(kHosts);
+  const std::vector<std::string> folders = cluster.SharedMemoryOf(host).List();
+  if (folders.empty()) return;
+  cluster.NoteSharedMemoryFault();
+  stage_.world().Trace("shared memory is tampered with in " + cluster.host(host).machine.name);
+  switch (random_.Uniform(6)) {
+    case 0:
+      return Delete(folders[0]);
+    case 1:
+      return CorruptVersion(folders[0]);
+    case 2:
+      return CorruptProgressPage(folders[0]);
+    default:
+      return saved_[host].empty() ? Save(host, folders[0]) : Restore(host);
+  }
+}
+
+void SharedMemoryFaults::Delete(const std::string& folder) {
+  const std::string environment = PublishedEnvironment(folder);
+  const std::array<std::string, 4> paths = {folder, folder + "/progress", folder + "/snapshots",
+                                            environment.empty() ? folder : environment};
+  const size_t choice = random_.Uniform(paths.size());
+  stage_.world().Trace(fmt::format("  part {} is deleted", choice));
+  std::filesystem::remove_all(paths[choice]);
+}
+
+void SharedMemoryFaults::Save(size_t host, const std::string& folder) {
+  stage_.world().Trace("  a copy of it is saved");
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+    // Closing a lock file would release the locks that this process holds on it.
+    if (!entry.is_regular_file() || entry.path().filename() == "lock.mdb") continue;
+    saved_[host][entry.path().string()] = {ReadUsedPart(entry.path().string()), entry.file_size()};
+  }
+}
+
+/// Puts the saved copy back in place of what is there, while the host's daemon is down.
+void SharedMemoryFaults::Restore(size_t host) {
+  stage_.world().Trace("  the saved copy is put back");
+  SimCluster& cluster = stage_.cluster();
+  cluster.KillNode(host);
+  CHECK(cluster.SharedMemoryOf(host).Remove().ok());
+  for (const auto& [path, saved] : std::exchange(saved_[host], {})) {
+    const std::filesystem::path parent = std::filesystem::path(path).parent_path();
+    for (const auto& folder : {parent.parent_path(), parent})
+      SharedMemoryDirectories::Create(folder.string()).IgnoreError();  // it may exist
+    const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    CHECK_EQ(::write(file.get(), saved.bytes.data(), saved.bytes.size()),
+             static_cast<ssize_t>(saved.bytes.size()));
+    CHECK_EQ(::ftruncate(file.get(), static_cast<off_t>(saved.size)), 0);
+  }
+  // The copy names a daemon that has ended. Here all daemons are one process, which has not.
+  for (const std::string& folder : cluster.SharedMemoryOf(host).List()) {
+    const auto progress = storage::Progress::OpenAbandoned(folder);
+    if (progress.ok()) progress->page().daemon_start.store(0);
+  }
+}
+
+/// Changes a bit of the key or the payload of one entry. LMDB's own structures are left alone: the
+/// crash that their corruption can cause would end the whole simulation.
+void SharedMemoryFaults::CorruptVersion(const std::string& folder) {
+  const std::string environment = PublishedEnvironment(folder);
+  if (environment.empty() || !std::filesystem::exists(environment + "/data.mdb")) return;
+  const auto env = storage::RecentEnv::OpenToRead(environment);
+  if (!env.ok()) return;
+  const auto txn = storage::LmdbReadTxn::Begin((*env)->tree());
+  storage::RecentEntries entries(**env);
+  if (!txn.ok() || !entries.Attach((*txn)->get()).ok()) return;
+  std::vector<std::string_view> parts;
+  for (auto found = entries.Last(); found.ok() && *found; found = entries.Prev()) {
+    parts.push_back(entries.key());
+    parts.push_back(entries.payload());
+  }
+  if (parts.empty()) return;
+  const std::string_view part = parts[random_.Uniform(parts.size())];
+  const char* const byte = part.data() + random_.Uniform(part.size());
+  stage_.world().Trace("  a bit of a row version changes");
+  FlipBit(environment + "/data.mdb",
+          static_cast<uint64_t>(byte - static_cast<const char*>((*env)->tree()->map())));
+}
+
+void SharedMemoryFaults::CorruptProgressPage(const std::string& folder) {
+  using storage::ProgressPage;
+  constexpr std::array kNumbers = {
+      offsetof(ProgressPage, epoch),        offsetof(ProgressPage, durable),
+      offsetof(ProgressPage, applied),      offsetof(ProgressPage, catalog),
+      offsetof(ProgressPage, drain_target), offsetof(ProgressPage, floor),
+      offsetof(ProgressPage, covered_from), offsetof(ProgressPage, recent_txn)};
+  // Corrupting both words of a number alike is beyond what a mirror can detect.
+  const auto progress = storage::Progress::OpenAbandoned(folder);
+  if (!progress.ok() || !progress->NumbersAreIntact()) return;
+  const size_t offset = kNumbers[random_.Uniform(kNumbers.size())] + random_.Uniform(16);
+  stage_.world().Trace(fmt::format("  a bit of the progress page changes at {}", offset));
+  FlipBit(folder + "/progress", offset);
+}
+
+void SharedMemoryFaults::FlipBit(const std::string& path, uint64_t offset) {
+  const UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC));
+  uint8_t byte = 0;
+  CHECK_EQ(::pread(file.get(), &byte, 1, static_cast<off_t>(offset)), 1);
+  byte ^= static_cast<uint8_t>(1 << random_.Uniform(8));
+  CHECK_EQ(::pwrite(file.get(), &byte, 1, static_cast<off_t>(offset)), 1);
+}
+
+}  // namespace sixfold::sim
