@@ -14,18 +14,19 @@ std::string LogFolder(const std::string& folder) { return folder + "/log"; }
 /// What may wait for a copy's disk: twice what the writer sends ahead of the durable LSN.
 constexpr size_t kUnwrittenBytesMax = 2 * kMaxAheadBytes;
 
-bool HasMembershipRecord(const BatchView& batch, Membership* newest) {
-  bool found = false;
-  (void)batch.ForEachRecord([&](const RecordView& record) {
+/// Advances `newest` to the newest membership in the batch. Returns an error if the batch or one of
+/// its membership records cannot be decoded; `newest` then reflects the records that can.
+Status ReadMemberships(const SharedBatch& batch, Membership* newest) {
+  ASSIGN_OR_RETURN(const BatchView view, BatchView::Parse(batch.padded->view()));
+  Status decoded = OkStatus();
+  RETURN_IF_ERROR(view.ForEachRecord([&](const RecordView& record) {
     if (record.kind() != RecordKind::kMembership) return OkStatus();
     auto membership = Membership::Decode(record.payload());
-    if (membership.ok() && membership->NewerThan(*newest)) {
-      *newest = std::move(*membership);
-      found = true;
-    }
+    decoded.Update(membership.status());
+    if (membership.ok() && membership->NewerThan(*newest)) *newest = std::move(*membership);
     return OkStatus();
-  });
-  return found;
+  }));
+  return decoded;
 }
 
 }  // namespace
@@ -176,9 +177,14 @@ void CopyHost::Written(Lsn first, Epoch epoch) {
 
 void CopyHost::TakeMembership(const SharedBatch& batch) {
   if (!(batch.header.flags & kBatchMembership)) return;
-  auto view = BatchView::Parse(batch.padded->view());
   Membership newest = state_->membership();
-  if (!view.ok() || !HasMembershipRecord(*view, &newest)) return;
+  if (const Status read = ReadMemberships(batch, &newest); !read.ok()) {
+    log::Error(
+        "copy {}: cannot decode a membership record in the log: {}; the copy may use an outdated "
+        "membership",
+        state_->copy(), MessageOf(read));
+  }
+  if (!newest.NewerThan(state_->membership())) return;
   state_->set_membership(newest);
   if (newest.Contains(state_->copy())) state_->set_standing(CopyStanding::kMember);
   Superblock next = superblock_->current();
