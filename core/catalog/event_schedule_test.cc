@@ -26,6 +26,16 @@ EventDef Every(std::string amount, types::IntervalUnit unit, int64_t starts) {
   return event;
 }
 
+TEST(EventSchedule, ResumesAfterTheClockWasSetBack) {
+  const EventDef event = Every("1", types::IntervalUnit::kMinute, At(2030, 1, 1));
+  EXPECT_EQ(DueTime(event, At(2031, 6, 1), At(2030, 5, 1, 12)), At(2030, 5, 1, 12, 1));
+}
+
+TEST(EventSchedule, DoesNotRepeatADailyRunAfterTheClockWasSetBackAnHour) {
+  const EventDef event = Every("1", types::IntervalUnit::kDay, At(2030, 1, 1, 12));
+  EXPECT_EQ(DueTime(event, At(2030, 5, 1, 12), At(2030, 5, 1, 11, 10)), At(2030, 5, 2, 12));
+}
+
 TEST(EventSchedule, RunsOnceWhereThereIsOneTime) {
   EventDef event;
   event.at_us = At(2030, 1, 1);

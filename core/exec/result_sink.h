@@ -30,4 +30,12 @@ struct StatementResult {
   std::string info;  // "Records: 3  Duplicates: 0  Warnings: 0"
 };
 
+/// Discards the rows of statements that have no client to send them to.
+class DiscardingSink final : public ResultSink {
+ public:
+  void BeginRows(std::span<const plan::ResultColumn>) override {}
+  void AddRows(const types::RowBatch&) override {}
+  void EndRows() override {}
+};
+
 }  // namespace sixfold::exec

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "core/base/blocking.h"
 #include "core/base/clock.h"
@@ -30,26 +31,9 @@ namespace {
 
 constexpr int64_t kLongestSleepUs = 1'000'000;
 constexpr int64_t kSchedulerOn = 1;  // of event_scheduler
-/// An event that repeats is not made up for when it was missed for longer.
-constexpr int64_t kMakeUpUs = 60'000'000;
 constexpr size_t kMostRuns = 32;
 
 std::string KeyOf(const catalog::EventDef& event) { return event.schema + '\0' + event.name; }
-
-int64_t DueAfter(const catalog::EventDef& event, int64_t last_run_us, int64_t now_us) {
-  if (event.status != catalog::EventStatus::kEnabled) return 0;
-  if (event.at_us != 0) return last_run_us >= event.at_us ? 0 : event.at_us;
-  const int64_t after = std::max(last_run_us, event.starts_us - 1);
-  return catalog::NextRun(event, std::max(after, now_us - kMakeUpUs));
-}
-
-/// Rows that an event's statements give are nobody's.
-class NoRows final : public exec::ResultSink {
- public:
-  void BeginRows(std::span<const plan::ResultColumn>) override {}
-  void AddRows(const types::RowBatch&) override {}
-  void EndRows() override {}
-};
 
 void LogFailure(const catalog::EventDef& event, const SqlError& error) {
   log::Warning("event {}.{} of {}: {} ({})", event.schema, event.name, event.definer,
@@ -117,14 +101,20 @@ int64_t EventScheduler::UntilNext() const {
 
 void EventScheduler::Refresh() {
   const Lsn newest = server_.instance().transactions()->CatalogLsn();
+  const int64_t now_us = server_.clock().WallMicros();
+  if (now_us + catalog::kClockToleranceUs < std::exchange(refreshed_us_, now_us)) {
+    log::Warning("event scheduler: the system clock was set back; rescheduling all events");
+    std::lock_guard lock(mutex_);
+    entries_.clear();
+    catalog_ = Lsn();
+  }
   if (newest == catalog_ && newest != Lsn()) return;
   std::map<std::string, Entry> entries;
-  const int64_t now_us = server_.clock().WallMicros();
   WithTransaction(server_, [&](txn::Transaction& transaction) {
     txn::CatalogView& catalog = transaction.catalog();
     for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
       for (const catalog::EventPtr& event : catalog.ListEvents(schema->name)) {
-        const int64_t due_us = DueAfter(*event, catalog.EventRun(*event), now_us);
+        const int64_t due_us = catalog::DueTime(*event, catalog.EventRun(*event), now_us);
         entries.emplace(KeyOf(*event), Entry{event, due_us});
       }
     }
@@ -212,7 +202,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   } leave{*this, run};
   SetThreadBlockingHook(&session.waits());
   StatementRunner& runner = connection.commands().statements();
-  NoRows rows;
+  exec::DiscardingSink rows;
   runner.set_program_rows(&rows);
   session.BeginStatement(event.body, /*keep_diagnostics=*/false);
   Activation activation(server_.program_cache().FindEvent(event));

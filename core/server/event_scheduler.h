@@ -48,7 +48,7 @@ class EventScheduler {
   void Loop();
   /// How long the loop may sleep, in microseconds.
   int64_t UntilNext() const;
-  /// Reads the definitions where they changed.
+  /// Reads the definitions again if they changed or if the clock was set back.
   void Refresh();
   void StartDue();
   void RunOne(const catalog::EventDef& event, int64_t due_us, Run* run);
@@ -62,6 +62,7 @@ class EventScheduler {
   std::condition_variable wake_;
   bool stopping_ = false;
   Lsn catalog_;                           // what entries_ are as of; the loop's
+  int64_t refreshed_us_ = 0;              // wall clock at the last Refresh(); the loop's
   std::map<std::string, Entry> entries_;  // by schema and name; guarded by mutex_
   std::list<Run> runs_;                   // guarded by mutex_
   BackgroundThread thread_;
