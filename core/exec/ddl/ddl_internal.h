@@ -86,6 +86,9 @@ void CheckProgramName(std::string_view name);
 /// DEFINER = … of a program, as user@host; the session's account where none is written. Another
 /// one takes SUPER or SET_USER_ID.
 std::string DefinerOf(SessionContext& session, bool written, const sql::AccountName& account);
+/// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR if `definer` (user@host) has SYSTEM_USER and the session
+/// does not. Such a session may not alter or drop that account's routines and events.
+void RequireToActFor(SessionContext& session, std::string_view definer);
 /// The character_set_client under which dumps define `text` again: the session's where the text
 /// reads the same in it, else utf8mb4, in which texts are kept.
 std::string ClientCharsetFor(SessionContext& session, std::string_view text);

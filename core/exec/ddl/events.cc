@@ -201,6 +201,7 @@ StatementResult AlterEvent(SessionContext& session, const sql::EventStatement& t
   session.RequirePrivilege("EVENT", name.schema, "", "");
   const EventPtr found = FindEvent(session, name);
   if (found == nullptr) throw MakeError(ErrorCode::kEventDoesNotExist, name.table);
+  RequireToActFor(session, found->definer);
   EventDef event = *found;
   if (tree.schedule.written) ReadSchedule(session, tree.schedule, text, &event);
   ApplyOptions(tree, &event);
@@ -253,6 +254,7 @@ StatementResult DropEvent(SessionContext& session, const sql::DropRoutineStateme
     session.diagnostics().Note(ErrorCode::kSpDoesNotExist, "Event", name.table);
     return {};
   }
+  RequireToActFor(session, event->definer);
   session.transaction().catalog_writer().DropEvent(*event);
   return {};
 }

@@ -194,6 +194,7 @@ StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineSta
     throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type),
                     name.schema + "." + name.table);
   }
+  RequireToActFor(session, found->definer);
   RoutineDef routine = *found;
   Apply(*tree.characteristics, &routine);
   routine.altered_s = session.clock().WallMicros() / 1'000'000;
@@ -215,6 +216,7 @@ StatementResult DropRoutine(SessionContext& session, const sql::DropRoutineState
     session.diagnostics().Note(ErrorCode::kSpDoesNotExist, word, full);
     return {};
   }
+  RequireToActFor(session, found->definer);
   transaction.catalog_writer().DropRoutine(*found);
   ForgetGrants(session, *found);
   return {};

@@ -103,6 +103,15 @@ std::string DefinerOf(SessionContext& session, bool written, const sql::AccountN
   return definer;
 }
 
+void RequireToActFor(SessionContext& session, std::string_view definer) {
+  const size_t at = definer.rfind('@');
+  if (at == definer.npos || definer == session.account()) return;
+  const catalog::AccountSetPtr accounts = session.transaction().catalog().Accounts();
+  const catalog::Account* found = accounts->Find(definer.substr(0, at), definer.substr(at + 1));
+  if (found != nullptr && found->dynamic.contains("SYSTEM_USER"))
+    session.RequirePrivilege("SYSTEM_USER", "", "", "");
+}
+
 StatementResult CreateTrigger(SessionContext& session, const sql::CreateTriggerStatement& tree) {
   const DdlName name = ResolveDdlName(session, tree.name);
   CheckProgramName(name.table);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/clock.h"
+#include "core/base/log.h"
 #include "core/base/text.h"
 #include "core/server/logs/journal_log.h"
 #include "core/server/logs/log_file.h"
@@ -55,13 +56,21 @@ QueryLog::QueryLog(const Clock& clock, std::string instance, std::string folder,
 
 QueryLog::~QueryLog() = default;
 
-// Whoever may set variables must not write to any file the server can reach.
+// An account that may set variables must not be able to write to arbitrary files, nor to forge
+// entries in the audit log or in a program's log.
+bool QueryLog::IsAllowedFile(std::string_view name) const {
+  const size_t slash = name.rfind('/');
+  if (slash != name.npos && name.substr(0, slash) != folder_) return false;
+  const std::string_view file = name.substr(slash + 1);
+  if (file.empty() || file.starts_with('.') || file.find('\0') != file.npos) return false;
+  if (file == instance_ + "-general.log" || file == instance_ + "-slow.log") return true;
+  for (const std::string_view program : {"compute-", "storage-", "proxy.log", "sixfoldd.log"})
+    if (file.starts_with(program)) return false;
+  return file.find("-audit.log") == file.npos;
+}
+
 void QueryLog::CheckFile(std::string_view variable, std::string_view name) const {
-  const std::string_view folder =
-      name.substr(0, name.rfind('/') == name.npos ? 0 : name.rfind('/'));
-  const std::string_view file = name.substr(name.rfind('/') + 1);
-  if (file.empty() || file == "." || file == ".." || (!folder.empty() && folder != folder_))
-    throw MakeError(ErrorCode::kWrongValueForVar, variable, name);
+  if (!IsAllowedFile(name)) throw MakeError(ErrorCode::kWrongValueForVar, variable, name);
 }
 
 void QueryLog::Configure(const GlobalVariables& globals) {
@@ -91,6 +100,11 @@ void QueryLog::Configure(const GlobalVariables& globals) {
 
 /// An empty name: no file any more. Returns the one before, if it is another.
 std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::string_view name) {
+  if (!name.empty() && !IsAllowedFile(name)) {  // persisted by an earlier version
+    log::Warning("query log {} is not written: the name is reserved or outside of {}", name,
+                 folder_);
+    name = "";
+  }
   const std::string path = name.empty() || name.starts_with('/')
                                ? std::string(name)
                                : fmt::format("{}/{}", folder_, name);

@@ -52,7 +52,8 @@ class QueryLog {
   QueryLog(const Clock& clock, std::string instance, std::string folder, std::string banner);
   ~QueryLog();
 
-  /// A name for general_log_file or slow_query_log_file: a file in the log folder. Throws 1231.
+  /// Throws ER_WRONG_VALUE_FOR_VAR unless `name` is a file in the log directory that is neither an
+  /// audit log nor the log of one of the programs.
   void CheckFile(std::string_view variable, std::string_view name) const;
   /// At the start, and whenever one of the variables may have changed.
   void Configure(const GlobalVariables& globals);
@@ -74,6 +75,8 @@ class QueryLog {
  private:
   std::unique_ptr<LogFile> Place(std::unique_ptr<LogFile>* file, std::string_view name);
   void SendToJournal(std::string_view user, const LoggedStatement& statement) const;
+
+  bool IsAllowedFile(std::string_view name) const;
 
   const Clock& clock_;
   const std::string instance_, folder_, banner_;

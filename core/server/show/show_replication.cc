@@ -1,6 +1,10 @@
 // SHOW of binary logs and of replication. There is neither here: these have columns and no rows.
+#include "core/server/accounts.h"
 #include "core/server/result_rows.h"
+#include "core/server/server.h"
 #include "core/server/show/show_statements.h"
+#include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::server {
 namespace {
@@ -11,9 +15,28 @@ exec::StatementResult EmptyResult(StatementContext& context,
   return rows.Finish();
 }
 
+void RequireReplicationClient(StatementContext& context) {
+  Accounts& accounts = context.server.accounts();
+  if (accounts.HasGlobal(context.session, catalog::Privilege::kSuper) ||
+      accounts.HasGlobal(context.session, catalog::Privilege::kReplicationClient)) {
+    return;
+  }
+  throw MakeError(ErrorCode::kSpecificAccessDeniedError, "SUPER, REPLICATION CLIENT");
+}
+
+void RequireReplicationSlave(StatementContext& context) {
+  context.server.accounts().RequireGlobal(context.session, catalog::Privilege::kReplicationSlave);
+}
+
 }  // namespace
 
+exec::StatementResult ShowBinaryLogs(StatementContext& context) {
+  RequireReplicationClient(context);
+  throw MakeError(ErrorCode::kNoBinaryLogging);
+}
+
 exec::StatementResult ShowMasterStatus(StatementContext& context) {
+  RequireReplicationClient(context);
   return EmptyResult(context, {{"File", 512},
                                {"Position", 21, ResultType::kBigInt},
                                {"Binlog_Do_DB", 255},
@@ -22,6 +45,7 @@ exec::StatementResult ShowMasterStatus(StatementContext& context) {
 }
 
 exec::StatementResult ShowReplicas(StatementContext& context) {
+  RequireReplicationSlave(context);
   return EmptyResult(context, {{"Server_Id", 11, ResultType::kInt},
                                {"Host", 255},
                                {"Port", 8, ResultType::kInt},
@@ -30,10 +54,12 @@ exec::StatementResult ShowReplicas(StatementContext& context) {
 }
 
 exec::StatementResult ShowReplicaStatus(StatementContext& context) {
+  RequireReplicationClient(context);
   return EmptyResult(context, {{"Replica_IO_State"}});
 }
 
 exec::StatementResult ShowLogEvents(StatementContext& context) {
+  RequireReplicationSlave(context);
   return EmptyResult(context, {{"Log_name", 20},
                                {"Pos", 12, ResultType::kBigInt},
                                {"Event_type", 20},

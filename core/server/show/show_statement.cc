@@ -82,7 +82,7 @@ exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& 
     case ShowKind::kRelaylogEvents:
       return ShowLogEvents(context);
     case ShowKind::kBinaryLogs:
-      throw MakeError(ErrorCode::kNoBinaryLogging);
+      return ShowBinaryLogs(context);
     case ShowKind::kFunctionCode:
     case ShowKind::kProcedureCode:
       break;

@@ -52,6 +52,7 @@ exec::StatementResult ShowProcesslist(StatementContext& context, const sql::Show
 exec::StatementResult ShowVolumeStatus(StatementContext& context);
 
 // show_replication.cc
+exec::StatementResult ShowBinaryLogs(StatementContext& context);
 exec::StatementResult ShowMasterStatus(StatementContext& context);
 exec::StatementResult ShowReplicas(StatementContext& context);
 exec::StatementResult ShowReplicaStatus(StatementContext& context);
