@@ -661,6 +661,10 @@ components:
                 description: In words, what waits for the start of a process.
                 type: array
                 items: {type: string}
+              warnings:
+                description: Present if a changed parameter has no effect in Sixfold or is overridden by SET PERSIST.
+                type: array
+                items: {type: string}
     Refused:
       description: |
         Nothing was changed. 400: the request makes no sense, or a value cannot be. 401: no valid token. 403: the token's
@@ -747,7 +751,7 @@ components:
 
     ParameterInForce:
       type: object
-      required: [name, value, source, dynamic, pending, allowed]
+      required: [name, value, source, dynamic, pending, allowed, has_effect]
       properties:
         name: {type: string}
         value: {type: string, description: As SHOW GLOBAL VARIABLES prints it.}
@@ -758,6 +762,7 @@ components:
         dynamic: {type: boolean, description: "false: a new value waits for the next start."}
         pending: {type: boolean, description: The YAML says something else; the next start will bring it.}
         allowed: {type: string, description: "In words, what it may be."}
+        has_effect: {type: boolean, description: "false: the variable is accepted only for compatibility with MySQL."}
 
     Load:
       type: object

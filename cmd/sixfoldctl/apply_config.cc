@@ -19,6 +19,7 @@ std::string InWords(const Json& answer, bool check_only) {
   };
   for (const Json& line : answer.at("changes")) add(check_only ? "would be: " : "", line);
   for (const Json& line : answer.at("later")) add("later: ", line);
+  for (const Json& line : answer.value("warnings", Json::array())) add("warning: ", line);
   return text.empty() ? "nothing to change" : text;
 }
 

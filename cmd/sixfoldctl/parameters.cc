@@ -67,13 +67,14 @@ int ParameterCommands::List(const ClusterConfig& cluster, bool as_json) const {
     for (const auto& [name, value] : parameters.items())
       rows.push_back({name, value.get<std::string>()});
   } else {
-    rows[0].insert(rows[0].end(), {"SOURCE", "PENDING"});
+    rows[0].insert(rows[0].end(), {"SOURCE", "PENDING", "NOTE"});
     for (const Json& row : parameters) {
       const bool pending = row.value("pending", false);
       const std::string source = row.value("source", "");
       if (all_ || pending || source != "default")
         rows.push_back({row.value("name", ""), row.value("value", ""), source,
-                        pending ? "until its next start" : ""});
+                        pending ? "until its next start" : "",
+                        row.value("has_effect", true) ? "" : "no effect"});
     }
   }
   PrintTable(rows);

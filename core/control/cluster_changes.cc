@@ -25,8 +25,9 @@ constexpr uint64_t kFollowAgainMs = 5'000;     // after trouble
 constexpr uint64_t kRemoteRebootMs = 180'000;  // its own sixfoldd gives up before
 
 std::string AnswerOf(const ConfigChange& change) {
-  return OrderedJson{{"ok", true}, {"changes", change.done}, {"later", change.later}}.dump(
-      -1, ' ', false, OrderedJson::error_handler_t::replace);
+  OrderedJson answer{{"ok", true}, {"changes", change.done}, {"later", change.later}};
+  if (!change.warnings.empty()) answer["warnings"] = change.warnings;
+  return answer.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
 }
 
 }  // namespace
@@ -87,9 +88,9 @@ void ClusterControl::Consider(const StatusOr<Config>& config, const HostLinks::A
   if (const auto opened = sockets_->OpenNew(prepared->wanted); !opened.ok())
     return answer(opened.status());
   parameters_.Check(prepared->change.parameters,
-                    [answer, change = prepared->change](const auto& static_names) mutable {
-                      if (!static_names.ok()) return answer(static_names.status());
-                      change.TellParameters(*static_names);
+                    [answer, change = prepared->change](const auto& findings) mutable {
+                      if (!findings.ok()) return answer(findings.status());
+                      change.TellParameters(*findings);
                       answer(AnswerOf(change));
                     });
 }
@@ -130,13 +131,13 @@ void ClusterControl::CarryOut(ChangeRequest request) {
   ConfigChange& change = prepared->change;
   if (!change.parameters.empty() && change.parameters != request.checked) {
     request.checked = change.parameters;
-    return parameters_.Check(change.parameters, [this, request](const auto& names) mutable {
-      if (!names.ok()) return request.answer(names.status());
-      request.static_names = *names;
+    return parameters_.Check(change.parameters, [this, request](const auto& findings) mutable {
+      if (!findings.ok()) return request.answer(findings.status());
+      request.findings = *findings;
       CarryOut(std::move(request));
     });
   }
-  change.TellParameters(request.static_names);
+  change.TellParameters(request.findings);
   if (own->text != before->text) prepared->edited = PreparedChange::Edited{*before, *own};
   if (change.empty() && !prepared->edited) return request.answer(AnswerOf(change));
   MakeSo(*prepared, request.answer);

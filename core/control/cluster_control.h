@@ -145,8 +145,8 @@ class ClusterControl {
   struct ChangeRequest {
     std::optional<ConfigEdit> edit;  // of the YAML; else it counts as it stands
     HostLinks::Answer answer;
-    std::vector<ParameterChange> checked = {};   // an instance said that they can be …
-    std::vector<std::string> static_names = {};  // … and these of them are static
+    std::vector<ParameterChange> checked = {};  // an instance said that they can be …
+    ParameterFindings findings = {};            // … and found this
   };
   void CarryOut(ChangeRequest request);
   /// The YAML changed in one place and applied. Where that is refused it stays as it was.

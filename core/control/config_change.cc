@@ -126,7 +126,9 @@ std::string_view UnitOf(std::string_view metric) {
   return metric == ToString(ScalingMetric::kCpu) ? "percent CPU" : "connections";
 }
 
-void ConfigChange::TellParameters(const std::vector<std::string>& static_names) {
+void ConfigChange::TellParameters(const ParameterFindings& findings) {
+  warnings = findings.warnings;
+  const std::vector<std::string>& static_names = findings.static_names;
   for (const ParameterChange& parameter : parameters) {
     const bool waits =
         std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();

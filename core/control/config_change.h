@@ -20,6 +20,12 @@ struct ParameterChange {
   bool operator==(const ParameterChange&) const = default;
 };
 
+/// An instance's findings about valid parameter changes.
+struct ParameterFindings {
+  std::vector<std::string> static_names = {};  // take effect at an instance's next start
+  std::vector<std::string> warnings = {};      // about parameters that will have no effect
+};
+
 struct ConfigChange {
   std::vector<InstanceConfig> new_instances;
   std::vector<std::string> gone_instances;
@@ -28,10 +34,11 @@ struct ConfigChange {
   bool instance_settings = false;           // instances that run were started with others
   std::vector<std::string> done;            // in words: what is so at once …
   std::vector<std::string> later;           // … and what waits for a start
+  std::vector<std::string> warnings;
 
   bool empty() const { return done.empty() && later.empty() && parameters.empty(); }
   /// Puts the parameters in words. The static ones wait for an instance's start.
-  void TellParameters(const std::vector<std::string>& static_names);
+  void TellParameters(const ParameterFindings& findings);
 };
 
 /// What a target of auto scaling counts, in words; `metric` as the YAML has it.

@@ -355,7 +355,7 @@ TEST(ConfigChange, AnInstanceTellsWhichParametersWait) {
   EXPECT_THAT(change->parameters, ElementsAre(ParameterChange{"db-1", "back_log", std::nullopt},
                                               ParameterChange{"", "back_log", "80"},
                                               ParameterChange{"", "wait_timeout", "60"}));
-  change->TellParameters({"back_log"});
+  change->TellParameters({.static_names = {"back_log"}});
   EXPECT_THAT(change->done,
               ElementsAre("instance db-1: tags changed", "parameter wait_timeout: 60"));
   EXPECT_THAT(change->later,
@@ -378,13 +378,13 @@ TEST(ConfigChange, AnInstanceMovesToAnotherAzAtItsNextStart) {
 }
 
 TEST(ConfigChange, WhatAnInstanceAnswersMayBeAnything) {
-  EXPECT_THAT(*StaticParameters(R"({"ok": true, "static": ["back_log"]})"),
+  EXPECT_THAT(ParseParameterFindings(R"({"ok": true, "static": ["back_log"]})")->static_names,
               ElementsAre("back_log"));
   EXPECT_THAT(*PendingParameters(R"({"ok": true})"), testing::IsEmpty());
   for (const char* reply :
        {"", "[]", R"({"ok": 1})", R"({"ok": true, "pending": 7})", R"({"ok": false, "error": []})"})
     EXPECT_FALSE(PendingParameters(reply).ok()) << reply;
-  EXPECT_EQ(MessageOf(StaticParameters(R"({"ok": false, "error": "no"})").status()), "no");
+  EXPECT_EQ(MessageOf(ParseParameterFindings(R"({"ok": false, "error": "no"})").status()), "no");
 }
 
 TEST(ConfigChange, WhereTheDataIsCannotChange) {

@@ -25,21 +25,24 @@ void InstanceParameters::AskOneOf(std::vector<std::string> ids, const std::strin
 
 void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
                                const Checked& done) const {
-  if (changes.empty()) return done(std::vector<std::string>());
+  if (changes.empty()) return done(ParameterFindings());
   std::vector<std::string> ids;
+  // The writer is asked first, because only it knows of every SET PERSIST.
   for (const bool ready : {false, true})
-    for (const auto& instance : instances_)
-      if (instance->ready() == ready) ids.push_back(instance->id());
+    for (const bool writer : {false, true})
+      for (const auto& instance : instances_)
+        if (instance->ready() == ready && instance->writer() == writer)
+          ids.push_back(instance->id());
   AskOneOf(std::move(ids), CheckParametersRequest(changes),
            [changes, done](const StatusOr<std::string>& reply) {
-             if (reply.ok()) return done(StaticParameters(*reply));
+             if (reply.ok()) return done(ParseParameterFindings(*reply));
              // To take some out is always possible: they wait for whoever starts next.
              std::vector<std::string> names;
              for (const ParameterChange& change : changes) {
                if (change.value) return done(reply.status());
                names.push_back(change.name);
              }
-             done(std::move(names));
+             done(ParameterFindings{.static_names = std::move(names)});
            });
 }
 

@@ -17,8 +17,8 @@ class InstanceParameters {
   InstanceParameters(const ClusterConfig& config, const InstanceList& instances)
       : config_(config), instances_(instances) {}
 
-  /// The names of the static ones, or what cannot be.
-  using Checked = std::function<void(StatusOr<std::vector<std::string>> static_names)>;
+  /// Receives the findings, or the reason why a parameter is refused.
+  using Checked = std::function<void(StatusOr<ParameterFindings> findings)>;
   void Check(const std::vector<ParameterChange>& changes, const Checked& done) const;
   /// Another host's instances hear it from their own sixfoldd, which goes by its own YAML.
   void Tell(std::function<void()> done);

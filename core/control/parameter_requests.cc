@@ -37,8 +37,11 @@ std::string CheckParametersRequest(const std::vector<ParameterChange>& changes) 
   return RequestOf({{"cmd", "check_parameters"}, {"parameters", std::move(parameters)}});
 }
 
-StatusOr<std::vector<std::string>> StaticParameters(std::string_view reply) {
-  return NamesIn(reply, "static");
+StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply) {
+  ParameterFindings findings;
+  ASSIGN_OR_RETURN(findings.static_names, NamesIn(reply, "static"));
+  ASSIGN_OR_RETURN(findings.warnings, NamesIn(reply, "warnings"));
+  return findings;
 }
 
 std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance) {

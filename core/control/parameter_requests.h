@@ -14,8 +14,8 @@ namespace sixfold::control {
 
 /// May these be? Those that are taken out are named without a value.
 std::string CheckParametersRequest(const std::vector<ParameterChange>& changes);
-/// The names of the static ones; InvalidArgument says what cannot be.
-StatusOr<std::vector<std::string>> StaticParameters(std::string_view reply);
+/// Parses the reply to that request. Returns InvalidArgument if a parameter was refused.
+StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply);
 
 /// All that the YAML says of an instance's parameters and class.
 std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance);

@@ -18,6 +18,7 @@
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/status_counters.h"
+#include "core/server/variables/variable_effects.h"
 #include "core/txn/lock_table.h"
 #include "core/txn/transaction_manager.h"
 
@@ -30,19 +31,31 @@ std::string Failure(std::string_view error) {
   return json{{"ok", false}, {"error", error}}.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-/// Of what is taken out only the names matter: those that are static are told.
-std::string CheckParameters(const json& request) {
-  json fixed = json::array();
+/// Validates changed parameters, names the static ones, and warns of those that will have no
+/// effect. An entry without a value is a parameter that is being removed.
+std::string CheckParameters(const json& request, const PersistedVariables& persisted) {
+  json fixed = json::array(), warnings = json::array();
   for (const json& entry : request.at("parameters")) {
     const auto name = entry.at("name").get<std::string>();
-    const VariableIndex index = FindVariable(name);
     if (entry.contains("value")) {
       const auto parsed = ParseParameter(name, entry["value"].get<std::string>());
       if (!parsed.ok()) return Failure(MessageOf(parsed.status()));
+      if (const auto warning = NoEffectWarning(AllVariables()[parsed->index], parsed->value))
+        warnings.push_back(*warning);
     }
-    if (index != kNoVariable && AllVariables()[index].read_only) fixed.push_back(name);
+    const VariableIndex index = FindVariable(name);
+    if (index == kNoVariable) continue;
+    const VariableDef& def = AllVariables()[index];
+    if (def.read_only) fixed.push_back(name);
+    if (const auto value = persisted.Held(def.name)) {
+      warnings.push_back(
+          fmt::format("{0} is overridden by SET PERSIST {0} = {1}; to use the parameter, run RESET "
+                      "PERSIST {0} and reboot the instances",
+                      def.name, *value));
+    }
   }
-  return json{{"ok", true}, {"static", std::move(fixed)}}.dump();
+  return json{{"ok", true}, {"static", std::move(fixed)}, {"warnings", std::move(warnings)}}.dump(
+      -1, ' ', false, json::error_handler_t::replace);
 }
 
 /// An answer to what may have values of any type.
@@ -74,7 +87,9 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
     return reply(server_.load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
   }
   if (command == "check_parameters")
-    return reply(AnswerOrFailure([&] { return CheckParameters(parsed); }));
+    return RunBeside([this, parsed, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] { return CheckParameters(parsed, server_.persisted()); }));
+    });
   if (command == "parameters")
     return RunBeside([this, reply = std::move(reply)] { reply(ShowParameters()); });
   if (command == "configure")
@@ -168,7 +183,8 @@ std::string ControlRequests::ShowParameters() const {
                     {"source", row.source},
                     {"dynamic", row.dynamic},
                     {"pending", row.pending},
-                    {"allowed", row.allowed}});
+                    {"allowed", row.allowed},
+                    {"has_effect", row.has_effect}});
   return json{{"ok", true}, {"parameters", std::move(rows)}}.dump(-1, ' ', false,
                                                                   json::error_handler_t::replace);
 }

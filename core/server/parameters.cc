@@ -3,7 +3,9 @@
 #include <set>
 
 #include "core/base/check.h"
+#include "core/base/log.h"
 #include "core/server/parameter_value.h"
+#include "core/server/variables/variable_effects.h"
 
 namespace sixfold::server {
 namespace {
@@ -48,7 +50,11 @@ Status Parameters::Begin(const Configuration& configuration) {
   at_start_ = settings_;
   class_at_start_ = class_now_ = configuration.size_class;
   az_at_start_ = az_now_ = configuration.az;
-  for (const auto& [index, setting] : settings_) globals_.Assign(index, setting.value);
+  for (const auto& [index, setting] : settings_) {
+    globals_.Assign(index, setting.value);
+    if (const auto warning = NoEffectWarning(AllVariables()[index], setting.value))
+      log::Warning("parameter {}", *warning);
+  }
   return OkStatus();
 }
 
@@ -116,7 +122,7 @@ std::vector<Parameters::Row> Parameters::Rows() const {
     if (!IsParameter(def) || NewestName(index) != index) continue;
     const VariableValue value = globals_.Get(index);
     rows.push_back({def.name, value.null ? "" : VariableText(def, value), SourceOf(index, value),
-                    !def.read_only, IsPending(index), AllowedValues(def)});
+                    !def.read_only, IsPending(index), AllowedValues(def), HasEffect(def)});
   }
   return rows;
 }

@@ -53,6 +53,7 @@ class Parameters {
     bool dynamic = true;
     bool pending = false;
     std::string allowed;
+    bool has_effect = true;
   };
   /// All that can be parameters.
   std::vector<Row> Rows() const;

@@ -15,6 +15,7 @@
 #include "core/server/statements.h"
 #include "core/server/variable_checks.h"
 #include "core/server/variable_ids.h"
+#include "core/server/variables/variable_effects.h"
 #include "core/server/xa_branch.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/collation.h"
@@ -182,6 +183,13 @@ void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValu
                              "net_buffer_length");
 }
 
+/// Session scope does not warn: drivers and dump files set such variables routinely, and some
+/// clients treat a warning as an error.
+void WarnOfNoEffect(Session& session, VariableIndex index, const VariableValue& value) {
+  if (const auto warning = NoEffectWarning(AllVariables()[NewestName(index)], value))
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnOptionIgnored, *warning);
+}
+
 void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
                const VariableValue& value) {
   Server& server = session.server();
@@ -242,7 +250,11 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
         "Updating '" + std::string(def.name) +
             "' is deprecated. It will be made read-only in a future release.");
   }
-  if (global) return SetGlobal(session, item.scope, index, value);
+  if (global) {
+    SetGlobal(session, item.scope, index, value);
+    if (item.value != nullptr) WarnOfNoEffect(session, index, value);
+    return;
+  }
   if (IsTransactionCharacteristic(index) && item.is_atat &&
       item.scope == sql::VariableScope::kDefault) {
     // SET @@transaction_isolation without a scope is for the next transaction only.

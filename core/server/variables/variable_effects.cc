@@ -1,0 +1,168 @@
+#include "core/server/variables/variable_effects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "core/server/variables/variable_family.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr std::string_view kEffectiveVariables[] = {
+    "activate_all_roles_on_login",
+    "auto_increment_increment",
+    "auto_increment_offset",
+    "autocommit",
+    "automatic_sp_privileges",
+    "block_encryption_mode",
+    "character_set_client",
+    "character_set_connection",
+    "character_set_database",
+    "character_set_results",
+    "character_set_server",
+    "collation_connection",
+    "collation_database",
+    "collation_server",
+    "completion_type",
+    "connect_timeout",
+    "cte_max_recursion_depth",
+    "default_password_lifetime",
+    "default_storage_engine",
+    "default_tmp_storage_engine",
+    "default_week_format",
+    "disconnect_on_expired_password",
+    "div_precision_increment",
+    "event_scheduler",
+    "explicit_defaults_for_timestamp",
+    "foreign_key_checks",
+    "general_log",
+    "general_log_file",
+    "generated_random_password_length",
+    "group_concat_max_len",
+    "init_connect",
+    "innodb_ft_enable_stopword",
+    "innodb_ft_max_token_size",
+    "innodb_ft_min_token_size",
+    "innodb_ft_server_stopword_table",
+    "innodb_ft_user_stopword_table",
+    "innodb_lock_wait_timeout",
+    "innodb_online_alter_log_max_size",
+    "innodb_print_all_deadlocks",
+    "interactive_timeout",
+    "lc_time_names",
+    "local_infile",
+    "lock_wait_timeout",
+    "log_output",
+    "log_queries_not_using_indexes",
+    "log_slow_admin_statements",
+    "log_timestamps",
+    "long_query_time",
+    "mandatory_roles",
+    "max_allowed_packet",
+    "max_connections",
+    "max_error_count",
+    "max_execution_time",
+    "max_join_size",
+    "max_points_in_geometry",
+    "max_prepared_stmt_count",
+    "max_sp_recursion_depth",
+    "max_user_connections",
+    "min_examined_row_limit",
+    "net_read_timeout",
+    "net_write_timeout",
+    "ngram_token_size",
+    "optimizer_switch",
+    "optimizer_trace",
+    "optimizer_trace_limit",
+    "optimizer_trace_max_mem_size",
+    "optimizer_trace_offset",
+    "partial_revokes",
+    "password_history",
+    "password_require_current",
+    "password_reuse_interval",
+    "print_identified_with_as_hex",
+    "profiling",
+    "profiling_history_size",
+    "read_only",
+    "require_secure_transport",
+    "secure_file_priv",
+    "server_audit_events",
+    "server_audit_excl_users",
+    "server_audit_incl_users",
+    "server_audit_logging",
+    "server_audit_output_type",
+    "session_track_schema",
+    "session_track_system_variables",
+    "sixfold_max_temporary_bytes",
+    "sixfold_performance_insights",
+    "sixfold_validate_password",
+    "slow_query_log",
+    "slow_query_log_file",
+    "sql_auto_is_null",
+    "sql_big_selects",
+    "sql_generate_invisible_primary_key",
+    "sql_log_off",
+    "sql_mode",
+    "sql_notes",
+    "sql_quote_show_create",
+    "sql_require_primary_key",
+    "sql_safe_updates",
+    "sql_select_limit",
+    "sql_warnings",
+    "super_read_only",
+    "time_zone",
+    "tmp_table_size",
+    "transaction_isolation",
+    "transaction_read_only",
+    "updatable_views_with_limit",
+    "validate_password.check_user_name",
+    "validate_password.length",
+    "validate_password.mixed_case_count",
+    "validate_password.number_count",
+    "validate_password.policy",
+    "validate_password.special_char_count",
+    "wait_timeout",
+    "xa_detach_on_prepare",
+};
+static_assert(std::ranges::is_sorted(kEffectiveVariables));
+
+bool IsInFamily(std::span<const VariableDef> family, const VariableDef& def) {
+  return std::ranges::find(family, def.name, &VariableDef::name) != family.end();
+}
+
+std::string_view NoEffectReason(const VariableDef& def) {
+  if (def.name == "init_file")
+    return "the file is never read; run its statements from a client, or use sixfoldctl "
+           "reset-password to set the master password";
+  if (def.name == "unique_checks") return "unique keys are always checked";
+  if (def.name == "innodb_buffer_pool_size")
+    return "there is no buffer pool; an instance's memory is set by its class";
+  if (IsInFamily(InnodbVariables(), def))
+    return "rows are stored in the cluster volume, not in InnoDB";
+  if (IsInFamily(ReplicationVariables(), def))
+    return "there is no binary log and no MySQL replication";
+  return "it is accepted only for compatibility with MySQL";
+}
+
+/// Returns true if the value changes an optimizer switch that the planner ignores.
+bool ChangesIgnoredSwitch(const VariableDef& def, VariableValue value) {
+  CHECK(ChangeFlags(def, "derived_condition_pushdown=default", &value));
+  return value.integer != VariableDefault(def).integer;
+}
+
+}  // namespace
+
+bool HasEffect(const VariableDef& def) {
+  return std::ranges::binary_search(kEffectiveVariables, def.name);
+}
+
+std::optional<std::string> NoEffectWarning(const VariableDef& def, const VariableValue& value) {
+  if (def.name == "optimizer_switch" && ChangesIgnoredSwitch(def, value))
+    return "optimizer_switch has no effect in Sixfold, except for derived_condition_pushdown";
+  if (HasEffect(def)) return std::nullopt;
+  return fmt::format("{} has no effect in Sixfold: {}", def.name, NoEffectReason(def));
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,22 @@
+// Which global system variables change the server's behaviour. The others are validated, stored and
+// shown for compatibility with MySQL, and setting one produces a warning.
+//
+// A variable is assumed to have no effect until it is listed in variable_effects.cc and in
+// docs/variables.md. A test compares the two lists.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/server/variables/variable_def.h"
+
+namespace sixfold::server {
+
+/// Returns true if the server acts on the variable. A renamed variable is known by its new name.
+bool HasEffect(const VariableDef& def);
+
+/// Returns the warning for setting the global variable to `value`, or nothing if that has an
+/// effect.
+std::optional<std::string> NoEffectWarning(const VariableDef& def, const VariableValue& value);
+
+}  // namespace sixfold::server
