@@ -15,6 +15,7 @@
 #include "core/server/client_address.h"
 #include "core/server/command_runner.h"
 #include "core/server/handoff_port.h"
+#include "core/server/init_connect.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/prepared_statements.h"
@@ -179,6 +180,9 @@ void Connection::Run() {
       break;
     case Phase::kExchange:
       ContinueExchange(payload);
+      break;
+    case Phase::kAborted:
+      ReplyAborted();
       break;
     case Phase::kCommand:
       if (!payload.empty() && payload[0] == static_cast<char>(protocol::Command::kChangeUser)) {
@@ -496,7 +500,27 @@ void Connection::FinishExchange(bool allowed) {
   phase_ = Phase::kCommand;
   logged_in_.store(true, std::memory_order_relaxed);
   commands_->ReplyLoggedIn();
-  if (first_login) channel_.StartCompression(session_->capabilities());
+  if (!first_login) return;
+  channel_.StartCompression(session_->capabilities());
+  InitializeSession();
+}
+
+// As in MySQL, the login itself succeeds even if init_connect fails.
+void Connection::InitializeSession() {
+  const Status status = RunInitConnect(commands_->statements());
+  if (status.ok()) return;
+  log::Warning("connection {} of {} is aborted because init_connect failed: {}", id_,
+               session_->account(), MessageOf(status));
+  session_->Reset();  // releases its locks now rather than when the client disconnects
+  phase_ = Phase::kAborted;
+}
+
+void Connection::ReplyAborted() {
+  const std::string& schema = session_->current_schema();
+  const SqlError error = MakeError(ErrorCode::kNewAbortingConnection, id_.value(),
+                                   schema.empty() ? "unconnected" : schema, session_->user(),
+                                   session_->host(), "init_connect command failed");
+  Fail(error.number(), error.sqlstate(), error.message());
 }
 
 }  // namespace sixfold::server

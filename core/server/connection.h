@@ -111,7 +111,8 @@ class Connection final : public Task {
   bool logged_in() const { return logged_in_.load(std::memory_order_relaxed); }
 
  private:
-  enum class Phase { kResponse, kExchange, kCommand };
+  /// kAborted: init_connect failed, and the next command is answered with an error.
+  enum class Phase { kResponse, kExchange, kCommand, kAborted };
 
   void OnReadable();
   void OnWritable();
@@ -133,6 +134,8 @@ class Connection final : public Task {
                      std::string_view database, uint16_t collation);
   void ContinueExchange(std::string_view payload);
   void FinishExchange(bool allowed);
+  void InitializeSession();
+  void ReplyAborted();
   /// An empty `refusal`: it was let in.
   void LogConnect(std::string_view refusal, uint16_t error = 0);
   void ChangeUser(std::string_view body);
