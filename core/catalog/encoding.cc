@@ -3,6 +3,7 @@
 #include "core/base/bytes.h"
 #include "core/catalog/partitioning.h"
 #include "core/types/collation.h"
+#include "core/types/error_classes.h"
 #include "core/types/geometry/system_definition.h"
 #include "core/types/labels.h"
 #include "core/types/sql_error.h"
@@ -488,7 +489,8 @@ std::shared_ptr<geometry::ReferenceSystem> DecodeReferenceSystem(std::string_vie
   if (system == nullptr) return nullptr;
   try {
     geometry::ReadDefinition(system.get());
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     return nullptr;
   }
   return system;

@@ -8,6 +8,7 @@
 #include "core/plan/session_context.h"
 #include "core/txn/catalog_view.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {
@@ -40,7 +41,8 @@ std::optional<double> IndexDives::Rows(const catalog::TableDef& table, const Acc
   std::vector<KeyRange> ranges;
   try {
     EvaluateRanges(path, context, execution.arena(), &ranges);
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     return std::nullopt;
   }
   const size_t dives = std::min(ranges.size(), kMostDives);

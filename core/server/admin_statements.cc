@@ -14,11 +14,13 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/status_counters.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/server/with_catalog.h"
 #include "core/txn/table_locks.h"
 #include "core/txn/transaction.h"
 #include "core/types/collation.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -52,7 +54,8 @@ std::string_view MaintenanceName(sql::MaintainKind kind) {
 bool IsBroken(Session& session, const catalog::ViewDef& view) {
   try {
     WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code()) || IsAccessDenied(error.code())) throw;
     return true;
   }
   return false;
@@ -94,6 +97,10 @@ std::string RefusedByLocks(Session& session, std::string_view schema, std::strin
     if (reads) session.table_locks->CheckNamed(std::span(&named, 1));
     if (!reads) session.table_locks->CheckChanged(schema, table);
   } catch (const SqlError& error) {
+    const ErrorCode code = error.code();
+    if (code != ErrorCode::kTableNotLocked && code != ErrorCode::kTableNotLockedForWrite &&
+        code != ErrorCode::kCantUpdateWithReadlock)
+      throw;
     return error.message();
   }
   return {};

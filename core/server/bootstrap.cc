@@ -15,6 +15,7 @@ Status BootstrapCatalog(Server& server) {
       log::Info("wrote the catalog of a new volume");
     }
   } catch (const SqlError& error) {
+    // Any error is returned to the caller as a Status.
     return Unavailable("write the catalog: {} ({})", error.message(), error.number());
   }
   return OkStatus();

@@ -21,6 +21,7 @@
 #include "core/sql/ast.h"
 #include "core/sql/parser.h"
 #include "core/types/collation.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -146,6 +147,7 @@ CommandRunner::Outcome CommandRunner::Run(std::string_view payload) {
   try {
     outcome = Dispatch(command, payload.substr(1));
   } catch (const SqlError& error) {
+    // Any error is sent to the client.
     statements_->ReplyError(error);
   } catch (const std::exception& error) {
     log::Error("command {} failed: {}", command, error.what());
@@ -272,8 +274,9 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
   CachedPlan* cached = nullptr;
   try {
     cached = plans_->Find(session_, text_, &parameters_);
-  } catch (const SqlError&) {
-    return std::nullopt;  // the plain way says what is wrong
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
+    return std::nullopt;  // parsing the text reports the error
   }
   if (cached == nullptr) return std::nullopt;
   StatementRunner::Request request;
@@ -304,6 +307,7 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
         throw MakeError(ErrorCode::kParseError, kSyntaxPrefix, next, 1);
       }
     } catch (const SqlError& error) {
+      // Any error is sent to the client.
       statements_->ReplyStatementError(error);
       return Outcome::kReplied;
     }
@@ -346,6 +350,7 @@ StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement
     prepared_.Complete(prepared().FindNamed(statement.name));
     named = &prepared().Resolve(session_, statement, &parameters);
   } catch (const SqlError& error) {
+    // Any error is sent to the client.
     statements_->ReplyStatementError(error);
     return StatementRunner::Outcome::kFailed;
   }

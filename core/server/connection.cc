@@ -435,6 +435,7 @@ void Connection::BeginExchange(std::string_view plugin, std::string_view respons
     session_->SetClientCollation(collation);
     account = server_.accounts().Login(*session_);
   } catch (const SqlError& error) {
+    // Any error refuses the login and is sent to the client.
     return Fail(error.number(), error.sqlstate(), error.message());
   }
   auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, Secure(),
@@ -490,6 +491,9 @@ void Connection::FinishExchange(bool allowed) {
       throw MakeError(ErrorCode::kConCountError);
     if (!pending_database_.empty()) commands_->UseSchema(pending_database_);
   } catch (const SqlError& error) {
+    // Any error refuses the login and is sent to the client.
+    if (error.code() == ErrorCode::kConCountError)
+      StatusCounters::Add(server_.counters().max_connections_errors);
     server_.CountAbortedConnect();
     LogConnect(error.message(), error.number());
     return Fail(error.number(), error.sqlstate(), error.message());

@@ -76,6 +76,7 @@ void EventScheduler::Loop() {
         Refresh();
         StartDue();
       } catch (const SqlError& error) {
+        // Any error is logged, and the next round tries again.
         log::Warning("event scheduler: {} ({})", error.message(), error.number());
       }
     }
@@ -154,6 +155,7 @@ void EventScheduler::RunOne(const catalog::EventDef& event, int64_t due_us, Run*
     Execute(event, run);
     if (catalog::NextRun(event, std::max(due_us, server_.clock().WallMicros())) == 0) Retire(event);
   } catch (const SqlError& error) {
+    // Any error ends this run and is logged: an event has no client.
     LogFailure(event, error);
   } catch (const std::exception& error) {
     log::Warning("event {}.{}: {}", event.schema, event.name, error.what());
@@ -211,6 +213,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
     const CallScope scope(runner, activation, program);
     program.Execute();
   } catch (const SqlError& error) {
+    // Any error ends this run and is logged: an event has no client.
     LogFailure(event, error);
   }
   session.DropTransaction();

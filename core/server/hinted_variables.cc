@@ -14,6 +14,7 @@
 #include "core/sql/ast_hints.h"
 #include "core/sql/parser.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/names.h"
 #include "core/types/sql_error.h"
@@ -121,6 +122,7 @@ void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::s
     session_.ApplyVariable(index, std::move(wanted));
     before_.emplace_back(index, std::move(before));
   } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     session_.diagnostics().Add(types::Severity::kWarning, error);
   }
 }

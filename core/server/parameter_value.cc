@@ -185,6 +185,7 @@ StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view 
   try {
     CheckVariable(parameter.index, &parameter.value);
   } catch (const SqlError& error) {
+    // Any error is returned to the caller as a Status.
     return InvalidArgument("parameter {}: {}", name, error.message());
   }
   return parameter;

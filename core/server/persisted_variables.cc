@@ -89,6 +89,7 @@ void PersistedVariables::Load() {
     }
     held_ = std::move(now);
   } catch (const SqlError& error) {
+    // Any error is logged: the instance must start even if the volume cannot be read yet.
     log::Warning("persisted variables cannot be read: {}", error.message());
   }
 }

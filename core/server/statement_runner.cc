@@ -139,6 +139,7 @@ StatementRunner::Outcome StatementRunner::Run(const Request& request) {
   try {
     return RunGuarded(request);
   } catch (const SqlError& error) {
+    // Any error is sent to the client.
     if (outcome_unknown_) return Outcome::kClose;
     ReplyError(error);
   } catch (const std::bad_alloc&) {

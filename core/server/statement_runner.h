@@ -1,4 +1,4 @@
-// StatementRunner: one statement from tree to reply. The only place where SqlError is caught.
+// StatementRunner: one statement from tree to reply. It sends any SqlError to the client.
 //
 //   queries and data changes   core/exec, inside the session's transaction
 //   DDL, accounts              core/exec/ddl.h, in a transaction of its own (implicit commits)

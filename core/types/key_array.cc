@@ -6,6 +6,7 @@
 #include "core/base/bytes.h"
 #include "core/types/collation.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/json_print.h"
 #include "core/types/key_codec.h"
@@ -85,6 +86,7 @@ ElementFit AddElement(JsonView element, const DataType& type, const ConversionCo
     keys->push_back(std::move(key));
     return ElementFit::kFits;
   } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     return FitOf(error.code(), element, type);
   }
 }

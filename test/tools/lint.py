@@ -11,6 +11,7 @@ import check_includes
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MARKERS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 USING_NAMESPACE = re.compile(r"^using namespace ", re.M)
+SQL_ERROR_HANDLER = re.compile(r"^( *)\} catch \(const SqlError&[^\n]*\n(?P<body>.*?)^\1\}", re.M | re.S)
 
 
 def sources():
@@ -27,8 +28,18 @@ def badly_formatted(names):
     return [f"{name}: not formatted (make format)" for name in files]
 
 
+def catch_all_handlers(name, text):
+    """Reports each handler of SqlError that neither rethrows nor says why it takes any error (core/types/error_classes.h)."""
+    for handler in SQL_ERROR_HANDLER.finditer(text):
+        if not re.search(r"\bthrow;|// Any error ", handler["body"]):
+            number = text.count("\n", 0, handler.start()) + 1
+            yield f'{name}:{number}: rethrow the codes that this handler does not expect, or explain in a comment "// Any error ..."'
+
+
 def house_rules(name):
     text = (ROOT / name).read_text(errors="replace")
+    if name.endswith((".cc", ".h")) and name.startswith(("core/", "cmd/")) and "_test" not in name:
+        yield from catch_all_handlers(name, text)
     own = name.endswith("test/tools/lint.py")
     for number, line in enumerate(text.split("\n"), 1):
         if MARKERS.search(line) and not own:

@@ -424,7 +424,10 @@ void AccountWork::Revoke(const sql::RevokeStatement& tree) {
       try {
         RevokeAt(place, wanted, tree.all, partial, &account);
       } catch (const SqlError& error) {
-        if (!tree.if_exists) throw;
+        const bool missing = error.code() == ErrorCode::kNonexistingGrant ||
+                             error.code() == ErrorCode::kNonexistingTableGrant ||
+                             error.code() == ErrorCode::kNonexistingProcGrant;
+        if (!tree.if_exists || !missing) throw;
         session_.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
         continue;
       }

@@ -8,6 +8,7 @@
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/plan/session_context.h"
 #include "core/types/collation.h"
+#include "core/types/error_classes.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::exec {
@@ -120,7 +121,8 @@ bool HasPrivilege(SessionContext& session, std::string_view privilege) {
   try {
     session.RequirePrivilege(privilege, "", "", "");
     return true;
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsAccessDenied(error.code())) throw;
     return false;
   }
 }

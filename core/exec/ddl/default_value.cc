@@ -9,6 +9,7 @@
 #include "core/types/collation.h"
 #include "core/types/decimal.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
@@ -151,7 +152,8 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
   Value stored;
   try {
     stored = types::StoreValue(typed.value, typed.type, column.type, column.name, store);
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   }
   // Rounding a number is fine; anything worse is not a default, whatever the SQL mode.

@@ -14,6 +14,7 @@
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
@@ -409,7 +410,8 @@ class ValueKeys {
     try {
       const Value stored = types::StoreValue(constant, type, column.type, column.name, store);
       if (!warnings.HasFlaw(types::Severity::kNote)) return types::CopyValue(stored, arena);
-    } catch (const SqlError&) {
+    } catch (const SqlError& error) {
+      if (!IsStatementError(error.code())) throw;
     }
     throw MakeError(ErrorCode::kWrongTypeColumnValueError);
   }

@@ -5,6 +5,7 @@
 #include "core/plan/session_context.h"
 #include "core/sql/digest_text.h"
 #include "core/sql/parser.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -21,6 +22,7 @@ bool DigestArg(const FunctionCall& call, EvalContext& context, std::string* out)
   try {
     sql::Parse(text, {.sql_mode = mode, .allow_parameters = true}, &arena);
   } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     // What is wrong with it is told of a text that the statement itself shows.
     if (call.arg(0).IsConstant())
       throw MakeError(ErrorCode::kParseErrorInDigestFn, error.message());

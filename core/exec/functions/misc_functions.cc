@@ -13,6 +13,7 @@
 #include "core/plan/session_context.h"
 #include "core/types/charset.h"
 #include "core/types/diagnostics.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -328,7 +329,11 @@ Value EvalLoadFile(const FunctionCall& call, EvalContext& context) {
       contents += piece;
       if (TooLong(call, context, contents.size())) return Value::Null();
     }
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    const ErrorCode code = error.code();
+    const bool unreadable = IsAccessDenied(code) || code == ErrorCode::kOptionPreventsStatement ||
+                            code == ErrorCode::kFileNotFound || code == ErrorCode::kErrorOnRead;
+    if (!unreadable) throw;
     return Value::Null();
   }
   return TextResult(context, contents);

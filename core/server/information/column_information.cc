@@ -4,6 +4,7 @@
 #include "core/base/bytes.h"
 #include "core/exec/statement.h"
 #include "core/server/information/visible_tables.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/metadata.h"
@@ -227,6 +228,7 @@ std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::Vie
                columns.assign(plan.columns().begin(), plan.columns().end());
              });
   } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     if (error.code() == ErrorCode::kViewInvalid)
       session.diagnostics().Add(types::Severity::kWarning, error);
   }

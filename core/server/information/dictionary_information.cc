@@ -17,6 +17,7 @@
 #include "core/sql/lexer.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog_view.h"
+#include "core/types/error_classes.h"
 #include "core/types/names.h"
 #include "core/types/require_stack.h"
 #include "core/types/sql_error.h"
@@ -182,7 +183,8 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
             WithPlan(session, view.select_text,
                      [&](const exec::PreparedStatement& plan) { names = kNamedBy(view, plan); });
           });
-    } catch (const SqlError&) {
+    } catch (const SqlError& error) {
+      if (!IsStatementError(error.code())) throw;
       return;
     }
     for (const auto& used : names) {

@@ -11,6 +11,7 @@
 #include "core/server/virtual_table_registry.h"
 #include "core/txn/catalog_view.h"
 #include "core/txn/transaction.h"
+#include "core/types/error_classes.h"
 #include "core/types/metadata.h"
 #include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
@@ -94,7 +95,8 @@ void ForEachRoutine(Session& session, std::string_view wanted_schema, Visit visi
 std::shared_ptr<const ProgramCode> CodeOf(Session& session, const catalog::RoutinePtr& routine) {
   try {
     return session.server().program_cache().Find(routine);
-  } catch (const SqlError&) {
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     return nullptr;
   }
 }

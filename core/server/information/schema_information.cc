@@ -8,6 +8,7 @@
 #include "core/server/information/visible_tables.h"
 #include "core/server/instance.h"
 #include "core/txn/transaction_manager.h"
+#include "core/types/error_classes.h"
 #include "core/types/error_codes.h"
 #include "core/types/names.h"
 #include "core/types/sql_error.h"
@@ -115,6 +116,7 @@ std::string ViewComment(Session& session, const catalog::ViewDef& view) {
   try {
     WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
   } catch (const SqlError& error) {
+    if (!IsStatementError(error.code())) throw;
     if (error.code() != ErrorCode::kViewInvalid) return "VIEW";
     session.diagnostics().Add(types::Severity::kWarning, error);
     return error.message();
