@@ -121,6 +121,7 @@ class TestSession final : public SessionContext {
     });
     std::unique_lock<std::mutex> lock(mutex);
     decided.wait(lock, [&] { return done; });
+    transaction_->CommitTemporaryTables();
     transaction_.reset();
   }
   void Rollback() {

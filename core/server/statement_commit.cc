@@ -23,6 +23,17 @@ constexpr int kUndecided = 0;
 constexpr int kParkedState = 1;
 constexpr int kDecided = 2;
 
+/// Ends the session's transaction once the outcome of its commit is known.
+void EndCommit(Session& session, CommitResult result, bool chain) {
+  if (result == CommitResult::kOk) session.transaction().CommitTemporaryTables();
+  // An autocommit statement was counted when it ended.
+  if (session.in_transaction() && result != CommitResult::kUnknown) {
+    session.counters().Add(result == CommitResult::kOk ? Counted::kHandlerCommits
+                                                       : Counted::kHandlerRollbacks);
+  }
+  EndTransactionScope(session, chain);
+}
+
 }  // namespace
 
 // Shared with the commit's callback, which runs on the volume writer's thread.
@@ -95,7 +106,7 @@ StatementRunner::Outcome StatementRunner::CommitDecided(int result) {
   session_.set_waits_for(txn::WaitFor::kNothing);
   wait_.reset();
   change_lock_.reset();
-  EndTransactionScope(session_, pending_.chain);
+  EndCommit(session_, static_cast<CommitResult>(result), pending_.chain);
   switch (static_cast<CommitResult>(result)) {
     case CommitResult::kOk:
       WriteReply();
@@ -120,7 +131,7 @@ void StatementRunner::CommitAndWait(bool chain) {
   RequireCommitAllowed();
   if (!session_.open_transaction()->has_changes()) {
     session_.open_transaction()->Rollback();
-    EndTransactionScope(session_, chain);
+    EndCommit(session_, CommitResult::kOk, chain);
     return;
   }
   auto wait = std::make_shared<CommitWait>();
@@ -130,7 +141,7 @@ void StatementRunner::CommitAndWait(bool chain) {
     wait->Wait();
     session_.set_waits_for(txn::WaitFor::kNothing);
   }
-  EndTransactionScope(session_, chain);
+  EndCommit(session_, static_cast<CommitResult>(wait->result.load()), chain);
   switch (static_cast<CommitResult>(wait->result.load())) {
     case CommitResult::kOk:
       return;

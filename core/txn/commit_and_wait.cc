@@ -20,6 +20,7 @@ CommitResult CommitAndWaitFor(Transaction& transaction) {
   BlockingScope blocking;
   std::unique_lock<std::mutex> lock(mutex);
   decided.wait(lock, [&] { return outcome.has_value(); });
+  if (*outcome == CommitResult::kOk) transaction.CommitTemporaryTables();
   return *outcome;
 }
 

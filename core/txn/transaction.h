@@ -170,6 +170,9 @@ class Transaction {
   /// (or inline where there is nothing to write), and must only queue work. Locks are released and
   /// the commit is visible to this session's next statement when it is called with kOk.
   virtual void Commit(std::function<void(CommitResult)> done) = 0;
+  /// Applies the changes to temporary tables. The session calls this after Commit() has reported
+  /// kOk, so that a refused commit leaves its temporary tables unchanged too.
+  virtual void CommitTemporaryTables() = 0;
   virtual void Rollback() = 0;
 
   /// Definitions as of this statement.

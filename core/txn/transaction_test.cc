@@ -579,6 +579,28 @@ TEST_F(TxnTest, TemporaryTablesAreTheSessionsOwn) {
   EXPECT_EQ(t->catalog().FindTable("test", "t")->id, shadowed->id);
 }
 
+TEST_F(TxnTest, ARefusedCommitLeavesTemporaryTablesUnchanged) {
+  const auto permanent = CreateTable("t");
+  TemporaryTables temporary;
+  TransactionOptions options;
+  options.temporary = &temporary;
+  auto t = manager_.Begin(options);
+  t->BeginStatement();
+  catalog::TableDef def = *permanent;
+  def.name = "scratch";
+  def.temporary = true;
+  def.indexes[0].id = def.indexes[1].id = IndexId(0);
+  const auto scratch = t->catalog_writer().CreateTable(def);
+  ASSERT_TRUE(Insert(*t, scratch, Row(1, 5, "x")).ok);
+  ASSERT_TRUE(Insert(*t, permanent, Row(1, 5, "x")).ok);
+  volume_.set_outcome(storage::CommitOutcome::kRefused);
+  ASSERT_EQ(CommitNow(*t), CommitResult::kRefused);
+
+  t = manager_.Begin(options);
+  t->BeginStatement();
+  EXPECT_TRUE(All(*t, scratch).empty());
+}
+
 TEST_F(TxnTest, ReadOnlyIsToldBeforeALockForReading) {
   CreateTable("t");
   bool refused = true;

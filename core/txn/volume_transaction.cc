@@ -319,12 +319,14 @@ ViewSlot& VolumeTransaction::temporary_slot() {
   return *temporary_slot_;
 }
 
-void VolumeTransaction::CommitTemporary() {
+void VolumeTransaction::CommitTemporaryTables() {
+  CHECK(closed_);
   if (temporary_changes_.empty()) return;
   storage::CommitRequest request;
   request.txn = id();
   temporary_changes_.Collect(&request);
   options_.temporary->volume().Commit(request, [](storage::CommitOutcome, Lsn) {});
+  temporary_changes_.Clear();
 }
 
 ViewSlot& VolumeTransaction::snapshot() {
@@ -537,7 +539,6 @@ void VolumeTransaction::AddRowCounts(storage::CommitRequest* request,
 
 void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
   CheckOpen();
-  CommitTemporary();
   if (changes_.empty()) {
     Close();
     AbandonPublished();

@@ -118,6 +118,7 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   void ReleaseSavepoint(std::string_view name) override;
 
   void Commit(std::function<void(CommitResult)> done) override;
+  void CommitTemporaryTables() override;
   void Rollback() override;
 
   CatalogView& catalog() override;
@@ -300,7 +301,6 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
   bool KeepSnapshot();
   Mark MarkNow() const { return {changes_.Mark(), temporary_changes_.Mark()}; }
   void Undo(const Mark& mark);
-  void CommitTemporary();
   void AbandonPublished();
   void KeepStatementRows();
   void VerifyDefinitions();
