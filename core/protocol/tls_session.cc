@@ -87,6 +87,18 @@ Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
   }
 }
 
+bool TlsSession::resumed() const { return SSL_session_reused(ssl_) == 1; }
+
+TlsStatistics StatisticsOf(ssl_ctx_st* context) {
+  return {.accepts = SSL_CTX_sess_accept(context),
+          .finished_accepts = SSL_CTX_sess_accept_good(context),
+          .cache_hits = SSL_CTX_sess_hits(context),
+          .cache_misses = SSL_CTX_sess_misses(context),
+          .cache_overflows = SSL_CTX_sess_cache_full(context),
+          .cache_timeouts = SSL_CTX_sess_timeouts(context),
+          .cache_entries = SSL_CTX_sess_number(context)};
+}
+
 Status TlsSession::Send(std::string_view plain, std::string* cipher_out) {
   CHECK(established_);
   ERR_clear_error();

@@ -21,6 +21,14 @@ struct PeerCertificate {
   std::string subject, issuer;
 };
 
+/// OpenSSL's statistics of a server context, since it was created.
+struct TlsStatistics {
+  int64_t accepts = 0, finished_accepts = 0;
+  int64_t cache_hits = 0, cache_misses = 0, cache_overflows = 0, cache_timeouts = 0;
+  int64_t cache_entries = 0;
+};
+TlsStatistics StatisticsOf(ssl_ctx_st* context);
+
 class TlsSession {
  public:
   static std::unique_ptr<TlsSession> Accept(ssl_ctx_st* context);
@@ -40,6 +48,8 @@ class TlsSession {
   std::string_view version() const;
   std::string_view cipher() const;
   PeerCertificate peer() const;
+  /// Returns true if the handshake resumed an earlier TLS session.
+  bool resumed() const;
 
  private:
   TlsSession() = default;

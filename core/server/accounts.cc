@@ -14,6 +14,7 @@
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/session_variables.h"
+#include "core/server/status_counters.h"
 #include "core/server/virtual_table_registry.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/charset.h"
@@ -128,6 +129,7 @@ void Accounts::Admit(Session& session) {
   CHECK(bound.exists);
   usage_.CountLogin(bound.account, session.host(), /*allowed=*/true, server_.clock().WallMicros());
   if (bound.account.locked) {
+    StatusCounters::Add(server_.counters().locked_connects);
     throw MakeError(ErrorCode::kAccountHasBeenLocked, session.user(), session.host());
   }
   RequireTransport(session, bound.account);

@@ -114,6 +114,7 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
     if (open == nullptr && session.autocommit()) return {};
     session.OpenTransaction(/*explicitly=*/!context.runner.in_function())
         .Savepoint(sql::As<sql::SavepointStatement>(tree).name);
+    session.counters().Add(Counted::kHandlerSavepoints);
     return {};
   }
   const std::string_view name = tree.kind == Statement::Kind::kRollbackToSavepoint
@@ -122,6 +123,7 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
   if (open == nullptr) throw MakeError(ErrorCode::kSpDoesNotExist, "SAVEPOINT", name);
   if (tree.kind == Statement::Kind::kRollbackToSavepoint) {
     open->RollbackToSavepoint(name);
+    session.counters().Add(Counted::kHandlerSavepointRollbacks);
     WarnOfTemporaryTables(session);
   } else {
     open->ReleaseSavepoint(name);

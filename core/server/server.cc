@@ -307,11 +307,20 @@ void Server::PublishStatus() {
 
 // ---- clients ----
 
+namespace {
+
+/// Call after accept4() has failed. An empty backlog is not an error.
+void CountAcceptError(StatusCounters& counters) {
+  if (errno != EAGAIN && errno != EINTR) StatusCounters::Add(counters.accept_errors);
+}
+
+}  // namespace
+
 void Server::AcceptLocal() {
   for (;;) {
     UniqueFd socket(
         ::accept4(sockets_->local.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-    if (!socket.valid()) return;
+    if (!socket.valid()) return CountAcceptError(*counters_);
     ClientOrigin origin;
     origin.address = "localhost";
     origin.local_socket = true;
@@ -338,8 +347,11 @@ void Server::AcceptRelays() {
     socklen_t length = sizeof(peer);
     UniqueFd socket(::accept4(sockets_->relays.get(), reinterpret_cast<sockaddr*>(&peer), &length,
                               SOCK_NONBLOCK | SOCK_CLOEXEC));
-    if (!socket.valid()) return;
-    if (!sockets_->relay_peers->Contains(peer)) continue;  // closes it
+    if (!socket.valid()) return CountAcceptError(*counters_);
+    if (!sockets_->relay_peers->Contains(peer)) {
+      StatusCounters::Add(counters_->peer_address_errors);
+      continue;  // closes it
+    }
     SetTcpPeerOptions(socket.get());
     ClientOrigin origin;
     origin.accepts_proxy = true;
@@ -351,7 +363,10 @@ topology::HandoffVerdict Server::Judge(const topology::Handoff& handoff) const {
   if (sockets_->fenced || sockets_->draining || (handoff.expects_writer && !instance_->is_writer()))
     return topology::HandoffVerdict::kNotReady;
   if (!handoff.client.valid()) return topology::HandoffVerdict::kBadMessage;
-  if (is_overfull()) return topology::HandoffVerdict::kTooMany;
+  if (is_overfull()) {
+    StatusCounters::Add(counters_->max_connections_errors);
+    return topology::HandoffVerdict::kTooMany;
+  }
   return topology::HandoffVerdict::kAccepted;
 }
 
@@ -366,6 +381,7 @@ uint64_t Server::login_timeout_ms() const {
 void Server::Adopt(UniqueFd socket, ClientOrigin origin) {
   if (origin.endpoint.empty()) origin.endpoint_index = status_->BeginSession("");
   const bool too_many = is_overfull();
+  if (too_many) StatusCounters::Add(counters_->max_connections_errors);
   Connection& connection = AddConnection(std::move(socket), std::move(origin), 0);
   connection.slot().events().Post([&connection, too_many] {
     if (too_many) {

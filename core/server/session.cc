@@ -268,7 +268,9 @@ void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
 
 void Session::LimitTime(uint64_t hinted_ms) {
   const uint64_t limit_ms = hinted_ms != 0 ? hinted_ms : execution_limit_ms_;
-  if (limit_ms != 0) statement_deadline_ms_ = server_.clock().MonotonicMillis() + limit_ms;
+  if (limit_ms == 0) return;
+  statement_deadline_ms_ = server_.clock().MonotonicMillis() + limit_ms;
+  counters_->Add(Counted::kTimeLimitsSet);
 }
 
 void Session::ClearDiagnostics() {

@@ -9,6 +9,7 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/status_counters.h"
 #include "core/txn/instance_lock.h"
 #include "core/txn/transaction.h"
 #include "core/types/error_codes.h"

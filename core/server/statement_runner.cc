@@ -1,5 +1,7 @@
 #include "core/server/statement_runner.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <new>
 
 #include "core/base/arena.h"
@@ -392,7 +394,11 @@ exec::StatementResult StatementRunner::ExecutePlan(exec::PreparedStatement& plan
     std::vector<exec::PreparedStatement*>& active;
     ~Pop() { active.pop_back(); }
   } pop{active_};
+  const uint64_t counts = plan.tables().empty() ? 0 : 1;
+  absl::Cleanup failed = [&] { session_.counters().Add(Counted::kHandlerRollbacks, counts); };
   exec::StatementResult result = plan.Execute(session_, request.parameters, sink);
+  std::move(failed).Cancel();
+  session_.counters().Add(Counted::kHandlerCommits, counts);
   if (traced) measures_.Trace(plan);
   return result;
 }

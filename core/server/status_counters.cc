@@ -15,6 +15,18 @@ void SessionCounters::AddWork(const txn::StatementWork& work) {
   Add(Counted::kSortsOnDisk, work.sorts_on_disk);
   Add(Counted::kInternalTables, work.internal_tables);
   Add(Counted::kInternalTablesOnDisk, work.internal_tables_on_disk);
+  Add(Counted::kTemporaryFiles, work.temporary_files);
+  Add(Counted::kIndexSeeks, work.index_seeks);
+  Add(Counted::kSeeksToFirst, work.seeks_to_first);
+  Add(Counted::kSeeksToLast, work.seeks_to_last);
+  Add(Counted::kReadsForward, work.reads_forward);
+  Add(Counted::kReadsBackward, work.reads_backward);
+  Add(Counted::kReadsByPosition, work.reads_by_position);
+  Add(Counted::kReadsInScan, work.reads_in_scan);
+  Add(Counted::kRangeScans, work.range_scans);
+  Add(Counted::kRangeJoins, work.range_joins);
+  Add(Counted::kFullJoins, work.full_joins);
+  Add(Counted::kImmediateTableLocks, work.immediate_table_locks);
 }
 
 }  // namespace sixfold::server

@@ -14,7 +14,7 @@ struct StatementWork;
 namespace sixfold::server {
 
 /// The status variables that a session has a value of its own of.
-enum class Counted : uint8_t {
+enum class Counted : uint16_t {
   kQuestions,
   kSlowQueries,
   kBytesReceived,  // on the wire: compressed and encrypted
@@ -37,6 +37,13 @@ enum class Counted : uint8_t {
   kLongData,
   kResets,
   kCloses,
+  kHandlerCommits,    // statements that use tables, and explicit transactions
+  kHandlerRollbacks,  // likewise
+  kHandlerPrepares,
+  kHandlerSavepoints,
+  kHandlerSavepointRollbacks,
+  kTimeLimitsSet,
+  kTimeLimitsExceeded,
   // Of txn::StatementWork, from the statements that are over.
   kRowsRead,
   kRowsInserted,
@@ -48,9 +55,22 @@ enum class Counted : uint8_t {
   kSortsOnDisk,
   kInternalTables,
   kInternalTablesOnDisk,
+  kTemporaryFiles,
+  kIndexSeeks,
+  kSeeksToFirst,
+  kSeeksToLast,
+  kReadsForward,
+  kReadsBackward,
+  kReadsByPosition,
+  kReadsInScan,
+  kRangeScans,
+  kRangeJoins,
+  kFullJoins,
+  kImmediateTableLocks,
   kFirstShow,                              // one for each sql::ShowKind
   kFirstOtherStatement = kFirstShow + 64,  // one for each sql::Statement::Kind that has none above
-  kCount = kFirstOtherStatement + 128,
+  kFirstVariant = kFirstOtherStatement + 128,  // one for each of StatementVariantNames()
+  kCount = kFirstVariant + 32,
 };
 constexpr size_t kCountedCount = static_cast<size_t>(Counted::kCount);
 
@@ -60,6 +80,9 @@ constexpr Counted CountedShow(size_t kind) {
 constexpr Counted CountedOtherStatement(size_t kind) {
   return static_cast<Counted>(static_cast<size_t>(Counted::kFirstOtherStatement) + kind);
 }
+constexpr Counted CountedVariant(size_t variant) {
+  return static_cast<Counted>(static_cast<size_t>(Counted::kFirstVariant) + variant);
+}
 
 class StatusCounters {
  public:
@@ -68,6 +91,10 @@ class StatusCounters {
   Counter connections{0};
   Counter aborted_connects{0};
   Counter aborted_clients{0};
+  Counter accept_errors{0};
+  Counter max_connections_errors{0};
+  Counter peer_address_errors{0};
+  Counter locked_connects{0};
   Counter max_used_connections{0};
   Counter queries{0};
   Counter prepared_statements{0};

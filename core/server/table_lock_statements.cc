@@ -94,7 +94,9 @@ void AddViewToLock(Session& session, const FullName& view, std::string_view alia
 void LockNamedTables(Session& session, std::vector<TableLocks::Wanted> wanted) {
   auto locks = std::make_shared<TableLocks>(*session.server().instance().transactions(),
                                             TableLocks::Scope::kNamed, session.connection_id());
+  const size_t count = wanted.size();
   locks->Lock(std::move(wanted), session.MetadataPatience());
+  if (session.waits().statement_lock_ns() == 0) session.work().immediate_table_locks += count;
   session.table_locks = std::move(locks);
 }
 

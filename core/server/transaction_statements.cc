@@ -5,6 +5,7 @@
 #include "core/server/session_variables.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/txn/transaction.h"
 #include "core/types/error_codes.h"
@@ -89,7 +90,10 @@ exec::StatementResult Rollback(StatementContext& context, const sql::RollbackSta
   Session& session = context.session;
   const bool chain = ChainsTransaction(session, statement.chain);
   context.release = ReleasesConnection(session, statement.release);
-  if (session.open_transaction() != nullptr) session.open_transaction()->Rollback();
+  if (session.open_transaction() != nullptr) {
+    session.open_transaction()->Rollback();
+    session.counters().Add(Counted::kHandlerRollbacks);
+  }
   WarnOfTemporaryTables(session);
   EndTransactionScope(session, chain);
   return {};

@@ -9,6 +9,7 @@
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
+#include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/xa_branch.h"
 #include "core/txn/instance_lock.h"
@@ -113,6 +114,7 @@ void Prepare(StatementContext& context, const sql::XaStatement& statement) {
   }();
   session.xa->LeaveName();
   EndTransactionScope(session, /*chain=*/false);
+  if (result == CommitResult::kOk) session.counters().Add(Counted::kHandlerPrepares);
   if (result == CommitResult::kOk && !DetachesOnPrepare(session)) {
     session.xa->set_state(State::kPrepared);
   } else {
@@ -132,6 +134,8 @@ void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
     return Branches(session).Decide(xid, commit);
   }();
   if (!result) throw MakeError(ErrorCode::kXaerNota);
+  if (*result == CommitResult::kOk)
+    session.counters().Add(commit ? Counted::kHandlerCommits : Counted::kHandlerRollbacks);
   if (*result == CommitResult::kOk && IsIn(session, xid)) session.xa.reset();
   CheckOutcome(context, *result);
 }

@@ -32,6 +32,9 @@ struct SetVariablesStatement : Statement {
   static constexpr Kind kKind = Kind::kSetVariables;
   SetVariablesStatement() : Statement(kKind) {}
 
+  /// INSTALL COMPONENT and UNINSTALL COMPONENT are parsed as SET PERSIST of the component's switch.
+  enum class WrittenAs : uint8_t { kSet, kInstallComponent, kUninstallComponent };
+  WrittenAs written_as = WrittenAs::kSet;
   List<SetItem> items;
 };
 

@@ -87,6 +87,8 @@ Statement* Parser::ParseInstall() {
                         lexer_.Value(Peek(2), arena_) == "file://component_validate_password";
   if (!is_known) return Unsupported(installs ? "INSTALL PLUGIN" : "UNINSTALL PLUGIN");
   SetVariablesStatement* set = New<SetVariablesStatement>();
+  set->written_as = installs ? SetVariablesStatement::WrittenAs::kInstallComponent
+                             : SetVariablesStatement::WrittenAs::kUninstallComponent;
   Literal* value = New<Literal>();
   value->type = LiteralType::kString;
   value->text = installs ? "ON" : "OFF";

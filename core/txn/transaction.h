@@ -82,6 +82,14 @@ struct StatementWork {
   uint64_t sorts = 0, sorted_rows = 0, sorts_on_disk = 0;
   /// Rows kept aside: of groups, of DISTINCT, of derived tables.
   uint64_t internal_tables = 0, internal_tables_on_disk = 0;
+  uint64_t temporary_files = 0;
+  /// Index lookups, and those among them that start at the first or the last entry of an index.
+  uint64_t index_seeks = 0, seeks_to_first = 0, seeks_to_last = 0;
+  /// Rows read in index order, in reverse order, by their clustered key, and by table scans.
+  uint64_t reads_forward = 0, reads_backward = 0, reads_by_position = 0, reads_in_scan = 0;
+  /// Tables read by index ranges, joins by index ranges, and joins that use no index.
+  uint64_t range_scans = 0, range_joins = 0, full_joins = 0;
+  uint64_t immediate_table_locks = 0;
 
   void Add(const StatementWork& other);
 };

@@ -91,7 +91,10 @@ LockOutcome VolumeTransaction::LockTableName(std::string_view schema, std::strin
                                              LockMode mode) {
   const TableLocks* locks = table_locks();
   if (locks != nullptr && locks->Covers(schema, table, mode)) return LockOutcome::kAlreadyHeld;
-  return LockMetadata(TableLockKey(schema, table), mode, WaitFor::kTableMetadata);
+  const LockOutcome outcome =
+      LockMetadata(TableLockKey(schema, table), mode, WaitFor::kTableMetadata);
+  if (outcome == LockOutcome::kGranted) Count(&StatementWork::immediate_table_locks);
+  return outcome;
 }
 
 LockOutcome VolumeTransaction::LockRoutineName(std::string_view schema, catalog::RoutineType type,

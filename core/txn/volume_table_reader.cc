@@ -86,7 +86,10 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   given_ = request.given;
   next_row_ = 0;
   row_.resize(columns_.size());
-  if (rows_ != nullptr) return;
+  if (rows_ != nullptr) {
+    row_counter_ = &StatementWork::reads_by_position;
+    return;
+  }
   const RangeShape shape =
       EncodeRange(*table_, index(), request.lower, request.upper, &begin_, &end_);
   done_ = shape == RangeShape::kEmpty;
@@ -97,7 +100,24 @@ void VolumeTableReader::Open(const ScanRequest& request) {
     transaction_.NoteWholeScan();
     whole_table_ = index_ == 0;
   }
+  if (!done_) CountSeek(request);
   PlanCovering();
+}
+
+void VolumeTableReader::CountSeek(const ScanRequest& request) {
+  transaction_.Count(&StatementWork::index_seeks);
+  if (request.lower.values.empty() && request.upper.values.empty())
+    transaction_.Count(backward_ ? &StatementWork::seeks_to_last : &StatementWork::seeks_to_first);
+  if (unique_point_) {
+    row_counter_ = nullptr;
+  } else if (backward_) {
+    row_counter_ = &StatementWork::reads_backward;
+  } else if (whole_table_ && !request.ordered) {
+    row_counter_ = &StatementWork::reads_in_scan;
+    transaction_.Count(row_counter_);  // MySQL also counts the read that finds the end
+  } else {
+    row_counter_ = &StatementWork::reads_forward;
+  }
 }
 
 // ---- covering indexes ----
@@ -161,6 +181,7 @@ bool VolumeTableReader::Next(types::RowBatch* batch) {
                                               : NextLocking(batch);
   transaction_.NoteExamined(*table_, whole_table_ ? IndexId(0) : index().id,
                             batch->rows() - before);
+  if (row_counter_ != nullptr) transaction_.Count(row_counter_, batch->rows() - before);
   return any;
 }
 
@@ -535,6 +556,7 @@ bool VolumeTableReader::Get(uint32_t index, std::span<const types::Value> key,
     found = GetLocking(begin_, index == 0, columns, row, arena);
   }
   transaction_.NoteExamined(*table_, this->index().id, found ? 1 : 0);
+  transaction_.Count(&StatementWork::index_seeks);
   return found;
 }
 

@@ -47,6 +47,8 @@ class VolumeTableReader final : public TableReader {
   enum class Locked : uint8_t { kReady, kSkip, kGapOnly, kStale };
 
   LockMode EffectiveLock(LockMode asked) const;
+  /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
+  void CountSeek(const ScanRequest& request);
   /// Fills covering_ when the index holds all columns wanted.
   void PlanCovering();
   void DecodeCovering(std::string_view key, types::Value* row, Arena* arena);
@@ -125,7 +127,8 @@ class VolumeTableReader final : public TableReader {
   std::unordered_set<std::string>* given_ = nullptr;
   size_t next_row_ = 0;
   bool done_ = true;
-  bool whole_table_ = false;  // the scan reads it from end to end
+  bool whole_table_ = false;                        // the scan reads it from end to end
+  uint64_t StatementWork::*row_counter_ = nullptr;  // counts the rows read; null for a point read
   bool started_ = false;
   std::string begin_, end_;  // [begin, end) of keys
   uint32_t statement_limit_ = 0;

@@ -87,6 +87,18 @@ void StatementWork::Add(const StatementWork& other) {
   sorts_on_disk += other.sorts_on_disk;
   internal_tables += other.internal_tables;
   internal_tables_on_disk += other.internal_tables_on_disk;
+  temporary_files += other.temporary_files;
+  index_seeks += other.index_seeks;
+  seeks_to_first += other.seeks_to_first;
+  seeks_to_last += other.seeks_to_last;
+  reads_forward += other.reads_forward;
+  reads_backward += other.reads_backward;
+  reads_by_position += other.reads_by_position;
+  reads_in_scan += other.reads_in_scan;
+  range_scans += other.range_scans;
+  range_joins += other.range_joins;
+  full_joins += other.full_joins;
+  immediate_table_locks += other.immediate_table_locks;
 }
 
 VolumeTransaction::VolumeTransaction(TransactionManager& manager, const TransactionOptions& options)

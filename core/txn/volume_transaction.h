@@ -203,6 +203,10 @@ class VolumeTransaction final : public Transaction, private LockWaiter {
     if (options_.uses != nullptr && !table.temporary)
       ++(UseOf(options_.uses, table.id, IndexId(0)).*use);
   }
+  /// Adds to one counter of the running statement.
+  void Count(uint64_t StatementWork::*counter, uint64_t amount = 1) const {
+    if (options_.work != nullptr) options_.work->*counter += amount;
+  }
   void NoteWholeScan() const {
     if (options_.work != nullptr) options_.work->scanned_whole_index = true;
   }

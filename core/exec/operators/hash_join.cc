@@ -14,6 +14,7 @@
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/spill_file.h"
 #include "core/plan/expression/nodes.h"
+#include "core/txn/transaction.h"
 #include "core/types/result_type.h"
 
 namespace sixfold::exec {
@@ -390,6 +391,7 @@ class HashJoinCursor final : public JoinCursor {
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::HashJoin& node, Execution& execution) {
+  ++execution.work().full_joins;
   return std::make_unique<HashJoinCursor>(node, execution);
 }
 

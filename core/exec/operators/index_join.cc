@@ -46,6 +46,8 @@ class IndexJoinCursor final : public JoinCursor {
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::IndexJoin& node, Execution& execution) {
+  if (node.access.path.IsRange()) ++execution.work().range_joins;
+  if (node.access.path.parts.empty()) ++execution.work().full_joins;
   return std::make_unique<IndexJoinCursor>(node, execution);
 }
 

@@ -101,6 +101,7 @@ class IndexMergeCursor final : public Cursor {
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::IndexMerge& node, Execution& execution) {
+  ++execution.work().range_scans;
   return std::make_unique<IndexMergeCursor>(node, execution);
 }
 

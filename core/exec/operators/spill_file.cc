@@ -9,6 +9,7 @@
 #include "core/exec/operators/cursor.h"
 #include "core/plan/execution.h"
 #include "core/plan/session_context.h"
+#include "core/txn/transaction.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -101,6 +102,7 @@ Value TakeValue(const char** at, Arena* arena) {
 
 SpillFile::SpillFile(Execution& execution, uint32_t width)
     : folder_(SpillFolder(execution.session())), width_(width) {
+  ++execution.work().temporary_files;
   file_ = ::open(folder_.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
   std::string name = folder_ + "/spill-XXXXXX";  // file systems without nameless files

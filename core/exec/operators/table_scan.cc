@@ -107,6 +107,7 @@ class TableScanCursor final : public Cursor {
 }  // namespace
 
 std::unique_ptr<Cursor> MakeCursor(const plan::TableScan& node, Execution& execution) {
+  if (node.access.path.IsRange()) ++execution.work().range_scans;
   return std::make_unique<TableScanCursor>(node, execution);
 }
 

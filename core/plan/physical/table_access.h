@@ -85,6 +85,9 @@ struct AccessPath {
   uint32_t match_index = 0;
   std::optional<GroupEnds> group_ends;
 
+  /// Returns true if the path reads intervals or several values of a key, rather than one value or
+  /// the whole index.
+  bool IsRange() const { return !parts.empty() && !parts.back().single_value; }
   /// Every expression that is evaluated for the ranges of `parts`.
   void ForEachBound(const std::function<void(Expression*)>& visit) const;
 };

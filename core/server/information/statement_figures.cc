@@ -10,8 +10,9 @@ void PutCounts(const StatementSums& sums, VirtualRow& row) {
   const txn::StatementWork& work = sums.work;
   row.Uint(sums.errors).Uint(sums.warnings).Uint(sums.rows_affected).Uint(sums.rows_sent);
   row.Uint(work.rows_examined).Uint(work.internal_tables_on_disk).Uint(work.internal_tables);
-  for (int i = 0; i < 4; ++i) row.Uint(0);  // joins, ranges
-  row.Uint(sums.whole_scans);               // SELECT_SCAN
+  row.Uint(work.full_joins).Uint(work.range_joins).Uint(work.range_scans);
+  row.Uint(0);                 // SELECT_RANGE_CHECK
+  row.Uint(sums.whole_scans);  // SELECT_SCAN
   row.Uint(work.sorts_on_disk).Uint(0).Uint(work.sorted_rows).Uint(work.sorts);
   row.Uint(sums.whole_scans).Uint(0);  // NO_INDEX_USED, NO_GOOD_INDEX_USED
 }

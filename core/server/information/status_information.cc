@@ -2,12 +2,16 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
+#include "core/plan/memory_meter.h"
 #include "core/protocol/compression.h"
+#include "core/protocol/key_pair.h"
 #include "core/protocol/tls_session.h"
 #include "core/server/connection.h"
 #include "core/server/instance.h"
 #include "core/server/logs/past_waits.h"
+#include "core/server/logs/statement_digests.h"
 #include "core/server/logs/statement_event.h"
+#include "core/server/logs/statement_variants.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/shared_plans.h"
@@ -30,8 +34,12 @@ using NamedCount = std::pair<std::string_view, Counted>;
 constexpr NamedCounter kOfInstance[] = {
     {"Aborted_clients", &StatusCounters::aborted_clients},
     {"Aborted_connects", &StatusCounters::aborted_connects},
+    {"Connection_errors_accept", &StatusCounters::accept_errors},
+    {"Connection_errors_max_connections", &StatusCounters::max_connections_errors},
+    {"Connection_errors_peer_address", &StatusCounters::peer_address_errors},
     {"Connections", &StatusCounters::connections},
     {"Flush_commands", &StatusCounters::flushes},
+    {"Locked_connects", &StatusCounters::locked_connects},
     {"Max_used_connections", &StatusCounters::max_used_connections},
     {"Prepared_stmt_count", &StatusCounters::prepared_statements},
     {"Queries", &StatusCounters::queries},
@@ -39,10 +47,12 @@ constexpr NamedCounter kOfInstance[] = {
 };
 
 constexpr NamedCount kOfAllSessions[] = {
+    {"Created_tmp_files", Counted::kTemporaryFiles},
     {"Innodb_rows_deleted", Counted::kRowsDeleted},
     {"Innodb_rows_inserted", Counted::kRowsInserted},
     {"Innodb_rows_read", Counted::kRowsRead},
     {"Innodb_rows_updated", Counted::kRowsUpdated},
+    {"Table_locks_immediate", Counted::kImmediateTableLocks},
 };
 
 constexpr NamedCount kOfEitherScope[] = {
@@ -68,10 +78,27 @@ constexpr NamedCount kOfEitherScope[] = {
     {"Com_update", Counted::kUpdates},
     {"Created_tmp_disk_tables", Counted::kInternalTablesOnDisk},
     {"Created_tmp_tables", Counted::kInternalTables},
+    {"Handler_commit", Counted::kHandlerCommits},
     {"Handler_delete", Counted::kRowsDeleted},
+    {"Handler_prepare", Counted::kHandlerPrepares},
+    {"Handler_read_first", Counted::kSeeksToFirst},
+    {"Handler_read_key", Counted::kIndexSeeks},
+    {"Handler_read_last", Counted::kSeeksToLast},
+    {"Handler_read_next", Counted::kReadsForward},
+    {"Handler_read_prev", Counted::kReadsBackward},
+    {"Handler_read_rnd", Counted::kReadsByPosition},
+    {"Handler_read_rnd_next", Counted::kReadsInScan},
+    {"Handler_rollback", Counted::kHandlerRollbacks},
+    {"Handler_savepoint", Counted::kHandlerSavepoints},
+    {"Handler_savepoint_rollback", Counted::kHandlerSavepointRollbacks},
     {"Handler_update", Counted::kRowsUpdated},
     {"Handler_write", Counted::kRowsInserted},
+    {"Max_execution_time_exceeded", Counted::kTimeLimitsExceeded},
+    {"Max_execution_time_set", Counted::kTimeLimitsSet},
     {"Questions", Counted::kQuestions},
+    {"Select_full_join", Counted::kFullJoins},
+    {"Select_full_range_join", Counted::kRangeJoins},
+    {"Select_range", Counted::kRangeScans},
     {"Select_scan", Counted::kWholeScans},
     {"Slow_queries", Counted::kSlowQueries},
     {"Sort_merge_passes", Counted::kSortsOnDisk},
@@ -79,7 +106,8 @@ constexpr NamedCount kOfEitherScope[] = {
     {"Sort_scan", Counted::kSorts},
 };
 
-// What has no counterpart here, or is not counted: there are no pages, no pool, no table cache.
+// Variables that are always zero because they describe parts of MySQL that Sixfold does not have.
+// docs/metrics.md lists them with the reasons, and a test compares the two lists.
 constexpr std::string_view kZeroStatus[] = {
     "Acl_cache_items_count",
     "Binlog_cache_disk_use",
@@ -89,7 +117,6 @@ constexpr std::string_view kZeroStatus[] = {
     "Com_alter_instance",
     "Com_alter_resource_group",
     "Com_alter_server",
-    "Com_alter_tablespace",
     "Com_assign_to_keycache",
     "Com_binlog",
     "Com_change_master",
@@ -98,16 +125,11 @@ constexpr std::string_view kZeroStatus[] = {
     "Com_clone",
     "Com_create_resource_group",
     "Com_create_server",
-    "Com_create_spatial_reference_system",
-    "Com_create_udf",
     "Com_drop_resource_group",
     "Com_drop_server",
-    "Com_drop_spatial_reference_system",
-    "Com_empty_query",
     "Com_group_replication_start",
     "Com_group_replication_stop",
     "Com_import",
-    "Com_install_component",
     "Com_install_plugin",
     "Com_preload_keys",
     "Com_purge",
@@ -117,35 +139,17 @@ constexpr std::string_view kZeroStatus[] = {
     "Com_set_resource_group",
     "Com_slave_start",
     "Com_slave_stop",
-    "Com_uninstall_component",
     "Com_uninstall_plugin",
-    "Connection_errors_accept",
     "Connection_errors_internal",
-    "Connection_errors_max_connections",
-    "Connection_errors_peer_address",
     "Connection_errors_select",
     "Connection_errors_tcpwrap",
-    "Created_tmp_files",
     "Delayed_errors",
     "Delayed_insert_threads",
     "Delayed_writes",
     "Error_log_expired_events",
-    "Global_connection_memory",
-    "Handler_commit",
     "Handler_discover",
     "Handler_external_lock",
     "Handler_mrr_init",
-    "Handler_prepare",
-    "Handler_read_first",
-    "Handler_read_key",
-    "Handler_read_last",
-    "Handler_read_next",
-    "Handler_read_prev",
-    "Handler_read_rnd",
-    "Handler_read_rnd_next",
-    "Handler_rollback",
-    "Handler_savepoint",
-    "Handler_savepoint_rollback",
     "Innodb_available_undo_logs",
     "Innodb_buffer_pool_bytes_data",
     "Innodb_buffer_pool_bytes_dirty",
@@ -203,9 +207,6 @@ constexpr std::string_view kZeroStatus[] = {
     "Key_reads",
     "Key_write_requests",
     "Key_writes",
-    "Locked_connects",
-    "Max_execution_time_exceeded",
-    "Max_execution_time_set",
     "Max_execution_time_set_failed",
     "Not_flushed_delayed_rows",
     "Ongoing_anonymous_transaction_count",
@@ -219,7 +220,6 @@ constexpr std::string_view kZeroStatus[] = {
     "Performance_schema_accounts_lost",
     "Performance_schema_cond_classes_lost",
     "Performance_schema_cond_instances_lost",
-    "Performance_schema_digest_lost",
     "Performance_schema_file_classes_lost",
     "Performance_schema_file_handles_lost",
     "Performance_schema_file_instances_lost",
@@ -248,37 +248,25 @@ constexpr std::string_view kZeroStatus[] = {
     "Performance_schema_users_lost",
     "Replica_open_temp_tables",
     "Secondary_engine_execution_count",
-    "Select_full_join",
-    "Select_full_range_join",
-    "Select_range",
     "Select_range_check",
     "Slave_open_temp_tables",
     "Slow_launch_threads",
     "Sort_range",
     "Ssl_accept_renegotiates",
-    "Ssl_accepts",
     "Ssl_callback_cache_hits",
     "Ssl_client_connects",
     "Ssl_connect_renegotiates",
     "Ssl_default_timeout",
-    "Ssl_finished_accepts",
     "Ssl_finished_connects",
-    "Ssl_session_cache_hits",
-    "Ssl_session_cache_misses",
-    "Ssl_session_cache_overflows",
-    "Ssl_session_cache_timeouts",
-    "Ssl_sessions_reused",
-    "Ssl_used_session_cache_entries",
     "Ssl_verify_depth",
     "Ssl_verify_mode",
-    "Table_locks_immediate",
-    "Table_locks_waited",
     "Table_open_cache_hits",
     "Table_open_cache_misses",
     "Table_open_cache_overflows",
     "Tc_log_max_pages_used",
     "Tc_log_page_size",
     "Tc_log_page_waits",
+    "Threads_cached",
 };
 
 using StatusLines = std::vector<std::pair<std::string, std::string>>;
@@ -292,6 +280,26 @@ void AddCounts(const auto& counters, StatusLines* lines) {
   for (const auto& [name, kind] : OtherStatementNames())
     add(fmt::format("Com_{}", name), CountedOtherStatement(kind));
   for (const auto& [name, kind] : ShowNames()) add(fmt::format("Com_{}", name), CountedShow(kind));
+  const auto variants = StatementVariantNames();
+  for (size_t i = 0; i < variants.size(); ++i)
+    add(fmt::format("Com_{}", variants[i]), CountedVariant(i));
+}
+
+void AddTlsStatus(Session& session, StatusLines* lines) {
+  const auto* tls = session.tls;
+  lines->emplace_back("Ssl_cipher", tls == nullptr ? "" : std::string(tls->cipher()));
+  lines->emplace_back("Ssl_version", tls == nullptr ? "" : std::string(tls->version()));
+  lines->emplace_back("Ssl_sessions_reused", tls != nullptr && tls->resumed() ? "1" : "0");
+  const auto* keys = session.server().keys();
+  const auto all =
+      keys == nullptr ? protocol::TlsStatistics() : protocol::StatisticsOf(keys->tls_context());
+  lines->emplace_back("Ssl_accepts", std::to_string(all.accepts));
+  lines->emplace_back("Ssl_finished_accepts", std::to_string(all.finished_accepts));
+  lines->emplace_back("Ssl_session_cache_hits", std::to_string(all.cache_hits));
+  lines->emplace_back("Ssl_session_cache_misses", std::to_string(all.cache_misses));
+  lines->emplace_back("Ssl_session_cache_overflows", std::to_string(all.cache_overflows));
+  lines->emplace_back("Ssl_session_cache_timeouts", std::to_string(all.cache_timeouts));
+  lines->emplace_back("Ssl_used_session_cache_entries", std::to_string(all.cache_entries));
 }
 
 /// Adds what is the same in both scopes to `lines`, and sends all.
@@ -306,7 +314,10 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
     if (connection.session().Describe().has_info) ++running;
     if (connection.session().waits_for() == txn::WaitFor::kRow) ++waiting;
   });
-  const WaitSums waits = AllWaits(server)[static_cast<size_t>(txn::WaitFor::kRow)];
+  const WaitsByKind all_waits = AllWaits(server);
+  const WaitSums& table_waits = all_waits[static_cast<size_t>(txn::WaitFor::kTableMetadata)];
+  lines.emplace_back("Table_locks_waited", std::to_string(table_waits.count));
+  const WaitSums& waits = all_waits[static_cast<size_t>(txn::WaitFor::kRow)];
   const uint64_t average_ns = waits.count == 0 ? 0 : waits.total_ns / waits.count;
   lines.emplace_back("Innodb_row_lock_current_waits", fmt::format("{}", waiting));
   lines.emplace_back("Innodb_row_lock_waits", fmt::format("{}", waits.count));
@@ -318,7 +329,6 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back("Threads_connected", fmt::format("{}", server.connection_count()));
   lines.emplace_back("Threads_running", fmt::format("{}", running));
   lines.emplace_back("Threads_created", fmt::format("{}", server.pool().threads()));
-  lines.emplace_back("Threads_cached", "0");
   const uint64_t flushed_ms =
       std::max(server.started_ms(), server.counters().flushed_status_ms.load());
   const uint64_t now_ms = server.clock().MonotonicMillis();
@@ -330,9 +340,11 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back(
       "Sixfold_replica_lag_us",
       fmt::format("{}", server.instance().is_writer() ? 0 : server.instance().LagMicros()));
-  const auto* tls = session.tls;
-  lines.emplace_back("Ssl_cipher", tls == nullptr ? "" : std::string(tls->cipher()));
-  lines.emplace_back("Ssl_version", tls == nullptr ? "" : std::string(tls->version()));
+  lines.emplace_back("Global_connection_memory",
+                     std::to_string(server.memory_pool().taken_bytes()));
+  lines.emplace_back("Performance_schema_digest_lost",
+                     std::to_string(server.statement_digests().lost()));
+  AddTlsStatus(session, &lines);
   const std::string_view compression = protocol::Compression::NameOf(session.capabilities());
   lines.emplace_back("Compression", compression.empty() ? "OFF" : "ON");
   lines.emplace_back("Compression_algorithm", compression);

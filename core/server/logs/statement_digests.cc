@@ -81,7 +81,10 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
     std::lock_guard lock(mutex_);
     const auto found = digests_.find(key);
     if (found != digests_.end()) return *found->second;
-    if (digests_.size() >= kMostDigests) return rest_;
+    if (digests_.size() >= kMostDigests) {
+      ++lost_;
+      return rest_;
+    }
   }
   // Reads the whole statement, which others need not wait for; who comes first has the sample.
   const std::string sample = LoggedText(text, {}, sql_mode);
@@ -90,6 +93,11 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
                                         std::string(BeginningOf(sample, kMostSampleBytes)));
   std::lock_guard lock(mutex_);
   return *digests_.try_emplace(std::move(key), std::move(digest)).first->second;
+}
+
+uint64_t StatementDigests::lost() const {
+  std::lock_guard lock(mutex_);
+  return lost_;
 }
 
 void StatementDigests::ForEach(const std::function<void(const StatementDigest&)>& visit) const {

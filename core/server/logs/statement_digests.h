@@ -63,9 +63,12 @@ class StatementDigests {
   void ForEach(const std::function<void(const StatementDigest&)>& visit) const;
   /// All of them have had no run yet.
   void Forget();
+  /// Returns how often a statement got no digest of its own because the table was full.
+  uint64_t lost() const;
 
  private:
   mutable std::mutex mutex_;
+  uint64_t lost_ = 0;                                                          // guarded by mutex_
   std::unordered_map<std::string, std::unique_ptr<StatementDigest>> digests_;  // guarded by mutex_
   StatementDigest rest_{"", "", ""};
 };

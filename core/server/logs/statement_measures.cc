@@ -17,6 +17,7 @@
 #include "core/server/logs/query_log.h"
 #include "core/server/logs/statement_digests.h"
 #include "core/server/logs/statement_profiles.h"
+#include "core/server/logs/statement_variants.h"
 #include "core/server/plan_cache.h"
 #include "core/server/server.h"
 #include "core/server/session.h"
@@ -25,6 +26,7 @@
 #include "core/server/variable_ids.h"
 #include "core/sql/ast.h"
 #include "core/txn/transaction_manager.h"
+#include "core/types/error_codes.h"
 
 namespace sixfold::server {
 namespace {
@@ -98,6 +100,7 @@ std::string_view AuditedDefinition(const Statement& tree) {
 
 Counted CountedOf(const Statement& tree) {
   using Kind = Statement::Kind;
+  if (const auto variant = StatementVariantOf(tree)) return CountedVariant(*variant);
   switch (tree.kind) {
     case Kind::kSelect:
       return Counted::kSelects;
@@ -247,6 +250,8 @@ void StatementMeasures::Finish(const Answer& answer) {
         session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), answer.error);
   const bool slow = run.elapsed_us > session_.long_statement_us() + run.work.lock_wait_us;
   if (slow) session_.counters().Add(Counted::kSlowQueries);
+  if (ErrorCode{answer.error} == ErrorCode::kQueryTimeout)
+    session_.counters().Add(Counted::kTimeLimitsExceeded);
   if (server_.query_log().wants_slow_statements()) LogSlow(run, slow);
 }
 
