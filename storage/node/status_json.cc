@@ -52,6 +52,8 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
       copy["log_bytes"] = slot->host->log().bytes_on_disk();
       copy["epoch"] = state.promised().value();
       copy["members"] = state.membership().version;
+      copy["member"] = state.membership().Contains(state.copy());
+      copy["log_full"] = !slot->host->log().room().ok() && slot->host->log().writes_waiting() > 0;
     }
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
@@ -71,6 +73,11 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"epoch", status.epoch.value()},
                                {"vdl", status.vdl.value()},
                                {"applied_lsn", status.recent_applied.value()},
+                               {"apply_lag_ms", status.apply.lag_ms},
+                               {"apply_stalled_ms", status.apply.stalled_ms},
+                               {"apply_error", status.apply.error},
+                               {"held_back_ms", status.apply.held_back_ms},
+                               {"readable", status.readable},
                                {"archived_lsn", status.archived.value()},
                                {"recent_bytes", status.recent_bytes},
                                {"recent_limit_bytes", status.recent_limit_bytes},

@@ -6,6 +6,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/uuid.h"
+#include "storage/node/apply_monitor.h"
 #include "storage/node/copy_slot.h"
 
 namespace sixfold::storage {
@@ -15,6 +16,8 @@ struct NodeStatus {
   Uuid volume;
   Epoch epoch;
   Lsn vdl;
+  ApplyStatus apply;
+  bool readable = false;  // a base is served to the instances
   Lsn archived;
   Lsn recent_applied;
   size_t recent_bytes = 0;

@@ -409,19 +409,14 @@ void StorageNode::ReseatRecent() {
 void StorageNode::AdvanceRecent() {
   if (feeder_ == nullptr || feeder_->recent().corrupt()) return;
   const auto feed = ChooseFeed(Sources(), feeder_->position());
-  if (!feed.has_value() && !feeder_->amid_round()) return;
+  if (!feed.has_value() && !feeder_->amid_round()) return PublishLag();
   auto more = feeder_->Advance(feed.has_value() ? slots_[*feed]->host.get() : nullptr);
+  apply_monitor_.NoteAttempt(more);
+  PublishLag();
   if (!more.ok()) {
     if (feed.has_value() && more.status().code() == StatusCode::kDataLoss)
       slots_[*feed]->log_suspect = feeder_->position();
-    log::Error("apply: {}", ToString(more.status()));
     return;
-  }
-  if (feeder_->recent().applied() >= heard_vdl_ && heard_sent_ns_ != 0) {
-    const uint64_t now = seams_.clock.MonotonicNanos();
-    feeder_->recent().progress().page().lag_us.store(
-        now > heard_sent_ns_ ? (now - heard_sent_ns_) / 1000 : 0);
-    heard_sent_ns_ = 0;
   }
   if (!*more || advance_posted_) return;
   advance_posted_ = true;
@@ -432,11 +427,16 @@ void StorageNode::AdvanceRecent() {
   });
 }
 
+void StorageNode::PublishLag() {
+  const uint64_t lag_us = apply_monitor_.Update(feeder_->recent().applied(), feeder_->MustWait());
+  feeder_->recent().progress().page().lag_us.store(lag_us, std::memory_order_relaxed);
+}
+
 void StorageNode::NoteWriter(Epoch epoch, Lsn vdl, uint64_t sent_ns) {
   if (epoch < heard_epoch_) return;
   heard_epoch_ = epoch;
   heard_vdl_ = std::max(heard_vdl_, vdl);
-  heard_sent_ns_ = sent_ns;
+  apply_monitor_.NoteWriter(heard_vdl_, sent_ns);
   if (feeder_ == nullptr) return;
   ProgressPage& page = feeder_->recent().progress().page();
   page.epoch.store(epoch.value());
@@ -500,6 +500,8 @@ std::string StorageNode::StatusJson() const {
   status.volume = volume_;
   status.epoch = heard_epoch_;
   status.vdl = heard_vdl_;
+  status.apply = apply_monitor_.status();
+  status.readable = served_ != nullptr && !feeder_->recent().corrupt();
   if (feeder_ != nullptr) {
     status.recent_applied = feeder_->recent().applied();
     status.recent_bytes = feeder_->recent().bytes();

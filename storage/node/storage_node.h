@@ -23,6 +23,7 @@
 #include "core/base/disk.h"
 #include "core/base/network.h"
 #include "core/base/task_loop.h"
+#include "storage/node/apply_monitor.h"
 #include "storage/node/drainer.h"
 #include "storage/node/fault_disk.h"
 #include "storage/node/log_archive.h"
@@ -144,6 +145,7 @@ class StorageNode {
   void Changed() { ack_due_ = true; }
   void SendAcks();
   void AdvanceRecent();
+  void PublishLag();
   StatusOr<bool> NewestInBase(std::string_view key, std::string* value);
   void ServeOneBase();
   void ServeAnotherThan(const CopySlot& slot);
@@ -193,7 +195,7 @@ class StorageNode {
   bool advance_posted_ = false;
   Epoch heard_epoch_;
   Lsn heard_vdl_;
-  uint64_t heard_sent_ns_ = 0;
+  ApplyMonitor apply_monitor_{seams_.clock};
   const CopySlot* served_ = nullptr;
   TaskLoop::Timer tick_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

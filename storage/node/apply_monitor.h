@@ -1,0 +1,52 @@
+// Tracks how well an AZ applies durable batches to its recent layer (docs/health.md).
+//
+// The lag is the age of the oldest durable batch that is not applied yet. If there is none, it is
+// the time that the writer's last message took to become readable. A stall is lag without
+// progress: a large transaction that is applied in slices lags, but does not stall.
+// Home thread only.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/base/lag_tracker.h"
+#include "core/base/status.h"
+
+namespace sixfold::storage {
+
+struct ApplyStatus {
+  uint64_t lag_ms = 0;        // age of the oldest unapplied durable batch; 0 if there is none
+  uint64_t stalled_ms = 0;    // the part of the lag that has passed without any progress
+  uint64_t held_back_ms = 0;  // duration for which a full recent layer has delayed acknowledgements
+  std::string error;          // error of the last attempt; empty if it succeeded
+};
+
+class ApplyMonitor {
+ public:
+  explicit ApplyMonitor(const Clock& clock) : clock_(clock) {}
+
+  /// Records a message of the writer that announced `vdl`. `sent_ns` is 0 if it is not known.
+  void NoteWriter(Lsn vdl, uint64_t sent_ns);
+  /// Records the result of RecentFeeder::Advance. Logs an error at most once in ten seconds.
+  void NoteAttempt(const StatusOr<bool>& more);
+  /// Records the state of the recent layer and returns the lag in microseconds.
+  uint64_t Update(Lsn applied, bool held_back);
+
+  ApplyStatus status() const;
+
+ private:
+  const Clock& clock_;
+  LagTracker lag_;
+  Lsn applied_;
+  uint64_t progress_ns_ = 0;
+  uint64_t unmeasured_sent_ns_ = 0;  // of the last message; 0 once latency_ns_ is measured
+  uint64_t latency_ns_ = 0;
+  std::optional<uint64_t> held_back_since_ns_;
+  Status error_;
+  uint64_t next_log_ns_ = 0;
+  uint64_t unlogged_errors_ = 0;
+};
+
+}  // namespace sixfold::storage
