@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint64_t kQuietNs = 100'000'000;     // silence beyond it makes us look around
 constexpr uint64_t kSilentNs = 200'000'000;    // longer than elsewhere: we move
+constexpr uint64_t kLaggingUs = 200'000;       // more lag than elsewhere: we move
 constexpr uint64_t kHomeSlackNs = 50'000'000;  // home may be this much behind in hearing
 constexpr uint64_t kTellAgainNs = 60'000'000'000;
 constexpr uint64_t kShunNs = 5'000'000'000;
@@ -138,7 +139,8 @@ void MappedVolumeReader::Reconsider() const {
   size_t at = current_.load(std::memory_order_acquire);
   const ProgressPage& here = azs_[at]->maps.load()->page();
   uint64_t heard = here.heard_ns.load(std::memory_order_relaxed);
-  if (at == 0 && clock_.RecentNanos() < heard + kQuietNs) [[likely]]
+  const uint64_t lag_us = here.lag_us.load(std::memory_order_relaxed);
+  if (at == 0 && lag_us < kLaggingUs && clock_.RecentNanos() < heard + kQuietNs) [[likely]]
     return;
   if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
     bool shunned = clock_.MonotonicNanos() < azs_[0]->shunned_until_ns.load();
@@ -153,13 +155,17 @@ void MappedVolumeReader::Reconsider() const {
   for (size_t i = 0; i < azs_.size(); ++i) {
     const AzMaps* other = azs_[i]->maps.load();
     if (i == at || other == nullptr) continue;
-    if (other->page().heard_ns.load() < heard + kSilentNs || !HasAllOf(other->page(), here)) {
-      continue;
-    }
+    const ProgressPage& there = other->page();
+    const bool silent = there.heard_ns.load() >= heard + kSilentNs;
+    const bool lags = lag_us >= there.lag_us.load() + kLaggingUs &&
+                      there.applied.load() > here.applied.load() &&
+                      clock_.MonotonicNanos() >= azs_[i]->shunned_until_ns.load();
+    if (!(silent || lags) || !HasAllOf(there, here)) continue;
     if (!current_.compare_exchange_strong(at, i)) return;
     SIM_MARK("reads leave a silent AZ");
     if (IsNews(&next_told_away_ns_))
-      log::Warning("{} is silent: reads go to {}", azs_[at]->name, azs_[i]->name);
+      log::Warning("{} {}: reads go to {}", azs_[at]->name, silent ? "is silent" : "lags",
+                   azs_[i]->name);
     return;
   }
 }
@@ -189,10 +195,14 @@ VolumeProgress MappedVolumeReader::Progress() const {
   const ProgressPage& page = here.page();
   VolumeProgress progress;
   progress.epoch = Epoch(page.epoch.load(std::memory_order_acquire));
-  // In this order: each is at or below the next, as a statement expects.
-  progress.catalog = NeverBack(shown_catalog_, here.catalog().value());
+  // In this order, so that within one AZ each is at or below the next.
+  const uint64_t catalog = here.catalog().value();
   progress.applied = NeverBack(shown_applied_, page.applied.load(std::memory_order_acquire));
   progress.durable = NeverBack(shown_durable_, page.durable.load(std::memory_order_acquire));
+  // A snapshot at the durable LSN may be read in another AZ, whose catalog LSN then counts.
+  if (page.applied.load(std::memory_order_relaxed) < progress.durable.value())
+    AzFor(progress.durable);
+  progress.catalog = NeverBack(shown_catalog_, catalog);
   progress.heard_ns = page.heard_ns.load(std::memory_order_relaxed);
   progress.lag_us = page.lag_us.load(std::memory_order_relaxed);
   progress.fault_until_ns = page.fault_until_ns.load(std::memory_order_acquire);
@@ -211,6 +221,7 @@ AzMaps* MappedVolumeReader::AzFor(Lsn lsn) const {
   for (const auto& az : azs_) {
     AzMaps* maps = az->maps.load();
     if (maps == nullptr || maps->applied() < lsn) continue;
+    NeverBack(shown_catalog_, maps->catalog().value());
     if (maps->CanRead(lsn)) return maps;
     if (reached == nullptr) reached = maps;
   }

@@ -2,10 +2,12 @@
 // one while its own stalls.
 //
 // It moves to another AZ when its own has not heard of the writer for 0.2 s longer than the other,
-// or has not reached an LSN that a statement waits for within 20 ms while the other has. It never
-// moves to one that is behind what it announced, so what was seen stays seen; and it moves home
-// when home has caught up. Snapshots are registered in every AZ of the host, so they survive a
-// move.
+// or lags by 0.2 s more. It never moves to one that is behind what it announced, so what was seen
+// stays seen; and it moves home when home has caught up. Snapshots are registered in every AZ of
+// the host, so they survive a move.
+//
+// A single view goes to another AZ if that has reached its LSN and the current one has not. The
+// catalog LSN then covers that AZ too, so that definitions are never older than the rows.
 //
 // A daemon that cannot trust its shared memory starts in a new directory. The reader looks for that
 // ten times a second, and registers its snapshots there again.
@@ -74,7 +76,7 @@ class MappedVolumeReader final : public VolumeReader {
 
   explicit MappedVolumeReader(const Clock& clock) : clock_(clock) {}
   AzMaps& current() const { return *azs_[current_.load(std::memory_order_acquire)]->maps.load(); }
-  /// Leaves an AZ that went silent, and goes home; cheap while all is well.
+  /// Leaves an AZ that went silent or lags, and goes home; cheap while all is well.
   void Reconsider() const;
   /// Opens the AZs that are missing or have new shared memory, and releases what is stale.
   void RefreshMaps() const;
@@ -88,8 +90,8 @@ class MappedVolumeReader final : public VolumeReader {
   mutable std::atomic<size_t> current_ = 0;
   mutable std::atomic<uint64_t> shown_applied_ = 0;  // the most that Progress has told
   mutable std::atomic<uint64_t> shown_durable_ = 0;
-  mutable std::atomic<uint64_t> shown_catalog_ = 0;
-  mutable std::atomic<uint64_t> next_try_ns_ = 0;  // of RefreshMaps()
+  mutable std::atomic<uint64_t> shown_catalog_ = 0;  // also of every AZ that AzFor has returned
+  mutable std::atomic<uint64_t> next_try_ns_ = 0;    // of RefreshMaps()
   mutable std::atomic<uint64_t> next_told_away_ns_ = 0;
   mutable std::atomic<uint64_t> next_told_home_ns_ = 0;
 

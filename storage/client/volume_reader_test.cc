@@ -67,14 +67,14 @@ class TwoAzTest : public testing::Test {
     reader_ = std::move(*reader);
   }
   void Hear(int i) { azs_[i].recent->progress().page().heard_ns.store(clock_.now_ns); }
-  void Put(int i, Lsn lsn, std::string_view value) {
+  void Put(int i, Lsn lsn, std::string_view value, bool changes_catalog = false) {
     std::string bytes;
     Mutation mutation{MutationKind::kPut, "k", value};
     EncodeRecord({}, std::span(&mutation, 1), {}, &bytes);
     std::string_view input = bytes;
     auto record = RecordView::Parse(&input, Lsn(0));
     ASSERT_TRUE(record.ok());
-    DurableRecord durable{lsn, false, record->mutations()};
+    DurableRecord durable{lsn, changes_catalog, record->mutations()};
     azs_[i].recent->progress().page().durable.store(lsn.value());
     ASSERT_TRUE(azs_[i].recent->Apply(std::span(&durable, 1), lsn).ok());
   }
@@ -176,6 +176,32 @@ TEST_F(TwoAzTest, AWaitEndsWhereAnotherAzIsFarEnough) {
   EXPECT_TRUE(reader_->WaitApplied(Lsn(20), 1'000'000));
   EXPECT_EQ(Get(Lsn(20)), "2");
   EXPECT_FALSE(reader_->WaitApplied(Lsn(21), 30'000));
+}
+
+TEST_F(TwoAzTest, TheCatalogLsnCoversTheAzThatAViewGoesTo) {
+  Put(0, Lsn(10), "1");
+  Put(1, Lsn(20), "2", /*changes_catalog=*/true);
+  OpenReader();
+  EXPECT_LT(reader_->Progress().catalog, Lsn(20));
+  EXPECT_EQ(Get(Lsn(20)), "2");
+  EXPECT_EQ(reader_->Progress().catalog, Lsn(20));
+
+  // Privileges are checked before the view is opened.
+  Put(1, Lsn(30), "3", /*changes_catalog=*/true);
+  azs_[0].recent->progress().page().durable.store(30);
+  EXPECT_EQ(reader_->Progress().catalog, Lsn(30));
+}
+
+TEST_F(TwoAzTest, MovesAwayFromAnAzThatHearsTheWriterButLags) {
+  Put(0, Lsn(10), "1");
+  Put(1, Lsn(20), "2");
+  Hear(0);
+  Hear(1);
+  OpenReader();
+  EXPECT_EQ(reader_->Progress().applied, Lsn(10));
+  azs_[0].recent->progress().page().lag_us.store(300'000);
+  EXPECT_EQ(reader_->Progress().applied, Lsn(20));
+  EXPECT_EQ(reader_->Progress().lag_us, 0u);
 }
 
 /// Shared memory outlives the cluster: what an earlier one left is not taken for this one's.
