@@ -71,7 +71,12 @@ Status Instance::Promote() {
   if (!writer.ok()) return WithContext(writer.status(), "open the volume for writing");
   writer_ = std::move(*writer);
   reader_->BecomeWriter();
-  transactions_->SetWriter(writer_.get());
+  try {
+    transactions_->SetWriter(writer_.get());
+  } catch (const SqlError& error) {
+    if (error.code() != ErrorCode::kUnknownError) throw;  // see ThrowStorageError
+    return Unavailable("read the volume as its writer: {}", error.what());
+  }
   writing_.store(true, std::memory_order_release);
   log::Info("writer of epoch {}", writer_->epoch());
   return OkStatus();

@@ -18,6 +18,8 @@ namespace sixfold::txn {
 namespace {
 
 constexpr uint64_t kWaitSliceUs = 20'000;
+/// Long enough for the largest transaction, which becomes readable all at once.
+constexpr uint64_t kApplyStallTimeoutMs = 60'000;
 constexpr uint64_t kRowCountAgeMs = 1000;
 
 }  // namespace
@@ -75,11 +77,23 @@ Lsn TransactionManager::SnapshotLsn() const {
 }
 
 void TransactionManager::WaitApplied(Lsn lsn, const std::atomic<int>* killed) {
-  if (reader_.Progress().applied >= lsn) return;
+  Lsn applied = reader_.Progress().applied;
+  if (applied >= lsn) return;
   BlockingScope blocking;
+  uint64_t progress_ms = clock_.MonotonicMillis();
   while (!reader_.WaitApplied(lsn, kWaitSliceUs)) {
     if (killed != nullptr && killed->load(std::memory_order_relaxed) != 0) {
       throw MakeError(ErrorCode::kQueryInterrupted);
+    }
+    const uint64_t now_ms = clock_.MonotonicMillis();
+    if (const Lsn now_applied = reader_.Progress().applied; now_applied > applied) {
+      applied = now_applied;
+      progress_ms = now_ms;
+    } else if (now_ms - progress_ms >= kApplyStallTimeoutMs) {
+      ThrowStorageError(DeadlineExceeded(
+          "cannot read at LSN {}: no AZ on this host has applied the log for {} s. Connect again "
+          "to reach another instance; `sixfoldctl status` shows the cause",
+          lsn, kApplyStallTimeoutMs / 1000));
     }
   }
 }

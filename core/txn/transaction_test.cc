@@ -106,6 +106,17 @@ TEST_F(TxnTest, AnAzBehindShowsNothingOld) {
   EXPECT_NE(t->catalog().FindTable("test", "u"), nullptr);
 }
 
+TEST_F(TxnTest, AWaitForAnAzThatDoesNotApplyEnds) {
+  struct RunningClock final : Clock {
+    uint64_t MonotonicNanos() const override { return now_ns += 1'000'000'000; }
+    int64_t WallMicros() const override { return 0; }
+    mutable uint64_t now_ns = 0;
+  } clock;
+  TransactionManager manager(volume_, clock);
+  const Lsn never(volume_.durable().value() + 1);
+  EXPECT_EQ(ErrorOf([&] { manager.WaitApplied(never, nullptr); }), 1105);
+}
+
 TEST_F(TxnTest, WithoutGapLocksAScanSeesWhatWasAcknowledged) {
   const auto table = CreateTable("t");
   LaggingReader reader(volume_);
