@@ -48,16 +48,16 @@ paths:
     get:
       tags: [watch]
       operationId: showHealth
-      summary: Does every endpoint lead somewhere, and does the writer take writes?
+      summary: Is the cluster degraded, and would a commit succeed?
       x-role: viewer
       responses:
         "200":
-          description: All is well.
+          description: The state is `ok`.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Health"}
         "503":
-          description: Something is missing. Clients may be served all the same, see `writable`.
+          description: The state is `degraded`. Clients may be served all the same, see `writable`.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Health"}
@@ -332,6 +332,7 @@ paths:
                 check: {type: boolean, default: false, description: Only tell what would change.}
                 yaml: {type: string, description: "With `check`: look at this text instead of the file."}
                 config: {type: string, description: The file that is meant; refused where sixfoldd was started with another.}
+                force: {$ref: "#/components/schemas/Force"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Refused"}
@@ -565,7 +566,10 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/Endpoint"}
+            schema:
+              allOf:
+                - $ref: "#/components/schemas/Endpoint"
+                - {type: object, properties: {force: {$ref: "#/components/schemas/Force"}}}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Refused"}
@@ -574,6 +578,11 @@ paths:
       operationId: removeEndpoint
       summary: Remove an endpoint; who is connected stays
       x-role: admin
+      parameters:
+        - name: force
+          in: query
+          description: It may also be given as a field of a JSON body.
+          schema: {$ref: "#/components/schemas/Force"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Refused"}
@@ -600,6 +609,7 @@ paths:
               properties:
                 cmd: {type: string, enum: [status, drain, hash, detach, attach]}
                 copy: {type: integer, description: "For detach and attach: the copy's id."}
+                force: {$ref: "#/components/schemas/Force"}
       responses:
         "200":
           description: The daemon's reply.
@@ -686,6 +696,10 @@ components:
       maximum: 600
       default: 5
       description: What transactions, and clients that cannot go on elsewhere, get to end.
+    Force:
+      type: boolean
+      default: false
+      description: Proceed even if that breaks the write quorum or removes the last cluster endpoint.
     Texts:
       type: object
       additionalProperties: {type: string}
@@ -707,11 +721,21 @@ components:
 
     Health:
       type: object
-      required: [ok, writable, missing]
+      required: [ok, state, writable, reasons, missing, warnings]
       properties:
-        ok: {type: boolean}
-        writable: {type: boolean, description: The cluster endpoint leads to a writer.}
+        ok: {type: boolean, description: The state is `ok`.}
+        state: {type: string, enum: [ok, degraded]}
+        writable: {type: boolean, description: A commit would succeed now.}
+        reasons:
+          description: Why the cluster is degraded, most serious first.
+          type: array
+          items: {type: string}
         missing:
+          description: The reasons that say that a process or an endpoint is not up.
+          type: array
+          items: {type: string}
+        warnings:
+          description: Advice from the storage daemons. It does not make the cluster degraded.
           type: array
           items: {type: string}
 
@@ -876,9 +900,10 @@ components:
 
     Status:
       type: object
-      required: [cluster, pid, tags, endpoints, instances, copies, storage, volume, proxy, class_limits]
+      required: [cluster, health, pid, tags, endpoints, instances, copies, storage, volume, proxy, class_limits]
       properties:
         cluster: {type: string}
+        health: {$ref: "#/components/schemas/Health"}
         pid: {type: integer, description: Of sixfoldd.}
         tags: {$ref: "#/components/schemas/Texts"}
         metrics: {type: string, description: "The address for Prometheus, where there is one."}
@@ -916,7 +941,12 @@ components:
           type: array
           items:
             allOf:
-              - {type: object, required: [az], properties: {az: {type: string}, host: {type: string}}}
+              - type: object
+                required: [az]
+                properties:
+                  az: {type: string}
+                  host: {type: string}
+                  apply_lag_ms: {type: integer, description: The age of the oldest durable batch that the AZ has not applied.}
               - {$ref: "#/components/schemas/ProcessStatus"}
         volume:
           type: object

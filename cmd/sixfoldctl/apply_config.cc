@@ -49,32 +49,34 @@ std::string YamlOf(const std::string& text) {
   return number ? text : Dumped(text);
 }
 
-int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path, bool check_only,
-                bool as_json) {
-  const auto answer =
-      AskApi(cluster, "POST", "/v1/apply", Dumped({{"config", config_path}, {"check", check_only}}),
-             kApplyLimitMs);
+int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
+                const ApplyOptions& options) {
+  const auto answer = AskApi(
+      cluster, "POST", "/v1/apply",
+      Dumped({{"config", config_path}, {"check", options.check_only}, {"force", options.force}}),
+      kApplyLimitMs);
   if (!answer.ok()) return Fail(MessageOf(answer.status()));
   const Json changes = Json::parse(*answer);
-  return Done(as_json, changes, InWords(changes, check_only));
+  return Done(options.as_json, changes, InWords(changes, options.check_only));
 }
 
 namespace {
 
 /// Here and not by the API: the YAML of a package is for root to change, which sixfoldd is not.
 int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const std::string& text,
-                    bool check_only, bool as_json) {
-  const auto considered =
-      AskApi(cluster, "POST", "/v1/apply",
-             Dumped({{"config", before.path}, {"check", true}, {"yaml", text}}), kApplyLimitMs);
+                    const ApplyOptions& options) {
+  const auto considered = AskApi(
+      cluster, "POST", "/v1/apply",
+      Dumped({{"config", before.path}, {"check", true}, {"force", options.force}, {"yaml", text}}),
+      kApplyLimitMs);
   if (!considered.ok()) return Fail(MessageOf(considered.status()));
-  if (check_only) {
+  if (options.check_only) {
     const Json changes = Json::parse(*considered);
-    return Done(as_json, changes, InWords(changes, /*check_only=*/true));
+    return Done(options.as_json, changes, InWords(changes, /*check_only=*/true));
   }
   if (const Status written = ReplaceConfig(before, text); !written.ok())
     return Fail(MessageOf(written));
-  if (ApplyConfig(cluster, before.path, /*check_only=*/false, as_json) == 0) return 0;
+  if (ApplyConfig(cluster, before.path, options) == 0) return 0;
   Config replaced = before;
   replaced.text = text;
   if (const Status restored = ReplaceConfig(replaced, before.text); !restored.ok())
@@ -85,24 +87,24 @@ int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const st
 }  // namespace
 
 int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
-                 const ConfigEdit& edit, bool as_json) {
+                 const ConfigEdit& edit, bool as_json, bool force) {
   const auto turn = TakeConfigTurn(config_path, /*wait=*/true);
   const auto before = LoadConfig(config_path, MissingPassword::kIgnore);
   const auto edited = before.ok() ? EditedConfig(*before, edit) : before;
   if (!edited.ok()) return Fail(MessageOf(edited.status()));
-  return ReplaceAndApply(cluster, *before, edited->text, /*check_only=*/false, as_json);
+  return ReplaceAndApply(cluster, *before, edited->text, {.as_json = as_json, .force = force});
 }
 
 int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, const std::string& file,
-              bool check_only, bool as_json) {
+              const ApplyOptions& options) {
   const auto turn = TakeConfigTurn(config_path, /*wait=*/true);
   const auto before = LoadConfig(config_path, MissingPassword::kIgnore);
   const auto wanted = LoadConfig(file, MissingPassword::kIgnore);
   for (const auto* const config : {&before, &wanted})
     if (!config->ok()) return Fail(MessageOf(config->status()));
-  if (!check_only && wanted->text != before->text && !cluster.settings.api_writes_config)
+  if (!options.check_only && wanted->text != before->text && !cluster.settings.api_writes_config)
     return Fail(KeptByHand(*before));
-  return ReplaceAndApply(cluster, *before, wanted->text, check_only, as_json);
+  return ReplaceAndApply(cluster, *before, wanted->text, options);
 }
 
 }  // namespace sixfold::control

@@ -18,16 +18,22 @@ StatusOr<std::string> AskApi(const ClusterConfig& cluster, const std::string& me
 /// What was typed, as a value of ConfigEdit.
 std::string YamlOf(const std::string& text);
 
+struct ApplyOptions {
+  bool as_json = false;
+  bool check_only = false;  // only print what would change
+  bool force = false;       // allow the removal of the last cluster endpoint
+};
+
 /// Makes the cluster what the YAML says now, or only tells what would change. The exit status.
-int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path, bool check_only,
-                bool as_json);
+int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
+                const ApplyOptions& options);
 /// Changes the YAML and applies it, once sixfoldd said that it would take it. The exit status.
 int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
-                 const ConfigEdit& edit, bool as_json);
+                 const ConfigEdit& edit, bool as_json, bool force = false);
 
 /// Puts another YAML in the place of sixfoldd's and applies it; where that fails sixfoldd's is as
 /// it was.
 int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, const std::string& file,
-              bool check_only, bool as_json);
+              const ApplyOptions& options);
 
 }  // namespace sixfold::control

@@ -13,6 +13,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kStatusLimitMs = 10'000;
 constexpr uint64_t kRebootLimitMs = 70'000;  // beside what clients get to leave
+constexpr char kForceHelp[] = "Proceed even if no cluster endpoint would remain";
 
 struct Option {
   const char* list;
@@ -42,6 +43,7 @@ ChangeCommands::ChangeCommands(CLI::App& app) {
   apply_ = app.add_subcommand("apply", "make the cluster what the YAML says now");
   apply_->add_option("file", file_, "another YAML, to take the place of sixfoldd's first");
   apply_->add_flag("--check", check_, "only tell what would change");
+  apply_->add_flag("--force", force_, kForceHelp);
   AddList(app, "instance", "instances");
   AddList(app, "endpoint", "endpoints");
   reboot_ = app.add_subcommand("reboot", "start an instance anew; a writer hands over first");
@@ -68,6 +70,8 @@ void ChangeCommands::AddList(CLI::App& app, const std::string& command, const st
       edit_.action = action;
     });
     sub->add_option("name", edit_.name, "which one")->required();
+    if (list == "endpoints" && action != ConfigEdit::Action::kAdd)
+      sub->add_flag("--force", force_, kForceHelp);
     if (action == ConfigEdit::Action::kRemove) continue;
     for (const Option& option : kOptions) {
       if (option.list != list) continue;
@@ -85,9 +89,10 @@ bool ChangeCommands::parsed() const {
 
 int ChangeCommands::Run(const ClusterConfig& cluster, const std::string& config_path,
                         bool as_json) {
+  const ApplyOptions options{.as_json = as_json, .check_only = check_, .force = force_};
   if (apply_->parsed())
-    return file_.empty() ? ApplyConfig(cluster, config_path, check_, as_json)
-                         : ApplyFile(cluster, config_path, file_, check_, as_json);
+    return file_.empty() ? ApplyConfig(cluster, config_path, options)
+                         : ApplyFile(cluster, config_path, file_, options);
   return reboot_->parsed() ? Reboot(cluster, as_json) : Edit(cluster, config_path, as_json);
 }
 
@@ -104,7 +109,7 @@ int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config
   if (edit_.action == ConfigEdit::Action::kChange &&
       names_["members"].empty() != names_["exclude"].empty())
     edit_.values.emplace_back(names_["members"].empty() ? "members" : "exclude", "");
-  return EditAndApply(cluster, config_path, edit_, as_json);
+  return EditAndApply(cluster, config_path, edit_, as_json, force_);
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {

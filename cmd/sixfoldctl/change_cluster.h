@@ -33,6 +33,7 @@ class ChangeCommands {
   std::map<std::string, std::vector<std::string>> names_;  // … where it is a list
   std::string file_;
   bool check_ = false;
+  bool force_ = false;
   bool all_ = false;
   uint64_t drain_s_ = 5;
 };

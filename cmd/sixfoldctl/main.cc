@@ -1,12 +1,11 @@
 // sixfoldctl: the command line over sixfoldd's API.
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/change_cluster.h"
 #include "cmd/sixfoldctl/compare.h"
+#include "cmd/sixfoldctl/health_report.h"
 #include "cmd/sixfoldctl/os_metrics.h"
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/parameters.h"
@@ -17,7 +16,6 @@
 #include "cmd/sixfoldctl/table.h"
 #include "cmd/sixfoldctl/upkeep.h"
 #include "cmd/sixfoldctl/usage.h"
-#include "core/base/clock.h"
 #include "core/base/cluster_config.h"
 #include "core/base/version.h"
 
@@ -28,27 +26,6 @@ using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kCallTimeoutMs = 5'000;
 constexpr uint64_t kFailoverTimeoutMs = 60'000;
-constexpr unsigned kWaitStepUs = 25'000;
-
-int Wait(const ClusterConfig& cluster, double timeout_s, bool as_json) {
-  const SystemClock clock;
-  const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
-  std::string missing;
-  while (true) {
-    const auto answer = AskApi(cluster, "GET", "/v1/health", "", kCallTimeoutMs);
-    if (answer.ok()) return Done(as_json, Json::parse(*answer), "");
-    missing = MessageOf(answer.status());
-    if (clock.MonotonicMillis() >= deadline_ms) break;
-    ::usleep(kWaitStepUs);
-  }
-  const Json json = Json::parse(missing, nullptr, /*allow_exceptions=*/false);
-  if (json.is_object() && json.contains("missing")) {
-    missing.clear();
-    for (const Json& text : json["missing"])
-      missing += (missing.empty() ? "" : "; ") + text.get<std::string>();
-  }
-  return Fail(fmt::format("not ready after {} s: {}", timeout_s, missing));
-}
 
 std::string Cell(const Json& row, const char* key) {
   const Json& value = row.at(key);
@@ -75,6 +52,7 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
   if (!answer.ok()) return Fail(MessageOf(answer.status()));
   const Json json = Json::parse(*answer);
   if (as_json) return Done(as_json, json, "");
+  if (json.contains("health")) fmt::print("{}\n\n", HealthText(json["health"].dump()));
   const Json& volume = json.at("volume");
   fmt::print("cluster {}: volume {}, epoch {}, VDL {}, {} bytes in {} group{}\n\n", cluster.id,
              Cell(volume, "id"), Cell(volume, "epoch"), Cell(volume, "vdl"), Cell(volume, "bytes"),
@@ -176,8 +154,8 @@ int Console(const ClusterConfig& cluster, const std::string& role, uint64_t hour
   return Done(as_json, token, token.value("link", ""));
 }
 
-int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool as_json) {
-  const Status status = SwitchCopy(cluster, copy, attach);
+int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force, bool as_json) {
+  const Status status = SwitchCopy(cluster, copy, attach, force);
   if (!status.ok()) return Fail(MessageOf(status));
   const char* const state = attach ? "attached" : "detached";
   return Done(as_json, Json{{"ok", true}, {"copy", copy}, {"state", state}},
@@ -202,9 +180,11 @@ int main(int argc, char** argv) {
   app.require_subcommand(1);
   app.fallthrough();  // options from here may stand behind the command, too
   auto* const wait =
-      app.add_subcommand("wait", "until everything is up: exit status 0, or 1 after the timeout");
+      app.add_subcommand("wait", "Wait until everything is up and a commit would succeed");
+  bool healthy = false;
+  wait->add_flag("--healthy", healthy, "Also wait until the cluster is not degraded");
   wait->add_option("--timeout", timeout_s, "seconds")->check(CLI::NonNegativeNumber);
-  auto* const status = app.add_subcommand("status", "endpoints, instances, copies, volume");
+  auto* const status = app.add_subcommand("status", "health, endpoints, instances, copies, volume");
   auto* const failover = app.add_subcommand("failover", "make another instance the writer");
   failover->add_option("--to", to, "which one; otherwise the best reader");
   uint64_t drain_s = 5;
@@ -218,6 +198,8 @@ int main(int argc, char** argv) {
   copy->require_subcommand(1);
   auto* const detach = copy->add_subcommand(
       "detach", "out of service, its files closed: its disk may be unmounted or replaced");
+  bool force = false;
+  detach->add_flag("--force", force, "Detach the copy even if that breaks the write quorum");
   auto* const attach = copy->add_subcommand(
       "attach", "back in: it catches up, or is built anew where its folder is empty");
   for (auto* const each : {detach, attach})
@@ -251,11 +233,11 @@ int main(int argc, char** argv) {
   if (upkeep.parsed()) return upkeep.Run(*cluster, config->path, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);
-  if (wait->parsed()) return control::Wait(*cluster, timeout_s, as_json);
+  if (wait->parsed()) return control::WaitForCluster(*cluster, timeout_s, healthy, as_json);
   if (console->parsed()) return control::Console(*cluster, role, hours, as_json);
   if (status->parsed()) return control::ShowStatus(*cluster, as_json);
   if (os_metrics->parsed()) return control::ShowOsMetrics(*cluster, as_json);
   if (compare->parsed()) return control::Compare(*cluster, timeout_s, as_json);
-  if (copy->parsed()) return control::Switch(*cluster, copy_id, attach->parsed(), as_json);
+  if (copy->parsed()) return control::Switch(*cluster, copy_id, attach->parsed(), force, as_json);
   return control::Failover(*cluster, to, drain_s, as_json);
 }

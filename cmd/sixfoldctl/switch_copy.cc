@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/storage_call.h"
 
 namespace sixfold::control {
@@ -18,6 +19,17 @@ StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfi
   return json;
 }
 
+StatusOr<nlohmann::json> CallThroughApi(const ClusterConfig& cluster, const AzConfig& az,
+                                        const nlohmann::json& request) {
+  const auto reply =
+      AskApi(cluster, "POST", "/v1/storage/" + az.name, request.dump(), kSwitchTimeoutMs);
+  if (reply.status().code() == StatusCode::kUnavailable)
+    return Unavailable("{}. It checks the write quorum; --force detaches without that check",
+                       MessageOf(reply.status()));
+  if (!reply.ok()) return reply.status();
+  return nlohmann::json::parse(*reply);
+}
+
 bool HasCopy(const nlohmann::json& status, uint64_t copy) {
   const auto copies = status.find("copies");
   if (copies == status.end()) return false;
@@ -28,16 +40,17 @@ bool HasCopy(const nlohmann::json& status, uint64_t copy) {
 
 }  // namespace
 
-Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach) {
+Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force) {
   std::string silent;
   for (const AzConfig& az : cluster.azs) {
     const auto status = CallStorage(cluster, az, {{"cmd", "status"}}, kLookTimeoutMs);
     if (!status.ok()) silent += " " + az.name;
     if (!status.ok() || !HasCopy(*status, copy)) continue;
-    ASSIGN_OR_RETURN(
-        const auto reply,
-        CallStorage(cluster, az, {{"cmd", attach ? "attach" : "detach"}, {"copy", copy}},
-                    kSwitchTimeoutMs));
+    const nlohmann::json request{
+        {"cmd", attach ? "attach" : "detach"}, {"copy", copy}, {"force", force}};
+    ASSIGN_OR_RETURN(const auto reply, attach || force
+                                           ? CallStorage(cluster, az, request, kSwitchTimeoutMs)
+                                           : CallThroughApi(cluster, az, request));
     if (reply.contains("error")) return FailedPrecondition("{}", reply.value("error", ""));
     return OkStatus();
   }

@@ -8,6 +8,7 @@
 namespace sixfold::control {
 
 /// Asks the storage daemon that has the copy. Returns once its files are closed (or open again).
-Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach);
+/// Without `force`, a detach goes through sixfoldd, which refuses to break the write quorum.
+Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force);
 
 }  // namespace sixfold::control

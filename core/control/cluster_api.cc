@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/control/cluster_control.h"
 #include "core/control/config_file.h"
+#include "core/control/health/storage_health.h"
 #include "core/control/http_servers.h"
 #include "core/control/load_collector.h"
 #include "core/control/log_files.h"
@@ -50,7 +51,8 @@ ConfigEdit EditOf(ConfigEdit::Action action, const std::string& cluster, const s
   ConfigEdit edit{action, cluster, list, name, {}};
   const std::string name_key = list == "instances" ? "id" : "name";
   for (const auto& [key, value] : body.items())
-    if (key != name_key) edit.values.emplace_back(key, value.is_null() ? "" : value.dump());
+    if (key != name_key && key != "force")
+      edit.values.emplace_back(key, value.is_null() ? "" : value.dump());
   return edit;
 }
 
@@ -75,17 +77,22 @@ struct ClusterControl::Api {
     };
   }
 
+  /// Many HTTP clients cannot send a body with DELETE, so the query may say it too.
+  bool Forced() const {
+    const auto found = request.query.find("force");
+    return body.value("force", found != request.query.end() && found->second == "true");
+  }
+
   void ShowStatus() {
     control.storage_monitor_->Refresh(
         [&control = control, reply = reply] { reply(200, control.StatusJson()); });
   }
 
   void ShowHealth() {
-    const Health health = control.CheckHealth();
-    const bool ok = health.missing.empty();
-    reply(
-        ok ? 200 : 503,
-        OrderedJson{{"ok", ok}, {"writable", health.writable}, {"missing", health.missing}}.dump());
+    control.storage_monitor_->Refresh([&control = control, reply = reply] {
+      const Health health = control.CheckHealth();
+      reply(health.degraded() ? 503 : 200, health.ToJson());
+    });
   }
 
   void ShowMetrics() { control.AnswerMetrics(reply); }
@@ -194,11 +201,33 @@ struct ClusterControl::Api {
   void AskStorage() {
     const AzConfig* const az = control.config_.FindAz(name);
     if (az == nullptr) return Fail(404, "there is no AZ of that name");
+    if (body.value("cmd", "") == "detach" && !Forced()) return DetachIfSafe(*az);
     control.calls_.Keep(
         [&](Call::Done done) {
           return control.AskStorage(*az, request.body, kStorageCallLimitMs, std::move(done));
         },
         Later());
+  }
+
+  /// Checks the write quorum against the current status of the copies first.
+  void DetachIfSafe(const AzConfig& az) {
+    if (!body.contains("copy") || !body["copy"].is_number_unsigned())
+      return Fail(400, R"(expected "copy": the id of a copy)");
+    const auto az_index = static_cast<size_t>(&az - control.config_.azs.data());
+    control.storage_monitor_->Refresh([&control = control, az_index, detach = request.body,
+                                       copy = body["copy"].get<uint64_t>(), answer = Later()] {
+      if (const Status safe = control.storage_health_->BeginDetach(az_index, copy); !safe.ok())
+        return answer(safe);
+      control.calls_.Keep(
+          [&](Call::Done done) {
+            return control.AskStorage(control.config_.azs[az_index], detach, kStorageCallLimitMs,
+                                      std::move(done));
+          },
+          [&control, az_index, copy, answer](const StatusOr<std::string>& result) {
+            control.storage_health_->EndDetach(az_index, copy);
+            answer(result);
+          });
+    });
   }
 
   void ShowOpenApi() { reply(200, std::string(OpenApiText())); }
@@ -209,13 +238,13 @@ struct ClusterControl::Api {
     if (!std::filesystem::equivalent(theirs, control.options_.config_path, error))
       return Fail(409, fmt::format("sixfoldd was started with {}, not {}",
                                    control.options_.config_path, theirs));
-    if (!body.value("check", false)) return control.Apply(Later());
+    if (!body.value("check", false)) return control.Apply(Later(), Forced());
     const std::string& path = control.options_.config_path;
     const std::string folder = std::filesystem::current_path(error).string();
     const std::string yaml = body.value("yaml", "");
     control.Consider(yaml.empty() ? LoadConfig(path, MissingPassword::kIgnore)
                                   : ParseConfig(yaml, path, folder, MissingPassword::kIgnore),
-                     Later());
+                     Forced(), Later());
   }
 
   void Edit(ConfigEdit::Action action, const std::string& list) {
@@ -225,7 +254,7 @@ struct ClusterControl::Api {
         return Fail(400, fmt::format("expected \"{}\": \"<name>\" and what else it needs", key));
       name = body[key];
     }
-    control.Edit(EditOf(action, control.config_.id, list, name, body), Later());
+    control.Edit(EditOf(action, control.config_.id, list, name, body), Later(), Forced());
   }
   void AddInstance() { Edit(ConfigEdit::Action::kAdd, "instances"); }
   void ChangeInstance() { Edit(ConfigEdit::Action::kChange, "instances"); }

@@ -55,11 +55,12 @@ StatusOr<Config> ClusterControl::WithReaders(const StatusOr<Config>& own) const 
   return WithScaledReaders(*own, config_.id, readers);
 }
 
-StatusOr<ClusterControl::PreparedChange> ClusterControl::PrepareChange(
-    const StatusOr<Config>& own) const {
+StatusOr<ClusterControl::PreparedChange> ClusterControl::PrepareChange(const StatusOr<Config>& own,
+                                                                       bool force) const {
   ASSIGN_OR_RETURN(const Config config, WithReaders(own));
   ASSIGN_OR_RETURN(ClusterConfig wanted, config.Cluster(config_.id));
   RETURN_IF_ERROR(wanted.SelectHost(config_.this_host));
+  if (!force) RETURN_IF_ERROR(CheckClusterEndpointRemains(config_, wanted));
   return PrepareChange(std::move(wanted), config.text);
 }
 
@@ -82,8 +83,9 @@ StatusOr<ClusterControl::PreparedChange> ClusterControl::PrepareChange(
   return prepared;
 }
 
-void ClusterControl::Consider(const StatusOr<Config>& config, const HostLinks::Answer& answer) {
-  auto prepared = PrepareChange(config);
+void ClusterControl::Consider(const StatusOr<Config>& config, bool force,
+                              const HostLinks::Answer& answer) {
+  auto prepared = PrepareChange(config, force);
   if (!prepared.ok()) return answer(prepared.status());
   if (const auto opened = sockets_->OpenNew(prepared->wanted); !opened.ok())
     return answer(opened.status());
@@ -95,10 +97,12 @@ void ClusterControl::Consider(const StatusOr<Config>& config, const HostLinks::A
                     });
 }
 
-void ClusterControl::Apply(const HostLinks::Answer& answer) { CarryOut({std::nullopt, answer}); }
+void ClusterControl::Apply(const HostLinks::Answer& answer, bool force) {
+  CarryOut({std::nullopt, answer, force});
+}
 
-void ClusterControl::Edit(const ConfigEdit& edit, const HostLinks::Answer& answer) {
-  edits_.push_back({edit, answer});
+void ClusterControl::Edit(const ConfigEdit& edit, const HostLinks::Answer& answer, bool force) {
+  edits_.push_back({edit, answer, force});
   BeginEdit();
 }
 
@@ -126,7 +130,7 @@ void ClusterControl::BeginEdit() {
 void ClusterControl::CarryOut(ChangeRequest request) {
   const auto before = LoadConfig(options_.config_path, MissingPassword::kIgnore);
   const auto own = before.ok() && request.edit ? EditedConfig(*before, *request.edit) : before;
-  auto prepared = PrepareChange(own);
+  auto prepared = PrepareChange(own, request.force);
   if (!prepared.ok()) return request.answer(prepared.status());
   ConfigChange& change = prepared->change;
   if (!change.parameters.empty() && change.parameters != request.checked) {

@@ -16,6 +16,8 @@
 #include "core/base/uuid.h"
 #include "core/control/endpoint_sockets.h"
 #include "core/control/etcd_store.h"
+#include "core/control/health/health_events.h"
+#include "core/control/health/storage_health.h"
 #include "core/control/http_servers.h"
 #include "core/control/instance_groups.h"
 #include "core/control/load_collector.h"
@@ -113,10 +115,15 @@ Status ClusterControl::Open() {
   ASSIGN_OR_RETURN(load_, LoadCollector::Open(config_.data_dir + "/load", instances_));
   os_metrics_ = MakeOsMetrics();
   started_ms_ = clock_.MonotonicMillis();
+  storage_health_ = std::make_unique<StorageHealth>(config_);
+  health_events_ = std::make_unique<HealthEvents>(config_.id, started_ms_);
   storage_monitor_ = std::make_unique<StorageMonitor>(
       loop_, clock_, config_,
       [this](const AzConfig& az, const std::string& request, uint64_t timeout_ms, Call::Done done) {
         return AskStorage(az, request, timeout_ms, std::move(done));
+      },
+      [this](size_t az_index, const StatusOr<StorageStatus>& answer) {
+        storage_health_->Observe(az_index, answer, clock_.MonotonicMillis());
       });
   StopStrangers(recorded);
   RETURN_IF_ERROR(NoteDataFormat(config_));
@@ -319,7 +326,8 @@ void ClusterControl::StartChildren(const std::map<std::string, ProcessIdentity>&
       Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
   proxy_->Start(RecordedOf(recorded, "proxy"));
   MakeInstances(recorded);
-  election_ = std::make_unique<Election>(loop_, clock_, config_, *store_, instances_.Pointers());
+  election_ = std::make_unique<Election>(loop_, clock_, config_, *store_, *storage_health_,
+                                         instances_.Pointers());
   reboots_ =
       std::make_unique<Reboots>(*election_, [this](uint64_t patience_ms, const Call::Done& answer) {
         ForwardFailover("", patience_ms, answer);
@@ -422,6 +430,7 @@ void ClusterControl::Poll() {
   ProbeProxy(now_ms);
   FollowReaders(now_ms);  // before they are members
   election_->Tick();
+  if (health_events_->Due(now_ms)) health_events_->Note(CheckHealth(), now_ms);
   reboots_->Poll(now_ms);
   load_->Poll(now_ms);
   os_metrics_->Poll(now_ms, config_.settings.os_metrics_interval_s);

@@ -33,6 +33,7 @@
 #include "core/control/api_server.h"
 #include "core/control/config_file.h"
 #include "core/control/election.h"
+#include "core/control/health/health.h"
 #include "core/control/host_watch.h"
 #include "core/control/instance_parameters.h"
 #include "core/control/storage_status.h"
@@ -42,6 +43,7 @@ namespace sixfold::control {
 class ControlGroups;
 class EndpointSockets;
 class EtcdStore;
+class HealthEvents;
 class HttpServers;
 class InstanceGroups;
 class LoadCollector;
@@ -50,6 +52,7 @@ class MetricsText;
 class OsMetrics;
 class ReaderScaling;
 class Reboots;
+class StorageHealth;
 
 struct ControlOptions {
   std::string config_path;  // absolute
@@ -72,13 +75,8 @@ class ClusterControl {
   /// Hurry a running stop: SIGKILL to what is left.
   void KillAll();
 
-  /// What is not as it should be, as texts; empty: all is well. `writable` says whether clients of
-  /// the cluster endpoint get a writer.
-  struct Health {
-    bool writable = false;
-    std::vector<std::string> missing;
-  };
-  Health CheckHealth();
+  /// Evaluates the health from the most recent reports of all processes (docs/health.md).
+  Health CheckHealth() const;
   std::string StatusJson();
   /// Endpoints as a table, with a ready-to-paste client line.
   std::string Table(bool with_password);
@@ -86,8 +84,9 @@ class ClusterControl {
   std::optional<std::string> FatalProblem() const;
 
   /// Reads the YAML again and changes what runs (config_change.h). The answer is JSON: `changes`
-  /// and `later`, in words. An error left everything as it was.
-  void Apply(const HostLinks::Answer& answer);
+  /// and `later`, in words. An error left everything as it was. `force` allows the removal of
+  /// the last cluster endpoint.
+  void Apply(const HostLinks::Answer& answer, bool force = false);
 
   const ClusterConfig& config() const { return config_; }
 
@@ -137,20 +136,21 @@ class ClusterControl {
   // ---- changes of the configuration (cluster_changes.cc)
   struct PreparedChange;
   /// `own`: the YAML as people write it.
-  StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own) const;
+  StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own, bool force) const;
   StatusOr<PreparedChange> PrepareChange(ClusterConfig wanted, const std::string& text) const;
   StatusOr<Config> WithReaders(const StatusOr<Config>& own) const;
   /// What Apply() would answer if the YAML were this one.
-  void Consider(const StatusOr<Config>& config, const HostLinks::Answer& answer);
+  void Consider(const StatusOr<Config>& config, bool force, const HostLinks::Answer& answer);
   struct ChangeRequest {
     std::optional<ConfigEdit> edit;  // of the YAML; else it counts as it stands
     HostLinks::Answer answer;
+    bool force = false;
     std::vector<ParameterChange> checked = {};  // an instance said that they can be …
     ParameterFindings findings = {};            // … and found this
   };
   void CarryOut(ChangeRequest request);
   /// The YAML changed in one place and applied. Where that is refused it stays as it was.
-  void Edit(const ConfigEdit& edit, const HostLinks::Answer& answer);
+  void Edit(const ConfigEdit& edit, const HostLinks::Answer& answer, bool force = false);
   void BeginEdit();
   Status WriteYaml(const PreparedChange& prepared) const;
   void MakeSo(const PreparedChange& prepared, const HostLinks::Answer& answer);
@@ -192,6 +192,7 @@ class ClusterControl {
   struct MetricsAnswers;
   void AnswerMetrics(const ApiReply& reply);
   std::string MetricsOf(const MetricsAnswers& answers);
+  void AddHealthMetrics(MetricsText* text) const;
   void AddLagOfAll(MetricsText* text) const;
   void AddInstanceMetrics(const MetricsAnswers& answers, MetricsText* text) const;
   void AddVolumeMetrics(MetricsText* text) const;
@@ -219,7 +220,9 @@ class ClusterControl {
   std::unique_ptr<HostWatch> watch_;  // of several hosts
   OpenCalls calls_;
   std::vector<std::unique_ptr<Supervised>> storage_;  // one per AZ, in order; null: another host's
+  std::unique_ptr<StorageHealth> storage_health_;
   std::unique_ptr<StorageMonitor> storage_monitor_;
+  std::unique_ptr<HealthEvents> health_events_;
   std::unique_ptr<InstanceGroups> groups_;
   InstanceList instances_;
   InstanceParameters parameters_;

@@ -41,9 +41,12 @@ std::string ClusterControl::ReportJson() const {
   const auto& scaling = config_.auto_scaling;
   const bool by_processor = scaling && scaling->metric == ScalingMetric::kCpu;
   for (const LocalInstance* const instance : instances_.local())
-    report.instances[instance->id()] = {ReportOf(instance->process()), instance->hung(),
-                                        instance->page(), maintenance_->WaitingFor(*instance),
-                                        by_processor ? instance->processor_time() : std::nullopt};
+    report.instances[instance->id()] = {ReportOf(instance->process()),
+                                        instance->hung(),
+                                        instance->page(),
+                                        maintenance_->WaitingFor(*instance),
+                                        by_processor ? instance->processor_time() : std::nullopt,
+                                        instance->without_quorum_ms()};
   for (size_t i = 0; i < storage_.size(); ++i)
     if (storage_[i] != nullptr) report.storage[config_.azs[i].name] = ReportOf(*storage_[i]);
   if (proxy_ != nullptr) report.proxy = ReportOf(*proxy_);

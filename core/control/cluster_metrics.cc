@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/control/cluster_control.h"
+#include "core/control/health/storage_health.h"
 #include "core/control/metrics_text.h"
 #include "core/control/process_usage.h"
 
@@ -63,13 +64,14 @@ struct ClusterControl::MetricsAnswers {
 
 void ClusterControl::AnswerMetrics(const ApiReply& reply) {
   auto answers = std::make_shared<MetricsAnswers>();
-  answers->left = instances_.size() + 1;
+  answers->left = instances_.size() + 2;
   const auto settle = [this, answers, reply] {
     if (--answers->left == 0) reply(200, MetricsOf(*answers));
   };
   const auto parsed = [](const StatusOr<std::string>& answer) {
     return json::parse(answer.ok() ? *answer : "", nullptr, /*allow_exceptions=*/false);
   };
+  storage_monitor_->Refresh(settle);
   for (const auto& instance : instances_) {
     calls_.Keep(
         [&](Call::Done done) {
@@ -93,11 +95,7 @@ void ClusterControl::AnswerMetrics(const ApiReply& reply) {
 
 std::string ClusterControl::MetricsOf(const MetricsAnswers& answers) {
   MetricsText text(config_.id);
-  const Health health = CheckHealth();
-  text.Begin("sixfold_healthy", "1: every endpoint leads somewhere and nothing is missing.");
-  text.Add({}, health.missing.empty() ? 1 : 0);
-  text.Begin("sixfold_writable", "1: clients of the cluster endpoint get a writer.");
-  text.Add({}, health.writable ? 1 : 0);
+  AddHealthMetrics(&text);
   AddInstanceMetrics(answers, &text);
   AddVolumeMetrics(&text);
   for (const EndpointMetric& metric : kEndpointMetrics) {
@@ -109,6 +107,25 @@ std::string ClusterControl::MetricsOf(const MetricsAnswers& answers) {
   AddProcessMetrics(&text);
   AddOsMetrics(&text);
   return text.text();
+}
+
+void ClusterControl::AddHealthMetrics(MetricsText* text) const {
+  const Health health = CheckHealth();
+  text->Begin("sixfold_healthy", "1: the cluster is not degraded.");
+  text->Add({}, health.degraded() ? 0 : 1);
+  text->Begin("sixfold_writable", "1: a commit would succeed now.");
+  text->Add({}, health.writable ? 1 : 0);
+  text->Begin("sixfold_degraded", "1: the cluster is degraded for a reason of this kind.");
+  for (size_t i = 0; i < std::size(kReasonKindNames); ++i) {
+    const auto count =
+        std::ranges::count(health.reasons, static_cast<ReasonKind>(i), &HealthReason::kind);
+    text->Add({{"reason", kReasonKindNames[i]}}, count > 0 ? 1 : 0);
+  }
+  text->Begin("sixfold_apply_lag_seconds", "Age of the oldest durable batch not yet applied.");
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (storage_monitor_->answers(i))
+      text->Add({{"az", config_.azs[i].name}},
+                static_cast<double>(storage_monitor_->last(i)->apply_lag_ms) / 1000);
 }
 
 void ClusterControl::AddLagOfAll(MetricsText* text) const {
@@ -167,14 +184,19 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
     text->Begin("sixfold_volume_groups", "Protection groups.");
     text->Add({}, static_cast<double>(sized->groups));
   }
+  text->Begin("sixfold_copy_healthy", "1: the copy can acknowledge commits.");
+  for (size_t i = 0; i < config_.azs.size(); ++i) {
+    const auto& last = storage_monitor_->last(i);
+    for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
+      text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
+                storage_health_->CanAcknowledge(i, slot) ? 1 : 0);
+  }
   struct CopyMetric {
     const char* name;
     const char* help;
     double (*of)(const CopyStatus& copy);
   };
   constexpr CopyMetric kMetrics[] = {
-      {"sixfold_copy_healthy", "1: the copy takes part and is not behind.",
-       [](const CopyStatus& copy) { return copy.state == "ok" ? 1.0 : 0.0; }},
       {"sixfold_copy_durable_lsn", "Its log is on disk up to here.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
       {"sixfold_copy_damage_found_total", "Batches and rows its disk lost.",
@@ -186,8 +208,7 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
     for (size_t i = 0; i < config_.azs.size(); ++i) {
       const auto& last = storage_monitor_->last(i);
       if (!last) continue;
-      for (CopyStatus copy : last->copies) {
-        if (!storage_monitor_->answers(i)) copy.state = "down";
+      for (const CopyStatus& copy : last->copies) {
         text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", copy.id)}},
                   metric.of(copy));
       }

@@ -7,6 +7,7 @@
 #include "core/control/cluster_control.h"
 #include "core/control/control_groups.h"
 #include "core/control/endpoint_sockets.h"
+#include "core/control/health/health_check.h"
 #include "core/control/http_servers.h"
 #include "core/control/maintenance.h"
 #include "core/control/reader_scaling.h"
@@ -92,32 +93,25 @@ std::vector<std::string> ClusterControl::TargetsOf(const EndpointConfig& endpoin
   return targets;
 }
 
-ClusterControl::Health ClusterControl::CheckHealth() {
-  Health health;
-  for (size_t i = 0; i < storage_.size(); ++i)
-    if (!storage_monitor_->answers(i))
-      health.missing.push_back(fmt::format("storage of {} does not answer: {}", config_.azs[i].name,
-                                           storage_monitor_->error(i)));
-  const auto on_its_way_out = [this](const Instance& instance) {
-    return IsScaledReader(config_, instance.id()) &&
-           instance.member_state() == topology::MemberState::kDraining;
-  };
-  for (const auto& instance : instances_)
-    if (!instance->ready() && !on_its_way_out(*instance))
-      health.missing.push_back(fmt::format("instance {} is not ready", instance->id()));
-  if (!election_->steady()) health.missing.push_back("there is no writer");
-  if (etcd_ != nullptr && !store_->leads() && store_->leader().empty())
-    health.missing.push_back("no host decides");
-  if (!proxy_->running()) health.missing.push_back("the proxy does not run");
+Health ClusterControl::CheckHealth() const {
+  std::vector<std::string> without_target;
   for (const EndpointConfig& endpoint : config_.endpoints)
     if (TargetsOf(endpoint).empty() && !topology::WaitsForReader(endpoint, election_->topology()))
-      health.missing.push_back(fmt::format("endpoint {} leads nowhere", endpoint.name));
-  health.writable = election_->steady() && proxy_->running();
-  return health;
+      without_target.push_back(endpoint.name);
+  return EvaluateHealth({.config = config_,
+                         .storage = *storage_health_,
+                         .election = *election_,
+                         .instances = instances_.Pointers(),
+                         .endpoints_without_target = std::move(without_target),
+                         .proxy_running = proxy_->running(),
+                         .has_leader = store_->leads() || !store_->leader().empty()});
 }
 
 std::string ClusterControl::StatusJson() {
-  OrderedJson json{{"cluster", config_.id}, {"pid", ::getpid()}, {"tags", config_.tags}};
+  OrderedJson json{{"cluster", config_.id},
+                   {"health", OrderedJson::parse(CheckHealth().ToJson())},
+                   {"pid", ::getpid()},
+                   {"tags", config_.tags}};
   json["endpoints"] = OrderedJson::array();
   for (const EndpointConfig& endpoint : config_.endpoints) {
     json["endpoints"].push_back(OrderedJson{{"name", endpoint.name},
@@ -152,6 +146,7 @@ std::string ClusterControl::StatusJson() {
                        {"pid", process.pid},
                        {"state", answers ? "up" : "down"},
                        {"restarts", process.restarts}};
+    if (answers) daemon["apply_lag_ms"] = last->apply_lag_ms;
     if (config_.several_hosts()) daemon["host"] = config_.azs[i].host;
     json["storage"].push_back(std::move(daemon));
     for (uint32_t n = 0; n < 2; ++n) {

@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 namespace sixfold::control {
 namespace {
 
@@ -139,6 +141,18 @@ void ConfigChange::TellParameters(const ParameterFindings& findings) {
         .push_back(fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
                                waits ? ", from an instance's next start" : ""));
   }
+}
+
+Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted) {
+  const auto find = [](const ClusterConfig& config) {
+    return std::ranges::find(config.endpoints, EndpointType::kCluster, &EndpointConfig::type);
+  };
+  const auto last = find(running);
+  if (last == running.endpoints.end() || find(wanted) != wanted.endpoints.end()) return OkStatus();
+  return FailedPrecondition(
+      "endpoint {} is the last cluster endpoint: without it no address follows the writer. Add "
+      "another cluster endpoint first, or use --force (\"force\": true in the API)",
+      last->name);
 }
 
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted) {

@@ -44,6 +44,9 @@ struct ConfigChange {
 /// What a target of auto scaling counts, in words; `metric` as the YAML has it.
 std::string_view UnitOf(std::string_view metric);
 
+/// Returns FailedPrecondition if `running` has a cluster endpoint and `wanted` has none.
+Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted);
+
 /// FailedPrecondition names what cannot change while the cluster runs, and what to do.
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted);
 

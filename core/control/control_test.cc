@@ -259,6 +259,7 @@ TEST(Successor, ByNearnessThenTierThenLag) {
   EXPECT_EQ(ChooseSuccessor({{"a", 1, 0, 5, 0}, {"b", 1, 0, 5, 0}}), "a");
   EXPECT_EQ(ChooseSuccessor({{"a", 0, 1 << 30, 5, 0}, {"b", 1, 4096, 5, 0}}), "b");
   EXPECT_EQ(ChooseSuccessor({{"a", 0, 0, 5, 1}, {"b", 1, 0, 5, 0}}), "b");
+  EXPECT_EQ(ChooseSuccessor({{"a", 0, 0, 5, 0, /*cannot_read=*/true}, {"b", 1, 0, 5, 1}}), "b");
 }
 
 TEST(StorageStatus, IsReadAndNonsenseIsAnError) {

@@ -1,8 +1,10 @@
 #include "core/control/election.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/control/health/storage_health.h"
 #include "core/control/successor.h"
 
 namespace sixfold::control {
@@ -19,6 +21,9 @@ constexpr uint64_t kRetryPromotionMs = 100;
 constexpr uint64_t kDemoteTimeoutMs = 5'000;
 constexpr uint64_t kAskAgainMs = 500;
 constexpr uint64_t kPutAgainMs = 500;
+/// The storage of a host is unreachable while its sixfoldd is. That sixfoldd must therefore report
+/// on the writer for this long before the writer counts as cut off from the log.
+constexpr uint64_t kConfirmCutOffMs = 1'000;
 /// What an instance answers while an earlier `promote` is at work.
 constexpr std::string_view kUnderWay = "under way";
 
@@ -37,11 +42,13 @@ StatusOr<Epoch> PromotedEpoch(const StatusOr<std::string>& reply) {
 }  // namespace
 
 Election::Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                   ClusterStore& store, std::vector<Instance*> instances)
+                   ClusterStore& store, const StorageHealth& storage,
+                   std::vector<Instance*> instances)
     : loop_(loop),
       clock_(clock),
       config_(config),
       store_(store),
+      storage_(storage),
       instances_(std::move(instances)) {}
 
 Instance* Election::Find(const std::string& id) {
@@ -64,6 +71,7 @@ void Election::Begin() {
 /// From the record in force on, whoever decided it.
 void Election::TakeOver() {
   leading_ = true;
+  writer_could_read_ms_ = clock_.MonotonicMillis();
   published_ = topology_ = store_.record();
   topology_.cluster = config_.id;
   if (Find(topology_.writer) == nullptr) topology_.writer.clear();
@@ -133,6 +141,8 @@ void Election::Tick() {
 
 void Election::CheckWriter() {
   Instance* const writer = Find(topology_.writer);
+  if (writer->unknown() || !storage_.IsCutOff(writer->config()))
+    writer_could_read_ms_ = clock_.MonotonicMillis();
   if (!writer->running() && writer->unknown() && WriterIsHeard()) return;
   if (!writer->running())
     return LoseWriter(config_.IsLocal(writer->config()) ? "its process ended"
@@ -145,7 +155,42 @@ void Election::CheckWriter() {
   if (!writer->page() || writer->seen_ms() <= writer_since_ms_) return;
   if (writer->fenced()) return LoseWriter("it was fenced");
   if (!writer->writer()) return LoseWriter("it is no writer any more");
-  AdoptNewerWriter();  // as after a promotion whose answer was given up
+  if (AdoptNewerWriter()) return;  // as after a promotion whose answer was given up
+  HandOverIfCutOff(*writer);
+}
+
+/// The statements of such a writer wait for its own commits. It stays unless a reader can do
+/// better, which needs a write quorum to open the volume.
+void Election::HandOverIfCutOff(const Instance& writer) {
+  if (writer.seen_ms() < writer_could_read_ms_ + kConfirmCutOffMs) return;
+  if (planned_ || !storage_.HasWriteQuorum()) return;
+  const auto successor = Choose(writer.id());
+  if (!successor || !storage_.CanRead(Find(*successor)->config())) return;
+  log::Warning("writer {} hands over to {}: no AZ on its host applies the log", writer.id(),
+               *successor);
+  Failover(*successor, /*patience_ms=*/0, [](const Status& status) {
+    if (!status.ok()) log::Warning("the writer could not hand over: {}", MessageOf(status));
+  });
+}
+
+std::string Election::WhyNoWriter() const {
+  if (!leading_) {
+    return store_.leader().empty()
+               ? "no host holds the lease in etcd, so none can promote a reader"
+               : fmt::format("host {} has not promoted a reader yet", store_.leader());
+  }
+  if (!allowed_) return "the volume is being created";
+  if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
+  if (std::ranges::none_of(instances_, &Instance::ready))
+    return "no instance is ready to be promoted; see `sixfoldctl logs`";
+  if (!storage_.HasWriteQuorum()) return "a promotion needs a write quorum";
+  const auto candidate = std::ranges::find(instances_, candidate_, &Instance::id);
+  if (candidate != instances_.end() && !storage_.CanRead((*candidate)->config()))
+    return fmt::format("the promotion of {} waits for an AZ on its host to apply the log",
+                       candidate_);
+  if (!last_failure_.empty()) return last_failure_;
+  return candidate_.empty() ? "instances are still starting"
+                            : fmt::format("{} is being promoted", candidate_);
 }
 
 /// Do readers hear of the writer, by the volume? Then it is only its sixfoldd that is silent.
@@ -217,7 +262,7 @@ std::optional<std::string> Election::Choose(const std::string& except) {
     const uint64_t behind =
         page.durable_lsn > page.applied_lsn ? page.durable_lsn - page.applied_lsn : 0;
     candidates.push_back({instance->id(), instance->config().tier, behind, page.replica_lag_us,
-                          failures_[instance->id()]});
+                          failures_[instance->id()], !storage_.CanRead(instance->config())});
   }
   return ChooseSuccessor(candidates);
 }
@@ -255,7 +300,8 @@ void Election::AskAgain(const std::string& id, const Status& why) {
 }
 
 void Election::PromotionFailed(const std::string& id, const Status& why) {
-  log::Warning("{} could not be promoted: {}", id, MessageOf(why));
+  last_failure_ = fmt::format("{} could not be promoted: {}", id, MessageOf(why));
+  log::Warning("{}", last_failure_);
   ++failures_[id];
   candidate_.clear();
   phase_ = Phase::kNone;
@@ -272,9 +318,10 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   call_ = {};
   asked_again_ = false;
   failures_.clear();
+  last_failure_.clear();
   phase_ = Phase::kSteady;
   // The page may be older than the answer, and the endpoints must not wait for the next poll.
-  writer_since_ms_ = clock_.MonotonicMillis();
+  writer_could_read_ms_ = writer_since_ms_ = clock_.MonotonicMillis();
   Find(id)->Poll(writer_since_ms_);
   RefreshMembers();
   Publish();
@@ -296,6 +343,10 @@ void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply
   if (!target) return reply(FailedPrecondition("no reader is ready to take over"));
   if (!Find(*target)->ready())
     return reply(FailedPrecondition("instance {} is not ready", *target));
+  if (storage_.IsCutOff(Find(*target)->config()) &&
+      !storage_.IsCutOff(Find(topology_.writer)->config()))
+    return reply(FailedPrecondition(
+        "instance {} cannot take over: no AZ on its host applies the log", *target));
   const std::string old_writer = topology_.writer;
   log::Info("planned failover from {} to {}", old_writer, *target);
   planned_ = std::move(reply);

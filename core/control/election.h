@@ -5,6 +5,8 @@
 //                                                        transactions get time to end: still
 //                                                        steady)
 //
+// A writer whose host does not apply the log hands over by a planned failover.
+//
 // Invariants
 // 1. While there is no decided writer the published record names none (demote before promote).
 // 2. A writer is named only after it answered `promote` with an epoch above the record's, or was
@@ -30,12 +32,14 @@
 
 namespace sixfold::control {
 
+class StorageHealth;
+
 class Election {
  public:
   using Reply = std::function<void(const Status&)>;
 
   Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config, ClusterStore& store,
-           std::vector<Instance*> instances);
+           const StorageHealth& storage, std::vector<Instance*> instances);
 
   /// Takes the last published record as the starting point.
   void Begin();
@@ -58,6 +62,8 @@ class Election {
   bool steady() const {
     return leading_ ? phase_ == Phase::kSteady : !store_.record().writer.empty();
   }
+  /// Explains why steady() is false.
+  std::string WhyNoWriter() const;
 
  private:
   enum class Phase { kNone, kDemoting, kPromoting, kSteady };
@@ -66,6 +72,7 @@ class Election {
   void TakeOver();
   void LetGo();
   void CheckWriter();
+  void HandOverIfCutOff(const Instance& writer);
   bool WriterIsHeard() const;
   void CheckCandidate();
   void LoseWriter(std::string_view why);
@@ -91,6 +98,7 @@ class Election {
   const Clock& clock_;
   const ClusterConfig& config_;
   ClusterStore& store_;
+  const StorageHealth& storage_;
   std::vector<Instance*> instances_;
   bool leading_ = false;
   topology::Topology topology_;
@@ -102,8 +110,10 @@ class Election {
   std::string candidate_;                     // being promoted
   bool asked_again_ = false;                  // its first answer did not come in time
   std::map<std::string, uint32_t> failures_;  // promotions that failed since the last success
+  std::string last_failure_;                  // the most recent of them, in words
   uint64_t lost_ms_ = 0;                      // when the writer was lost
   uint64_t writer_since_ms_ = 0;              // when the writer became it; older views say nothing
+  uint64_t writer_could_read_ms_ = 0;  // when it was last not known to be cut off from the log
   uint64_t first_ready_ms_ = 0;
   uint64_t not_before_ms_ = 0;  // the next promotion, after a failed one
   Call call_;

@@ -57,6 +57,7 @@ std::string EncodeHostReport(const HostReport& report) {
   for (const auto& [id, instance] : report.instances) {
     Json entry{{"process", EncodeProcess(instance.process)},
                {"hung", instance.hung},
+               {"without_quorum_ms", instance.without_quorum_ms},
                {"pending_reboot", instance.pending_reboot}};
     if (instance.page) entry["page"] = EncodePage(*instance.page);
     if (const auto& time = instance.processor_time)
@@ -83,6 +84,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
       InstanceReport instance;
       instance.process = ParseProcess(entry.at("process"));
       instance.hung = entry.at("hung").get<bool>();
+      instance.without_quorum_ms = entry.value("without_quorum_ms", uint64_t{0});
       instance.pending_reboot = entry.value("pending_reboot", std::vector<std::string>());
       if (entry.contains("page")) {
         instance.page = ParsePage(id, entry.at("page"));

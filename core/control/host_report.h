@@ -27,6 +27,7 @@ struct InstanceReport {
   std::optional<topology::InstanceStatus> page;
   std::vector<std::string> pending_reboot;
   std::optional<ProcessorTime> processor_time;  // where auto scaling goes by it
+  uint64_t without_quorum_ms = 0;
 };
 
 struct HostReport {

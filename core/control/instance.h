@@ -62,6 +62,8 @@ class Instance {
   bool writer() const { return page_ && page_->role == topology::InstanceRole::kWriter; }
   bool fenced() const { return page_ && page_->state == topology::InstanceState::kFenced; }
   bool hung() const { return hung_; }
+  /// Returns for how long this writer has reported that it lacks a write quorum; 0 if it has one.
+  uint64_t without_quorum_ms() const { return without_quorum_ms_; }
   /// Parameters, "class" and "az", that the YAML has changed and its next start will bring.
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }
   topology::MemberState member_state() const {
@@ -75,6 +77,7 @@ class Instance {
   InstanceConfig instance_;
   std::optional<topology::InstanceStatus> page_;
   bool hung_ = false;
+  uint64_t without_quorum_ms_ = 0;
   std::vector<std::string> pending_reboot_;
 };
 

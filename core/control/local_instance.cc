@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
 #include "core/control/process_usage.h"
@@ -28,6 +29,7 @@ LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& 
                                   [this, ended = std::move(ended)](const ProcessEnd&) {
                                     page_.reset();
                                     hung_ = probe_failed_ = false;
+                                    NoteQuorum(/*without_quorum=*/false);
                                     configuration_.clear();
                                     pending_reboot_.clear();
                                     if (const auto* now = config_.FindInstance(id()))
@@ -131,7 +133,18 @@ void LocalInstance::Probe(uint64_t now_ms) {
         const bool slept = polled_ms_ - asked_ms > config_.settings.hang_after_ms + kAsleepMs;
         probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
                         !UsedProcessor(asked_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
+        if (!reply.ok()) return;
+        const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+        NoteQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
       });
+}
+
+void LocalInstance::NoteQuorum(bool without_quorum) {
+  // A writer whose commits become durable is slow, but it has a quorum.
+  const uint64_t durable_lsn = page_ ? page_->durable_lsn : 0;
+  if (!without_quorum || durable_lsn != quorum_lsn_) quorum_seen_ms_ = polled_ms_;
+  quorum_lsn_ = durable_lsn;
+  without_quorum_ms_ = polled_ms_ - quorum_seen_ms_;
 }
 
 }  // namespace sixfold::control

@@ -48,6 +48,7 @@ class LocalInstance final : public Instance {
  private:
   void JudgeProgress(uint64_t now_ms, uint64_t asleep_ms);
   void Probe(uint64_t now_ms);
+  void NoteQuorum(bool without_quorum);
   /// A thread of it wants the processor right now: it starves, as on an overloaded host, or
   /// computes.
   bool Runnable() const;
@@ -65,6 +66,8 @@ class LocalInstance final : public Instance {
   uint64_t progressed_ms_ = 0;                 // when progress last changed or nobody was busy
   bool probe_failed_ = false;
   uint64_t probed_ms_ = 0;
+  uint64_t quorum_seen_ms_ = 0;  // when it last had a write quorum, or was a reader
+  uint64_t quorum_lsn_ = 0;      // its durable LSN at the last probe
   topology::PendingCall probe_;
 };
 

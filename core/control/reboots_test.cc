@@ -6,6 +6,7 @@
 
 #include "core/control/cluster_store.h"
 #include "core/control/election.h"
+#include "core/control/health/storage_health.h"
 #include "core/control/instance.h"
 
 namespace sixfold::control {
@@ -66,7 +67,8 @@ class RebootsTest : public testing::Test {
   ClusterConfig config_;
   LocalStore store_{{}, [](const auto&) {}};
   StatedInstance writer_{"db-1"}, reader_{"db-2"};
-  Election election_{loop_, clock_, config_, store_, {&writer_, &reader_}};
+  StorageHealth storage_{config_};
+  Election election_{loop_, clock_, config_, store_, storage_, {&writer_, &reader_}};
   Call::Done failover_;
   Reboots reboots_{election_, [this](uint64_t, const Call::Done& answer) { failover_ = answer; }};
   std::optional<Status> ended_;

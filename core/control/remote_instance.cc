@@ -18,6 +18,7 @@ void RemoteInstance::Poll(uint64_t) {
   process_ = found->second.process;
   page_ = found->second.page;
   hung_ = found->second.hung;
+  without_quorum_ms_ = found->second.without_quorum_ms;
   processor_time_ = found->second.processor_time;
   pending_reboot_ = found->second.pending_reboot;
   Mirror();

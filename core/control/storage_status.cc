@@ -39,6 +39,12 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
     // A daemon of before the next restart may not know it yet.
     if (json.contains("groups")) status.groups = NumberOf(json["groups"]);
     if (json.contains("group_changes")) status.group_changes = NumberOf(json["group_changes"]);
+    status.readable = json.value("readable", true);
+    status.apply_lag_ms = json.value("apply_lag_ms", uint64_t{0});
+    status.apply_stalled_ms = json.value("apply_stalled_ms", uint64_t{0});
+    status.held_back_ms = json.value("held_back_ms", uint64_t{0});
+    status.apply_error = json.value("apply_error", "");
+    status.warnings = json.value("warnings", std::vector<std::string>());
     for (const Json& entry : json.at("copies")) {
       CopyStatus copy;
       copy.id = NumberOf(entry.at("id"));
@@ -46,6 +52,8 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
       copy.path = entry.at("path").get<std::string>();
       copy.state = entry.at("state").get<std::string>();
       copy.reason = entry.value("reason", "");
+      copy.member = entry.value("member", true);
+      copy.log_full = entry.value("log_full", false);
       copy.durable_lsn = NumberOf(entry.at("durable_lsn"));
       copy.applied_lsn = NumberOf(entry.at("applied_lsn"));
       if (entry.contains("damage_found")) copy.damage_found = NumberOf(entry["damage_found"]);
@@ -63,8 +71,13 @@ bool IsNewer(const StorageStatus& status, const StorageStatus& other) {
 }
 
 StorageMonitor::StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                               AskAz ask)
-    : loop_(loop), clock_(clock), config_(config), ask_(std::move(ask)), azs_(config.azs.size()) {}
+                               AskAz ask, Observer observer)
+    : loop_(loop),
+      clock_(clock),
+      config_(config),
+      ask_(std::move(ask)),
+      observer_(std::move(observer)),
+      azs_(config.azs.size()) {}
 
 void StorageMonitor::Poll() {
   const uint64_t now_ms = clock_.MonotonicMillis();
@@ -82,7 +95,7 @@ void StorageMonitor::Ask(size_t az_index) {
                    auto status = reply.ok() ? ParseStorageStatus(*reply)
                                             : StatusOr<StorageStatus>(reply.status());
                    answered.answers = status.ok();
-                   answered.error = status.ok() ? "" : std::string(MessageOf(status.status()));
+                   observer_(az_index, status);
                    if (status.ok()) answered.last = std::move(*status);
                    SettleRefresh();
                  });
@@ -110,6 +123,7 @@ void StorageMonitor::EndRefresh() {
 void StorageMonitor::Forget(size_t az_index) {
   azs_[az_index].call = {};
   azs_[az_index].answers = false;
+  observer_(az_index, Unavailable("its process ended"));
   SettleRefresh();
 }
 

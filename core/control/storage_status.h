@@ -20,7 +20,9 @@ struct CopyStatus {
   std::string az;
   std::string path;
   std::string state;
-  std::string reason;  // of a state that is not well
+  std::string reason;     // of a state that is not well
+  bool member = true;     // it belongs to the volume's membership
+  bool log_full = false;  // writes wait for space in its log
   uint64_t durable_lsn = 0;
   uint64_t applied_lsn = 0;
   uint64_t damage_found = 0;  // since its daemon started
@@ -35,6 +37,12 @@ struct StorageStatus {
   uint64_t bytes = 0;
   uint64_t groups = 0;
   uint64_t group_changes = 0;  // splits and merges that led to them
+  bool readable = true;        // a base is served to the instances
+  uint64_t apply_lag_ms = 0;   // this and the next three: see storage/node/apply_monitor.h
+  uint64_t apply_stalled_ms = 0;
+  uint64_t held_back_ms = 0;
+  std::string apply_error;
+  std::vector<std::string> warnings;
   std::vector<CopyStatus> copies;
 };
 StatusOr<StorageStatus> ParseStorageStatus(std::string_view json);
@@ -48,8 +56,11 @@ class StorageMonitor {
   /// One request to the daemon of an AZ, wherever it is.
   using AskAz = std::function<Call(const AzConfig& az, const std::string& request,
                                    uint64_t timeout_ms, Call::Done done)>;
+  /// Receives the result of every status request.
+  using Observer = std::function<void(size_t az_index, const StatusOr<StorageStatus>& answer)>;
 
-  StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config, AskAz ask);
+  StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config, AskAz ask,
+                 Observer observer);
 
   /// Asks every AZ that is not being asked right now: often while one does not answer, else seldom.
   void Poll();
@@ -63,7 +74,6 @@ class StorageMonitor {
   const std::optional<StorageStatus>& last(size_t az_index) const { return azs_[az_index].last; }
   /// The answer whose bytes and groups are those of the volume; null before the first.
   const StorageStatus* Newest() const;
-  const std::string& error(size_t az_index) const { return azs_[az_index].error; }
 
  private:
   void Ask(size_t az_index);
@@ -75,13 +85,13 @@ class StorageMonitor {
     uint64_t asked_ms = 0;
     bool answers = false;
     std::optional<StorageStatus> last;
-    std::string error;
   };
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   const AskAz ask_;
+  const Observer observer_;
   std::vector<Az> azs_;
   std::vector<std::function<void()>> refreshed_;
   EventLoop::Watch refresh_limit_;

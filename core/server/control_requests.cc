@@ -115,12 +115,14 @@ std::string ControlRequests::Status() const {
   Instance& instance = server_.instance();
   const storage::VolumeProgress progress = instance.Progress();
   const bool fenced = instance.fenced();
+  const storage::VolumeWriter* const writer = instance.transactions()->writer();
   return json{{"ok", true},
               {"id", instance.id()},
               {"az", instance.az()},
               {"pid", ::getpid()},
               {"role", instance.is_writer() ? "writer" : "reader"},
               {"state", fenced ? "fenced" : "ready"},
+              {"without_quorum", writer != nullptr && !writer->writable()},
               {"epoch", progress.epoch.value()},
               {"durable_lsn", progress.durable.value()},
               {"applied_lsn", progress.applied.value()},

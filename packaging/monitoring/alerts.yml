@@ -7,8 +7,24 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: clients of the cluster endpoint get no writer"
-          description: "`sixfoldctl wait --timeout 0` says what is missing."
+          summary: "cluster {{ $labels.cluster }}: commits fail"
+          description: "`sixfoldctl status` shows the reasons."
+
+      - alert: SixfoldDegraded
+        expr: sixfold_degraded == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }} is degraded ({{ $labels.reason }})"
+          description: "`sixfoldctl status` shows the reasons."
+
+      - alert: SixfoldApplyLag
+        expr: sixfold_apply_lag_seconds > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: {{ $labels.az }} applies the log {{ $value }} s late"
+          description: "See Apply lag in docs/health.md."
 
       - alert: SixfoldWritesAtRisk
         expr: sum by (cluster) (sixfold_copy_healthy) <= 4

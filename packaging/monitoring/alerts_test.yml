@@ -29,9 +29,32 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
-              summary: "cluster demo: clients of the cluster endpoint get no writer"
-              description: "`sixfoldctl wait --timeout 0` says what is missing."
+              summary: "cluster demo: commits fail"
+              description: "`sixfoldctl status` shows the reasons."
       - {eval_time: 80s, alertname: SixfoldNotWritable, exp_alerts: []}
+
+  - name: an AZ cannot apply the log
+    interval: 10s
+    input_series:
+      - {series: 'sixfold_degraded{cluster="demo", reason="apply"}', values: '1x60'}
+      - {series: 'sixfold_degraded{cluster="demo", reason="quorum"}', values: '0x60'}
+      - {series: 'sixfold_apply_lag_seconds{cluster="demo", az="az-b"}', values: '0+10x60'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: SixfoldDegraded, exp_alerts: []}
+      - eval_time: 6m
+        alertname: SixfoldDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo, reason: apply}
+            exp_annotations:
+              summary: "cluster demo is degraded (apply)"
+              description: "`sixfoldctl status` shows the reasons."
+      - eval_time: 2m
+        alertname: SixfoldApplyLag
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo, az: az-b}
+            exp_annotations:
+              summary: "cluster demo: az-b applies the log 120 s late"
+              description: "See Apply lag in docs/health.md."
 
   - name: an AZ is gone
     interval: 10s

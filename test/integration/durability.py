@@ -136,7 +136,7 @@ class Durability(Story):
                 load.wait_for_progress(30)
                 with held_lock(cluster.run / "storage-az-b.lock", lambda: cluster.kill("az-b")):
                     load.wait_for_progress(30)
-                    cluster.ctl("copy", "detach", str(victim["id"]))
+                    cluster.ctl("copy", "detach", "--force", str(victim["id"]))
                     eventually(lambda: refused_with(cluster) == 1836, 60, "a commit refused for want of a quorum")
                     before = len(load.acknowledged)
                     self.assertEqual(refused_with(cluster), 1836)

@@ -155,9 +155,10 @@ function instanceCard(instance) {
 
 function copyCard(copy, durable) {
   const behind = Math.max(0, durable - copy.durable_lsn);
-  return element("div", { class: copy.state === "ok" ? "card" : "card bad", title: copy.path },
+  const inService = copy.state === "ok" || copy.state === "behind";
+  return element("div", { class: inService && !copy.reason ? "card" : "card bad", title: copy.path },
     element("strong", {}, `copy ${copy.id}`),
-    facts([["state", copy.state], ["behind", bytes(behind)],
+    facts([["state", copy.state], ...(inService ? [["behind", bytes(behind)]] : []),
       ...(copy.damage_found ? [["damage", `${copy.damage_mended} of ${copy.damage_found} mended`]] : [])]),
     ...(copy.reason ? [element("p", { class: "bad-text" }, copy.reason)] : []));
 }
@@ -171,7 +172,7 @@ function showCluster() {
     element("div", { class: "copies" },
       ...status.copies.filter((copy) => copy.az === az).map((copy) => copyCard(copy, status.volume.vdl))))));
   const { volume } = status;
-  $("volume").textContent = `Volume: ${bytes(volume.bytes)} in each of six copies, ${volume.groups} protection ` +
+  $("volume").textContent = `Volume: ${bytes(volume.bytes)} per copy, ${volume.groups} protection ` +
     `group${volume.groups === 1 ? "" : "s"}, epoch ${volume.epoch}` +
     (status.maintenance_window ? `. Maintenance window: ${status.maintenance_window}, UTC` : "");
   const found = status.copies.reduce((sum, copy) => sum + (copy.damage_found ?? 0), 0);
@@ -189,7 +190,10 @@ function showCluster() {
 
 function showHealth(health) {
   $("health").className = health.ok ? "good" : "bad-text";
-  $("health").textContent = health.ok ? "All is well" : health.missing.join("; ");
+  $("health").textContent = health.ok ? "Healthy" : health.writable ? "Degraded" : "Degraded: not writable";
+  $("health-details").hidden = health.reasons.length + health.warnings.length === 0;
+  show($("health-reasons"), ...health.reasons.map((reason) => element("li", { class: "bad-text" }, reason)),
+    ...health.warnings.map((warning) => element("li", {}, `Warning: ${warning}`)));
 }
 
 /** The newest figures of the host that serves this page. */
@@ -346,7 +350,7 @@ addEventListener("resize", () => {
 
 // ---- changes ----
 
-/** Asks, then does it; a refusal is shown where it was asked. `fields`: {name, label, choices or placeholder, value, required}. */
+/** Asks, then does it; a refusal is shown where it was asked. `fields`: {name, label, checkbox or choices or placeholder, value, required}. */
 function ask({ title, text, ok, fields = [], act }) {
   const dialog = $("dialog");
   $("dialog-title").textContent = title;
@@ -354,7 +358,7 @@ function ask({ title, text, ok, fields = [], act }) {
   $("dialog-ok").textContent = ok;
   dialog.querySelector(".problem").textContent = "";
   $("dialog-fields").replaceChildren(...fields.map((field) => element("label", {}, field.label,
-    field.choices
+    field.checkbox ? element("input", { name: field.name, type: "checkbox" }) : field.choices
       ? element("select", { name: field.name }, ...field.choices.map((choice) => element("option", { selected: choice === field.value }, choice)))
       : element("input", { name: field.name, value: field.value, required: field.required ? "" : false, placeholder: field.placeholder }))));
   dialog.querySelector("form").onsubmit = async (event) => {
@@ -394,10 +398,12 @@ function removeInstance(instance) {
 }
 
 function removeEndpoint(endpoint) {
+  const last = endpoint.type === "cluster" && status.endpoints.filter(({ type }) => type === "cluster").length === 1;
   ask({
     title: `Remove endpoint ${endpoint.name}?`, ok: "Remove",
     text: `Nobody can connect to ${endpoint.address} any more. Who is connected stays.`,
-    act: () => call("DELETE", `/v1/endpoints/${encodeURIComponent(endpoint.name)}`),
+    fields: last ? [{ name: "force", label: "Force: this is the last cluster endpoint, and no address will follow the writer", checkbox: true }] : [],
+    act: ({ force }) => call("DELETE", `/v1/endpoints/${encodeURIComponent(endpoint.name)}`, { force: force !== undefined }),
   });
 }
 

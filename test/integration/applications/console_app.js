@@ -20,7 +20,7 @@ const assert = require("assert");
 
   await page.goto("about:blank");
   await page.goto(link);
-  await page.getByText("All is well").waitFor();
+  await page.getByText("Healthy", { exact: true }).waitFor();
   assert.strictEqual(await page.evaluate(() => location.hash), "");
   await page.getByText("writer", { exact: true }).waitFor();
   assert.strictEqual(await page.locator(".copies .card").count(), 6);
@@ -74,6 +74,20 @@ const assert = require("assert");
   await page.getByText("Only admin").waitFor({ state: "hidden" });
   await page.getByRole("tab", { name: "Statements" }).click();
   await page.getByRole("img", { name: "Statements a second, by instance" }).locator("canvas").waitFor();
+
+  // The last cluster endpoint goes only by force, and the cluster is degraded without it.
+  const remove = (name) => page.getByRole("row", { name }).getByRole("button", { name: "Remove…" }).click();
+  const confirm = () => page.getByRole("button", { name: "Remove", exact: true }).click();
+  await remove(/^relay cluster/);
+  await confirm();
+  await page.getByRole("row", { name: /^relay cluster/ }).waitFor({ state: "hidden" });
+  await remove(/^main cluster/);
+  await confirm();
+  await page.getByText("endpoint main is the last cluster endpoint").waitFor();
+  await page.getByLabel("Force").check();
+  await confirm();
+  await page.getByText("Degraded", { exact: true }).waitFor();
+  await page.locator("#health-reasons").getByText("there is no cluster endpoint").waitFor();
 
   // It fits a telephone, and goes by the colours that the system has.
   const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);

@@ -1,0 +1,54 @@
+#include "cmd/sixfoldctl/health_report.h"
+
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+#include "core/base/clock.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kHealthTimeoutMs = 5'000;
+constexpr unsigned kWaitStepUs = 25'000;
+
+std::vector<std::string> TextsOf(const nlohmann::ordered_json& health, const char* key) {
+  return health.value(key, std::vector<std::string>());
+}
+
+}  // namespace
+
+std::string HealthText(const std::string& health_json) {
+  const auto health = nlohmann::ordered_json::parse(health_json);
+  std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
+                                 health.value("writable", false) ? "writable" : "NOT WRITABLE");
+  for (const std::string& reason : TextsOf(health, "reasons")) text += "\n  - " + reason;
+  for (const std::string& warning : TextsOf(health, "warnings")) text += "\nwarning: " + warning;
+  return text;
+}
+
+int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy, bool as_json) {
+  const SystemClock clock;
+  const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
+  while (true) {
+    // For a degraded cluster the message of the error is the body of the answer.
+    const auto answer = AskApi(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
+    std::string text = answer.ok() ? *answer : std::string(MessageOf(answer.status()));
+    const auto health = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+    if (answer.ok()) return Done(as_json, health, "");
+    if (health.is_object()) {
+      if (!healthy && health.value("writable", false) && TextsOf(health, "missing").empty())
+        return Done(as_json, health, HealthText(text));
+      text = fmt::format("{}", fmt::join(TextsOf(health, "reasons"), "; "));
+    }
+    if (clock.MonotonicMillis() >= deadline_ms)
+      return Fail(fmt::format("not ready after {} s: {}", timeout_s, text));
+    ::usleep(kWaitStepUs);
+  }
+}
+
+}  // namespace sixfold::control

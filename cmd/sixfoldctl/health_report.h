@@ -1,0 +1,17 @@
+// The health of a cluster on the command line: the first lines of `status`, and `wait`.
+#pragma once
+
+#include <string>
+
+#include "core/base/cluster_config.h"
+
+namespace sixfold::control {
+
+/// Formats the API's `Health` object: the state, then one line for each reason and warning.
+std::string HealthText(const std::string& health_json);
+
+/// Waits until every process is up and a commit would succeed; with `healthy`, also until the
+/// cluster is not degraded. Returns the exit status.
+int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy, bool as_json);
+
+}  // namespace sixfold::control

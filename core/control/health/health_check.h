@@ -1,0 +1,28 @@
+// Combines the state of the storage, the instances and the endpoints into the cluster's health.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/cluster_config.h"
+#include "core/control/election.h"
+#include "core/control/health/health.h"
+#include "core/control/health/storage_health.h"
+#include "core/control/instance.h"
+
+namespace sixfold::control {
+
+/// The parts of a cluster that its health depends on.
+struct HealthInputs {
+  const ClusterConfig& config;
+  const StorageHealth& storage;
+  const Election& election;
+  std::vector<Instance*> instances;
+  std::vector<std::string> endpoints_without_target;
+  bool proxy_running = false;
+  bool has_leader = false;  // some host decides on failovers; always true on one host
+};
+
+Health EvaluateHealth(const HealthInputs& inputs);
+
+}  // namespace sixfold::control

@@ -1,0 +1,71 @@
+#include "core/control/health/health_events.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kEventDelayMs = 2'000;
+constexpr uint64_t kQuietStartMs = 10'000;
+
+bool PreventsWrites(ReasonKind kind) {
+  return kind == ReasonKind::kWriter || kind == ReasonKind::kQuorum;
+}
+
+}  // namespace
+
+void HealthEvents::Note(const Health& health, uint64_t now_ms) {
+  noted_ms_ = now_ms;
+  starting_ = starting_ && !health.missing.empty() && now_ms < started_ms_ + kQuietStartMs;
+  if (starting_) return;
+  LogResolvedReasons(health);
+  LogNewReasons(health, now_ms);
+  LogState(health);
+}
+
+void HealthEvents::LogNewReasons(const Health& health, uint64_t now_ms) {
+  for (const HealthReason& reason : health.reasons) {
+    Known& known =
+        known_.try_emplace({reason.kind, reason.subject}, Known{now_ms, false, {}}).first->second;
+    const bool due = reason.kind == ReasonKind::kCopy || now_ms >= known.since_ms + kEventDelayMs;
+    if (!due || (known.logged && known.state == reason.state)) continue;
+    known.logged = true;
+    known.state = reason.state;
+    log::Warning("{}", reason.text);
+  }
+}
+
+void HealthEvents::LogResolvedReasons(const Health& health) {
+  for (auto known = known_.begin(); known != known_.end();) {
+    const Key& key = known->first;
+    const auto same = [&key](const HealthReason& reason) {
+      return reason.kind == key.first && reason.subject == key.second;
+    };
+    if (std::ranges::any_of(health.reasons, same)) {
+      ++known;
+      continue;
+    }
+    if (known->second.logged) log::Info("{} is healthy again", key.second);
+    known = known_.erase(known);
+  }
+}
+
+void HealthEvents::LogState(const Health& health) {
+  bool degraded = false, writes_prevented = false;
+  for (const auto& [key, known] : known_) {
+    degraded |= known.logged;
+    writes_prevented |= known.logged && PreventsWrites(key.first);
+  }
+  if (!degraded && health.degraded()) return;
+  const std::string_view state = writes_prevented ? "degraded and not writable"
+                                 : degraded       ? "degraded"
+                                                  : "ok";
+  if (state == logged_state_) return;
+  logged_state_ = state;
+  log::Write(degraded ? log::Level::kWarning : log::Level::kInfo,
+             fmt::format("cluster {} is {}", cluster_, state));
+}
+
+}  // namespace sixfold::control
