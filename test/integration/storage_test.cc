@@ -321,8 +321,9 @@ TEST(StorageStory, an_absent_az_catches_up_from_retained_log) {
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
   EXPECT_EQ(cluster.Log('b').find("rebuil"), std::string::npos);
   ExpectRows(cluster, 'b', last, 50, "v2");
-  // The retained log is released without any further write.
-  EXPECT_TRUE(WaitFor([&] { return PeersOfBReached(cluster, "log_start_lsn", last - (8 << 20)); }));
+  // The retained log is released without any further write, 20 seconds after the last fetch.
+  EXPECT_TRUE(
+      WaitFor([&] { return PeersOfBReached(cluster, "log_start_lsn", last - (8 << 20)); }, 90));
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
 }
 
