@@ -166,7 +166,7 @@ if(SIXFOLD_TESTS)
 endif()
 
 sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_only absl::status absl::statusor
-  absl::flat_hash_map absl::flat_hash_set absl::btree absl::synchronization absl::time
+  absl::flat_hash_map absl::flat_hash_set absl::btree absl::synchronization absl::time absl::symbolize
   PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::YAMLCPP PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
 sixfold_module(core/topology DEPS core_base nlohmann_json::nlohmann_json)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)

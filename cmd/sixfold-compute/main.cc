@@ -6,8 +6,10 @@
 #include <string>
 
 #include "core/base/cluster_config.h"
+#include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/open_files.h"
+#include "core/base/stack_guard.h"
 #include "core/base/version.h"
 #include "core/server/parameters.h"
 #include "core/server/server.h"
@@ -52,6 +54,8 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   }
   cluster->settings = cluster->SettingsOf(*self);
   sixfold::log::Init("compute " + instance_id, LevelOf(cluster->settings.log_level));
+  sixfold::InstallCrashHandler("compute " + instance_id);
+  sixfold::UseStatementThreadStacks();
   std::signal(SIGPIPE, SIG_IGN);
   sixfold::AllowManyOpenFiles();
   sixfold::storage::InstallMapGuard();

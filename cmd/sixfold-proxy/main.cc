@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdlib>
 
+#include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/version.h"
 #include "proxy/proxy_server.h"
@@ -28,6 +29,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     return 2;
   }
   log::Init("proxy", log::LevelOf(cluster->settings.log_level));
+  InstallCrashHandler("proxy");
   std::signal(SIGPIPE, SIG_IGN);
   const char* inherited = std::getenv(topology::kListenFdsVariable);
   auto listeners = topology::ParseInheritedListeners(inherited != nullptr ? inherited : "");

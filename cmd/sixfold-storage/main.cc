@@ -10,6 +10,7 @@
 #include <cstdio>
 
 #include "core/base/cluster_config.h"
+#include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/open_files.h"
 #include "core/base/posix_disk.h"
@@ -158,6 +159,7 @@ int main(int argc, char** argv) {
   signal(SIGPIPE, SIG_IGN);
   sixfold::AllowManyOpenFiles();
   sixfold::SetUpMalloc();
+  sixfold::InstallCrashHandler("storage " + arguments.az);
   sixfold::storage::InstallMapGuard();
   const sixfold::Status status = sixfold::Run(arguments);
   if (status.ok()) return 0;

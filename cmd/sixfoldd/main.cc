@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <functional>
 
+#include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/open_files.h"
 #include "core/base/version.h"
@@ -152,6 +153,7 @@ int Main(const std::string& config_path, const std::string& host) {
   }
   log::Init("sixfoldd", log::LevelOf(config->clusters[0].settings.log_level));
   log::KeepRecent(kRecentLines);
+  InstallCrashHandler("sixfoldd");
   AllowManyOpenFiles();
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGHUP, SIG_IGN);

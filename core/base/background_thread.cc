@@ -2,6 +2,8 @@
 
 #include <thread>
 
+#include "core/base/crash_handler.h"
+
 namespace sixfold {
 
 struct BackgroundThread::Thread {
@@ -11,7 +13,10 @@ struct BackgroundThread::Thread {
 BackgroundThread::BackgroundThread() = default;
 
 BackgroundThread::BackgroundThread(std::function<void()> body)
-    : thread_(std::make_unique<Thread>(Thread{std::thread(std::move(body))})) {}
+    : thread_(std::make_unique<Thread>(Thread{std::thread([body = std::move(body)] {
+        const AlternateSignalStack signal_stack;
+        body();
+      })})) {}
 
 BackgroundThread::BackgroundThread(BackgroundThread&&) noexcept = default;
 

@@ -12,6 +12,8 @@
 #include <thread>
 #include <vector>
 
+#include "core/base/crash_handler.h"
+
 namespace sixfold {
 
 namespace {
@@ -49,6 +51,7 @@ struct WorkerThread::Queue {
 
   Queue(TaskLoop& loop, Priority priority)
       : home(loop), thread([this, priority] {
+          const AlternateSignalStack signal_stack;
           if (priority != Priority::kNormal) ReadAndWriteLast();
           if (priority == Priority::kLast) ComputeLast();
           Loop();

@@ -24,6 +24,7 @@ bool IsLiteral(const Token& token) {
     case TokenType::kHex:
     case TokenType::kBit:
     case TokenType::kParameter:
+    case TokenType::kInvalid:  // may be an unterminated string
       return true;
     default:
       return token.keyword == Keyword::kNull;

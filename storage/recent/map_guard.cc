@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "core/base/check.h"
+#include "core/base/crash_handler.h"
 
 namespace sixfold::storage {
 
@@ -41,12 +42,12 @@ RangeSlot* FindRange(uintptr_t address) {
 }
 
 /// A wild address is nobody's range; it ends the process where no guarded call is under way.
-void OnBadAddress(int number, siginfo_t*, void*) {
+void OnBadAddress(int number, siginfo_t* info, void* context) {
   LeaveGuardedMapCall();
-  ::signal(number, SIG_DFL);
+  HandleFatalSignal(number, info, context);
 }
 
-void OnBusError(int number, siginfo_t* info, void*) {
+void OnBusError(int number, siginfo_t* info, void* context) {
   const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
   RangeSlot* const range = FindRange(address);
   if (range != nullptr) {
@@ -59,7 +60,7 @@ void OnBusError(int number, siginfo_t* info, void*) {
       return;
     }
   }
-  ::signal(number, SIG_DFL);  // the instruction is tried again, and ends the process
+  HandleFatalSignal(number, info, context);
 }
 
 }  // namespace
@@ -72,7 +73,7 @@ void InstallMapGuard() {
   struct sigaction action = {};
   action.sa_sigaction = OnBusError;
   // The handler may be left by a jump: the signal must not stay blocked then.
-  action.sa_flags = SA_SIGINFO | SA_NODEFER;
+  action.sa_flags = SA_SIGINFO | SA_NODEFER | SA_ONSTACK;
   sigemptyset(&action.sa_mask);
   CHECK_EQ(::sigaction(SIGBUS, &action, nullptr), 0);
   action.sa_sigaction = OnBadAddress;
