@@ -7,6 +7,7 @@
 #include "core/server/result_rows.h"
 #include "core/server/statements.h"
 #include "core/types/charset.h"
+#include "core/types/collation.h"
 
 namespace sixfold::server {
 namespace {
@@ -19,15 +20,7 @@ std::string Capitals(std::string_view text) {
 
 /// '%' and '_' as LIKE has them.
 bool IsLike(std::string_view text, std::string_view pattern) {
-  if (pattern.empty()) return text.empty();
-  if (pattern[0] == '%') {
-    for (size_t skip = 0; skip <= text.size(); ++skip) {
-      if (IsLike(text.substr(skip), pattern.substr(1))) return true;
-    }
-    return false;
-  }
-  return !text.empty() && (pattern[0] == '_' || pattern[0] == text[0]) &&
-         IsLike(text.substr(1), pattern.substr(1));
+  return types::kBinaryCollation.Like(text, pattern, /*escape=*/0);
 }
 
 exec::StatementResult ShowCategory(StatementContext& context, std::string_view category) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/work_monitor.h"
 #include "core/sql/hint_parser.h"
 #include "core/sql/printer.h"
 #include "core/types/names.h"
@@ -47,6 +48,7 @@ bool ChoosesIndexes(HintKind kind) {
 }
 
 bool HintsConflict(const OptimizerHint& earlier, const OptimizerHint& later) {
+  CountWork();
   const HintKind first = earlier.type->kind, second = later.type->kind;
   const bool same_table = earlier.table() == later.table();
   switch (later.type->shape) {
@@ -148,6 +150,7 @@ void HintPlacer::NumberBlocks() {
 }
 
 HintPlacer::Block* HintPlacer::FindBlock(std::string_view name) const {
+  CountWork(numbered_.size());
   for (size_t i = 0; i < numbered_.size(); ++i) {
     if (EqualNames(numbered_[i]->name, name) || EqualNames(NameByNumber(i + 1), name))
       return numbered_[i];

@@ -91,7 +91,7 @@ DoStatement* Parser::ValueOf(Expression* expression) {
 
 // With a label in front of it or not.
 Statement* Parser::ParseProgramStatement() {
-  GuardStack();
+  const auto level = Descend();
   std::string_view label;
   if (IsIdentifier() && PeekIs(1, T::kColon)) {
     label = Identifier();

@@ -13,7 +13,7 @@ Expression* Parser::ParseExprFrom(Expression* primary) {
 }
 
 Expression* Parser::ParseExpr() {
-  GuardStack();
+  const auto level = Descend();
   Expression* left = ParseXor();
   const bool pipes_are_or = (options_.sql_mode & kModePipesAsConcat) == 0;
   Logical* chain = nullptr;
@@ -35,6 +35,7 @@ Expression* Parser::ParseExpr() {
 }
 
 Expression* Parser::ParseXor() {
+  const auto chain = BeginChain();
   Expression* left = ParseAnd();
   while (Accept(K::kXor)) left = MakeBinary(BinaryOperator::kXor, left, ParseAnd());
   return left;
@@ -63,7 +64,7 @@ Expression* Parser::ParseNot() {
   if (pending_ != nullptr || !Is(K::kNot) || (options_.sql_mode & kModeHighNotPrecedence) != 0) {
     return ParseTruth();
   }
-  GuardStack();
+  const auto level = Descend();
   const uint32_t begin = token_.begin;
   Advance();
   return MakeNot(ParseNot(), begin);
@@ -162,6 +163,7 @@ bool IsNameOfValue(const Expression& operand) {
 }  // namespace
 
 Expression* Parser::ParseComparison() {
+  const auto chain = BeginChain();
   Expression* left = ParsePredicate();
   while (true) {
     if (IsComparisonOperator()) {
@@ -183,6 +185,7 @@ Expression* Parser::ParseComparison() {
       node->left = left;
       Advance();
       node->query = ParseParenthesizedSubquery();
+      depth_.AddParents();
       left = Finish(node);
     } else if (Is(K::kIs) && (PeekIs(1, K::kNull) || (PeekIs(1, K::kNot) && PeekIs(2, K::kNull)))) {
       Advance();
@@ -191,6 +194,7 @@ Expression* Parser::ParseComparison() {
       node->operand = left;
       node->negated = Accept(K::kNot);
       Advance();
+      depth_.AddParents();
       left = Finish(node);
     } else {
       return left;
@@ -252,7 +256,7 @@ Expression* Parser::ParseNegatablePredicate(Expression* operand, bool negated) {
     node->negated = negated;
     node->low = ParseBit(1);
     Expect(K::kAnd);
-    GuardStack();
+    const auto level = Descend();
     node->high = ParsePredicate();
     return Finish(node);
   }
@@ -294,6 +298,7 @@ Expression* Parser::ParseInTail(Expression* operand, bool negated) {
 }
 
 Expression* Parser::ParseBit(int lowest) {
+  const auto chain = BeginChain();
   Expression* left = ParseSimple();
   while (true) {
     const BitOperator bit = BitOperatorOf(token_);
@@ -313,10 +318,12 @@ Expression* Parser::ParseBit(int lowest) {
 }
 
 Expression* Parser::ParseSimple() {
+  const auto chain = BeginChain();
   Expression* left = ParseUnary();
   while (Is(T::kOrOr) && (options_.sql_mode & kModePipesAsConcat) != 0) {
     Advance();
     Expression* right = ParseUnary();
+    depth_.AddParents();
     left = MakeCall("concat", {left, right}, left->span.begin);
   }
   return left;
@@ -327,7 +334,7 @@ Expression* Parser::ParseUnary() {
   UnaryOperator op = UnaryOperator::kNegate;
   switch (token_.type) {
     case T::kPlus: {
-      GuardStack();
+      const auto level = Descend();
       Advance();
       return ParseUnary();
     }
@@ -346,7 +353,7 @@ Expression* Parser::ParseUnary() {
         break;
       }
       if (token_.keyword == K::kBinary) {
-        GuardStack();
+        const auto level = Descend();
         Cast* cast = New<Cast>();
         cast->type.keyword = TypeKeyword::kChar;
         cast->type.charset = "binary";
@@ -359,7 +366,7 @@ Expression* Parser::ParseUnary() {
     default:
       return ParsePostfix();
   }
-  GuardStack();
+  const auto level = Descend();
   Unary* node = New<Unary>();
   node->op = op;
   Advance();
@@ -368,6 +375,7 @@ Expression* Parser::ParseUnary() {
 }
 
 Expression* Parser::ParsePostfix() {
+  const auto chain = BeginChain();
   Expression* operand = ParsePrimary();
   if ((Is(T::kArrow) || Is(T::kArrowText)) && IsNameOfValue(*operand)) {
     const bool unquote = Is(T::kArrowText);
@@ -383,6 +391,7 @@ Expression* Parser::ParsePostfix() {
     node->span.begin = operand->span.begin;
     node->operand = operand;
     node->collation = CollationName();
+    depth_.AddParents();
     operand = Finish(node);
   }
   return operand;

@@ -77,7 +77,7 @@ Expression* Parser::AfterParenthesis(ExpressionOrQuery inner, uint32_t begin) {
 // Behind '('. Whether "((SELECT 1) …" is a query or an expression shows only behind its inner
 // parentheses.
 Parser::ExpressionOrQuery Parser::ParseExpressionOrQuery() {
-  GuardStack();
+  const auto level = Descend();
   if (StartsQuery()) return {nullptr, ParseQuery()};
   if (!Is(T::kLeftParen)) return {ParseExpr(), nullptr};
   const uint32_t begin = token_.begin;
@@ -111,6 +111,7 @@ Expression* Parser::MakeSubquery(QueryExpression* query, uint32_t begin) {
 }
 
 Expression* Parser::MakeBinary(BinaryOperator op, Expression* left, Expression* right) {
+  depth_.AddParents();
   Binary* node = arena_->New<Binary>();
   node->span.begin = left->span.begin;
   node->op = op;
@@ -128,6 +129,7 @@ Expression* Parser::MakeNot(Expression* operand, uint32_t begin) {
 }
 
 Expression* Parser::MakeDateArithmetic(Expression* date, const Interval& interval, bool subtract) {
+  depth_.AddParents();
   DateArithmetic* node = arena_->New<DateArithmetic>();
   node->span.begin = date->span.begin;
   node->date = date;

@@ -1,4 +1,8 @@
 // Queries: WITH, SELECT, set operations, ORDER BY, LIMIT, locking, INTO.
+#include <bit>
+#include <span>
+#include <vector>
+
 #include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 #include "core/sql/program_scope.h"
@@ -7,7 +11,38 @@
 
 namespace sixfold::sql {
 
-namespace {}  // namespace
+namespace {
+
+/// Up to this many equal UNION operators in a row stay a left-deep chain.
+constexpr size_t kMaxUnbalancedUnions = 64;
+
+/// Links `nodes` into a balanced tree over `operands`, which has one element more.
+QueryBody* LinkBalanced(std::span<SetOperation* const> nodes,
+                        std::span<QueryBody* const> operands) {
+  if (nodes.empty()) return operands[0];
+  const size_t middle = nodes.size() / 2;
+  SetOperation* root = nodes[middle];
+  root->left = LinkBalanced(nodes.first(middle), operands.first(middle + 1));
+  root->right = LinkBalanced(nodes.subspan(middle + 1), operands.subspan(middle + 1));
+  root->span = {root->left->span.begin, root->right->span.end};
+  return root;
+}
+
+/// Takes a left-deep chain of equal operators, innermost first, and returns the levels it adds to
+/// the tree. UNION is associative, so a long chain of it is balanced: its depth is then
+/// logarithmic, and so is the number of operators that a row passes. The last operand stays the
+/// right child of the root, where INTO, locking clauses and recursion look for it.
+size_t BalanceUnions(std::span<SetOperation* const> chain) {
+  if (chain.size() <= kMaxUnbalancedUnions || chain[0]->op != SetOperator::kUnion)
+    return chain.size();
+  const auto inner = chain.first(chain.size() - 1);
+  std::vector<QueryBody*> operands{inner[0]->left};
+  for (const SetOperation* node : inner) operands.push_back(node->right);
+  chain.back()->left = LinkBalanced(inner, operands);
+  return std::bit_width(inner.size()) + 1;
+}
+
+}  // namespace
 
 bool Parser::StartsQuery() {
   switch (token_.keyword) {
@@ -37,7 +72,7 @@ bool Parser::ContinuesQuery() const {
 }
 
 QueryExpression* Parser::ParseQuery() {
-  GuardStack();
+  const auto level = Descend();
   QueryExpression* query = New<QueryExpression>();
   if (Is(K::kWith)) ParseWith(&query->recursive, &query->with);
   ParseQueryTail(query, nullptr);
@@ -118,7 +153,9 @@ void Parser::ParseWith(bool* recursive, List<CommonTableExpression*>* with) {
 
 // UNION and EXCEPT, from left to right; INTERSECT binds tighter.
 QueryBody* Parser::ParseUnion(QueryExpression* query, QueryBody* first) {
+  const TreeDepth::Scope subtree(&depth_, 0, /*adopts=*/first != nullptr);
   QueryBody* left = ParseIntersect(query, first);
+  std::vector<SetOperation*> chain;  // the latest operators, as long as they are equal
   while (Is(K::kUnion) || Is(K::kExcept)) {
     RefuseIntoInside(*query, *left);
     SetOperation* node = arena_->New<SetOperation>();
@@ -127,14 +164,19 @@ QueryBody* Parser::ParseUnion(QueryExpression* query, QueryBody* first) {
     Advance();
     node->all = Accept(K::kAll);
     if (!node->all) Accept(K::kDistinct);
+    if (!chain.empty() && (chain[0]->op != node->op || chain[0]->all != node->all))
+      depth_.AddParents(BalanceUnions(std::exchange(chain, {})));
     node->left = left;
     node->right = ParseIntersect(query, nullptr);
     left = Finish(node);
+    chain.push_back(node);
   }
+  depth_.AddParents(BalanceUnions(chain));
   return left;
 }
 
 QueryBody* Parser::ParseIntersect(QueryExpression* query, QueryBody* first) {
+  const TreeDepth::Scope subtree(&depth_, 0, /*adopts=*/first != nullptr);
   QueryBody* left = first != nullptr ? first : ParseQueryPrimary(query);
   while (Is(K::kIntersect)) {
     RefuseIntoInside(*query, *left);
@@ -146,6 +188,7 @@ QueryBody* Parser::ParseIntersect(QueryExpression* query, QueryBody* first) {
     if (!node->all) Accept(K::kDistinct);
     node->left = left;
     node->right = ParseQueryPrimary(query);
+    depth_.AddParents();
     left = Finish(node);
   }
   return left;

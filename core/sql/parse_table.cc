@@ -40,13 +40,14 @@ TableReference* Parser::ParseTableListFrom(TableReference* first) {
     Advance();
     join->left = left;
     join->right = ParseJoins(ParseTableFactor());
+    depth_.AddParents();
     left = Finish(join);
   }
   return left;
 }
 
 TableReference* Parser::ParseJoins(TableReference* left) {
-  GuardStack();
+  const TreeDepth::Scope level(&depth_, 1, /*adopts=*/true);
   while (true) {
     JoinTable* join = nullptr;
     const auto start = [&](JoinType type) {
@@ -84,12 +85,14 @@ TableReference* Parser::ParseJoins(TableReference* left) {
         }
         Expect(K::kJoin);
         join->right = ParseTableFactor();
+        depth_.AddParents();
         left = Finish(join);
         continue;
       default:
         return left;
     }
     left = ParseJoinTail(left, join);
+    depth_.AddParents();
   }
 }
 
@@ -124,6 +127,7 @@ TableReference* Parser::ParseTableFactor() {
   }
   if (Is(K::kJsonTable)) return ParseJsonTable();
   if (Accept(T::kLeftBrace)) {
+    const auto level = Descend();
     Expect(K::kOj);
     TableReference* table = ParseTableList();
     Expect(T::kRightBrace);
@@ -144,7 +148,7 @@ TableReference* Parser::ParseParenthesizedTable() {
 
 // Behind '(' in FROM; the same puzzle as ParseExpressionOrQuery().
 Parser::TableOrQuery Parser::ParseTableOrQuery() {
-  GuardStack();
+  const auto level = Descend();
   if (StartsQuery()) return {nullptr, ParseQuery()};
   if (!Is(T::kLeftParen)) return {ParseTableList(), nullptr};
   const uint32_t begin = token_.begin;
@@ -257,7 +261,7 @@ TableReference* Parser::ParseJsonTable() {
 }
 
 List<JsonTableColumn*> Parser::ParseJsonColumns() {
-  GuardStack();
+  const auto level = Descend();
   List<JsonTableColumn*> columns;
   Expect(K::kColumns);
   Expect(T::kLeftParen);

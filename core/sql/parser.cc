@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <string>
 
-#include "core/base/stack_guard.h"
 #include "core/base/text.h"
+#include "core/base/work_monitor.h"
 #include "core/sql/hint_placer.h"
 #include "core/sql/parser_impl.h"
 #include "core/types/error_codes.h"
@@ -37,6 +37,7 @@ const Token& Parser::Peek(size_t distance) {
 }
 
 void Parser::Advance() {
+  CountWork();
   previous_end_ = token_.end;
   if (ahead_count_ == 0) {
     token_ = lexer_.Next();
@@ -91,12 +92,6 @@ void Parser::SyntaxErrorAt(uint32_t begin, std::string_view what) const {
   }
   throw MakeError(ErrorCode::kParseError, what, BeginningOf(text.substr(begin), kNearTextBytes),
                   line);
-}
-
-void Parser::GuardStack() const {
-  if (CheckStack()) return;
-  throw MakeError(ErrorCode::kStackOverrun, kStackReserveBytes, kStackReserveBytes,
-                  kStackReserveBytes);
 }
 
 std::string_view Parser::TextBetween(uint32_t begin, uint32_t end) const {

@@ -9,6 +9,7 @@
 #include "core/sql/ast.h"
 #include "core/sql/lexer.h"
 #include "core/sql/parser.h"
+#include "core/types/tree_depth.h"
 
 namespace sixfold::sql {
 
@@ -56,7 +57,10 @@ class Parser {
   /// 1064 at the current token; `what`: instead of the usual text.
   [[noreturn]] void SyntaxError(std::string_view what = {}) const;
   [[noreturn]] void SyntaxErrorAt(uint32_t begin, std::string_view what = {}) const;
-  void GuardStack() const;
+  /// Enters one level of recursion. Throws ER_STACK_OVERRUN_NEED_MORE (1436) if it is too deep.
+  [[nodiscard]] TreeDepth::Scope Descend() { return {&depth_, 1, pending_ != nullptr}; }
+  /// Starts a left-deep chain of operators, each of which calls `depth_.AddParents()`.
+  [[nodiscard]] TreeDepth::Scope BeginChain() { return {&depth_, 0, pending_ != nullptr}; }
   bool AtEnd() const { return Is(T::kEnd) || Is(T::kSemicolon); }
   std::string_view TextBetween(uint32_t begin, uint32_t end) const;
 
@@ -448,6 +452,7 @@ class Parser {
   size_t ahead_count_ = 0;
   uint32_t previous_end_ = 0;
   uint32_t parameters_ = 0;
+  TreeDepth depth_;
   List<ParseWarning> warnings_;
   /// A primary that was parsed before its expression was known to be one; the next ParsePrimary()
   /// takes it.

@@ -1,4 +1,6 @@
 // LIKE and substring search under a collation, character by character.
+#include "core/base/find_bytes.h"
+#include "core/base/work_monitor.h"
 #include "core/types/collation.h"
 #include "core/types/collation_ops.h"
 #include "core/types/text_beginning.h"
@@ -88,6 +90,7 @@ bool Collation::Like(std::string_view text, std::string_view pattern, uint32_t e
     }
     if (matches) continue;
     if (retry_at == nullptr || retry_at == end) return false;
+    CountWork(at - retry_at);
     DecodeChar(*charset, &retry_at, end);
     at = retry_at;
     cursor = retry_cursor;
@@ -99,7 +102,7 @@ size_t Collation::Find(std::string_view text, std::string_view needle, size_t fr
   *length = needle.size();
   if (from > text.size()) return std::string_view::npos;
   const bool byte_search = ComparesBytes() && charset->IsSelfSynchronizing();
-  if (byte_search || needle.empty()) return text.find(needle, from);
+  if (byte_search || needle.empty()) return FindBytes(text, needle, from);
   const char* end = text.data() + text.size();
   const char* needle_end = needle.data() + needle.size();
   for (const char* start = text.data() + from; start < end;) {
@@ -109,10 +112,12 @@ size_t Collation::Find(std::string_view text, std::string_view needle, size_t fr
            ops->same_char(*this, DecodeChar(*charset, &at, end),
                           DecodeChar(*charset, &wanted, needle_end))) {
       if (wanted == needle_end) {
+        CountWork(at - start);
         *length = at - start;
         return start - text.data();
       }
     }
+    CountWork(at - start);
     DecodeChar(*charset, &start, end);
   }
   return std::string_view::npos;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/base/work_monitor.h"
 #include "core/types/charset.h"
 #include "core/types/collation.h"
 #include "core/types/require_stack.h"
@@ -47,6 +48,7 @@ class XPathEvaluator {
 
   NodeSet Nodes(const Expression& e) {
     RequireStack();
+    CountWork(nodes_.size() / 64 + 1);  // most steps clear one bit for each node
     switch (e.kind) {
       case Kind::kRoot:
         return {Selected{}};
@@ -64,6 +66,8 @@ class XPathEvaluator {
   }
 
   std::string Text(const Expression& e) {
+    RequireStack();
+    CountWork();
     if (e.IsNodes()) return TextOf(Nodes(e));
     if (e.kind == Kind::kText) return e.text;
     if (e.kind == Kind::kVariable) return context_.variable(e.text);
@@ -94,6 +98,7 @@ class XPathEvaluator {
       uint32_t node = selected.node;
       if (axis == Axis::kAncestorOrSelf) found[node] = true;
       while (node != 0) {
+        CountWork();
         node = nodes_[node].parent;
         found[node] = true;
         if (axis == Axis::kParent) break;
@@ -127,6 +132,7 @@ class XPathEvaluator {
       // What is below a node stands right behind it.
       for (uint32_t node = selected.node + 1;
            node < nodes_.size() && nodes_[node].parent >= selected.node; ++node) {
+        CountWork();
         if (nodes_[node].kind == kind && (deep || nodes_[node].parent == selected.node)) add(node);
       }
     }
@@ -146,6 +152,7 @@ class XPathEvaluator {
   void ForEachText(uint32_t of, const Visit& visit) const {
     if (nodes_[of].kind == XmlNode::Kind::kText) return visit(of);
     for (uint32_t node = of + 1; node < nodes_.size() && nodes_[node].parent >= of; ++node) {
+      CountWork();
       if (nodes_[node].kind == XmlNode::Kind::kText && nodes_[node].parent == of) visit(node);
     }
   }
@@ -212,6 +219,7 @@ class XPathEvaluator {
     const size_t chars = CharLength(kUtf8mb4Charset, wanted);
     while (true) {
       const string_view here = text.substr(0, PrefixBytes(kUtf8mb4Charset, text, chars));
+      CountWork(here.size());
       if (context_.collation->Equal(here, wanted)) return true;
       if (text.empty()) return false;
       text.remove_prefix(PrefixBytes(kUtf8mb4Charset, text, 1));
@@ -252,6 +260,7 @@ class XPathEvaluator {
 
   double Number(const Expression& e) {
     RequireStack();
+    CountWork();
     if (e.kind == Kind::kNumber) return e.number;
     if (IsCondition(e)) return Holds(e) ? 1 : 0;
     if (e.kind == Kind::kOperator) return Calculate(e);

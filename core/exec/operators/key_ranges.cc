@@ -1,5 +1,6 @@
 #include "core/exec/operators/key_ranges.h"
 
+#include "core/base/work_monitor.h"
 #include "core/exec/functions/like_beginning.h"
 #include "core/exec/operators/intervals.h"
 #include "core/exec/subquery_run.h"
@@ -171,17 +172,28 @@ void AddIntervals(const IntervalSpec& spec, const types::DataType& type, EvalCon
   AddRange(spec, type, context, arena, out);
 }
 
+/// Intersects the predicates by halves, so that thousands of `a <> n` do not take quadratic time.
+Intervals IntersectPredicates(std::span<const std::vector<IntervalSpec>> predicates,
+                              const types::DataType& type, EvalContext& context, Arena* arena) {
+  if (predicates.size() > 1) {
+    const size_t half = predicates.size() / 2;
+    const Intervals first = IntersectPredicates(predicates.first(half), type, context, arena);
+    const Intervals second = IntersectPredicates(predicates.subspan(half), type, context, arena);
+    return Intersect(first, second, type);
+  }
+  Intervals list;
+  if (predicates.empty()) return list;
+  for (const IntervalSpec& spec : predicates[0]) {
+    CountWork();
+    AddIntervals(spec, type, context, arena, &list);
+  }
+  Normalize(&list, type);
+  return list;
+}
+
 /// In the order of the keys.
 Intervals EvaluatePart(const KeyPartAccess& part, EvalContext& context, Arena* arena) {
-  Intervals result;
-  bool first = true;
-  for (const std::vector<IntervalSpec>& predicate : part.predicates) {
-    Intervals list;
-    for (const IntervalSpec& spec : predicate) AddIntervals(spec, part.type, context, arena, &list);
-    Normalize(&list, part.type);
-    result = first ? std::move(list) : Intersect(result, list, part.type);
-    first = false;
-  }
+  Intervals result = IntersectPredicates(part.predicates, part.type, context, arena);
   if (part.prefix_length != 0) {
     for (Interval& i : result) CutToPrefix(part, &i);
     Normalize(&result, part.type);  // 'ab' and 'abc' may be one now

@@ -1,5 +1,7 @@
 #include "core/plan/bind/ast_walk.h"
 
+#include "core/base/work_monitor.h"
+
 namespace sixfold::plan {
 
 namespace {
@@ -34,6 +36,7 @@ void VisitCase(const sql::Case& node, const Visit& visit) {
 }  // namespace
 
 void ForEachOperand(const sql::Expression& e, const Visit& visit) {
+  CountWork();
   using Kind = sql::Expression::Kind;
   switch (e.kind) {
     case Kind::kUserVariableAssignment:

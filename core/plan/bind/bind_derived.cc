@@ -1,6 +1,7 @@
 // Derived tables and views in FROM: computed first, or merged into the query around them.
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/binder.h"
@@ -27,6 +28,12 @@ types::DataType TypeInside(const OutputColumn& column) {
   return type;
 }
 
+/// Throws ER_TOO_MANY_FIELDS (1117) if a derived table or view is wider than a table may be.
+void RequireDerivedWidth(size_t columns) {
+  constexpr size_t kMaxDerivedColumns = 4096;
+  if (columns > kMaxDerivedColumns) throw MakeError(ErrorCode::kTooManyFields);
+}
+
 /// Outside of its subqueries.
 bool NamesColumn(const sql::Expression& expression) {
   bool names = expression.kind == sql::Expression::Kind::kColumnReference;
@@ -50,6 +57,7 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
                         std::string_view alias, const std::vector<std::string>& names, Scope* scope,
                         JoinNest* nest, bool lateral, uint32_t temporary_id) {
   if (!names.empty() && names.size() != query->columns.size()) Raise(kErColumnCountView);
+  RequireDerivedWidth(query->columns.size());
   SetRole(query.get(), "DERIVED");
   TableRef* ref = NewTableRef(scope, TableKind::kDerived);
   ref->schema = schema;
@@ -61,6 +69,7 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn column = query->columns[c];
     if (!names.empty()) column.info.name = names[c];
+    CountWork(c);
     for (const OutputColumn& other : ref->columns) {
       if (EqualNames(other.info.name, column.info.name)) Raise(kErDupFieldName, column.info.name);
     }
@@ -139,6 +148,7 @@ bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpress
   // What a name in a subquery means only binding tells, and a merge cannot be taken back.
   PlanMemory memory;
   Binder trial(session_, functions_, memory, {}, view.select_text);
+  trial.depth_ = depth_;
   trial.open_views_ = open_views_;
   trial.inner_view_ = inner_view_;
   trial.definer_view_ = definer_view_;
@@ -229,6 +239,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
     }
     merged->items.push_back({item.expression, {ResultName(*inner, item), nullptr, 0}});
   }
+  RequireDerivedWidth(merged->items.size());
   if (!names.empty() && names.size() != merged->items.size()) Raise(kErColumnCountView);
   for (const FromTable& other : scope->tables) {
     if (other.alias == alias && other.schema == schema) Raise(kErNonUniqTable, std::string(alias));
@@ -240,6 +251,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   table.names_results = true;
   for (uint32_t i = 0; i < merged->items.size(); i++) {
     const std::string& name = names.empty() ? merged->items[i].column.name : names[i];
+    CountWork(i);
     for (const std::string& other : table.column_names) {
       if (EqualNames(other, name)) Raise(kErDupFieldName, name);
     }

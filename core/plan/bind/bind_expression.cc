@@ -1,17 +1,18 @@
 // Expressions: each kind of syntax has a function of its own, most of them in other files.
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/types/raise.h"
-#include "core/types/require_stack.h"
 
 namespace sixfold::plan {
 
 Expression* Binder::Bind(const sql::Expression& e) {
-  RequireStack();
+  const TreeDepth::Scope level(&depth_, 1);
+  CountWork();
   using Kind = sql::Expression::Kind;
   switch (e.kind) {
     case Kind::kLiteral:

@@ -1,4 +1,5 @@
 // FROM: its tables, views and common table expressions by name.
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/named_partitions.h"
@@ -9,7 +10,6 @@
 #include "core/txn/missing_table.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
-#include "core/types/require_stack.h"
 
 namespace sixfold::plan {
 
@@ -146,7 +146,8 @@ void Binder::BindTables(const sql::TableReference& from, const sql::OptimizerHin
 }
 
 void Binder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest) {
-  RequireStack();
+  const TreeDepth::Scope levels(&depth_, 2);  // a join, and a merged view's column
+  CountWork();
   switch (from.kind) {
     case sql::TableReference::Kind::kBase:
       return BindBaseTable(sql::As<sql::BaseTable>(from), scope, nest);
@@ -162,6 +163,7 @@ void Binder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* n
 void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest) {
   if (base.name.schema.empty()) {
     for (const CteEntry* entry = scope->ctes; entry != nullptr; entry = entry->outer) {
+      CountWork();
       if (entry->cte != nullptr && EqualNames(entry->cte->name, base.name.table)) {
         return BindCte(const_cast<CteEntry*>(entry),
                        base.alias.empty() ? base.name.table : base.alias, scope, nest);

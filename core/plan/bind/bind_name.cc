@@ -1,4 +1,5 @@
 // Columns: which of the names in reach is meant.
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
 #include "core/plan/expression/function.h"
@@ -81,6 +82,7 @@ std::string_view ClauseName(Clause clause) {
 
 const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnReference& name,
                                      FromColumn* storage) {
+  CountWork(scope.columns.size());
   if (name.table.empty()) {
     const FromColumn* found = nullptr;
     for (const FromColumn& column : scope.columns) {
@@ -115,6 +117,7 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
 
 const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name) {
   if (scope.aliases == nullptr) return nullptr;
+  CountWork(scope.aliases->size());
   const SelectAlias* unaliased = nullptr;
   for (const SelectAlias& alias : *scope.aliases) {
     if (!EqualNames(alias.name, name)) continue;
@@ -299,6 +302,7 @@ Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression
 }
 
 Expression* Binder::BindFromColumn(const FromColumn& column) {
+  CountWork();
   const FromTable& table = *column.table;
   ReadColumn(column, false);
   if (table.merged == nullptr) {

@@ -152,6 +152,7 @@ Expression* Binder::CompareRows(BinaryOperator op, const std::vector<Expression*
       result = Compare(op, left[i], right[i]);
       continue;
     }
+    depth_.AddParents(2);
     Expression* equal = Compare(BinaryOperator::kEqual, left[i], right[i]);
     Expression* tail = Call("and", {equal, result});
     result = Call("or", {Compare(strict, left[i], right[i]), tail});

@@ -1,4 +1,5 @@
 // Query expressions: set operations, VALUES, common table expressions, ORDER BY and LIMIT around.
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/recursive.h"
 #include "core/plan/expression/function.h"
@@ -11,7 +12,6 @@
 #include "core/types/error_codes.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
-#include "core/types/require_stack.h"
 
 namespace sixfold::plan {
 
@@ -20,6 +20,7 @@ namespace {
 bool RefersTo(const sql::TableReference& from, std::string_view name);
 
 bool BodyRefersTo(const sql::QueryBody& body, std::string_view name) {
+  CountWork();
   switch (body.kind) {
     case sql::QueryBody::Kind::kSpecification: {
       const auto& select = sql::As<sql::QuerySpecification>(body);
@@ -104,7 +105,8 @@ std::shared_ptr<BoundQuery> Binder::BindTopQuery(const sql::QueryExpression& que
 
 std::shared_ptr<BoundQuery> Binder::BindQuery(const sql::QueryExpression& query, Scope* parent,
                                               uint32_t level, const CteEntry* ctes) {
-  RequireStack();
+  const TreeDepth::Scope levels(&depth_, kLevelsPerQuery);
+  CountWork();
   auto bound = std::make_shared<BoundQuery>();
   bound->level = level;
   bound->select_number = select_count_ + 1;
@@ -186,13 +188,13 @@ types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColu
 
 void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent, uint32_t level,
                               const CteEntry* ctes, BoundQuery* query) {
-  RequireStack();
+  const TreeDepth::Scope subtree(&depth_, 1);
   BoundQuery sides[2];
   const uint32_t first_select = select_count_ + 1;
   const sql::QueryBody* bodies[2] = {operation.left, operation.right};
   for (int i = 0; i < 2; i++) {
     if (const auto* part = sql::TryAs<sql::ParenthesizedQuery>(bodies[i]))
-      subquery_uses_.push_back({part->query, SubqueryUse::kUnordered});
+      subquery_uses_.try_emplace(part->query, SubqueryUse::kUnordered);
     BindBody(*bodies[i], nullptr, parent, level, ctes, &sides[i]);
     for (QueryBlock& block : sides[i].blocks) CHECK(block.level == level);
   }
@@ -227,6 +229,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
     block.role = roles[static_cast<int>(kind)];
     if (!operation.all) block.union_of = first_select;
   }
+  if (sides[1].blocks.empty()) SetRole(&sides[1], roles[static_cast<int>(kind)]);
   for (BoundQuery& side : sides) {
     // Blocks hold the tables that expressions point to: they stay where they are.
     auto* kept = arena()->New<std::deque<QueryBlock>>(std::move(side.blocks));
@@ -331,11 +334,9 @@ void Binder::WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpres
 
 const CteEntry* Binder::AddCtes(const sql::List<sql::CommonTableExpression*>& with, bool recursive,
                                 const CteEntry* outer, Scope* scope) {
+  std::set<std::string_view> names;
   for (const sql::CommonTableExpression* cte : with) {
-    for (const sql::CommonTableExpression* other : with) {
-      if (other == cte) break;
-      if (other->name == cte->name) Raise(kErNonUniqTable, std::string(cte->name));
-    }
+    if (!names.insert(cte->name).second) Raise(kErNonUniqTable, std::string(cte->name));
     auto* entry = arena()->New<CteEntry>();
     entry->cte = cte;
     entry->outer = outer;
@@ -370,14 +371,17 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   // Its first reader may have been planned, and narrowed it, before this one was known.
   const bool was_narrowed = entry->bound != nullptr && entry->bound->narrowed;
   if (entry->bound == nullptr || was_narrowed || !entry->bound->outer_references.empty()) {
+    const TreeDepth::Scope subtree(&depth_, recursive ? kLevelsPerQuery : 0);
     const uint32_t saved_level = level_;
     level_ = scope->block->level;
     entry->bound = recursive ? BindRecursive(entry, *operation, level_)
                              : BindQuery(*entry->cte->query, entry->scope, level_, entry->outer);
     level_ = saved_level;
+    entry->height = subtree.height();
     entry->temporary_id = NewState();
     if (was_narrowed) entry->bound->readers++;  // so it is computed twice at most
   }
+  depth_.AddSubtree(entry->height);
   if (!names.empty() && names.size() != entry->bound->columns.size()) Raise(kErColumnCountView);
   AddDerived(entry->bound, "", alias, names, scope, nest, false, entry->temporary_id);
   // Whoever reads it next shares its plan, which can run only once at a time: its rows are kept.

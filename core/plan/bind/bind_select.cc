@@ -1,5 +1,6 @@
 // One SELECT: tables, output, conditions, groups and order, bound in that order: the first mistake
 // of several is the one that MySQL names.
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -37,10 +38,8 @@ struct SavedState {
 }  // namespace
 
 SubqueryUse Binder::UseOf(const sql::QueryExpression* query) const {
-  for (const auto& [known, use] : subquery_uses_) {
-    if (query != nullptr && known == query) return use;
-  }
-  return SubqueryUse::kRows;
+  const auto found = subquery_uses_.find(query);
+  return found == subquery_uses_.end() ? SubqueryUse::kRows : found->second;
 }
 
 void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
@@ -330,6 +329,7 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
       output = static_cast<int>(literal->integer) - 1;
     } else if (const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
                name != nullptr && name->table.empty()) {
+      CountWork(scope->aliases->size());
       for (uint32_t i = 0; i < scope->aliases->size(); i++) {
         if (!EqualNames((*scope->aliases)[i].name, name->column)) continue;
         if (output < 0) {

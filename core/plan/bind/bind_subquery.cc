@@ -51,7 +51,7 @@ Binder::Rebinding::~Rebinding() {
 }
 
 std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query, SubqueryUse use) {
-  if (use != SubqueryUse::kRows) subquery_uses_.push_back({&query, use});
+  if (use != SubqueryUse::kRows) subquery_uses_.try_emplace(&query, use);
   const Clause saved_clause = clause_;
   const bool saved_aggregate = inside_aggregate_;
   const bool saved_aliases = aliases_visible_;

@@ -1,4 +1,7 @@
 // Window functions: their windows, named ones with what they inherit, and frames.
+#include <unordered_map>
+
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/aggregate_types.h"
 #include "core/plan/expression/nodes.h"
@@ -18,6 +21,7 @@ constexpr int kWindowDepthMax = 128;
 const sql::WindowSpecification* NamedWindow(const Scope& scope, std::string_view name) {
   if (scope.specification != nullptr) {
     for (const sql::WindowSpecification* named : scope.specification->windows) {
+      CountWork();
       if (EqualNames(named->name, name)) return named;
     }
   }
@@ -66,19 +70,25 @@ bool IsAggregateWithoutWindow(const sql::AggregateCall& call) {
 }  // namespace
 
 void CheckNamedWindows(const sql::QuerySpecification& select) {
-  for (size_t i = 0; i < select.windows.size(); i++) {
-    for (size_t j = 0; j < i; j++) {
-      if (EqualNames(select.windows[i]->name, select.windows[j]->name))
-        Raise(3591, std::string(select.windows[i]->name));
-    }
-  }
-  Scope scope;
-  scope.specification = &select;
+  struct Named {
+    const sql::WindowSpecification* window;
+    const sql::WindowSpecification* reached_from = nullptr;  // the first one that inherits from it
+  };
+  std::unordered_map<std::string, Named> by_name;
   for (const sql::WindowSpecification* window : select.windows) {
-    size_t steps = 0;
+    CountWork();
+    if (!by_name.try_emplace(LowerName(window->name), Named{window}).second)
+      Raise(3591, std::string(window->name));
+  }
+  for (const sql::WindowSpecification* window : select.windows) {
     for (const sql::WindowSpecification* at = window; !at->base_name.empty();) {
-      at = NamedWindow(scope, at->base_name);
-      if (++steps > select.windows.size()) Raise(3580);
+      const auto found = by_name.find(LowerName(at->base_name));
+      if (found == by_name.end()) Raise(kErNoSuchWindow, std::string(at->base_name));
+      Named& base = found->second;
+      if (base.reached_from == window) Raise(3580);
+      if (base.reached_from != nullptr) break;  // the rest of the chain has been checked
+      base.reached_from = window;
+      at = base.window;
     }
     if (window->has_frame) CheckFrame(*window, std::string(window->name));
   }

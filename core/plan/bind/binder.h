@@ -18,6 +18,7 @@
 #include "core/plan/bind/scope.h"
 #include "core/plan/known_parameters.h"
 #include "core/sql/ast_select.h"
+#include "core/types/tree_depth.h"
 
 namespace sixfold::plan {
 
@@ -414,6 +415,10 @@ class Binder {
   const RangeCounter* range_counter_;
   std::string_view text_;
 
+  /// A query counts as this many levels, because its plan is a stack of several nodes.
+  static constexpr size_t kLevelsPerQuery = 24;
+  TreeDepth depth_;  // of the plan with its expressions, and with views expanded
+
   Scope* scope_ = nullptr;
   uint32_t level_ = 0;
   Clause clause_ = Clause::kSelect;
@@ -422,7 +427,7 @@ class Binder {
   // cannot be that query's as well.
   uint32_t outer_results_ = 0;
   bool trusted_ = false;  // inside ANY_VALUE
-  std::vector<std::pair<const sql::QueryExpression*, SubqueryUse>> subquery_uses_;
+  std::map<const sql::QueryExpression*, SubqueryUse> subquery_uses_;
   std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;  // and whose locks
   std::map<const sql::QueryBody*, const sql::LockingClause*> locked_views_;    // by their SELECT
   /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.

@@ -2,6 +2,7 @@
 // worked out once a statement, and warned of as often as MySQL does.
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -62,6 +63,7 @@ void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view w
 
 Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> args,
                             const types::DataType* type) {
+  CountWork();
   CheckArgumentCount(*def, args.size(), def->name);
   const bool wants_numbers =
       IsArithmetic(def->name) || (def->name == "cast" && type != nullptr && type->IsNumeric());

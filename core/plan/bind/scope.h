@@ -64,6 +64,7 @@ struct CteEntry {
   std::shared_ptr<BoundQuery> bound;
   uint32_t temporary_id = UINT32_MAX;
   uint32_t uses = 0;
+  size_t height = 0;  // of `bound`, in the levels of TreeDepth
 };
 
 struct SelectAlias {

@@ -22,14 +22,11 @@ struct CallState {
 
 class FunctionCall final : public Expression {
  public:
-  FunctionCall(const FunctionDef* def, std::vector<Expression*> args)
-      : Expression({}), def_(def), args_(std::move(args)) {}
+  FunctionCall(const FunctionDef* def, std::vector<Expression*> args);
 
   types::Value Eval(EvalContext& context) const override;
-  bool IsConstant() const override;
-  void ForEachChild(const ChildVisitor& visit) override {
-    for (Expression*& arg : args_) visit(arg);
-  }
+  bool IsConstant() const override { return is_constant_; }
+  void ForEachChild(const ChildVisitor& visit) override;
 
   const FunctionDef& def() const { return *def_; }
   std::span<Expression* const> args() const { return args_; }
@@ -39,8 +36,11 @@ class FunctionCall final : public Expression {
   void set_state(std::unique_ptr<CallState> state) { state_ = std::move(state); }
 
  private:
+  bool ComputeIsConstant() const;
+
   const FunctionDef* def_;
   std::vector<Expression*> args_;
+  bool is_constant_;  // cached, because binding asks at every level of a chain of operators
   std::unique_ptr<CallState> state_;
 };
 

@@ -1,5 +1,6 @@
 #include "core/plan/expression/nodes.h"
 
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/block.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/stored_call.h"
@@ -40,6 +41,7 @@ types::Value ConstantExpr::Eval(EvalContext& context) const {
 }
 
 types::Value UserVariableExpr::Eval(EvalContext& context) const {
+  CountWork();
   types::DataType current;
   types::Value value = context.session->UserVariable(name_, &current);
   // What the statement assigns does not change the type the variable had at its start (MySQL's
@@ -130,6 +132,7 @@ bool SameCall(const StoredCallExpr& a, const StoredCallExpr& b) {
 }  // namespace
 
 bool SameExpression(const Expression* a, const Expression* b) {
+  CountWork();
   if (a == b) return true;
   if (const auto* constant = dynamic_cast<const ConstantExpr*>(a))
     a = const_cast<ConstantExpr*>(constant)->inner();
@@ -158,6 +161,7 @@ bool SameExpression(const Expression* a, const Expression* b) {
 }
 
 void WalkExpression(Expression* root, const std::function<void(Expression*)>& visit) {
+  CountWork();
   visit(root);
   if (auto* subquery = dynamic_cast<SubqueryExpr*>(root)) {
     for (const OuterReference& reference : subquery->query().outer_references) {

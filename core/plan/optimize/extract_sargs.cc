@@ -1,6 +1,8 @@
 // ExtractSargs: what a condition says for certain of single columns, wherever it is true.
 #include <algorithm>
+#include <map>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/has_node.h"
@@ -87,17 +89,22 @@ void JoinBounds(std::vector<Sarg>* sargs) {
     return sarg.intervals.size() == 1 && sarg.intervals[0].*has != nullptr &&
            sarg.intervals[0].*lacks == nullptr;
   };
+  // The upper bounds of each column, the first one last.
+  std::map<std::pair<const TableRef*, uint32_t>, std::vector<Sarg*>> upper_bounds;
+  for (auto high = sargs->rbegin(); high != sargs->rend(); ++high) {
+    if (is_open(*high, &IntervalSpec::upper, &IntervalSpec::lower))
+      upper_bounds[{high->table, high->column}].push_back(&*high);
+  }
   for (Sarg& low : *sargs) {
-    for (Sarg& high : *sargs) {
-      if (low.table != high.table || low.column != high.column ||
-          !is_open(low, &IntervalSpec::lower, &IntervalSpec::upper) ||
-          !is_open(high, &IntervalSpec::upper, &IntervalSpec::lower))
-        continue;
-      low.intervals[0].upper = high.intervals[0].upper;
-      low.intervals[0].upper_inclusive = high.intervals[0].upper_inclusive;
-      low.depends |= high.depends;
-      high.intervals.clear();
-    }
+    if (!is_open(low, &IntervalSpec::lower, &IntervalSpec::upper)) continue;
+    std::vector<Sarg*>& unpaired = upper_bounds[{low.table, low.column}];
+    if (unpaired.empty()) continue;
+    Sarg& high = *unpaired.back();
+    unpaired.pop_back();
+    low.intervals[0].upper = high.intervals[0].upper;
+    low.intervals[0].upper_inclusive = high.intervals[0].upper_inclusive;
+    low.depends |= high.depends;
+    high.intervals.clear();
   }
   std::erase_if(*sargs, [](const Sarg& sarg) { return sarg.intervals.empty(); });
 }
@@ -105,6 +112,7 @@ void JoinBounds(std::vector<Sarg>* sargs) {
 /// Keeps those that the next branch of an OR has one of the same column for, widened by that.
 void Unite(std::vector<Sarg>* kept, const std::vector<Sarg>& branch) {
   const auto widen = [&](Sarg& sarg) {
+    CountWork(branch.size());
     const auto next = std::ranges::find_if(branch, [&](const Sarg& other) {
       return other.table == sarg.table && other.column == sarg.column &&
              (other.intervals[0].meets == nullptr) == (sarg.intervals[0].meets == nullptr);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -112,6 +113,7 @@ const PlanNode* Narrowed(Binder& binder, const PlanNode* root,
   if (root->kind == NodeKind::kSetOperation)
     return NarrowedSetOperation(binder, static_cast<const SetOperation&>(*root), conditions);
   const std::vector<QueryBlock*>& blocks = binder.memory().blocks;
+  CountWork(blocks.size());
   const auto block = std::ranges::find(blocks, root, &QueryBlock::root);
   return block == blocks.end() ? root : NarrowedBlock(binder, *block, conditions);
 }

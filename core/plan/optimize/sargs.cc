@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 
@@ -25,6 +26,7 @@ Expression* Unwrap(Expression* expression) {
 }
 
 ColumnExpr* ColumnOf(Expression* expression, const QueryBlock* block) {
+  CountWork();  // nearly every loop of the optimizer over conditions passes through here
   auto* column = dynamic_cast<ColumnExpr*>(expression);
   if (column == nullptr || column->depth() != 0 || column->table() == nullptr) return nullptr;
   return column->table()->block == block ? column : nullptr;
