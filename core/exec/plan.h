@@ -30,6 +30,8 @@ class Plan {
   PlanMemory memory;
   /// memory.used_tables as transactions ask for them: made once, for every execution needs it.
   std::vector<txn::Transaction::NamedTable> tables;
+  /// The memory that was allocated for this plan.
+  size_t bytes = 0;
   /// Changes data, without IGNORE: in strict mode it fails where an expression warns.
   bool strict = false;
 };

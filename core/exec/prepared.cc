@@ -1,5 +1,6 @@
 // PreparedStatement: keeps the plan, and makes it anew when a table changed or parameters came with
 // other types than it was made for.
+#include "core/base/memory_account.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/index_dives.h"
 #include "core/exec/plan.h"
@@ -76,6 +77,7 @@ class PreparedPlan final : public PreparedStatement {
   }
 
   uint32_t plans_made() const override { return plans_made_; }
+  size_t plan_bytes() const override { return plan_->bytes; }
   uint32_t outdated_plans() const override { return outdated_plans_; }
 
   std::unique_ptr<PreparedStatement> Share() const override {
@@ -132,9 +134,11 @@ class PreparedPlan final : public PreparedStatement {
                                       std::span<const types::DataType> types,
                                       std::span<const Parameter> values) const {
     const IndexDives dives(session, values);
+    const MemoryGrowth growth;
     std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, {types, &dives});
     for (const PlanMemory::UsedTable& used : plan->memory.used_tables)
       plan->tables.push_back({used.schema, used.name, used.alias, used.writes, used.is_view});
+    plan->bytes = growth.bytes();
     return plan;
   }
 

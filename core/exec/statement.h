@@ -53,6 +53,8 @@ class PreparedStatement {
   virtual std::string Trace() const = 0;
   /// Plans made so far: grows when an execution had to plan anew.
   virtual uint32_t plans_made() const = 0;
+  /// Returns the approximate size of the current plan, for the bounds of caches.
+  virtual size_t plan_bytes() const = 0;
   /// Those made because a definition had changed.
   virtual uint32_t outdated_plans() const = 0;
   /// False: it is made of expressions alone, without queries and stored functions, and executes

@@ -100,7 +100,7 @@ class SubqueryRun final : public RunState {
   void LoadBatch() {
     const plan::SubqueryBatch& batch = node_.batch();
     const auto keys = static_cast<uint32_t>(batch.keys.size());
-    batch_rows_ = std::make_unique<RowStore>(keys + 1, &execution_.memory());
+    batch_rows_ = std::make_unique<RowStore>(keys + 1);
     std::vector<uint32_t> ordinals(keys);
     std::iota(ordinals.begin(), ordinals.end(), 1);
     batch_index_ = std::make_unique<HashIndex>(batch_rows_.get(), ordinals, batch.types);
@@ -207,7 +207,7 @@ class SubqueryRun final : public RunState {
 
   void ReadAll(SubqueryResult* result) {
     const auto width = static_cast<uint32_t>(node_.query().columns.size());
-    result->rows = std::make_unique<RowStore>(width, &execution_.memory());
+    result->rows = std::make_unique<RowStore>(width);
     std::vector<uint32_t> ordinals;
     std::vector<types::DataType> key_types;
     for (uint32_t c = 0; c < width; c++) {

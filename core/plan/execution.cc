@@ -17,7 +17,6 @@ Execution::Execution(SessionContext& session, SubqueryRunner& subqueries,
     : session_(session),
       subqueries_(subqueries),
       parameters_(parameters),
-      memory_(session.statement_memory_bytes(), session.memory_pool()),
       work_(session.work()),
       constants_(constant_count),
       states_(state_count) {
@@ -54,7 +53,7 @@ uint64_t Execution::SpillBytes() {
   if (spill_bytes_ == 0) {
     const uint64_t table_bytes = session_.UnsignedVariable("tmp_table_size");
     spill_bytes_ = std::min(table_bytes == 0 ? kDefaultSpillBytes : 4 * table_bytes,
-                            session_.statement_memory_bytes() / 8);
+                            session_.memory_limit_bytes() / 8);
   }
   return spill_bytes_;
 }

@@ -5,7 +5,7 @@
 //   states      results of subqueries, materialised tables … (by state id)
 //   arena       lives as long as the run
 //
-// One thread. Memory that grows with the data is charged to `memory`; over the limit: 1041.
+// One thread.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,6 @@
 
 #include "core/base/arena.h"
 #include "core/plan/expression/expression.h"
-#include "core/plan/memory_meter.h"
 #include "core/types/convert.h"
 #include "core/types/locale.h"
 
@@ -60,7 +59,6 @@ class Execution {
   SubqueryRunner& subqueries() { return subqueries_; }
   std::span<const Parameter> parameters() const { return parameters_; }
   Arena* arena() { return &arena_; }
-  MemoryMeter& memory() { return memory_; }
   /// For operators to count what they do.
   txn::StatementWork& work() { return work_; }
   /// What one operator holds before it puts rows on disk: four times tmp_table_size, since rows are
@@ -117,7 +115,6 @@ class Execution {
   SubqueryRunner& subqueries_;
   std::span<const Parameter> parameters_;
   Arena arena_;
-  MemoryMeter memory_;
   txn::StatementWork& work_;
   uint64_t spill_bytes_ = 0;  // 0: not asked yet
   types::ConversionContext conversion_;

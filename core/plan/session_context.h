@@ -32,8 +32,8 @@ struct StatementWork;
 
 namespace sixfold::plan {
 
-class MemoryPool;
 class StoredPrograms;
+class TemporarySpace;
 class VirtualTables;
 
 enum class VariableScope : uint8_t { kDefault, kGlobal, kSession };
@@ -77,10 +77,10 @@ class SessionContext {
                                       types::DataType* type, Arena* arena) = 0;
   /// Fast typed access for exec's own use: "group_concat_max_len", "foreign_key_checks" …
   virtual uint64_t UnsignedVariable(std::string_view name) = 0;
-  /// What a statement may hold in memory; beyond it: 1041.
-  virtual uint64_t statement_memory_bytes() const { return 4ull << 30; }
-  /// Where that comes from, for all sessions; null: nobody counts.
-  virtual MemoryPool* memory_pool() { return nullptr; }
+  /// Returns how much memory the session may hold. Operators spill to disk well before that.
+  virtual uint64_t memory_limit_bytes() const { return 4ull << 30; }
+  /// Returns the account of the instance's temporary files, or null if they have no limit.
+  virtual TemporarySpace* temporary_space() { return nullptr; }
   virtual types::Value UserVariable(std::string_view name,
                                     types::DataType* type) = 0;  // NULL when unset
   virtual void SetUserVariable(std::string_view name, const types::Value& value,

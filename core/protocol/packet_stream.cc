@@ -21,7 +21,7 @@ size_t PayloadLength(const char* header) { return LoadFixed<uint32_t>(header) & 
 char* PacketStream::Room(size_t least, size_t* room) {
   if (begin_ == end_) {
     begin_ = end_ = 0;
-    if (buffer_.size() > kKeepStreamBytes) buffer_ = std::string();
+    if (buffer_.size() > kKeepStreamBytes) std::string().swap(buffer_);
   }
   if (buffer_.size() - end_ < least && begin_ > 0) {
     std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
@@ -40,6 +40,13 @@ char* PacketStream::Room(size_t least, size_t* room) {
   }
   *room = buffer_.size() - end_;
   return buffer_.data() + end_;
+}
+
+void PacketStream::ReleaseLargeBuffers() {
+  if (!joining_ && joined_.capacity() > kKeepStreamBytes) std::string().swap(joined_);
+  if (begin_ != end_ || buffer_.size() <= kKeepStreamBytes) return;
+  begin_ = end_ = 0;
+  std::string().swap(buffer_);
 }
 
 void PacketStream::Append(std::string_view bytes) {
@@ -69,7 +76,7 @@ bool PacketStream::Skip() {
   if (!skipping_) {
     skipping_ = true;
     joining_ = false;
-    joined_ = std::string();
+    std::string().swap(joined_);
   }
   for (;;) {
     const size_t here = std::min(piece_left_, end_ - begin_);

@@ -28,6 +28,8 @@ class PacketStream {
   void Append(std::string_view bytes);
 
   Result Next(std::string_view* payload);
+  /// Frees large buffers that hold no unread bytes. Invalidates the last payload.
+  void ReleaseLargeBuffers();
   /// True when Next() would not answer kNeedMore.
   bool HasPacket();
 

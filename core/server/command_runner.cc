@@ -7,6 +7,7 @@
 #include "core/protocol/reply.h"
 #include "core/server/accounts.h"
 #include "core/server/connection.h"
+#include "core/server/limits/statement_crash_context.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/plan_cache.h"
 #include "core/server/prepared_statements.h"
@@ -30,6 +31,8 @@ namespace {
 
 using protocol::Command;
 namespace capability = protocol::capability;
+
+constexpr size_t kMaxRetainedTextBytes = 256 << 10;
 
 constexpr std::string_view kSyntaxPrefix =
     "You have an error in your SQL syntax; check the manual that corresponds to your MySQL server "
@@ -107,7 +110,8 @@ CommandRunner::CommandRunner(Server& server, Connection& connection, Session& se
       session_(session),
       statements_(std::make_unique<StatementRunner>(server, connection, session)),
       prepared_(server, connection, session, *statements_),
-      plans_(std::make_unique<PlanCache>(server.shared_plans())) {
+      plans_(
+          std::make_unique<PlanCache>(server.shared_plans(), server.memory_limits().cache_bytes)) {
   session_.local_infile = [this](std::string_view name, bool first) {
     return ReadLocalFile(name, first);
   };
@@ -144,17 +148,27 @@ CommandRunner::Outcome CommandRunner::Run(std::string_view payload) {
   const auto command = static_cast<uint8_t>(payload[0]);
   Outcome outcome = Outcome::kReplied;
   statements_->BeginCommand();
+  if (!session_.limits().HasRoom()) plans_->Clear();
+  session_.BeginClientStatement();
   try {
     outcome = Dispatch(command, payload.substr(1));
   } catch (const SqlError& error) {
     // Any error is sent to the client.
     statements_->ReplyError(error);
+  } catch (const std::bad_alloc&) {
+    statements_->ReplyError(session_.limits().OutOfMemoryError());
   } catch (const std::exception& error) {
     log::Error("command {} failed: {}", command, error.what());
     statements_->ReplyError(MakeError(ErrorCode::kUnknownError));
   }
-  if (outcome != Outcome::kParked) session_.SetCommand("Sleep", "", false);
+  if (outcome != Outcome::kParked) EndCommand();
   return outcome;
+}
+
+void CommandRunner::EndCommand() {
+  session_.SetCommand("Sleep", "", false);
+  rest_ = {};
+  if (text_.capacity() > kMaxRetainedTextBytes) std::string().swap(text_);
 }
 
 CommandRunner::Outcome CommandRunner::Dispatch(uint8_t code, std::string_view body) {
@@ -266,6 +280,7 @@ CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
   rest_ = text_;
   may_have_hints_.reset();
   session_.SetCommand(CommandName(Command::kQuery), text_, true);
+  const StatementCrashContext crash_context(session_, text_);
   const auto cached = RunCached();
   return cached ? OutcomeOf(*cached) : RunStatements();
 }
@@ -290,17 +305,22 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
   return outcome;
 }
 
+sql::ParseResult CommandRunner::Parse(std::string_view text, Arena* arena) {
+  sql::ParseOptions options;
+  options.sql_mode = session_.sql_mode();
+  options.may_have_hints = may_have_hints_;
+  const WorkMonitorScope monitor(&session_.limits());
+  return sql::Parse(text, options, arena);
+}
+
 CommandRunner::Outcome CommandRunner::RunStatements() {
   if (!may_have_hints_) may_have_hints_ = sql::MayHaveHints(text_);
   for (bool more = true; more;) {
     Arena arena;
-    sql::ParseOptions options;
-    options.sql_mode = session_.sql_mode();
-    options.may_have_hints = may_have_hints_;
     sql::ParseResult parsed;
     const std::string_view source = rest_;
     try {
-      parsed = sql::Parse(source, options, &arena);
+      parsed = Parse(source, &arena);
       if (!parsed.is_last && !(session_.capabilities() & capability::kMultiStatements)) {
         std::string_view next = source.substr(parsed.consumed);
         next.remove_prefix(std::min(next.find_first_not_of(" \t\r\n"), next.size()));
@@ -309,6 +329,9 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
     } catch (const SqlError& error) {
       // Any error is sent to the client.
       statements_->ReplyStatementError(error);
+      return Outcome::kReplied;
+    } catch (const std::bad_alloc&) {
+      statements_->ReplyStatementError(session_.limits().OutOfMemoryError());
       return Outcome::kReplied;
     }
     more = !parsed.is_last;
@@ -324,6 +347,7 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
             : statements_->Run(request);
     switch (outcome) {
       case StatementRunner::Outcome::kReplied:
+        if (more) session_.BeginClientStatement();
         break;
       case StatementRunner::Outcome::kParked:
         return Outcome::kParked;
@@ -338,7 +362,7 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
 
 CommandRunner::Outcome CommandRunner::FinishCommit() {
   const StatementRunner::Outcome outcome = statements_->FinishCommit();
-  session_.SetCommand("Sleep", "", false);
+  EndCommand();
   return outcome == StatementRunner::Outcome::kClose ? Outcome::kClose : Outcome::kReplied;
 }
 
@@ -430,6 +454,7 @@ CommandRunner::Outcome CommandRunner::KillProcess(std::string_view body) {
 }
 
 std::string CommandRunner::ReadLocalFile(std::string_view name, bool first) {
+  const UninterruptibleScope keeps_stream_intact;
   Channel& channel = connection_.channel();
   const uint64_t timeout_ms =
       static_cast<uint64_t>(session_.Variable(vars::NetReadTimeout()).integer) * 1000;

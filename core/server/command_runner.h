@@ -15,6 +15,7 @@
 #include "core/exec/statement.h"
 #include "core/server/prepared_commands.h"
 #include "core/server/statement_runner.h"
+#include "core/sql/parser.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;
@@ -55,6 +56,8 @@ class CommandRunner {
   Outcome Query(std::string_view body);
   Outcome QueryText(std::string_view text);
   Outcome RunStatements();
+  /// Parses the first statement of `text`, subject to KILL and the memory limit.
+  sql::ParseResult Parse(std::string_view text, Arena* arena);
   /// The plan cache's way; nothing: parse the text.
   std::optional<StatementRunner::Outcome> RunCached();
   StatementRunner::Outcome ExecuteNamed(const sql::ExecuteStatement& statement,
@@ -65,6 +68,7 @@ class CommandRunner {
   Outcome Statistics();
   Outcome KillProcess(std::string_view body);
   std::string ReadLocalFile(std::string_view name, bool first);
+  void EndCommand();
   void ReplyOk();
   void ReplyEof();
 

@@ -3,6 +3,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/base/memory_account.h"
 #include "core/base/random.h"
 #include "core/base/version.h"
 #include "core/protocol/handshake.h"
@@ -104,7 +105,10 @@ void Connection::OnReadable() {
     PauseReading();
     return;
   }
-  const Channel::ReadResult result = channel_.Read();
+  const Channel::ReadResult result = [this] {
+    const MemoryAccountScope account(session_->limits().account());
+    return channel_.Read();
+  }();
   if (result == Channel::ReadResult::kClosed) return Close();
   if (result == Channel::ReadResult::kData) NoticePacket();
 }
@@ -155,6 +159,7 @@ void Connection::OnWritable() {
 }
 
 void Connection::Run() {
+  const MemoryAccountScope account(session_->limits().account());
   session_->set_last_active_ms(server_.clock().MonotonicMillis());
   if (arrival_ != nullptr) return Restore();
   CountTraffic();
@@ -227,6 +232,7 @@ void Connection::Finished() {
     return Close();
   }
   CountTraffic();
+  channel_.in().ReleaseLargeBuffers();
   if (server_.leaving()) ConsiderLeaving();
   ResumeReading();
   if (channel_.in().HasPacket()) NoticePacket();

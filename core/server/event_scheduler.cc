@@ -14,6 +14,7 @@
 #include "core/server/command_runner.h"
 #include "core/server/connection.h"
 #include "core/server/instance.h"
+#include "core/server/limits/statement_crash_context.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/server.h"
@@ -182,6 +183,8 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   Connection connection(server_, server_.pool().slot(0), server_.NewConnectionId(),
                         UniqueFd(ends[0]), std::move(origin));
   Session& session = connection.session();
+  const MemoryAccountScope account(session.limits().account());
+  const StatementCrashContext crash_context(session, event.body);
   session.set_user(event.definer.substr(0, event.definer.rfind('@')));
   session.bound_account = server_.accounts().Definer(event.definer);
   session.set_account(event.definer);
@@ -210,11 +213,14 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   Activation activation(server_.program_cache().FindEvent(event));
   ProgramRun program(runner, activation);
   try {
+    const WorkMonitorScope monitor(&session.limits());
     const CallScope scope(runner, activation, program);
     program.Execute();
   } catch (const SqlError& error) {
     // Any error ends this run and is logged: an event has no client.
     LogFailure(event, error);
+  } catch (const std::bad_alloc&) {
+    LogFailure(event, session.limits().OutOfMemoryError());
   }
   session.DropTransaction();
 }

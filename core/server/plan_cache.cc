@@ -66,6 +66,7 @@ PlanCache::~PlanCache() = default;
 void PlanCache::Clear() {
   by_key_.clear();
   entries_.clear();
+  bytes_ = 0;
 }
 
 CachedPlan* PlanCache::Find(Session& session, std::string_view text,
@@ -122,24 +123,30 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
 
 CachedPlan* PlanCache::Insert(std::unique_ptr<CachedPlan> entry) {
   if (entry == nullptr) return nullptr;
-  while (entries_.size() >= kMostPlans) {
-    by_key_.erase(entries_.back()->key);
-    entries_.pop_back();
-  }
+  while (entries_.size() >= kMostPlans) Erase(std::prev(entries_.end()));
   entry->key = key_;
   entries_.push_front(std::move(entry));
   by_key_.emplace(entries_.front()->key, entries_.begin());
   return entries_.front().get();
 }
 
+void PlanCache::Erase(Entries::iterator entry) {
+  bytes_ -= (*entry)->bytes;
+  by_key_.erase((*entry)->key);
+  entries_.erase(entry);
+}
+
 void PlanCache::NoteRun(CachedPlan* entry) {
-  if (entry->plan == nullptr) {
-    const auto found = by_key_.find(entry->key);
-    const Entries::iterator at = found->second;
-    by_key_.erase(found);
-    entries_.erase(at);
-    return;
-  }
+  if (entry->plan == nullptr) return Erase(by_key_.at(entry->key));
+  bytes_ -= entry->bytes;
+  entry->bytes = entry->key.size() + entry->source->text.size() +
+                 entry->source->arena.bytes_allocated() + entry->plan->plan_bytes();
+  bytes_ += entry->bytes;
+  Share(entry);
+  while (bytes_ > max_bytes_) Erase(std::prev(entries_.end()));
+}
+
+void PlanCache::Share(CachedPlan* entry) {
   if (entry->plan->plans_made() == entry->shared_plans) return;
   entry->shared_plans = entry->plan->plans_made();
   auto plan = entry->plan->Share();
@@ -147,6 +154,7 @@ void PlanCache::NoteRun(CachedPlan* entry) {
   auto shared = std::make_shared<SharedPlan>();
   shared->source = entry->source;
   shared->plan = std::move(plan);
+  shared->bytes = entry->bytes;
   shared_.Put(entry->key, std::move(shared));
 }
 

@@ -32,11 +32,12 @@ struct CachedPlan {
   std::unique_ptr<exec::PreparedStatement> plan;  // made by the first run where none was shared
   uint32_t shared_plans = 0;                      // of plan->plans_made()
   StatementDigest* digest = nullptr;              // found by the first run
+  size_t bytes = 0;                               // of source and plan, as of the last run
 };
 
 class PlanCache {
  public:
-  explicit PlanCache(SharedPlans& shared) : shared_(shared) {}
+  PlanCache(SharedPlans& shared, size_t max_bytes) : shared_(shared), max_bytes_(max_bytes) {}
   ~PlanCache();
 
   /// What to run instead of the text; null: parse it as it is. `*parameters` receives the literals,
@@ -44,6 +45,7 @@ class PlanCache {
   CachedPlan* Find(Session& session, std::string_view text,
                    std::vector<plan::Parameter>* parameters);
   /// After each run: shares a plan that run made; forgets the entry if it failed to make one.
+  /// Then evicts entries, possibly this one, until the cache is within its size.
   void NoteRun(CachedPlan* entry);
   void Clear();
 
@@ -51,11 +53,15 @@ class PlanCache {
   using Entries = std::list<std::unique_ptr<CachedPlan>>;  // most recently used first
 
   CachedPlan* Insert(std::unique_ptr<CachedPlan> entry);
+  void Erase(Entries::iterator entry);
+  void Share(CachedPlan* entry);
   std::unique_ptr<CachedPlan> Adopt(const SharedPlan& shared);
   std::unique_ptr<CachedPlan> Parse(Session& session, std::string_view text);
   void BindLiterals(Session& session, std::vector<plan::Parameter>* parameters);
 
   SharedPlans& shared_;
+  const size_t max_bytes_;
+  size_t bytes_ = 0;  // of all entries
   Entries entries_;
   std::unordered_map<std::string_view, Entries::iterator> by_key_;
   sql::ParameterizedText parameterized_;

@@ -87,6 +87,10 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   Prepared& prepared = Find(body, "mysqld_stmt_execute");
   Complete(&prepared);
   prepared.cursor.reset();
+  if (prepared.long_data_refused) {
+    prepared.ForgetLongData();
+    throw session_.limits().OutOfMemoryError();
+  }
   const Status status =
       protocol::ParseExecute(body, prepared.parameter_count, session_.capabilities(),
                              prepared.has_long_data, &prepared.parameter_types, &execute_);
@@ -178,13 +182,16 @@ void PreparedCommands::AddLongData(std::string_view body) {
   session_.counters().Add(Counted::kLongData);
   if (body.size() < 6) return;
   Prepared* const prepared = statements_->Find(protocol::StatementIdOf(body));
-  if (prepared == nullptr) return;
+  if (prepared == nullptr || prepared->long_data_refused) return;
   const size_t parameter = static_cast<uint8_t>(body[4]) | static_cast<uint8_t>(body[5]) << 8;
   if (parameter >= prepared->parameter_count) return;
   std::string& data = prepared->long_data[parameter];
   if (data.size() + body.size() - 6 > session_.max_allowed_packet()) return;
   prepared->has_long_data[parameter] = true;
   data.append(body.substr(6));
+  if (session_.limits().HasRoom()) return;
+  prepared->ForgetLongData();
+  prepared->long_data_refused = true;  // this command has no reply
 }
 
 }  // namespace sixfold::server

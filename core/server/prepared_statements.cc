@@ -5,6 +5,7 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/server/deprecation_warnings.h"
+#include "core/server/limits/statement_crash_context.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/session.h"
 #include "core/server/session_state.h"
@@ -194,6 +195,8 @@ void BindOne(Session& session, const protocol::Parameter& p, std::string_view lo
 }
 
 void ParseAndPlan(Session& session, Prepared* prepared) {
+  const StatementCrashContext crash_context(session, prepared->text);
+  const WorkMonitorScope monitor(&session.limits());
   sql::ParseOptions options;
   options.sql_mode = session.sql_mode();
   options.allow_parameters = true;
@@ -220,7 +223,9 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
 
 void Prepared::ForgetLongData() {
   has_long_data.assign(parameter_count, false);
-  long_data.assign(parameter_count, {});
+  long_data.clear();  // assigning empty strings would keep their capacity
+  long_data.resize(parameter_count);
+  long_data_refused = false;
 }
 
 std::string_view WithoutEdges(std::string_view text) {
@@ -242,6 +247,7 @@ std::unique_ptr<Prepared> PrepareText(Session& session, std::string_view text) {
   if (prepared->plan != nullptr) prepared->plan->RequirePrivileges(session);
   WarnOfSyntax(session, *prepared->tree);
   prepared->ForgetLongData();
+  if (!session.limits().HasRoom()) throw session.limits().OutOfMemoryError();
   return prepared;
 }
 

@@ -43,6 +43,7 @@ struct Prepared {
   std::vector<protocol::ParameterType> parameter_types;
   std::vector<bool> has_long_data;
   std::vector<std::string> long_data;
+  bool long_data_refused = false;  // by the memory limit; the next execution reports it
   std::unique_ptr<CursorSink> cursor;
   size_t cursor_row = 0;
   StatementDigest* digest = nullptr;  // found by the first run

@@ -59,15 +59,6 @@ constexpr uint64_t kSampleUs = 1'000'000;  // of who is at work
 constexpr uint64_t kIdleCheckUs = 1'000'000;
 constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
-constexpr uint64_t kMostDefaultMemoryBytes = 16ull << 30;
-constexpr uint64_t kLeastStatementBytes = 16ull << 20;
-
-/// Of an instance for which the settings do not say.
-uint64_t DefaultMemoryBytes() {
-  const auto machine_bytes =
-      static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(::getpagesize());
-  return std::min(machine_bytes, kMostDefaultMemoryBytes);
-}
 
 }  // namespace
 
@@ -94,10 +85,7 @@ struct Server::Sockets {
 Server::Server(ClusterConfig cluster, InstanceConfig self)
     : cluster_(std::move(cluster)),
       self_(std::move(self)),
-      memory_bytes_(cluster_.settings.memory_bytes != 0 ? cluster_.settings.memory_bytes
-                                                        : DefaultMemoryBytes()),
-      // The rest is for connections, plans and what is on its way.
-      memory_pool_(std::max(memory_bytes_ / 4 * 3, kLeastStatementBytes)),
+      memory_limits_(MemoryLimits::ForInstance(cluster_.settings.memory_bytes)),
       instance_(std::make_unique<Instance>(cluster_, self_, clock_)),
       globals_(std::make_unique<GlobalVariables>()),
       persisted_(std::make_unique<PersistedVariables>(*this)),
@@ -116,8 +104,8 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
       audit_log_(std::make_unique<AuditLog>(
           clock_, self_.id, fmt::format("{}/{}-audit.log", cluster_.LogDir(), self_.id))),
       load_samples_(std::make_unique<LoadSamples>(*this)),
-      shared_plans_(std::make_unique<SharedPlans>()),
-      program_cache_(std::make_unique<ProgramCache>()),
+      shared_plans_(std::make_unique<SharedPlans>(memory_limits_.cache_bytes)),
+      program_cache_(std::make_unique<ProgramCache>(memory_limits_.cache_bytes)),
       sha2_cache_(std::make_unique<protocol::Sha2Cache>()),
       accounts_(std::make_unique<Accounts>(*this)),
       virtual_tables_(MakeVirtualTables(*this)),
@@ -228,10 +216,6 @@ void Server::RunUntilStopped() {
   // A commit that is still undecided holds its session: the process ends around it, as in a crash.
   log::Warning("{} sessions did not end: leaving them", connection_count());
   std::_Exit(0);
-}
-
-uint64_t Server::statement_memory_bytes() const {
-  return std::max(memory_bytes_ / 4, kLeastStatementBytes);
 }
 
 void Server::GlobalsChanged() {

@@ -19,7 +19,8 @@
 #include "core/base/random.h"
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
-#include "core/plan/memory_meter.h"
+#include "core/plan/temporary_space.h"
+#include "core/server/limits/session_limits.h"
 
 namespace sixfold::plan {
 class VirtualTables;
@@ -111,9 +112,8 @@ class Server {
   protocol::Sha2Cache& sha2_cache() { return *sha2_cache_; }
   uint64_t login_timeout_ms() const;
   uint64_t started_ms() const { return started_ms_; }
-  /// What one statement may hold in memory, or all user variables of a session: a quarter of all.
-  uint64_t statement_memory_bytes() const;
-  plan::MemoryPool& memory_pool() { return memory_pool_; }
+  const MemoryLimits& memory_limits() const { return memory_limits_; }
+  plan::TemporarySpace& temporary_space() { return temporary_space_; }
   /// What the watchdog looks at while sessions are busy; counted up by whatever works. May be null.
   std::atomic<uint64_t>* worker_progress();
 
@@ -164,8 +164,8 @@ class Server {
   SystemRandom random_;
   const ClusterConfig cluster_;
   const InstanceConfig self_;
-  const uint64_t memory_bytes_;
-  plan::MemoryPool memory_pool_;
+  const MemoryLimits memory_limits_;
+  plan::TemporarySpace temporary_space_;
   uint64_t started_ms_ = 0;
   std::atomic<bool> leaving_{false};
 

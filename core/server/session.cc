@@ -53,9 +53,9 @@ std::string_view IsolationName(txn::Isolation isolation) {
 Session::Session(Server& server, ConnectionId id, ClientAddress client)
     : server_(server),
       id_(id),
+      limits_(*this, server.memory_limits()),
       client_(std::move(client)),
       variables_(server.globals().Snapshot()),
-      user_variables_(server.statement_memory_bytes(), &server.memory_pool()),
       diagnostics_(std::make_unique<types::Diagnostics>()),
       counters_(std::make_unique<SessionCounters>(server.counters())),
       profiles_(std::make_unique<StatementProfiles>(server.clock())),
@@ -246,6 +246,18 @@ bool Session::HasTemporaryTable(std::string_view schema, std::string_view table)
 
 // ---- statements ----
 
+void Session::CompactTemporaryTables() {
+  if (temporary_tables_ != nullptr && transaction_ == nullptr) temporary_tables_->Compact();
+}
+
+void Session::BeginClientStatement() {
+  int expected = 1;  // KILL QUERY
+  killed_.compare_exchange_strong(expected, 0);
+  statement_deadline_ms_ = 0;
+  CompactTemporaryTables();
+  limits_.BeginStatement();
+}
+
 void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
   if (finished_.event_id != 0) {  // of the same command
     std::lock_guard lock(described_mutex_);
@@ -254,8 +266,6 @@ void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
   warnings_before_ = diagnostics_->total();
   errors_before_ = diagnostics_->errors();
   if (!keep_diagnostics) diagnostics_->Clear();
-  int expected = 1;  // a KILL QUERY that came too late
-  killed_.compare_exchange_strong(expected, 0);
   statement_began_us_ = server_.clock().WallMicros();
   statement_time_us_ = fixed_time_us_ != 0 ? fixed_time_us_ : statement_began_us_;
   statement_work_ = {};
@@ -263,7 +273,6 @@ void Session::BeginStatement(std::string_view text, bool keep_diagnostics) {
   waits_.BeginStatement();
   changes_refused_ = server_.refuses_changes(*this);
   statement_insert_id_ = 0;
-  statement_deadline_ms_ = 0;
 }
 
 void Session::LimitTime(uint64_t hinted_ms) {
@@ -280,6 +289,7 @@ void Session::ClearDiagnostics() {
 }
 
 void Session::BeginProgramStatement() {
+  CompactTemporaryTables();
   if (fixed_time_us_ == 0) statement_time_us_ = server_.clock().WallMicros();
   statement_insert_id_ = 0;
 }
@@ -321,12 +331,17 @@ uint16_t Session::StatusFlags() const {
 }
 
 void Session::CheckInterrupted() {
+  NoteLongWork();
+  if (transaction_ != nullptr) transaction_->EndOldReads();
+  CheckKilledOrTimedOut();
+  CountWork();  // checks the memory limit if the session has grown
+}
+
+void Session::CheckKilledOrTimedOut() {
   // A statement that computes for long is not a hang.
   if (auto* progress = server_.worker_progress(); progress != nullptr) {
     progress->fetch_add(1, std::memory_order_relaxed);
   }
-  NoteLongWork();
-  if (transaction_ != nullptr) transaction_->EndOldReads();
   if (killed_.load(std::memory_order_relaxed) != 0) throw MakeError(ErrorCode::kQueryInterrupted);
   if (statement_deadline_ms_ != 0 && server_.clock().MonotonicMillis() > statement_deadline_ms_) {
     throw MakeError(ErrorCode::kQueryTimeout);

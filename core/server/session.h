@@ -15,6 +15,7 @@
 #include "core/plan/session_context.h"
 #include "core/protocol/reply.h"
 #include "core/server/client_address.h"
+#include "core/server/limits/session_limits.h"
 #include "core/server/logs/statement_history.h"
 #include "core/server/logs/wait_meter.h"
 #include "core/server/session_variables.h"
@@ -105,8 +106,8 @@ class Session final : public plan::SessionContext {
   types::Value SystemVariable(std::string_view name, plan::VariableScope scope,
                               types::DataType* type, Arena* arena) override;
   uint64_t UnsignedVariable(std::string_view name) override;
-  uint64_t statement_memory_bytes() const override;
-  plan::MemoryPool* memory_pool() override;
+  uint64_t memory_limit_bytes() const override;
+  plan::TemporarySpace* temporary_space() override;
   types::Value UserVariable(std::string_view name, types::DataType* type) override;
   void SetUserVariable(std::string_view name, const types::Value& value,
                        const types::DataType& type) override {
@@ -210,6 +211,13 @@ class Session final : public plan::SessionContext {
   bool transaction_read_only() const { return transaction_read_only_; }
 
   // Statement bracket.
+  SessionLimits& limits() { return limits_; }
+  /// Call it before a client's statement is parsed. Discards the previous statement's time limit,
+  /// and a KILL QUERY that came too late for that statement.
+  void BeginClientStatement();
+  /// Throws ER_QUERY_INTERRUPTED (1317) or ER_QUERY_TIMEOUT (3024). Unlike CheckInterrupted(), it
+  /// may be called in the middle of a batch of rows.
+  void CheckKilledOrTimedOut();
   void BeginStatement(std::string_view text, bool keep_diagnostics);
   /// The statement fails (3024) after `hinted_ms` from now; if that is 0, after max_execution_time.
   void LimitTime(uint64_t hinted_ms);
@@ -329,6 +337,7 @@ class Session final : public plan::SessionContext {
 
  private:
   void LeaveAccount();
+  void CompactTemporaryTables();
   void PublishFinished();
   void RestoreVariables(const SessionState& state);
   void TrackVariable(VariableIndex index);
@@ -338,6 +347,7 @@ class Session final : public plan::SessionContext {
 
   Server& server_;
   const ConnectionId id_;
+  SessionLimits limits_;
   std::string user_, account_;
   ClientAddress client_;
   uint32_t capabilities_ = 0;

@@ -319,8 +319,8 @@ uint64_t Session::UnsignedVariable(std::string_view name) {
   return static_cast<uint64_t>(value.integer);
 }
 
-uint64_t Session::statement_memory_bytes() const { return server_.statement_memory_bytes(); }
-plan::MemoryPool* Session::memory_pool() { return &server_.memory_pool(); }
+uint64_t Session::memory_limit_bytes() const { return server_.memory_limits().session_bytes; }
+plan::TemporarySpace* Session::temporary_space() { return &server_.temporary_space(); }
 
 uint64_t Session::max_allowed_packet() const {
   return static_cast<uint64_t>(Variable(vars::MaxAllowedPacket()).integer);

@@ -23,19 +23,19 @@ SharedPlans::Answer SharedPlans::Find(std::string_view key) {
 }
 
 void SharedPlans::Put(std::string_view key, std::shared_ptr<const SharedPlan> plan) {
+  if (plan->bytes > max_shard_bytes_) return;
   Shard& shard = shards_[Checksum64(key) % kShards];
-  std::shared_ptr<const SharedPlan> gone;  // freed without the lock
+  Entries evicted;  // freed without the lock
   std::lock_guard lock(shard.mutex);
-  const auto found = shard.by_key.find(key);
-  if (found != shard.by_key.end()) {
-    gone = std::exchange(found->second->plan, std::move(plan));
-    return;
-  }
-  if (shard.entries.size() == kPlansPerShard) {
-    gone = std::move(shard.entries.back().plan);
-    shard.by_key.erase(shard.entries.back().key);
-    shard.entries.pop_back();
-  }
+  const auto evict = [&](Entries::iterator entry) {
+    shard.bytes -= entry->plan->bytes;
+    shard.by_key.erase(entry->key);
+    evicted.splice(evicted.end(), shard.entries, entry);
+  };
+  if (const auto found = shard.by_key.find(key); found != shard.by_key.end()) evict(found->second);
+  shard.bytes += plan->bytes;
+  while (shard.entries.size() == kPlansPerShard || shard.bytes > max_shard_bytes_)
+    evict(std::prev(shard.entries.end()));
   shard.entries.push_front({std::string(key), std::move(plan)});
   shard.by_key.emplace(shard.entries.front().key, shard.entries.begin());
 }

@@ -3,8 +3,9 @@
 // own over it. Plans check themselves whether their tables are still what they were planned for, so
 // an outdated one is planned anew by its next user and replaced here.
 //
-// Bounded: kShards * kPlansPerShard plans, the least recently used of a shard goes first. What a
-// session runs it keeps, so a lock here is taken once per session and text.
+// Bounded: kShards * kPlansPerShard plans and a number of bytes; the least recently used of a
+// shard goes first. What a session runs it keeps, so a lock here is taken once per session and
+// text.
 //
 // Threads: all members thread-safe.
 #pragma once
@@ -38,6 +39,7 @@ struct StatementSource {
 struct SharedPlan {
   std::shared_ptr<const StatementSource> source;
   std::unique_ptr<const exec::PreparedStatement> plan;  // never executed, only shared
+  size_t bytes = 0;                                     // of both
 };
 
 class SharedPlans {
@@ -45,12 +47,14 @@ class SharedPlans {
   static constexpr size_t kShards = 16;
   static constexpr size_t kPlansPerShard = 64;
 
+  explicit SharedPlans(size_t max_bytes = SIZE_MAX) : max_shard_bytes_(max_bytes / kShards) {}
+
   struct Answer {
     std::shared_ptr<const SharedPlan> plan;  // null: none
     bool seen_before = false;                // somebody asked for the key before
   };
   Answer Find(std::string_view key);
-  /// Replaces what was there.
+  /// Replaces the plan of the key. Ignores a plan that is larger than a shard may be.
   void Put(std::string_view key, std::shared_ptr<const SharedPlan> plan);
   size_t size() const;
 
@@ -66,8 +70,10 @@ class SharedPlans {
     Entries entries;  // most recently used first
     std::unordered_map<std::string_view, Entries::iterator> by_key;
     std::unordered_set<uint64_t> seen;  // hashes of keys
+    size_t bytes = 0;                   // of all plans
   };
 
+  const size_t max_shard_bytes_;
   std::array<Shard, kShards> shards_;
 };
 

@@ -45,6 +45,19 @@ TEST(SharedPlans, TheLeastRecentlyUsedGoesFirst) {
   EXPECT_EQ(plans.Find("0").plan, nullptr);
 }
 
+TEST(SharedPlans, StaysWithinItsBytes) {
+  SharedPlans plans(/*max_bytes=*/SharedPlans::kShards * 100);
+  const auto plan_of = [](size_t bytes) {
+    auto plan = std::make_shared<SharedPlan>();
+    plan->bytes = bytes;
+    return plan;
+  };
+  plans.Put("too large", plan_of(101));
+  EXPECT_EQ(plans.size(), 0u);
+  for (int i = 0; i < 1000; ++i) plans.Put(std::to_string(i), plan_of(40));
+  EXPECT_EQ(plans.size(), 2 * SharedPlans::kShards);
+}
+
 TEST(SharedPlans, ThreadsFindWhatOthersPut) {
   SharedPlans plans;
   std::vector<std::thread> threads;

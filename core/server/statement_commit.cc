@@ -125,6 +125,7 @@ StatementRunner::Outcome StatementRunner::CommitDecided(int result) {
 }
 
 void StatementRunner::CommitAndWait(bool chain) {
+  const UninterruptibleScope uninterruptible;
   if (session_.open_transaction() == nullptr) {
     EndTransactionScope(session_, chain);
     return;

@@ -19,6 +19,7 @@
 #include "core/server/deprecation_warnings.h"
 #include "core/server/hinted_variables.h"
 #include "core/server/instance.h"
+#include "core/server/limits/statement_crash_context.h"
 #include "core/server/logs/optimizer_traces.h"
 #include "core/server/logs/statement_profiles.h"
 #include "core/server/plan_cache.h"
@@ -138,6 +139,7 @@ void StatementRunner::BeginCommand() {
 StatementRunner::Outcome StatementRunner::Run(const Request& request) {
   BeginCommand();
   pending_.more = !request.last;
+  const StatementCrashContext crash_context(session_, request.statement_text);
   try {
     return RunGuarded(request);
   } catch (const SqlError& error) {
@@ -145,7 +147,7 @@ StatementRunner::Outcome StatementRunner::Run(const Request& request) {
     if (outcome_unknown_) return Outcome::kClose;
     ReplyError(error);
   } catch (const std::bad_alloc&) {
-    ReplyError(MakeError(ErrorCode::kOutOfResources));
+    ReplyError(session_.limits().OutOfMemoryError());
   } catch (const std::exception& error) {
     log::Error("statement failed: {}", error.what());
     ReplyError(MakeError(ErrorCode::kUnknownError));
@@ -203,6 +205,7 @@ void StatementRunner::Answer(const Request& request, bool* commit) {
 WireSink StatementRunner::ClientSink(WireSink::Protocol protocol) {
   auto& channel = connection_.channel();
   return {session_, &channel.out(), protocol, [this, &channel](bool wait) {
+            const UninterruptibleScope keeps_stream_intact;
             flushed_ = true;
             if (!wait) {
               channel.Flush();
@@ -217,6 +220,9 @@ exec::StatementResult StatementRunner::Dispatch(const Request& request, exec::Re
                                                 bool* commit) {
   using Kind = Statement::Kind;
   const Statement& tree = *request.tree;
+  session_.limits().Admit(tree);
+  // The steps of two-phase commit must not stop halfway.
+  const WorkMonitorScope monitor(tree.kind == Kind::kXa ? nullptr : &session_.limits());
   if (session_.xa != nullptr) RequireAllowedInXa(session_, tree);
   if (session_.handlers != nullptr) LetHandlersGiveWay(*session_.handlers, tree);
   switch (tree.kind) {
@@ -286,13 +292,22 @@ exec::StatementResult StatementRunner::Dispatch(const Request& request, exec::Re
   return result;
 }
 
+exec::StatementResult StatementRunner::WithinMemoryLimit(
+    const std::function<exec::StatementResult()>& body) {
+  try {
+    return body();
+  } catch (const std::bad_alloc&) {
+    throw session_.limits().OutOfMemoryError();
+  }
+}
+
 exec::StatementResult StatementRunner::InCallersTransaction(
     const std::function<exec::StatementResult()>& body) {
   txn::Transaction& transaction = session_.transaction();
   transaction.BeginInnerStatement();
   exec::StatementResult result;
   try {
-    result = body();
+    result = WithinMemoryLimit(body);
   } catch (...) {
     transaction.RollbackInnerStatement();
     throw;
@@ -309,7 +324,7 @@ exec::StatementResult StatementRunner::InTransaction(
   exec::StatementResult result;
   try {
     transaction.BeginStatement();
-    result = body();
+    result = WithinMemoryLimit(body);
     transaction.EndStatement();
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kLockDeadlock) {

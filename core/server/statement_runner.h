@@ -154,6 +154,8 @@ class StatementRunner {
   exec::StatementResult RunDdl(const Request& request, exec::ResultSink& sink, bool* commit);
   exec::StatementResult InTransaction(const std::function<exec::StatementResult()>& body,
                                       bool* commit);
+  /// Runs `body`, and reports a refused allocation as ER_OUT_OF_RESOURCES (1041).
+  exec::StatementResult WithinMemoryLimit(const std::function<exec::StatementResult()>& body);
   exec::StatementResult InCallersTransaction(const std::function<exec::StatementResult()>& body);
   exec::StatementResult ExecutePrepared(const Request& request, exec::ResultSink& sink);
   exec::StatementResult ExecutePlan(exec::PreparedStatement& plan, const Request& request,

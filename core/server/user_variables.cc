@@ -4,6 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/base/text.h"
+#include "core/base/work_monitor.h"
 #include "core/plan/expression/user_variable.h"
 #include "core/types/collation.h"
 #include "core/types/convert.h"
@@ -14,7 +15,6 @@
 namespace sixfold::server {
 namespace {
 
-constexpr uint64_t kSlotBytes = 256;  // beside what a text has
 constexpr size_t kMostValueBytes = 64 << 10;
 
 }  // namespace
@@ -34,17 +34,13 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
   Arena arena;
   const types::Value value = types::ConvertToType(given, type, own, {.arena = &arena});
   const std::string_view text = value.is_string() ? value.bytes() : std::string_view();
-  std::string key = LowerName(name);
-  auto found = slots_.find(key);
-  memory_.Charge(text.size() + (found == slots_.end() ? kSlotBytes : 0));
-  std::lock_guard lock(mutex_);
-  if (found == slots_.end()) found = slots_.try_emplace(std::move(key)).first;
-  Slot& slot = found->second;
-  slot.type = own;
-  // Perhaps made of the old value's own bytes: copied before those are freed.
+  // The value may consist of the old value's own bytes, so it is copied before those are freed.
   std::string bytes(text);
+  CountWork();
+  std::lock_guard lock(mutex_);
+  Slot& slot = slots_[LowerName(name)];
+  slot.type = own;
   slot.bytes.swap(bytes);
-  memory_.Release(bytes.size());
   if (value.is_string()) {
     slot.value = types::Value::String(slot.bytes);
   } else if (value.kind() == types::ValueKind::kDecimal) {
@@ -57,7 +53,6 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
 }
 
 void UserVariables::Clear() {
-  for (const auto& [name, slot] : slots_) memory_.Release(kSlotBytes + slot.bytes.size());
   std::lock_guard lock(mutex_);
   slots_.clear();
 }

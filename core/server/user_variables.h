@@ -8,7 +8,6 @@
 #include <string>
 #include <string_view>
 
-#include "core/plan/memory_meter.h"
 #include "core/types/data_type.h"
 #include "core/types/value.h"
 
@@ -27,10 +26,9 @@ class UserVariables {
     std::shared_ptr<const types::Decimal> decimal;
   };
 
-  UserVariables(uint64_t most_bytes, plan::MemoryPool* pool) : memory_(most_bytes, pool) {}
   /// Null: it was never set.
   const Slot* Find(std::string_view name) const;
-  /// Throws 1041, and leaves it as it was, where all of them together would hold too much.
+  /// Leaves the variable unchanged if the session's memory limit refuses the value.
   void Set(std::string_view name, const types::Value& value, const types::DataType& type);
   void Clear();
   const std::map<std::string, Slot>& all() const { return slots_; }
@@ -40,7 +38,6 @@ class UserVariables {
  private:
   mutable std::mutex mutex_;           // held to change slots_, and by other threads to read them
   std::map<std::string, Slot> slots_;  // by name in small letters
-  plan::MemoryMeter memory_;
 };
 
 }  // namespace sixfold::server

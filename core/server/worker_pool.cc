@@ -6,7 +6,9 @@
 #include <thread>
 
 #include "core/base/check.h"
+#include "core/base/crash_handler.h"
 #include "core/base/event_loop.h"
+#include "core/base/memory_account.h"
 
 namespace sixfold::server {
 namespace {
@@ -148,6 +150,7 @@ void WorkerPool::AddOrphan(LoopSlot& slot) {
 
 void WorkerPool::StartThread() {
   shared_->threads.emplace_back([this] {
+    const AlternateSignalStack signal_stack;
     Worker worker(*this);
     SetThreadBlockingHook(&worker);
     DriveLoops(worker);
@@ -214,6 +217,7 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
 
 // Finished() queues tasks at most, it runs none.
 void WorkerPool::FinishAnswered(LoopSlot& slot) {
+  const SharedWorkScope for_other_sessions;  // this may run in the middle of a statement
   auto& answered = slot.queue_->answered;
   for (Task* task : answered) task->Finished();
   answered.clear();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/blocking.h"
+#include "core/base/memory_account.h"
 #include "core/txn/catalog_store.h"
 #include "core/txn/merged_cursor.h"
 #include "core/types/error_codes.h"
@@ -59,6 +60,7 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
     const auto it = ((*generation).*map).find(key);
     if (it != ((*generation).*map).end()) return it->second;
   }
+  const SharedWorkScope for_instance;
   const std::unique_ptr<storage::ReadView> view = OpenFreshView();
   CatalogReader reader(*view, nullptr);
   CachedDefinition<T> loaded;
@@ -66,7 +68,13 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
   // Newer than the generation's LSN is fine to hand out, but it may already be outdated.
   if (CatalogLsn() == generation->catalog) {
     std::lock_guard<std::mutex> lock(generation->mutex);
-    ((*generation).*map).insert_or_assign(std::string(key), loaded);
+    // Clients can ask for any number of names that do not exist.
+    constexpr size_t kMaxEntriesWithMisses = 20'000, kMaxMissKeyBytes = 512;
+    Definitions<T>& definitions = (*generation).*map;
+    if (loaded.definition != nullptr ||
+        (definitions.size() < kMaxEntriesWithMisses && key.size() <= kMaxMissKeyBytes)) {
+      definitions.insert_or_assign(std::string(key), loaded);
+    }
   }
   return loaded;
 }
@@ -136,6 +144,7 @@ catalog::AccountSetPtr CatalogCache::Accounts() {
     std::lock_guard<std::mutex> lock(generation->mutex);
     if (generation->accounts != nullptr) return generation->accounts;
   }
+  const SharedWorkScope for_instance;
   const std::unique_ptr<storage::ReadView> view = OpenFreshView();
   auto accounts =
       std::make_shared<const catalog::AccountSet>(CatalogReader(*view, nullptr).Accounts());

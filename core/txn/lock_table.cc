@@ -8,6 +8,7 @@
 #include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/work_monitor.h"
 #include "core/txn/keyspace.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -312,6 +313,7 @@ bool LockTable::Blocked(const Request& request) const {
 }
 
 bool LockTable::Grant(Request& request) {
+  const UninterruptibleScope keeps_table_consistent;
   request.state = Request::State::kGranted;
   switch (request.kind) {
     case Request::Kind::kRecord:

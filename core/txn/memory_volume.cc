@@ -107,7 +107,7 @@ class MemoryHold final : public storage::SnapshotHold {
 };
 }  // namespace
 
-const MemoryVolume::Version* MemoryVolume::Visible(const std::deque<Version>& versions, Lsn lsn) {
+const MemoryVolume::Version* MemoryVolume::Visible(const std::list<Version>& versions, Lsn lsn) {
   for (auto it = versions.rbegin(); it != versions.rend(); ++it) {
     if (it->lsn <= lsn) return it->live ? &*it : nullptr;
   }
@@ -129,14 +129,32 @@ StatusOr<std::unique_ptr<storage::SnapshotHold>> MemoryVolume::Hold(Lsn lsn, Con
 
 void MemoryVolume::Apply(const storage::Mutation& mutation, Lsn lsn) {
   auto it = rows_.find(mutation.key);
-  if (it == rows_.end()) it = rows_.emplace(std::string(mutation.key), std::deque<Version>()).first;
+  if (it == rows_.end()) it = rows_.emplace(std::string(mutation.key), std::list<Version>()).first;
   auto& versions = it->second;
   const bool live = mutation.kind != storage::MutationKind::kDelete;
   if (mutation.kind == storage::MutationKind::kMax && !versions.empty() && versions.back().live &&
       versions.back().value >= mutation.value) {
     return;
   }
-  versions.push_back({lsn, live, std::string(mutation.value)});
+  AddVersion(&versions, {lsn, live, std::string(mutation.value)});
+}
+
+void MemoryVolume::AddVersion(std::list<Version>* versions, Version version) {
+  if (!versions->empty()) obsolete_bytes_ += sizeof(Version) + versions->back().value.size();
+  if (!version.live) obsolete_bytes_ += sizeof(Version);
+  versions->push_back(std::move(version));
+}
+
+void MemoryVolume::DiscardOldVersions() {
+  constexpr size_t kObsoleteBytesPerRow = 8;  // keeps the amortized cost of the passes constant
+  std::lock_guard<std::mutex> lock(mutex_);
+  if (obsolete_bytes_ <= rows_.size() * kObsoleteBytesPerRow) return;
+  obsolete_bytes_ = 0;
+  for (auto row = rows_.begin(); row != rows_.end();) {
+    std::list<Version>& versions = row->second;
+    versions.erase(versions.begin(), std::prev(versions.end()));
+    row = versions.back().live ? std::next(row) : rows_.erase(row);
+  }
 }
 
 void MemoryVolume::Commit(const storage::CommitRequest& request, storage::CommitCallback done) {
@@ -151,7 +169,7 @@ void MemoryVolume::Commit(const storage::CommitRequest& request, storage::Commit
       for (const std::string& prefix : request.dropped_prefixes) {
         for (auto it = rows_.lower_bound(prefix);
              it != rows_.end() && it->first.compare(0, prefix.size(), prefix) == 0; ++it) {
-          it->second.push_back({lsn, false, {}});
+          AddVersion(&it->second, {lsn, false, {}});
         }
       }
       lsn_ = lsn;

@@ -1,12 +1,12 @@
 // MemoryVolume: a whole volume in the memory of one process, never on disk. It stands in for the
 // storage daemons where no durability is wanted: temporary tables, and unit tests of core.
 //
-// Keeps every version for ever; fine for what lives as long as a session or a test.
+// Keeps every version until DiscardOldVersions() is called.
 // Threads: reader, writer and views from any thread; one mutex. Commit() calls back inline, unless
 // the test holds commits back.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -35,6 +35,10 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   bool fenced() const override { return false; }
   bool writable() const override { return true; }
 
+  /// Frees replaced versions and deleted rows once they are numerous or large enough to be worth a
+  /// pass over all rows. No view may be open.
+  void DiscardOldVersions();
+
   /// The next commits end like this instead of becoming durable (kDurable: as usual).
   void set_outcome(storage::CommitOutcome outcome);
   /// Whether unknown ones come with the LSN they may have; large ones given up on early have none.
@@ -52,14 +56,16 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
     bool live;
     std::string value;
   };
-  /// Oldest first; a deque, so that views handed out stay.
-  using Rows = std::map<std::string, std::deque<Version>, std::less<>>;
+  /// Oldest first; a list, so that views handed out stay.
+  using Rows = std::map<std::string, std::list<Version>, std::less<>>;
 
-  static const Version* Visible(const std::deque<Version>& versions, Lsn lsn);
+  static const Version* Visible(const std::list<Version>& versions, Lsn lsn);
+  void AddVersion(std::list<Version>* versions, Version version);
   void Apply(const storage::Mutation& mutation, Lsn lsn);
 
   mutable std::mutex mutex_;
   Rows rows_;
+  size_t obsolete_bytes_ = 0;  // estimated size of what DiscardOldVersions() would free
   Lsn lsn_{4096};
   Lsn catalog_lsn_{4096};
   size_t commits_ = 0;

@@ -1,5 +1,7 @@
 #include "core/txn/temporary_tables.h"
 
+#include "core/txn/keyspace.h"
+
 namespace sixfold::txn {
 
 catalog::TablePtr TemporaryTables::Find(std::string_view schema, std::string_view table) const {
@@ -16,11 +18,25 @@ std::vector<catalog::TablePtr> TemporaryTables::All() const {
 
 void TemporaryTables::Put(catalog::TablePtr table) {
   std::pair<std::string, std::string> name{table->schema, table->name};
+  erased_.erase(table->id);
   tables_[std::move(name)] = std::move(table);
 }
 
 void TemporaryTables::Erase(std::string_view schema, std::string_view table) {
-  tables_.erase({std::string(schema), std::string(table)});
+  const auto erased = tables_.extract({std::string(schema), std::string(table)});
+  if (!erased.empty()) erased_.insert(erased.mapped()->id);
+}
+
+void TemporaryTables::Compact() {
+  if (!erased_.empty()) {
+    storage::CommitRequest request;
+    for (const TableId table : std::exchange(erased_, {})) {
+      request.dropped_prefixes.push_back(TablePrefix(table));
+      auto_increment_.erase(table.value());
+    }
+    volume_.Commit(request, [](storage::CommitOutcome, Lsn) {});
+  }
+  volume_.DiscardOldVersions();
 }
 
 }  // namespace sixfold::txn

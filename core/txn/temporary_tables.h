@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,6 +28,8 @@ class TemporaryTables {
 
   void Put(catalog::TablePtr table);
   void Erase(std::string_view schema, std::string_view table);
+  /// Frees the rows of dropped tables and old versions of rows. No transaction may be open.
+  void Compact();
   /// Ids of temporary tables, indexes and versions.
   uint64_t NewId() { return next_id_++; }
   uint64_t NewRowId() { return ++row_id_; }
@@ -38,6 +41,7 @@ class TemporaryTables {
   MemoryVolume volume_;
   std::map<std::pair<std::string, std::string>, catalog::TablePtr> tables_;
   std::map<uint64_t, uint64_t> auto_increment_;
+  std::set<TableId> erased_;  // since the last Compact(), and not put again
   // Far above the volume's own ids, so that a plan never takes one for the other.
   uint64_t next_id_ = uint64_t{1} << 56;
   uint64_t row_id_ = 0;

@@ -3,6 +3,7 @@
 // how a lock that was not granted becomes an error.
 #include <algorithm>
 
+#include "core/base/work_monitor.h"
 #include "core/txn/definition_hold.h"
 #include "core/txn/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
@@ -14,6 +15,7 @@ namespace sixfold::txn {
 
 void VolumeTransaction::CheckInterrupted() const {
   NoteProgress();
+  CountWork();
   if (options_.killed != nullptr && options_.killed->load(std::memory_order_relaxed) != 0) {
     throw MakeError(ErrorCode::kQueryInterrupted);
   }

@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/work_monitor.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merge_table.h"
 #include "core/txn/merged_cursor.h"
@@ -550,6 +551,7 @@ void VolumeTransaction::AddRowCounts(storage::CommitRequest* request,
 }
 
 void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
+  const UninterruptibleScope uninterruptible;
   CheckOpen();
   if (changes_.empty()) {
     Close();

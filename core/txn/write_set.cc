@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/work_monitor.h"
 #include "core/txn/keyspace.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
@@ -59,6 +60,7 @@ WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
 
 void WriteSet::Push(Entry* entry, storage::MutationKind kind, std::string_view value,
                     uint32_t statement) {
+  CountWork();
   if (bytes_ + value.size() > limit_bytes_) throw MakeError(ErrorCode::kTransCacheFull);
   bytes_ += sizeof(Version) + value.size();
   Version* version = new (arena_.Allocate(sizeof(Version), alignof(Version))) Version;

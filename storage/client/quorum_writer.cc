@@ -9,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/event_loop.h"
 #include "core/base/log.h"
+#include "core/base/memory_account.h"
 #include "core/base/posix_network.h"
 #include "core/base/sim_hooks.h"
 #include "storage/client/volume_fault.h"
@@ -160,6 +161,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
 // ---- commits ----
 
 void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
+  const SharedWorkScope for_instance;
   PendingCommit commit = EncodeCommit(request, epoch_, clock_.WallMicros(), options_.part_bytes);
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();

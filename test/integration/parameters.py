@@ -184,7 +184,7 @@ class SizeClasses(Story):
         change = parameters(all={"cte_max_recursion_depth": 50000})
         with self.cluster(change=change) as roomy:
             self.assertEqual(roomy.query(heavy, timeout_s=60)[0][0], 40000)
-        with self.cluster(settings={"memory_bytes": 64 << 20}, change=change) as small:
+        with self.cluster(settings={"memory_bytes": 128 << 20}, change=change) as small:
             with self.assertRaisesRegex(Exception, "1041"):
                 small.query(heavy, timeout_s=60)
             self.assertEqual(small.query(numbers + "SELECT COUNT(*) FROM n")[0][0], 40000)
@@ -205,7 +205,7 @@ class SizeClasses(Story):
 
             sessions = [open_ones.enter_context(contextlib.closing(cluster.connect())).cursor() for _ in range(6)]
             taken = [fill(session) for session in sessions]
-            self.assertEqual(taken[0], 15)  # of 16, for names and numbers need some, too
+            self.assertEqual(taken[0], 14)  # of 16: the statement holds a copy of its value too
             self.assertLessEqual(sum(taken), 48 + len(sessions))
             sessions[0].execute("SELECT LENGTH(@v0), @v99")
             self.assertEqual(sessions[0].fetchone(), (1 << 20, None))

@@ -68,7 +68,7 @@ class DeletePlan final : public Plan {
   }
 
   uint64_t RunJoined(Execution& execution) const {
-    RowStore rows(width_, &execution.memory());
+    RowStore rows(width_);
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {

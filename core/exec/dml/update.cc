@@ -196,7 +196,7 @@ class UpdatePlan final : public Plan {
 
   void RunJoined(Execution& execution, matched_changed* counts) const {
     counts->insert_id_before = execution.session().last_insert_id();
-    RowStore rows(width_, &execution.memory());
+    RowStore rows(width_);
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {

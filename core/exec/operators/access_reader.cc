@@ -1,5 +1,6 @@
 #include "core/exec/operators/access_reader.h"
 
+#include "core/base/work_monitor.h"
 #include "core/exec/functions/fulltext/match_rows.h"
 #include "core/exec/operators/partition_pruning.h"
 #include "core/plan/session_context.h"
@@ -8,24 +9,14 @@
 namespace sixfold::exec {
 
 AccessReader::AccessReader(const TableAccess& access, Execution& execution)
-    : access_(access),
-      reader_(execution.session().transaction().NewReader(access.table)),
-      memory_(execution.memory()) {
+    : access_(access), reader_(execution.session().transaction().NewReader(access.table)) {
   if (access.path.unique_point) key_.resize(access.path.parts.size());
   if (access.path.group_ends)
     one_row_ = std::make_unique<RowBatch>(static_cast<uint32_t>(access.columns.size()), 1);
   if (!access.stores.empty()) reader_->SelectStores(access.stores);
 }
 
-AccessReader::~AccessReader() { memory_.Release(given_bytes_); }
-
-void AccessReader::MeterGiven() {
-  constexpr uint64_t kRowBytes = 96;  // a node, a short key
-  const uint64_t bytes = given_.size() * kRowBytes;
-  if (bytes <= given_bytes_) return;
-  memory_.Charge(bytes - given_bytes_);
-  given_bytes_ = bytes;
-}
+AccessReader::~AccessReader() = default;
 
 void AccessReader::Open(EvalContext& context) {
   arena_.Reset();
@@ -98,7 +89,7 @@ bool AccessReader::Next(RowBatch* batch) {
   while (true) {
     if (!range_open_ && !OpenNextRange()) return false;
     if (reader_->Next(batch)) {
-      MeterGiven();
+      CountWork();
       return true;
     }
     range_open_ = false;

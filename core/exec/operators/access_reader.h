@@ -28,8 +28,6 @@ class AccessReader {
  private:
   bool OpenNextRange();
   void OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward);
-  /// What given_ takes counts as the statement's memory.
-  void MeterGiven();
   bool NextPoint(RowBatch* batch);
 
   // group_ends.cc
@@ -46,8 +44,6 @@ class AccessReader {
   std::vector<KeyRange> ranges_;
   const std::vector<std::string>* rows_ = nullptr;  // instead of a range
   std::unordered_set<std::string> given_;           // where the index repeats rows
-  uint64_t given_bytes_ = 0;
-  plan::MemoryMeter& memory_;
   std::vector<Value> key_;
   size_t next_range_ = 0;
   bool range_open_ = false;

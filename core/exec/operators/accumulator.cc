@@ -325,7 +325,7 @@ class GroupConcatAccumulator final : public Accumulator {
         session_(execution.session()),
         separator_(SeparatorOf(aggregate)),
         limit_(session_.UnsignedVariable("group_concat_max_len")),
-        rows_(static_cast<uint32_t>(1 + aggregate.order_by.size()), &execution.memory()) {
+        rows_(static_cast<uint32_t>(1 + aggregate.order_by.size())) {
     for (size_t i = 0; i < aggregate.order_by.size(); i++) {
       order_.push_back({static_cast<uint32_t>(i + 1), aggregate.order_by[i].descending,
                         aggregate.order_by[i].expression->type()});
@@ -468,7 +468,7 @@ class DistinctAccumulator final : public Accumulator {
  public:
   DistinctAccumulator(Accumulator* inner, const Aggregate& aggregate, Execution& execution)
       : inner_(inner),
-        seen_(static_cast<uint32_t>(aggregate.args.size()), &execution.memory()),
+        seen_(static_cast<uint32_t>(aggregate.args.size())),
         index_(&seen_, Ordinals(aggregate), Types(aggregate)) {}
   void Reset() override {
     inner_->Reset();

@@ -21,7 +21,7 @@ class HashAggregateCursor final : public Cursor {
         block_(*op.block),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
-        keys_(static_cast<uint32_t>(block_.group_by.size()) + 1, &execution.memory()),
+        keys_(static_cast<uint32_t>(block_.group_by.size()) + 1),
         index_(&keys_, Ordinals(), KeyTypes()),
         key_(keys_.width()),
         merger_(OutputWidth() + KeyCount(), run_order_),
@@ -71,7 +71,6 @@ class HashAggregateCursor final : public Cursor {
     index_.Clear();
     groups_.clear();
     order_.clear();
-    execution_.memory().Release(charged_);
     charged_ = 0;
     arena_ = std::make_unique<Arena>();
   }
@@ -247,7 +246,6 @@ class HashAggregateCursor final : public Cursor {
   uint32_t NewGroup(EvalContext* context, const Value* firsts) {
     keys_.Append(key_.data());
     const uint64_t bytes = 128 * (1 + block_.aggregates.size());
-    execution_.memory().Charge(bytes);
     charged_ += bytes;
     Group group;
     group.accumulators = static_cast<Accumulator**>(arena_->Allocate(

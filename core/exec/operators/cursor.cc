@@ -1,5 +1,6 @@
 #include "core/exec/operators/cursor.h"
 
+#include "core/base/work_monitor.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/profiled_cursor.h"
 #include "core/types/compare_values.h"
@@ -7,6 +8,7 @@
 namespace sixfold::exec {
 
 std::unique_ptr<Cursor> NewCursor(const PlanNode& node, Execution& execution) {
+  CountWork();
   std::unique_ptr<Cursor> cursor = NewPlainCursor(node, execution);
   if (execution.profile == nullptr) [[likely]]
     return cursor;

@@ -34,8 +34,7 @@ class DerivedRows final : public RunState {
     std::vector<types::Value> row_;
   };
 
-  DerivedRows(uint32_t width, Execution& execution)
-      : execution_(execution), in_memory_(width, &execution.memory()) {}
+  DerivedRows(uint32_t width, Execution& execution) : execution_(execution), in_memory_(width) {}
 
   bool empty() const { return in_memory_.empty(); }
   void Append(const types::RowBatch& batch);

@@ -16,7 +16,7 @@ class DistinctCursor final : public Cursor {
       : op_(op),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
-        seen_(static_cast<uint32_t>(op.types.size()), &execution.memory()),
+        seen_(static_cast<uint32_t>(op.types.size())),
         index_(&seen_, Ordinals(), op.types),
         key_(op.types.size()),
         batch_(op.width) {}

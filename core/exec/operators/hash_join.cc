@@ -25,9 +25,9 @@ class HashJoinCursor final : public JoinCursor {
       : JoinCursor(*op.left, op.layout, op.join, op.conditions, execution),
         op_(op),
         right_(NewCursor(*op.right, execution)),
-        left_store_(KeyCount() + LeftWidth(), &execution.memory()),
+        left_store_(KeyCount() + LeftWidth()),
         left_index_(&left_store_, Ordinals(), KeyTypes()),
-        right_store_(KeyCount() + RightWidth(), &execution.memory()),
+        right_store_(KeyCount() + RightWidth()),
         right_index_(&right_store_, Ordinals(), KeyTypes()),
         row_(KeyCount() + std::max(LeftWidth(), RightWidth()) + 1),
         stored_batch_(op.layout.width) {}

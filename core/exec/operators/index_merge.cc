@@ -15,7 +15,7 @@ class IndexMergeCursor final : public Cursor {
       : op_(op),
         first_(op.parts[0]),
         execution_(execution),
-        seen_(static_cast<uint32_t>(op.key_columns.size()), &execution.memory()),
+        seen_(static_cast<uint32_t>(op.key_columns.size())),
         index_(&seen_, Ordinals(), op.key_types),
         key_(op.key_columns.size()),
         read_(static_cast<uint32_t>(first_.columns.size()), types::kMaxBatchRows),

@@ -34,7 +34,7 @@ Value SqlValueOf(JsonView json, bool wants_number, Arena* arena, DataType* type)
 class JsonTableCursor final : public Cursor {
  public:
   JsonTableCursor(const plan::JsonTableRows& op, Execution& execution)
-      : op_(op), execution_(execution), batch_(op.width), rows_(op.width, &execution.memory()) {}
+      : op_(op), execution_(execution), batch_(op.width), rows_(op.width) {}
 
   void Open(const EvalContext* outer) override {
     rows_.Clear();

@@ -44,7 +44,7 @@ void PagedRows::Read(size_t number) {
   MakeRoom();
   Page& page = pages_[number];
   const size_t end = number + 1 < pages_.size() ? pages_[number + 1].first_row : size();
-  auto rows = std::make_unique<RowStore>(width_, &execution_.memory());
+  auto rows = std::make_unique<RowStore>(width_);
   SpillFile::Reader reader(file_, page.position);
   std::vector<types::Value> values(width_);
   Arena arena;

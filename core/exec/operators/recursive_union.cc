@@ -21,7 +21,7 @@ class RecursiveUnionCursor final : public Cursor {
       : op_(op),
         execution_(execution),
         seed_(NewCursor(*op.seed, execution)),
-        seen_(Width(), &execution.memory()),
+        seen_(Width()),
         index_(&seen_, Ordinals(), op.types),
         row_(Width()),
         batch_(Width()) {

@@ -1,10 +1,11 @@
 // RowStore: rows kept in memory past their batch, values copied. What sorts, hash joins, windows
-// and materialised tables hold; charged to the execution's memory.
+// and materialised tables hold.
 #pragma once
 
 #include <vector>
 
 #include "core/base/arena.h"
+#include "core/base/work_monitor.h"
 #include "core/exec/plan_names.h"
 #include "core/plan/execution.h"
 #include "core/types/compare_values.h"
@@ -14,8 +15,7 @@ namespace sixfold::exec {
 
 class RowStore {
  public:
-  RowStore(uint32_t width, MemoryMeter* memory) : width_(width), memory_(memory) {}
-  ~RowStore() { memory_->Release(charged_); }
+  explicit RowStore(uint32_t width) : width_(width) {}
   RowStore(const RowStore&) = delete;
   RowStore& operator=(const RowStore&) = delete;
 
@@ -26,7 +26,7 @@ class RowStore {
   const types::Value* row(size_t i) const { return rows_[i]; }
   std::vector<types::Value*>& rows() { return rows_; }
   Arena* arena() { return &arena_; }
-  /// What it holds, as charged.
+  /// Returns the approximate size of the rows, by which operators decide to spill.
   uint64_t bytes() const { return charged_; }
 
   /// Columns [begin, begin + width) of a batch's row.
@@ -47,7 +47,6 @@ class RowStore {
   void Clear() {
     rows_.clear();
     arena_.Reset();
-    memory_->Release(charged_);
     charged_ = 0;
   }
   void CopyTo(size_t i, types::RowBatch* batch, uint32_t to_row, uint32_t begin = 0) const {
@@ -67,12 +66,11 @@ class RowStore {
     return types::CopyValue(value, &arena_);
   }
   void Charge(size_t bytes) {
-    memory_->Charge(bytes);
+    CountWork();
     charged_ += bytes;
   }
 
   uint32_t width_;
-  MemoryMeter* memory_;
   uint64_t charged_ = 0;
   Arena arena_;
   std::vector<types::Value*> rows_;

@@ -21,7 +21,7 @@ class SetOperationCursor final : public Cursor {
         execution_(execution),
         left_(NewCursor(*op.left, execution)),
         right_(NewCursor(*op.right, execution)),
-        rows_(Width(), &execution.memory()),
+        rows_(Width()),
         index_(&rows_, Ordinals(), op.types),
         key_(Width()),
         batch_(Width()) {}

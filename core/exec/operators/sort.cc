@@ -14,7 +14,7 @@ class SortCursor final : public Cursor {
       : op_(op),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
-        store_(op.width, &execution.memory()),
+        store_(op.width),
         merger_(op.width, op.columns),
         batch_(op.width) {}
 

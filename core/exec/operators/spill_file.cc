@@ -1,6 +1,7 @@
 #include "core/exec/operators/spill_file.h"
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <cstring>
@@ -9,6 +10,7 @@
 #include "core/exec/operators/cursor.h"
 #include "core/plan/execution.h"
 #include "core/plan/session_context.h"
+#include "core/plan/temporary_space.h"
 #include "core/txn/transaction.h"
 #include "core/types/decimal.h"
 #include "core/types/error_codes.h"
@@ -101,7 +103,12 @@ Value TakeValue(const char** at, Arena* arena) {
 }  // namespace
 
 SpillFile::SpillFile(Execution& execution, uint32_t width)
-    : folder_(SpillFolder(execution.session())), width_(width) {
+    : space_(execution.session().temporary_space()),
+      limit_bytes_(space_ == nullptr
+                       ? 0
+                       : execution.session().UnsignedVariable("sixfold_max_temporary_bytes")),
+      folder_(SpillFolder(execution.session())),
+      width_(width) {
   ++execution.work().temporary_files;
   file_ = ::open(folder_.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
@@ -113,6 +120,7 @@ SpillFile::SpillFile(Execution& execution, uint32_t width)
 
 SpillFile::~SpillFile() {
   if (file_ >= 0) ::close(file_);
+  if (space_ != nullptr) space_->Release(reserved_bytes_);
 }
 
 template <typename ValueAt>
@@ -134,7 +142,17 @@ void SpillFile::Append(const RowBatch& batch, uint32_t row) {
   AppendRow([&](uint32_t c) { return batch.at(c, row); });
 }
 
+void SpillFile::ReserveSpace() {
+  if (space_ == nullptr || bytes() <= reserved_bytes_) return;
+  struct statvfs file_system {};
+  if (::fstatvfs(file_, &file_system) != 0) FailSpill(ErrorCode::kErrorOnWrite, folder_);
+  space_->Reserve(bytes() - reserved_bytes_, limit_bytes_,
+                  uint64_t{file_system.f_bavail} * file_system.f_frsize);
+  reserved_bytes_ = bytes();
+}
+
 void SpillFile::Flush() {
+  ReserveSpace();
   for (size_t done = 0; done < unwritten_.size();) {
     const ssize_t bytes = ::pwrite(file_, unwritten_.data() + done, unwritten_.size() - done,
                                    static_cast<off_t>(written_));

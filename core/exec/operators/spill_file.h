@@ -4,7 +4,8 @@
 // First rows are appended; Rewind() begins reading them in that order, any number of times, and so
 // does each Reader for itself. A file
 // is rows of {length (uint32), then for each value its kind and bytes}, in this machine's byte
-// order: nobody else ever reads it. Errors: 1004, 1024, 1026.
+// order: nobody else ever reads it. Errors: 1004, 1024, 1026, and ER_RECORD_FILE_FULL (1114) at the
+// limit of temporary files.
 //
 // Who spills when: an operator that holds more than Execution::SpillBytes().
 #pragma once
@@ -20,6 +21,10 @@
 
 namespace sixfold {
 class Arena;
+}
+
+namespace sixfold::plan {
+class TemporarySpace;
 }
 
 namespace sixfold::types {
@@ -69,7 +74,11 @@ class SpillFile {
   template <typename ValueAt>
   void AppendRow(const ValueAt& value_at);
   void Flush();
+  void ReserveSpace();
 
+  plan::TemporarySpace* const space_;  // null: no limit
+  const uint64_t limit_bytes_;
+  uint64_t reserved_bytes_ = 0;
   std::string folder_;
   uint32_t width_;
   int file_ = -1;

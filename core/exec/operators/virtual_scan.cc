@@ -11,7 +11,7 @@ class VirtualScanCursor final : public ScanCursor {
   VirtualScanCursor(const plan::VirtualScan& op, Execution& execution)
       : ScanCursor(op.output, execution),
         op_(op),
-        rows_(static_cast<uint32_t>(op.output.columns.size()), &execution.memory()) {}
+        rows_(static_cast<uint32_t>(op.output.columns.size())) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;

@@ -23,7 +23,7 @@ std::unique_ptr<PagedRows> SortedOnDisk(std::unique_ptr<PagedRows> rows,
   const uint32_t width = rows->width();
   const uint64_t run_bytes = std::max(kWindowRunBytesMin, execution.SpillBytes());
   RunMerger merger(width, keys);
-  RowStore run(width, &execution.memory());
+  RowStore run(width);
   for (size_t i = 0; i < rows->size(); i++) {
     if (run.bytes() > run_bytes) merger.SpillRun(&run, execution);
     run.Append(rows->row(i));

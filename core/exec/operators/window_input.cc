@@ -29,7 +29,7 @@ WindowInput::WindowInput(const QueryBlock& block, uint32_t input_width, Executio
     : block_(block),
       input_width_(input_width),
       execution_(execution),
-      rows_(LayOut(), &execution.memory()),
+      rows_(LayOut()),
       row_(rows_.width()) {
   FindCommonKeys();
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/clock.h"
+#include "core/base/memory_account.h"
 #include "core/exec/ddl.h"
 #include "core/exec/result_sink.h"
 #include "core/exec/statement.h"
@@ -174,6 +175,7 @@ void StatementMeasures::Count(const Statement& tree) const {
 
 void StatementMeasures::LogBegun(const StatementRequest& request) const {
   if (!server_.query_log().wants_commands()) return;
+  const SharedWorkScope for_instance;
   const bool binary = request.protocol == WireSink::Protocol::kBinary;
   server_.query_log().NoteCommand(
       session_, binary ? "Execute" : "Query",
@@ -184,6 +186,7 @@ void StatementMeasures::LogBegun(const StatementRequest& request) const {
 StatementDigest* StatementMeasures::DigestOf(const StatementRequest& request) const {
   StatementDigest** kept = request.cached != nullptr ? &request.cached->digest : request.digest;
   if (kept != nullptr && *kept != nullptr) return *kept;
+  const SharedWorkScope for_instance;
   StatementDigest& found = server_.statement_digests().Find(
       session_.current_schema(), request.statement_text, session_.sql_mode());
   if (kept != nullptr) *kept = &found;
@@ -222,6 +225,7 @@ void StatementMeasures::NoteDefinition(const Statement& tree) const {
 
 void StatementMeasures::Finish(const Answer& answer) {
   if (!std::exchange(begun_, false)) return;
+  const SharedWorkScope for_instance;  // the statistics and logs have bounds of their own
   StatementRun run;
   run.began_us = session_.statement_began_us();
   run.elapsed_us =

@@ -1,5 +1,6 @@
 #include "core/server/programs/program_cache.h"
 
+#include "core/base/memory_account.h"
 #include "core/server/programs/program_code.h"
 
 namespace sixfold::server {
@@ -14,9 +15,15 @@ std::shared_ptr<const ProgramCode> ProgramCache::FindOr(uint64_t version, Compil
     const auto found = by_version_.find(version);
     if (found != by_version_.end()) return found->second;
   }
+  const MemoryGrowth growth;
   std::shared_ptr<const ProgramCode> code = compile();
+  const size_t bytes = growth.bytes();
   std::lock_guard lock(mutex_);
-  if (by_version_.size() >= kMostPrograms) by_version_.clear();
+  if (by_version_.size() >= kMostPrograms || bytes_ + bytes > max_bytes_) {
+    by_version_.clear();
+    bytes_ = 0;
+  }
+  bytes_ += bytes;
   return by_version_.emplace(version, std::move(code)).first->second;
 }
 

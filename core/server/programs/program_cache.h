@@ -14,6 +14,8 @@ struct ProgramCode;
 
 class ProgramCache {
  public:
+  explicit ProgramCache(size_t max_bytes) : max_bytes_(max_bytes) {}
+
   std::shared_ptr<const ProgramCode> Find(const catalog::RoutinePtr& routine);
   /// The table's trigger number `index`.
   std::shared_ptr<const ProgramCode> FindTrigger(const catalog::TableDef& table, size_t index);
@@ -23,7 +25,9 @@ class ProgramCache {
   template <typename Compile>
   std::shared_ptr<const ProgramCode> FindOr(uint64_t version, Compile compile);
 
+  const size_t max_bytes_;
   std::mutex mutex_;
+  size_t bytes_ = 0;                                                             // guarded
   std::unordered_map<uint64_t, std::shared_ptr<const ProgramCode>> by_version_;  // guarded
 };
 

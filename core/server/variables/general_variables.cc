@@ -308,6 +308,7 @@ constexpr VariableDef kGeneralVariables[] = {
     {"show_create_table_verbosity", B, A, kFree, "OFF"},
     {"show_gipk_in_create_table_and_information_schema", B, A, kFree, "ON"},
     {"show_old_temporals", B, A, kFree, "OFF"},
+    {"sixfold_max_temporary_bytes", U, G, kFree, "0", 0, kU64},
     {"sixfold_performance_insights", B, G, kFree, "ON"},
     {"sixfold_validate_password", B, G, kFree, "OFF"},
     {"sixfold_version", S, G, kFixed, sixfold::kVersion},

@@ -229,8 +229,6 @@ std::unique_ptr<SearchRun> StartRun(const FunctionCall& call, EvalContext& conte
   if (run->query.words().empty()) return run;
   Look(matched, context, run.get());
   if (mode == sql::MatchMode::kNaturalWithExpansion) Expand(matched, context, run.get());
-  for (const std::string& row : run->rows)
-    context.execution->memory().Charge(sizeof(std::string) + row.capacity());
   return run;
 }
 

@@ -1,0 +1,70 @@
+// Enforces a session's memory limit, and lets KILL and max_execution_time reach code that does not
+// know the session (core/base/work_monitor.h). docs/limits.md describes the rules for users.
+//
+// A session is over its limit if it holds more than MemoryLimits::session_bytes, or if it holds
+// more than 1 MiB while all sessions together hold more than MemoryLimits::total_bytes. Then:
+//  1. A running statement fails once it has added more than 256 KiB.
+//  2. A new statement is refused, so that many small statements cannot add up.
+//  3. Queries, SHOW and SET are exempt from rule 2 up to an eighth above the limits.
+//  4. Statements that release memory, such as ROLLBACK, are always exempt from rule 2.
+//
+// One thread at a time uses an object: the one that runs the session.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "core/base/memory_account.h"
+#include "core/base/work_monitor.h"
+
+namespace sixfold {
+class SqlError;
+}
+namespace sixfold::sql {
+struct Statement;
+}
+
+namespace sixfold::server {
+
+class Session;
+
+/// Divides the memory of an instance.
+struct MemoryLimits {
+  /// Derives the limits from the `memory_bytes` setting. 0 means physical RAM, capped at 16 GiB.
+  static MemoryLimits ForInstance(uint64_t memory_bytes);
+
+  int64_t session_bytes = 0;
+  int64_t total_bytes = 0;  // for all sessions together
+  size_t cache_bytes = 0;   // for each cache of plans or stored programs
+  std::shared_ptr<MemoryPool> pool;
+};
+
+class SessionLimits final : public WorkMonitor {
+ public:
+  SessionLimits(Session& session, const MemoryLimits& limits);
+
+  MemoryAccount& account() { return *account_; }
+  /// Returns whether the session would be within its limit with `bytes` more.
+  bool HasRoom(size_t bytes = 0) const;
+
+  /// Starts measuring the growth of a client's statement (rule 1).
+  void BeginStatement() { statement_start_bytes_ = account_->bytes(); }
+  /// Throws ER_OUT_OF_RESOURCES (1041) if the statement may not start (rules 2 to 4).
+  void Admit(const sql::Statement& statement) const;
+  /// Returns ER_OUT_OF_RESOURCES (1041) with a message that names the limits.
+  SqlError OutOfMemoryError() const;
+
+  // WorkMonitor
+  void Check() override;
+  bool AllowsAllocation(size_t bytes) const override { return HasRoom(bytes); }
+
+ private:
+  bool IsWithin(int64_t more_bytes, int64_t session_bytes, int64_t total_bytes) const;
+
+  Session& session_;
+  const MemoryLimits& limits_;
+  const MemoryAccount::Handle account_;
+  int64_t statement_start_bytes_ = 0;
+};
+
+}  // namespace sixfold::server

@@ -1,0 +1,26 @@
+// Adds the running statement to a crash report: its digest and digest text, which has no literals.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/base/crash_handler.h"
+
+namespace sixfold::server {
+
+class Session;
+
+class StatementCrashContext final : public CrashContext {
+ public:
+  /// The session and the text must outlive this object.
+  StatementCrashContext(const Session& session, std::string_view text);
+
+  std::string Describe() const override;
+
+ private:
+  const Session& session_;
+  const std::string_view text_;
+  const uint64_t sql_mode_;  // decides what is a literal; the statement may change the session's
+};
+
+}  // namespace sixfold::server
