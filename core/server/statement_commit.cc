@@ -26,6 +26,7 @@ constexpr int kDecided = 2;
 
 /// Ends the session's transaction once the outcome of its commit is known.
 void EndCommit(Session& session, CommitResult result, bool chain) {
+  const MemoryAccountScope account(session.limits().account());  // a parked commit ends at the loop
   if (result == CommitResult::kOk) session.transaction().CommitTemporaryTables();
   // An autocommit statement was counted when it ended.
   if (session.in_transaction() && result != CommitResult::kUnknown) {

@@ -333,6 +333,7 @@ ViewSlot& VolumeTransaction::temporary_slot() {
 }
 
 void VolumeTransaction::CommitTemporaryTables() {
+  const UninterruptibleScope uninterruptible;
   CHECK(closed_);
   if (temporary_changes_.empty()) return;
   storage::CommitRequest request;

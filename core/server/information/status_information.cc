@@ -341,7 +341,7 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
       "Sixfold_replica_lag_us",
       fmt::format("{}", server.instance().is_writer() ? 0 : server.instance().LagMicros()));
   lines.emplace_back("Global_connection_memory",
-                     std::to_string(server.memory_pool().taken_bytes()));
+                     std::to_string(server.memory_limits().pool->bytes()));
   lines.emplace_back("Performance_schema_digest_lost",
                      std::to_string(server.statement_digests().lost()));
   AddTlsStatus(session, &lines);
