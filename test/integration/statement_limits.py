@@ -110,7 +110,6 @@ class Depth(LimitsTest):
             self.assertIsNone(errors[0])
             self.assertEqual(next(error for error in errors if error), STACK_OVERRUN)
 
-    @check
     @sanitize
     def test_long_statements_work(self):
         n = 5000
@@ -137,7 +136,6 @@ class Depth(LimitsTest):
 
 
 class Interruption(LimitsTest):
-    @check
     @sanitize
     def test_long_work_honors_kill_and_timeout(self):
         with self.cluster() as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
@@ -188,7 +186,6 @@ class Memory(LimitsTest):
             self.assertEqual(run(connection, "SELECT b FROM t"), (("kept",),))
             self.assertEqual(run(connection, f"SELECT LENGTH(REPEAT('a', {3 * MIB}))"), ((3 * MIB,),))
 
-    @check
     @sanitize
     def test_what_a_session_retains_is_bounded_and_released(self):
         row = "({n}, REPEAT('x', 100000))"
@@ -211,7 +208,6 @@ class Memory(LimitsTest):
                             run(connection, statement)
                     self.assertGreater(counts[1], counts[0] * 0.8)
 
-    @check
     def test_locks_are_bounded(self):
         with self.cluster(settings=SMALL) as cluster:
             connection = self.with_table(cluster)
@@ -223,7 +219,6 @@ class Memory(LimitsTest):
             self.assertEqual(run(connection, "SELECT COUNT(*) FROM k"), ((8000,),))
             self.assertEqual(error_of(connection, "SELECT COUNT(*) FROM k FOR UPDATE"), OUT_OF_RESOURCES)
 
-    @check
     def test_long_data_is_bounded(self):
         with self.cluster(settings=SMALL) as cluster:
             connection = self.connect(cluster)
@@ -241,7 +236,6 @@ class Memory(LimitsTest):
                 execute_with(30)
             self.assertTrue(execute_with(2).is_ok_packet())
 
-    @check
     def test_sessions_share_a_limit_and_small_ones_keep_working(self):
         with self.cluster(settings=SMALL) as cluster:
             self.with_table(cluster)
@@ -253,7 +247,6 @@ class Memory(LimitsTest):
                 session.close()
             eventually(lambda: error_of(sessions[-1], f"DO REPEAT('x', {3 * MIB})") is None, 20, "the release")
 
-    @check
     def test_cached_plans_do_not_fill_the_limit(self):
         with self.cluster(settings=SMALL) as cluster:
             connection = self.with_table(cluster)
@@ -263,7 +256,6 @@ class Memory(LimitsTest):
 
 
 class TemporaryFiles(LimitsTest):
-    @check
     def test_they_have_a_limit(self):
         sort = NUMBERS + "SELECT COUNT(*) FROM (SELECT DISTINCT CONCAT(i, REPEAT('x', {})) s FROM n) x"
         with self.cluster() as cluster:
@@ -298,7 +290,6 @@ class CrashReports(LimitsTest):
         resource.setrlimit(resource.RLIMIT_CORE, (0, limits[1]))
         self.addCleanup(resource.setrlimit, resource.RLIMIT_CORE, limits)
 
-    @check
     def test_compute_reports_the_statement_without_literals(self):
         tgkill = getattr(ctypes.CDLL(None), "tgkill", None)
         if tgkill is None:
@@ -316,7 +307,6 @@ class CrashReports(LimitsTest):
             self.assertIn(f"statement digest {digest}: SELECT REPEAT (...) LIKE", report)
             self.assertNotIn("hidden", report)
 
-    @check
     def test_every_server_program_reports_its_stack(self):
         with self.cluster(settings=NO_WATCHDOG) as cluster:
             cluster.allow_error("crashed with|SIGSEGV|signal 11")
