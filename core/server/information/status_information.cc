@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
-#include "core/plan/memory_meter.h"
 #include "core/protocol/compression.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/tls_session.h"
