@@ -34,6 +34,7 @@ enum class Canary {
   kPeersGiveAll,        // copies give peers what is not known to be durable
   kOldMembership,       // a candidate counts by the oldest membership that it hears of
   kRotTakenForTorn,     // a copy whose last batch is damaged vouches for the end of the log
+  kVacanciesCount,      // the place of a copy declared lost counts towards a write quorum
   kCount,
 };
 

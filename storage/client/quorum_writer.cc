@@ -13,6 +13,7 @@
 #include "core/base/posix_network.h"
 #include "core/base/sim_hooks.h"
 #include "storage/client/volume_fault.h"
+#include "storage/quorum/loss_declaration.h"
 #include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
@@ -154,7 +155,10 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   tick_ = loop_.Every(kTickUs, [this] { Tick(); });
   log::Info("volume {} open for writing: epoch {}, log from {}", volume_.ToString(), epoch_,
             header.first_lsn);
-  if (!tracker_->membership().next.empty()) SendMembership(tracker_->membership().LoggedAgain());
+  // Few copies may know of an unfinished change or of a declaration of lost copies.
+  const Membership& membership = tracker_->membership();
+  if (!membership.next.empty() || membership.vacancies() > 0)
+    SendMembership(membership.LoggedAgain());
   result(OkStatus());
 }
 
@@ -309,6 +313,11 @@ bool QuorumWriter::Rewind(DaemonLink& link, Lsn from) {
 void QuorumWriter::JoinStream(DaemonLink& link) {
   for (auto& [id, copy] : link.copies()) {
     const CopyReport& report = copy.report;
+    if (DeclaresLoss(report.membership, tracker_->membership())) {
+      log::Warning("epoch {} ends: copies were declared lost, and the volume must be reopened",
+                   epoch_);
+      return GiveUpEpoch();
+    }
     if (!report.accepted) {
       if (report.promised > epoch_) return Fence(report.promised);
       continue;
@@ -563,7 +572,8 @@ void QuorumWriter::SendMembership(Membership membership) {
   membership_end_ = tail_.end;
 }
 
-/// A rebuilt copy that caught up takes the place of the one it replaces, in two records.
+/// A rebuilt copy that caught up takes the place of the one it replaces, in two records. A copy
+/// that was declared lost and has returned takes its vacant place again in the same way.
 void QuorumWriter::LookForNewcomers() {
   if (tracker_->vdl() < membership_end_ || !writable()) return;
   if (tracker_->room() < options_.batch_bytes) return;
@@ -575,16 +585,18 @@ void QuorumWriter::LookForNewcomers() {
   for (const auto& link : links_) {
     if (link->state() != DaemonLink::State::kReady) continue;
     for (const auto& [id, copy] : link->copies()) {
-      if (current.Contains(id) || copy.report.standing != CopyStanding::kRebuilding ||
-          !copy.report.accepted)
-        continue;
+      const size_t place = copy.report.place;
+      if (current.Contains(id) || !copy.report.accepted) continue;
+      if (copy.report.standing != CopyStanding::kRebuilding && !current.IsVacant(place)) continue;
       if (copy.state != AckState::kFollowing || copy.end + kNewcomerDistanceBytes < tracker_->vdl())
         continue;
-      if (copy.report.place >= current.members.size()) continue;
-      const auto changed = current.Replacing(current.members[copy.report.place], id);
+      const auto changed = current.Admitting(place, id);
       if (!changed.ok()) continue;
-      log::Info("copy {} is rebuilt; it takes the place of copy {}", id,
-                current.members[copy.report.place]);
+      if (current.IsVacant(place)) {
+        log::Info("copy {} has caught up; it takes the place of a copy declared lost", id);
+      } else {
+        log::Info("copy {} is rebuilt; it takes the place of copy {}", id, current.members[place]);
+      }
       return SendMembership(*changed);
     }
   }

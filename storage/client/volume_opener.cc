@@ -73,7 +73,8 @@ void VolumeOpener::StartWhenGreeted() {
       if (counts) membership_ = known;
     }
   }
-  if (copies < kWriteQuorum) return;  // links keep trying; each change looks again
+  // Links keep trying; each change looks again.
+  if (copies < WriteQuorumOf(membership_.members)) return;
   StartSession(highest + 1);
 }
 
@@ -227,7 +228,7 @@ Status VolumeOpener::WhyNotYet() const {
       text += "; " + std::string(MessageOf(link->why_down()));
   }
   if (!session_.has_value())
-    return Unavailable("fewer than {} copies answer{}", kWriteQuorum, text);
+    return Unavailable("fewer than {} copies answer{}", WriteQuorumOf(membership_.members), text);
   return Unavailable("epoch {}: {} copies promised, recovery at step {}{}", session_->epoch(),
                      session_->promises(), static_cast<int>(session_->step()), text);
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "core/base/sim_hooks.h"
 
 namespace sixfold::storage {
 
@@ -15,11 +14,12 @@ Lsn ReachedByQuorum(const std::vector<CopyId>& members, const std::map<CopyId, L
   reached.reserve(members.size());
   for (CopyId member : members) {
     const auto ack = acks.find(member);
-    reached.push_back(ack == acks.end() ? Lsn() : ack->second);
+    reached.push_back(member == kVacant || ack == acks.end() ? Lsn() : ack->second);
   }
-  if (reached.size() < kWriteQuorum) return Lsn();
+  const size_t quorum = WriteQuorumOf(members);
+  if (reached.size() < quorum) return Lsn();
   std::sort(reached.begin(), reached.end(), std::greater<>());
-  return reached[(SIM_BROKEN(kSmallWriteQuorum) ? kReadQuorum : kWriteQuorum) - 1];
+  return reached[quorum - 1];
 }
 
 }  // namespace

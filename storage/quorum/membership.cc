@@ -1,6 +1,7 @@
 #include "storage/quorum/membership.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
@@ -13,8 +14,12 @@ namespace {
 constexpr uint16_t kMembershipVersion = 2;  // 1 had no epoch
 
 bool HasAtLeast(const std::vector<CopyId>& members, const std::set<CopyId>& copies, size_t quorum) {
-  const auto in = [&](CopyId member) { return copies.contains(member); };
+  const auto in = [&](CopyId member) { return member != kVacant && copies.contains(member); };
   return static_cast<size_t>(std::count_if(members.begin(), members.end(), in)) >= quorum;
+}
+
+size_t VacanciesOf(const std::vector<CopyId>& places) {
+  return static_cast<size_t>(std::count(places.begin(), places.end(), kVacant));
 }
 
 void PutCopies(std::string* out, const std::vector<CopyId>& copies) {
@@ -32,21 +37,40 @@ std::vector<CopyId> TakeCopies(ByteReader& in) {
 
 }  // namespace
 
+size_t WriteQuorumOf(const std::vector<CopyId>& places) {
+  if (SIM_BROKEN(kSmallWriteQuorum)) return kReadQuorum;
+  if (SIM_BROKEN(kVacanciesCount)) return kWriteQuorum - VacanciesOf(places);
+  return VacanciesOf(places) + kWriteQuorum > kCopies ? kReadQuorum : kWriteQuorum;
+}
+
 Membership Membership::Founding(std::vector<CopyId> members) {
   CHECK_EQ(members.size(), kCopies);
   return {.version = 1, .members = std::move(members)};
 }
 
 StatusOr<Membership> Membership::Replacing(CopyId lost, CopyId fresh) const {
+  const auto place = std::find(members.begin(), members.end(), lost);
+  if (place == members.end()) return NotFound("copy {} is not a member", lost);
+  return Admitting(static_cast<size_t>(place - members.begin()), fresh);
+}
+
+StatusOr<Membership> Membership::Admitting(size_t place, CopyId fresh) const {
   if (!next.empty()) return FailedPrecondition("a membership change is under way already");
   if (Contains(fresh)) return FailedPrecondition("copy {} is a member already", fresh);
+  if (place >= members.size()) return InvalidArgument("the volume has no place {}", place);
   Membership changed = *this;
   ++changed.version;
   changed.next = members;
-  const auto slot = std::find(changed.next.begin(), changed.next.end(), lost);
-  if (slot == changed.next.end()) return NotFound("copy {} is not a member", lost);
-  *slot = fresh;
+  changed.next[place] = fresh;
   return changed;
+}
+
+Membership Membership::Without(const std::set<CopyId>& lost) const {
+  Membership reduced = *this;
+  const auto is_lost = [&](CopyId copy) { return lost.contains(copy); };
+  std::ranges::replace_if(reduced.members, is_lost, kVacant);
+  std::ranges::replace_if(reduced.next, is_lost, kVacant);
+  return reduced;
 }
 
 Membership Membership::LoggedAgain() const {
@@ -61,17 +85,25 @@ StatusOr<Membership> Membership::Settled() const {
 }
 
 bool Membership::NewerThan(const Membership& other) const {
-  return version != other.version ? version > other.version : epoch > other.epoch;
+  if (epoch != other.epoch) return epoch > other.epoch;
+  if (version != other.version) return version > other.version;
+  // Only declarations of lost copies share an epoch and a version with another record. Two
+  // declarations are ordered arbitrarily, but in the same way everywhere.
+  if (vacancies() != other.vacancies()) return vacancies() > other.vacancies();
+  return vacancies() > 0 && std::tie(members, next) > std::tie(other.members, other.next);
 }
 
+size_t Membership::vacancies() const { return VacanciesOf(members) + VacanciesOf(next); }
+
 bool Membership::Contains(CopyId copy) const {
+  if (copy == kVacant) return false;
   return std::find(members.begin(), members.end(), copy) != members.end() ||
          std::find(next.begin(), next.end(), copy) != next.end();
 }
 
 bool Membership::IsWriteQuorum(const std::set<CopyId>& copies) const {
-  const size_t quorum = SIM_BROKEN(kSmallWriteQuorum) ? kReadQuorum : kWriteQuorum;
-  return HasAtLeast(members, copies, quorum) && (next.empty() || HasAtLeast(next, copies, quorum));
+  return HasAtLeast(members, copies, WriteQuorumOf(members)) &&
+         (next.empty() || HasAtLeast(next, copies, WriteQuorumOf(next)));
 }
 
 bool Membership::IsReadQuorum(const std::set<CopyId>& copies) const {

@@ -2,10 +2,14 @@
 //
 // A change replaces one member at a time and takes two records: one that names the old and the new
 // set (durable only at a write quorum of both), then one that settles on the new. While a change is
-// under way every quorum is one of both sets. The version grows with each record; a higher one
-// wins, and of two with one version that of the newer epoch: a record that was annulled stays in
-// the superblocks that took it, and the next writer, which never heard of it, gave its version to
-// another change.
+// under way every quorum is one of both sets. The version grows with each record.
+//
+// Records are ordered by epoch first and by version second. An annulled record stays in the
+// superblocks that stored it, and its version may be as high as that of a later writer's record, or
+// higher.
+//
+// A place is vacant after its copy has been declared lost (loss_declaration.h). A set with three
+// vacant places has a write quorum of three: all of its members.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +29,12 @@ inline constexpr size_t kReadQuorum = 3;   // Vr
 static_assert(kWriteQuorum + kReadQuorum > kCopies);
 static_assert(2 * kWriteQuorum > kCopies);
 
+/// Marks a place whose copy was declared lost. No copy has this id.
+inline constexpr CopyId kVacant;
+
+/// Returns how many copies of one set form a write quorum: four, or three if it has only three.
+size_t WriteQuorumOf(const std::vector<CopyId>& places);
+
 struct Membership {
   uint64_t version = 0;
   Epoch epoch;  // of the writer that logged it; 0: founding
@@ -35,6 +45,12 @@ struct Membership {
   static Membership Founding(std::vector<CopyId> members);
   /// The record that starts replacing one member. FailedPrecondition while a change is under way.
   StatusOr<Membership> Replacing(CopyId lost, CopyId fresh) const;
+  /// Returns the record that starts giving `place` (0 to 5), vacant or not, to `fresh`. Fails with
+  /// FailedPrecondition while a change is under way.
+  StatusOr<Membership> Admitting(size_t place, CopyId fresh) const;
+  /// Returns this record with the places of `lost` vacant. The result keeps the epoch and version,
+  /// so it is newer than this record and older than every record that a writer logs after it.
+  Membership Without(const std::set<CopyId>& lost) const;
   /// The record with which a writer goes on with a change that it only heard of: few copies may
   /// know of it.
   Membership LoggedAgain() const;
@@ -43,6 +59,9 @@ struct Membership {
 
   bool NewerThan(const Membership& other) const;
   bool Contains(CopyId copy) const;
+  /// Returns the number of vacant places, summed over both sets while a change is under way.
+  size_t vacancies() const;
+  bool IsVacant(size_t place) const { return place < members.size() && members[place] == kVacant; }
   bool IsWriteQuorum(const std::set<CopyId>& copies) const;
   bool IsReadQuorum(const std::set<CopyId>& copies) const;
 

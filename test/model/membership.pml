@@ -75,7 +75,7 @@ hidden byte acknowledged_is_lost; /* 0: names what an assertion is about */
 #ifdef BREAK_TIES
 #define newer(r, s) (version[r] > version[s])
 #else
-#define newer(r, s) (version[r] > version[s] || version[r] == version[s] && maker[r] > maker[s])
+#define newer(r, s) (maker[r] > maker[s] || maker[r] == maker[s] && version[r] > version[s])
 #endif
 
 /* A candidate that cannot get enough promises any more asks in vain. */

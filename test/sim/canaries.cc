@@ -29,7 +29,8 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "announced-early",
     "peers-give-all",
     "old-membership",
-    "rot-taken-for-torn"};
+    "rot-taken-for-torn",
+    "vacancies-count"};
 
 }  // namespace
 
