@@ -623,6 +623,58 @@ paths:
                   error: {type: string}
         default: {$ref: "#/components/responses/Refused"}
 
+  /v1/storage/{az}/declare-lost:
+    parameters:
+      - name: az
+        in: path
+        required: true
+        schema: {type: string}
+    post:
+      tags: [run]
+      operationId: declareCopiesLost
+      summary: Declare copies permanently lost
+      description: >
+        Lets three surviving copies accept writes again (docs/disaster-recovery.md). Send the request to every AZ
+        whose storage daemon runs. It is refused with 409 if a named copy is alive, if a missing copy is not named,
+        if a write quorum exists, or if fewer than three copies survive. It can be repeated.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                copies: {type: array, items: {type: integer}, description: The ids of all missing copies.}
+                confirm: {type: boolean, description: "Unless true, the request is only checked and nothing changes."}
+      responses:
+        "200":
+          description: The declaration is valid and, if it was confirmed, stored.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, stored, survivors, uncertain, membership_version, replacements]
+                properties:
+                  ok: {type: boolean}
+                  stored: {type: boolean, description: This request stored the declaration in a copy of the AZ.}
+                  survivors: {type: array, items: {type: integer}}
+                  uncertain:
+                    type: array
+                    items: {type: integer}
+                    description: Surviving copies whose log ends in a torn or corrupt batch.
+                  membership_version: {type: integer}
+                  replacements:
+                    type: array
+                    description: The directories of this AZ in which new copies are built.
+                    items:
+                      type: object
+                      required: [path]
+                      properties:
+                        path: {type: string}
+                        error: {type: string, description: Why the directory cannot be used yet.}
+        default: {$ref: "#/components/responses/Refused"}
+
 components:
   securitySchemes:
     token:

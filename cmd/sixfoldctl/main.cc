@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/change_cluster.h"
 #include "cmd/sixfoldctl/compare.h"
+#include "cmd/sixfoldctl/declare_lost.h"
 #include "cmd/sixfoldctl/health_report.h"
 #include "cmd/sixfoldctl/os_metrics.h"
 #include "cmd/sixfoldctl/outcome.h"
@@ -194,7 +195,7 @@ int main(int argc, char** argv) {
   auto* const compare =
       app.add_subcommand("compare", "are all six copies equal? (drains and hashes them)");
   compare->add_option("--timeout", timeout_s, "seconds")->check(CLI::NonNegativeNumber);
-  auto* const copy = app.add_subcommand("copy", "takes one copy out, or back in");
+  auto* const copy = app.add_subcommand("copy", "Detach or attach a copy, or declare copies lost");
   copy->require_subcommand(1);
   auto* const detach = copy->add_subcommand(
       "detach", "out of service, its files closed: its disk may be unmounted or replaced");
@@ -212,6 +213,7 @@ int main(int argc, char** argv) {
   console->add_option("--hours", hours, "for how long it is good")->capture_default_str();
   auto* const os_metrics =
       app.add_subcommand("os-metrics", "this host's processors, memory, disks and network");
+  control::DeclareLostCommand declare_lost(*copy);
   control::ChangeCommands changes(app);
   control::ParameterCommands parameters(app);
   control::LogCommands logs(app);
@@ -238,6 +240,7 @@ int main(int argc, char** argv) {
   if (status->parsed()) return control::ShowStatus(*cluster, as_json);
   if (os_metrics->parsed()) return control::ShowOsMetrics(*cluster, as_json);
   if (compare->parsed()) return control::Compare(*cluster, timeout_s, as_json);
+  if (declare_lost.parsed()) return declare_lost.Run(*cluster, as_json);
   if (copy->parsed()) return control::Switch(*cluster, copy_id, attach->parsed(), force, as_json);
   return control::Failover(*cluster, to, drain_s, as_json);
 }

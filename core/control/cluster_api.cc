@@ -56,6 +56,18 @@ ConfigEdit EditOf(ConfigEdit::Action action, const std::string& cluster, const s
   return edit;
 }
 
+/// Turns a storage daemon's refusal into an error, and logs a stored declaration as an event.
+StatusOr<std::string> NoteLossDeclaration(const std::string& az, const std::string& answer) {
+  const OrderedJson json = OrderedJson::parse(answer, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return Internal("the storage daemon of {} answered {}", az, answer);
+  if (json.contains("error")) return FailedPrecondition("{}", json.value("error", ""));
+  if (json.value("stored", false)) {
+    log::Warning("copies were declared lost in {}; the surviving copies are {}", az,
+                 json.value("survivors", OrderedJson::array()).dump());
+  }
+  return answer;
+}
+
 }  // namespace
 
 struct ClusterControl::Api {
@@ -202,6 +214,10 @@ struct ClusterControl::Api {
     const AzConfig* const az = control.config_.FindAz(name);
     if (az == nullptr) return Fail(404, "there is no AZ of that name");
     if (body.value("cmd", "") == "detach" && !Forced()) return DetachIfSafe(*az);
+    if (body.value("cmd", "") == "declare_lost")
+      return Fail(403,
+                  "declaring copies lost requires the admin role; use "
+                  "POST /v1/storage/<az>/declare-lost");
     control.calls_.Keep(
         [&](Call::Done done) {
           return control.AskStorage(*az, request.body, kStorageCallLimitMs, std::move(done));
@@ -228,6 +244,21 @@ struct ClusterControl::Api {
             answer(result);
           });
     });
+  }
+
+  void DeclareLost() {
+    const AzConfig* const az = control.config_.FindAz(name);
+    if (az == nullptr) return Fail(404, "there is no AZ of that name");
+    const auto copies = body.value("copies", std::vector<uint64_t>());
+    const std::string command = Printed(
+        {{"cmd", "declare_lost"}, {"copies", copies}, {"confirm", body.value("confirm", false)}});
+    control.calls_.Keep(
+        [&](Call::Done done) {
+          return control.AskStorage(*az, command, kStorageCallLimitMs, std::move(done));
+        },
+        [later = Later(), az = name](const StatusOr<std::string>& answer) {
+          later(answer.ok() ? NoteLossDeclaration(az, *answer) : answer);
+        });
   }
 
   void ShowOpenApi() { reply(200, std::string(OpenApiText())); }
@@ -350,6 +381,7 @@ const ClusterControl::Api::Route ClusterControl::Api::kRoutes[] = {
     {{ApiRole::kAdmin, "PUT", "/v1/endpoints/*"}, &Api::ChangeEndpoint},
     {{ApiRole::kAdmin, "DELETE", "/v1/endpoints/*"}, &Api::RemoveEndpoint},
     {{ApiRole::kOperator, "POST", "/v1/storage/*"}, &Api::AskStorage},
+    {{ApiRole::kAdmin, "POST", "/v1/storage/*/declare-lost"}, &Api::DeclareLost},
 };
 
 std::vector<ClusterControl::ApiRoute> ClusterControl::ApiRoutes() {

@@ -203,6 +203,22 @@ void CopyHost::TakeMembership(const SharedBatch& batch) {
   });
 }
 
+void CopyHost::StoreMembership(const Membership& membership, std::function<void(Status)> done) {
+  CHECK(membership.NewerThan(state_->membership()));
+  CHECK(!writing_superblock());  // otherwise current() would lack a promise that is being written
+  state_->set_membership(membership);
+  Superblock next = superblock_->current();
+  next.membership = membership.Encode();
+  ++superblock_writes_;
+  superblock_->Write(std::move(next),
+                     [this, alive = alive_, done = std::move(done)](Status status) {
+                       if (!*alive) return;
+                       --superblock_writes_;
+                       if (!status.ok()) Fail(status);
+                       done(std::move(status));
+                     });
+}
+
 bool CopyHost::MendSuperblock(std::function<void()> mended) {
   if (superblock_->IsOnDisk()) return false;
   ++superblock_writes_;

@@ -60,6 +60,11 @@ class CopyHost {
   void RecycleBefore(Lsn lsn);
   /// Writes the superblock again where its disk has lost it. False: it has not.
   bool MendSuperblock(std::function<void()> mended);
+  /// Adopts a membership record that does not come from the log, and calls `done` once it is in the
+  /// superblock. The record must be newer than the copy's, and no superblock write may be under
+  /// way.
+  void StoreMembership(const Membership& membership, std::function<void(Status)> done);
+  bool writing_superblock() const { return superblock_writes_ > 0; }
   /// After the base was replaced by a peer's image that holds all up to `applied`.
   void OnRebuilt(Lsn applied);
 

@@ -13,6 +13,8 @@ std::string StateOf(const CopySlot& slot, Lsn vdl) {
   if (!slot.host->health().ok()) return "failed";
   if (slot.rebuilding || slot.host->state().standing() == CopyStanding::kRebuilding)
     return "rebuilding";
+  if (const CopyReport report = slot.host->Report(); report.membership.IsVacant(report.place))
+    return "rebuilding";  // it was declared lost and has not been admitted again
   return slot.host->state().acknowledged() < vdl ? "behind" : "ok";
 }
 
@@ -23,6 +25,25 @@ std::string ReasonOf(const CopySlot& slot) {
   if (!slot.host->health().ok()) return std::string(MessageOf(slot.host->health()));
   if (!slot.host->log().room().ok()) return std::string(MessageOf(slot.host->log().room()));
   return slot.waits_for;
+}
+
+/// Describes the newest membership record that a copy of the AZ knows.
+nlohmann::json NewestMembershipJson(const NodeStatus& status) {
+  Membership newest;
+  for (const CopySlot* slot : status.slots) {
+    if (slot->host != nullptr && slot->host->state().membership().NewerThan(newest))
+      newest = slot->host->state().membership();
+  }
+  const auto ids = [](const std::vector<CopyId>& places) {
+    nlohmann::json list = nlohmann::json::array();
+    for (const CopyId copy : places) list.push_back(copy.value());
+    return list;
+  };
+  return {{"epoch", newest.epoch.value()},
+          {"version", newest.version},
+          {"members", ids(newest.members)},
+          {"next", ids(newest.next)},
+          {"write_quorum", WriteQuorumOf(newest.members)}};
 }
 
 }  // namespace
@@ -88,6 +109,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"group_changes", group_changes},
                                {"log_checks", status.log_checks},
                                {"row_checks", status.row_checks},
+                               {"membership", NewestMembershipJson(status)},
                                {"copies", std::move(copies)}};
   return json.dump();
 }

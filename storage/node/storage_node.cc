@@ -10,6 +10,7 @@
 #include "storage/node/group_growth.h"
 #include "storage/node/log_retention.h"
 #include "storage/node/log_scrub.h"
+#include "storage/node/loss_declarer.h"
 #include "storage/node/mounts.h"
 #include "storage/node/node_session.h"
 #include "storage/node/peer_catch_up.h"
@@ -59,6 +60,9 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
   node->log_scrub_ = std::make_unique<LogScrub>(*node);
   node->base_scrub_ = std::make_unique<BaseScrub>(*node);
   node->switch_ = std::make_unique<CopySwitch>(*node);
+  node->loss_declarer_ = std::make_unique<LossDeclarer>(
+      node->seams_, node->options_, node->volume_, node->slots_, *node->switch_,
+      [raw = node.get()] { raw->CloseWriters(Unavailable("copies were declared lost")); });
   RETURN_IF_ERROR(node->Listen());
   node->tick_ = seams.loop.Every(kTickUs, [raw = node.get()] { raw->Tick(); });
   return node;
@@ -227,6 +231,7 @@ Status StorageNode::Listen() {
 
 void StorageNode::Tick() {
   switch_->Tick();
+  loss_declarer_->Tick();
   if (feeder_ == nullptr) {
     catch_up_->Tick();
     return;
@@ -449,13 +454,14 @@ void StorageNode::AnswerControl(const std::string& request, topology::ControlRep
   if (command == "status") return reply(StatusJson());
   if (command == "attach" || command == "detach")
     return AnswerSwitch(request, command == "attach", std::move(reply));
+  if (command == "declare_lost") return loss_declarer_->Answer(request, std::move(reply));
   if (drainer_ == nullptr) return reply(R"({"error":"no copy yet"})");
   if (command == "drain") {
     drainer_->DrainSoon();
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));
-  reply(R"({"error":"unknown command; known: status, drain, hash, detach, attach"})");
+  reply(R"({"error":"unknown command; known: status, drain, hash, detach, attach, declare_lost"})");
 }
 
 void StorageNode::AnswerSwitch(const std::string& request, bool attach,

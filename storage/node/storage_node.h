@@ -73,6 +73,7 @@ class BaseScrub;
 class CopySwitch;
 class LogRetention;
 class LogScrub;
+class LossDeclarer;
 class PeerCatchUp;
 class PeerLinks;
 struct CopyHash;
@@ -101,6 +102,7 @@ class StorageNode {
 
   /// What `status` on the control socket answers.
   std::string StatusJson() const;
+  LossDeclarer& loss_declarer() { return *loss_declarer_; }
   std::string address() const { return listener_->address(); }
 
  private:
@@ -184,6 +186,7 @@ class StorageNode {
   std::unique_ptr<LogScrub> log_scrub_;
   std::unique_ptr<BaseScrub> base_scrub_;
   std::unique_ptr<CopySwitch> switch_;
+  std::unique_ptr<LossDeclarer> loss_declarer_;
   ReadWatch read_watch_;
   uint64_t watched_ms_ = 0;
   std::unique_ptr<topology::ControlServer> control_;

@@ -1,0 +1,28 @@
+// `sixfoldctl copy declare-lost`: lets three surviving copies accept writes again, and reports the
+// progress of the recovery (docs/disaster-recovery.md).
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <cstdint>
+#include <vector>
+
+#include "core/base/cluster_config.h"
+
+namespace sixfold::control {
+
+class DeclareLostCommand {
+ public:
+  /// Adds the subcommand to `copy`.
+  explicit DeclareLostCommand(CLI::App& copy);
+  bool parsed() const { return command_->parsed(); }
+  /// Returns the exit status: 0 if the volume accepts writes, even while copies are being rebuilt.
+  int Run(const ClusterConfig& cluster, bool as_json) const;
+
+ private:
+  CLI::App* command_;
+  std::vector<uint64_t> copies_;
+  bool confirmed_ = false;
+  uint64_t timeout_s_ = 600;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,185 @@
+#include "storage/node/loss_declarer.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "storage/node/copy_switch.h"
+#include "storage/node/peer_links.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kSurveyTimeoutMs = 3'000;
+
+StatusOr<LossDeclarer::Request> ParseLossRequest(const std::string& text) {
+  const auto json = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Status malformed = InvalidArgument(R"(expected "copies": [ID, ...] and "confirm": BOOL)");
+  if (!json.is_object()) return malformed;
+  const auto copies = json.value("copies", nlohmann::json::array());
+  const auto confirm = json.value("confirm", nlohmann::json(false));
+  if (!copies.is_array() || !confirm.is_boolean()) return malformed;
+  LossDeclarer::Request request{.confirmed = confirm.get<bool>()};
+  for (const auto& copy : copies) {
+    if (!copy.is_number_unsigned()) return malformed;
+    request.lost.emplace(copy.get<uint64_t>());
+  }
+  return request;
+}
+
+nlohmann::json CopyIdsJson(const std::set<CopyId>& copies) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const CopyId copy : copies) list.push_back(copy.value());
+  return list;
+}
+
+nlohmann::json LossResultJson(const StatusOr<LossDeclarer::Result>& result) {
+  if (!result.ok()) return {{"ok", false}, {"error", std::string(MessageOf(result.status()))}};
+  nlohmann::json replacements = nlohmann::json::array();
+  for (const auto& [directory, status] : result->replacements) {
+    replacements.push_back(nlohmann::json{{"path", directory}});
+    if (!status.ok()) replacements.back()["error"] = std::string(MessageOf(status));
+  }
+  return {{"ok", true},
+          {"stored", result->stored},
+          {"survivors", CopyIdsJson(result->declaration.survivors)},
+          {"uncertain", CopyIdsJson(result->declaration.uncertain)},
+          {"membership_version", result->declaration.membership.version},
+          {"replacements", std::move(replacements)}};
+}
+
+}  // namespace
+
+struct LossDeclarer::Operation {
+  Request request;
+  Done done;
+  std::unique_ptr<PeerLinks> peers;  // null after the survey
+  uint64_t survey_deadline_ms = 0;
+  LossDeclaration declaration;
+  bool stored = false;
+  Status write_status;
+};
+
+LossDeclarer::LossDeclarer(const StorageNode::Seams& seams, const NodeOptions& options,
+                           const Uuid& volume, const std::vector<std::unique_ptr<CopySlot>>& slots,
+                           CopySwitch& copy_switch, std::function<void()> disconnect_writers)
+    : seams_(seams),
+      options_(options),
+      volume_(volume),
+      slots_(slots),
+      copy_switch_(copy_switch),
+      disconnect_writers_(std::move(disconnect_writers)) {}
+
+LossDeclarer::~LossDeclarer() = default;
+
+void LossDeclarer::Answer(const std::string& request, std::function<void(std::string)> reply) {
+  const Done done = [reply = std::move(reply)](const StatusOr<Result>& result) {
+    reply(LossResultJson(result).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  };
+  auto parsed = ParseLossRequest(request);
+  if (!parsed.ok()) return done(parsed.status());
+  Declare(std::move(*parsed), done);
+}
+
+void LossDeclarer::Declare(Request request, Done done) {
+  if (operation_ != nullptr)
+    return done(Unavailable("another declaration is running in {}; try again", options_.az));
+  operation_ = std::make_shared<Operation>();
+  operation_->request = std::move(request);
+  operation_->done = std::move(done);
+  operation_->survey_deadline_ms = seams_.clock.MonotonicMillis() + kSurveyTimeoutMs;
+  // The daemon's own links keep the reports from the time when they connected.
+  operation_->peers = std::make_unique<PeerLinks>(
+      seams_.network, seams_.clock,
+      Hello{options_.cluster_id, fmt::format("survey of {}", options_.az)},
+      [this] { return volume_; }, options_.peers);
+  operation_->peers->KeepConnected();
+}
+
+void LossDeclarer::Tick() {
+  if (operation_ == nullptr) return;
+  if (operation_->peers != nullptr) {
+    if (!IsSurveyComplete()) return;
+    auto declaration = PlanLossDeclaration(CollectReports(), operation_->request.lost);
+    operation_->peers.reset();
+    if (!declaration.ok()) return Finish(declaration.status());
+    operation_->declaration = std::move(*declaration);
+  }
+  if (operation_->request.confirmed && !StoreDeclaration()) return;
+  Finish(operation_->write_status);
+}
+
+bool LossDeclarer::IsSurveyComplete() const {
+  const auto answered_or_refused = [](const auto& peer) {
+    return peer->greeted || (!peer->connecting && peer->connection == nullptr);
+  };
+  return std::ranges::all_of(operation_->peers->peers(), answered_or_refused) ||
+         seams_.clock.MonotonicMillis() >= operation_->survey_deadline_ms;
+}
+
+std::vector<CopyReport> LossDeclarer::CollectReports() const {
+  std::vector<CopyReport> reports;
+  for (const auto& slot : slots_) {
+    if (slot->takes_part() && slot->host->health().ok()) reports.push_back(slot->host->Report());
+  }
+  for (const auto& peer : operation_->peers->peers()) {
+    if (!peer->greeted) continue;
+    reports.insert(reports.end(), peer->hello.copies.begin(), peer->hello.copies.end());
+  }
+  return reports;
+}
+
+bool LossDeclarer::StoreDeclaration() {
+  const LossDeclaration& declaration = operation_->declaration;
+  bool complete = true;
+  for (const auto& slot : slots_) {
+    if (!declaration.survivors.contains(slot->id())) continue;
+    if (!slot->takes_part() || !slot->host->health().ok()) {
+      operation_->write_status.Update(Unavailable(
+          "copy {} failed during the declaration; check its disk and try again", slot->id()));
+      continue;
+    }
+    CopyHost& host = *slot->host;
+    if (!host.writing_superblock() && declaration.membership.NewerThan(host.state().membership())) {
+      SIM_MARK("a declaration of lost copies is stored");
+      log::Warning("copy {} stores the declaration that copies are lost; {} copies survive",
+                   slot->id(), declaration.survivors.size());
+      operation_->stored = true;
+      host.StoreMembership(declaration.membership, [operation = operation_](const Status& status) {
+        operation->write_status.Update(status);
+      });
+    }
+    complete = complete && !host.writing_superblock();
+  }
+  return complete;
+}
+
+/// A copy that an operator detached stays detached, because its disk may be unmounted on purpose.
+std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
+  std::vector<Replacement> replacements;
+  for (const auto& slot : slots_) {
+    const size_t place = 2 * options_.az_index + slot->number;
+    if (!operation_->declaration.membership.IsVacant(place)) continue;
+    if (!slot->detached() || slot->trouble.ok()) continue;
+    if (CopyHost::Exists(seams_.disk, slot->folder)) continue;
+    Replacement& replacement = replacements.emplace_back(Replacement{slot->folder});
+    if (!operation_->request.confirmed) continue;
+    copy_switch_.Attach(slot->id(), [&](const Status& status) { replacement.status = status; });
+  }
+  return replacements;
+}
+
+void LossDeclarer::Finish(const Status& status) {
+  if (operation_->stored) disconnect_writers_();
+  StatusOr<Result> result = status.ok()
+                                ? StatusOr<Result>(Result{operation_->declaration,
+                                                          operation_->stored, ReplaceLostCopies()})
+                                : StatusOr<Result>(status);
+  const std::shared_ptr<Operation> finished = std::exchange(operation_, nullptr);
+  finished->done(std::move(result));
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,77 @@
+// Carries out `sixfoldctl copy declare-lost` in one AZ.
+//
+//   survey   asks the other daemons for their copies' reports, over new connections
+//   plan     storage/quorum/loss_declaration.h decides; a request without confirmation ends here
+//   store    writes the declaration to the superblocks of this AZ's survivors
+//   finish   disconnects writers, which learn of the declaration when they reconnect, and starts
+//            new copies in the empty directories of this AZ's lost copies
+//
+// The declaration is durable when the reply is sent. One superblock that holds it is sufficient, so
+// a crash leaves it either in force or absent, and the request can be repeated in both cases.
+// Home thread only; one request at a time.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/node/copy_slot.h"
+#include "storage/node/storage_node.h"
+#include "storage/quorum/loss_declaration.h"
+
+namespace sixfold::storage {
+
+class LossDeclarer {
+ public:
+  struct Request {
+    std::set<CopyId> lost;
+    bool confirmed = false;  // false: only check the request
+  };
+  /// A directory of this AZ in which a new copy replaces a lost one.
+  struct Replacement {
+    std::string directory;
+    Status status;  // not OK: the directory cannot be used yet
+  };
+  struct Result {
+    LossDeclaration declaration;
+    bool stored = false;  // by this request
+    std::vector<Replacement> replacements;
+  };
+  using Done = std::function<void(StatusOr<Result>)>;
+
+  /// All references must outlive the declarer. `volume` is nil while the daemon does not know it.
+  LossDeclarer(const StorageNode::Seams& seams, const NodeOptions& options, const Uuid& volume,
+               const std::vector<std::unique_ptr<CopySlot>>& slots, CopySwitch& copy_switch,
+               std::function<void()> disconnect_writers);
+  ~LossDeclarer();
+
+  /// Starts a request. `done` receives the errors of PlanLossDeclaration, the error of a failed
+  /// superblock write, or Unavailable if another request is running.
+  void Declare(Request request, Done done);
+  /// Does the same for a JSON request of the control socket (docs/formats/control-api.md).
+  void Answer(const std::string& request, std::function<void(std::string)> reply);
+  /// Advances the running request. Call it every 50 ms or so.
+  void Tick();
+
+ private:
+  struct Operation;
+
+  bool IsSurveyComplete() const;
+  std::vector<CopyReport> CollectReports() const;
+  /// Returns true once every survivor of this AZ has the declaration on disk, or a write failed.
+  bool StoreDeclaration();
+  std::vector<Replacement> ReplaceLostCopies();
+  void Finish(const Status& status);
+
+  const StorageNode::Seams& seams_;
+  const NodeOptions& options_;
+  const Uuid& volume_;
+  const std::vector<std::unique_ptr<CopySlot>>& slots_;
+  CopySwitch& copy_switch_;
+  const std::function<void()> disconnect_writers_;
+  std::shared_ptr<Operation> operation_;  // null while idle; shared with superblock writes
+};
+
+}  // namespace sixfold::storage
