@@ -30,12 +30,16 @@ WHOLE = [
     ("quorum", "damaged last batches", "-DK=3 -DROTS=2"),
     ("membership", "a change its writer does not end", "-DK=3 -DFIRST=1 -DSECOND=1"),
     ("membership", "two changes", "-DK=2 -DFIRST=2 -DSECOND=2"),
+    ("lost_copies", "one declaration", "-DK=2 -DBATCHES=3"),
+    ("lost_copies", "two declarations", "-DK=3 -DBATCHES=0 -DDECLARATIONS=2"),
 ]
 LARGER = [
     ("quorum", "four candidates, longer logs", "-DK=4 -DD=2 -DDATA=2"),
     ("quorum", "4 of 5 copies, four candidates", "-DK=4 -DN=5 -DVW=4 -DVR=2"),
     ("quorum", "damaged last batches, four candidates", "-DK=4 -DROTS=2 -DDATA=1"),
     ("membership", "two changes of one number", "-DK=3 -DFIRST=1 -DSECOND=2"),
+    ("lost_copies", "both vacant places filled again", "-DK=2 -DBATCHES=6"),
+    ("lost_copies", "two declarations and a change", "-DK=3 -DBATCHES=1 -DDECLARATIONS=2"),
 ]
 # (model, rule, the scenario in which it is missed, the size in which that exists, the invariant that breaks)
 BROKEN = [
@@ -59,6 +63,13 @@ BROKEN = [
     ("membership", "ONE_CHANGE", "two changes at a time", "-DK=2 -DSECOND=1", "acknowledged_is_lost"),
     ("membership", "TIES", "one number for two different changes", "-DK=3 -DFIRST=1 -DSECOND=2", "acknowledged_is_lost"),
     ("membership", "LOG_AGAIN", "a change settled that few know of", "-DK=3 -DFIRST=1 -DSECOND=1",
+     "acknowledged_is_lost"),
+    ("lost_copies", "SURVIVORS", "a declaration with too few survivors", "-DK=2 -DBATCHES=1", "acknowledged_is_lost"),
+    ("lost_copies", "SURVIVORS_OF_BOTH_SETS", "too few survivors in the new set of a change", "-DK=2 -DBATCHES=3",
+     "acknowledged_is_lost"),
+    ("lost_copies", "DECLARATION_ORDER", "a partly stored declaration that overrides a later change", "-DK=2 -DBATCHES=3",
+     "acknowledged_is_lost"),
+    ("lost_copies", "SURVIVORS_OVERLAP", "two declarations with disjoint survivors", "-DK=3 -DBATCHES=0 -DDECLARATIONS=2",
      "acknowledged_is_lost"),
 ]
 

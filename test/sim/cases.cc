@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "test/sim/disaster.h"
+
 namespace sixfold::sim {
 
 namespace {
@@ -372,6 +374,95 @@ void LackWhatTheSiblingHasWrong(Stage& stage) {
   BringBack(stage, az.a);
 }
 
+// ---- an AZ and one more copy are lost (docs/quorum.md, "Declaring copies lost") ----
+
+/// Returns a disaster that lives as long as the stage's pending events.
+Disaster& NewDisaster(Stage& stage, const Disaster::Extent& extent) {
+  const auto disaster = std::make_shared<Disaster>(stage, extent, 1);
+  stage.Later(kAwayNs, [disaster] {});
+  return *disaster;
+}
+
+bool AwaitDeclaration(Stage& stage, Disaster& disaster, size_t host) {
+  for (int attempt = 0; attempt < 10 && !disaster.declared(); ++attempt) {
+    disaster.DeclareAt(host);
+    Pass(stage, kSecond);
+  }
+  return stage.Until(kPatienceNs, "the copies are not declared lost",
+                     [&] { return disaster.declared(); });
+}
+
+bool AwaitMoreCommits(Stage& stage, SimInstance& writer) {
+  const uint64_t before = writer.workload() == nullptr ? 0 : writer.workload()->durable();
+  return stage.Until(kPatienceNs, "the writer does not commit", [&] {
+    return writer.workload() != nullptr && writer.workload()->durable() > before + 3;
+  });
+}
+
+/// Only one survivor holds the last commits, every host reboots, and the first candidate after the
+/// declaration cannot reach that survivor.
+void RecoverFromThreeSurvivors(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = stage.cluster();
+  TakeAway(stage, az.c);
+  if (!AwaitMoreCommits(stage, *az.first)) return;
+  Disaster& disaster = NewDisaster(stage, {az.a, az.b, 1});
+  disaster.Destroy(kAwayNs);
+  for (const size_t host : {az.b, az.c}) stage.PowerOff(host);
+  BringBack(stage, az.c);
+  if (!AwaitDeclaration(stage, disaster, az.c)) return;
+  Cut(stage, az.c, az.b);
+  SimInstance& hasty = stage.Promote(az.c);
+  Pass(stage, 2 * kSecond);
+  cluster.KillInstance(hasty);
+  cluster.wires().HealAll();
+  AwaitMoreCommits(stage, stage.Promote(az.c));
+}
+
+/// The three copies that were declared lost return with their writer while the survivors are away.
+void BringBackLostCopies(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = stage.cluster();
+  Disaster& disaster = NewDisaster(stage, {az.a, az.b, 1});
+  disaster.Isolate();
+  if (!AwaitDeclaration(stage, disaster, az.c)) return;
+  SimInstance& second = stage.Promote(az.c);
+  if (!AwaitMoreCommits(stage, second)) return;
+  cluster.KillInstance(second);
+  TakeAway(stage, az.c);
+  cluster.KillNode(az.b);
+  SimDrives::Mount& survivor = cluster.host(az.b).drives->mounts()[0];
+  survivor.fails_reads = survivor.fails_writes = true;
+  const Lsn durable = az.first->writer().durable();
+  disaster.Reconnect();
+  Pass(stage, 5 * kSecond);
+  const SimInstance& third = stage.Promote(az.a);
+  Pass(stage, 2 * kSecond);
+  if (az.first->writer().durable() != durable || third.writes())
+    cluster.oracle().Fail("copies that were declared lost form a quorum");
+}
+
+/// The writer survives, and a daemon crashes while it stores the declaration.
+void InterruptADeclaration(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  Disaster& disaster = NewDisaster(stage, {az.c, az.b, 1});
+  disaster.Destroy(kAwayNs);
+  Pass(stage, kSecond);
+  const uint64_t process = stage.cluster().host(az.b).node->process().id();
+  stage.cluster().host(az.b).node->disk().EndAtRequest(0);
+  disaster.DeclareAt(az.b);
+  const bool crashed = stage.Until(kPatienceNs, "the daemon does not crash", [&] {
+    SimNode* const node = stage.cluster().host(az.b).node.get();
+    return node == nullptr || node->process().id() != process;
+  });
+  if (!crashed || !AwaitDeclaration(stage, disaster, az.b)) return;
+  if (!stage.Until(kPatienceNs, "the old writer goes on", [&] { return az.first->over(); })) return;
+  AwaitMoreCommits(stage, stage.Promote(az.a));
+}
+
 constexpr std::array kCases = {
     Case{"torn-everywhere", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
     Case{"base-lost-ahead-of-peers", DrainSeldom, LoseABaseAheadOfAllOthers},
@@ -387,6 +478,9 @@ constexpr std::array kCases = {
     Case{"parts-left", WriteInManyParts, LeaveParts, Canary::kAnnulmentLost},
     Case{"wrong-sibling", GivePatience, LackWhatTheSiblingHasWrong, Canary::kPeersGiveAll},
     Case{"two-candidates", GivePatience, PromoteTwoAtOnce, Canary::kEpochForTwo},
+    Case{"three-survivors", GivePatience, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
+    Case{"lost-copies-return", GivePatience, BringBackLostCopies},
+    Case{"declaration-interrupted", GivePatience, InterruptADeclaration},
 };
 
 }  // namespace

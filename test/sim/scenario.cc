@@ -26,6 +26,18 @@ Scenario::Scenario(uint64_t seed, bool print)
   if (world().Chance(3))
     cluster().wires().SetWeather(world().Between(3, 30), world().Between(1, 100) * kMs);
   if (seed % 5 == 3) cluster().wires().SetStorm(world().Between(5, 200));
+  if (seed >= kFirstLosingSeed && seed % 11 == 4) PlanDisaster(seed);
+}
+
+/// Draws from a stream of its own, so that other seeds keep their histories. The victim of the
+/// other faults is among the three lost copies, because a fourth loss may lose commits.
+void Scenario::PlanDisaster(uint64_t seed) {
+  SeededRandom random(~seed);
+  const size_t neighbor = (victim_host_ + 1 + random.Uniform(2)) % kHosts;
+  const Disaster::Extent extent = random.Uniform(2) == 0
+                                      ? Disaster::Extent{victim_host_, neighbor, random.Uniform(2)}
+                                      : Disaster::Extent{neighbor, victim_host_, victim_copy_};
+  disaster_.emplace(stage_, extent, random.Next64());
 }
 
 Outcome Scenario::Run() {
@@ -33,7 +45,11 @@ Outcome Scenario::Run() {
     const uint64_t calm_ns = world().Between(0, 2) * 500 * kMs;
     stage_.Later(calm_ns, [this] { Strike(); });
     shared_memory_faults_.Start();
-    const uint64_t until_ns = calm_ns + world().Between(2, 6) * kSecond;
+    uint64_t until_ns = calm_ns + world().Between(2, 6) * kSecond;
+    if (disaster_.has_value()) {
+      disaster_->ScheduleRandomly();
+      until_ns += Disaster::kResponseNs;
+    }
     world().RunUntil(until_ns, [this] { return cluster().oracle().failed(); });
   });
 }

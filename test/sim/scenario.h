@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
+#include "test/sim/disaster.h"
 #include "test/sim/shared_memory_faults.h"
 #include "test/sim/stage.h"
 
@@ -47,6 +49,7 @@ class Scenario {
   static constexpr uint64_t kFirstLosingSeed = 1'000'001;
 
   SimCluster& cluster() { return stage_.cluster(); }
+  void PlanDisaster(uint64_t seed);
   void Strike();
   void Do(Fault fault);
   void PowerOffAllAmidWrites(size_t waits);
@@ -60,6 +63,7 @@ class Scenario {
   // Where disks lose what they had. In one place, so that there is always enough left.
   size_t victim_host_ = 0;
   size_t victim_copy_ = 0;
+  std::optional<Disaster> disaster_;
 };
 
 }  // namespace sixfold::sim

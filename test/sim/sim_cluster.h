@@ -49,6 +49,8 @@ class SimNode {
 
   SimProcess& process() { return process_; }
   SimDisk& disk() { return disk_; }
+  /// Returns null if the daemon did not start.
+  storage::StorageNode* daemon() { return node_.get(); }
   std::string StatusJson() const { return node_ == nullptr ? "{}" : node_->StatusJson(); }
 
  private:
