@@ -39,6 +39,11 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
     // A daemon of before the next restart may not know it yet.
     if (json.contains("groups")) status.groups = NumberOf(json["groups"]);
     if (json.contains("group_changes")) status.group_changes = NumberOf(json["group_changes"]);
+    if (const auto membership = json.find("membership"); membership != json.end()) {
+      status.membership_epoch = NumberOf(membership->at("epoch"));
+      status.membership_version = NumberOf(membership->at("version"));
+      status.write_quorum = NumberOf(membership->at("write_quorum"));
+    }
     status.readable = json.value("readable", true);
     status.apply_lag_ms = json.value("apply_lag_ms", uint64_t{0});
     status.apply_stalled_ms = json.value("apply_stalled_ms", uint64_t{0});

@@ -42,6 +42,9 @@ struct StorageStatus {
   uint64_t apply_stalled_ms = 0;
   uint64_t held_back_ms = 0;
   std::string apply_error;
+  uint64_t membership_epoch = 0;  // of the newest membership record that the AZ knows
+  uint64_t membership_version = 0;
+  uint64_t write_quorum = 4;  // under that record; 3 if all other copies were declared lost
   std::vector<std::string> warnings;
   std::vector<CopyStatus> copies;
 };

@@ -72,6 +72,11 @@ void CopySwitch::Leave(CopySlot& slot) {
   CloseFiles(slot);
 }
 
+Status CopySwitch::ReplaceLostCopy(CopySlot& slot) {
+  RETURN_IF_ERROR(node_.seams_.disk.MakeFolders(slot.folder));
+  return Open(slot, /*base_sound=*/true);
+}
+
 void CopySwitch::Tick() {
   for (const auto& slot : node_.slots_) {
     TakeOutFailed(*slot);

@@ -34,6 +34,9 @@ class CopySwitch {
 
   /// The reply's status: OK once done.
   using Done = std::function<void(Status)>;
+  /// Builds a new copy for a slot whose copy was declared lost. The slot must be detached and its
+  /// directory empty. The declaration confirms that the disk is a replacement.
+  Status ReplaceLostCopy(CopySlot& slot);
   void Detach(CopyId copy, Done done);
   void Attach(CopyId copy, Done done);
   /// Every 50 ms or so.

@@ -57,6 +57,7 @@ Lsn LogRetention::SlowestRetainedMember(const CopySlot& slot) {
   Lsn slowest = kMaxLsn;
   for (const auto* members : {&membership.members, &membership.next}) {
     for (const CopyId member : *members) {
+      if (member == kVacant) continue;
       const Lsn position = positions_.try_emplace(member, log.start()).first->second;
       if (position < log.start()) {
         if (over_budget.erase(member) > 0) ReportReleased(slot, member);

@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/copy_switch.h"
+#include "storage/node/mounts.h"
 #include "storage/node/peer_links.h"
 
 namespace sixfold::storage {
@@ -164,10 +165,11 @@ std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
     const size_t place = 2 * options_.az_index + slot->number;
     if (!operation_->declaration.membership.IsVacant(place)) continue;
     if (!slot->detached() || slot->trouble.ok()) continue;
-    if (CopyHost::Exists(seams_.disk, slot->folder)) continue;
-    Replacement& replacement = replacements.emplace_back(Replacement{slot->folder});
-    if (!operation_->request.confirmed) continue;
-    copy_switch_.Attach(slot->id(), [&](const Status& status) { replacement.status = status; });
+    const auto found = FindCopy(seams_.disk, options_, slot->folder);
+    if (found.ok() && found->has_value()) continue;  // it may still return
+    const bool replace = found.ok() && operation_->request.confirmed;
+    replacements.push_back(
+        {slot->folder, replace ? copy_switch_.ReplaceLostCopy(*slot) : found.status()});
   }
   return replacements;
 }

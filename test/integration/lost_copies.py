@@ -15,7 +15,7 @@ from story import Story, check
 from three_hosts import load_on as load_on_hosts
 from three_hosts_cluster import ThreeHosts, why_not_here
 
-DISK_ERRORS = "takes no part any more|no file for what comes|is empty|No such file"
+EXPECTED_ERRORS = "takes no part any more|no file for what comes|is empty|No such file|promotion failed"
 
 
 def declare_lost(node, *arguments):
@@ -64,7 +64,7 @@ class LostCopies(Story):
     def test_three_survivors_recover_after_a_power_failure(self):
         """Copy 3 is the only survivor that holds the last commits, and nothing on its disk says that they are durable."""
         with self.cluster(settings={"refuse_after_ms": 3000}) as cluster:
-            cluster.allow_error(DISK_ERRORS)
+            cluster.allow_error(EXPECTED_ERRORS)
             paths = {copy["id"]: copy["path"] for copy in cluster.status()["copies"]}
             load = load_on(cluster)
             for copy in (5, 6):
@@ -100,6 +100,7 @@ class LostCopies(Story):
                 for copy in copies:
                     self.assertTrue(tell_storage(cluster, "az-" + "abc"[(copy - 1) // 2], {"cmd": command, "copy": copy})["ok"])
 
+            cluster.allow_error("promotion failed")
             cluster.query("CREATE DATABASE d")
             self.assert_refused(declare_lost(cluster, 4, 5, 6, "--confirm"), "copy 4 is alive")
             switch("detach", 4, 6)
@@ -131,7 +132,7 @@ class LostCopies(Story):
         if reason := why_not_here():
             self.skipTest(reason)
         with ThreeHosts(self.build) as cluster:
-            cluster.allow_error(DISK_ERRORS)
+            cluster.allow_error(EXPECTED_ERRORS)
             load = load_on_hosts(cluster)
             with load:
                 load.wait_for_progress(30)

@@ -1,11 +1,11 @@
 #include "core/control/health/storage_health.h"
 
 #include <algorithm>
+#include <tuple>
 
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kCopiesForCommit = 4;
 /// A busy daemon may miss a status request. It counts as reachable for this long after an answer.
 constexpr uint64_t kStatusTimeoutGraceMs = 4'000;
 /// An apply error that the next attempts overcome is not reported.
@@ -84,7 +84,19 @@ size_t StorageHealth::CountAcknowledging(const std::set<CopyKey>& except) const 
   return count;
 }
 
-bool StorageHealth::HasWriteQuorum() const { return CountAcknowledging() >= kCopiesForCommit; }
+size_t StorageHealth::WriteQuorum() const {
+  const StorageStatus unknown;
+  const StorageStatus* newest = &unknown;
+  // A declaration of lost copies keeps the epoch and version of its record and lowers the quorum.
+  const auto order = [](const StorageStatus& status) {
+    return std::tuple(status.membership_epoch, status.membership_version, ~status.write_quorum);
+  };
+  for (const Az& az : azs_)
+    if (az.status && order(*az.status) > order(*newest)) newest = &*az.status;
+  return newest->write_quorum;
+}
+
+bool StorageHealth::HasWriteQuorum() const { return CountAcknowledging() >= WriteQuorum(); }
 
 std::vector<const StorageHealth::Az*> StorageHealth::AzsReadBy(
     const InstanceConfig& instance) const {
@@ -109,11 +121,11 @@ bool StorageHealth::IsCutOff(const InstanceConfig& instance) const {
 }
 
 void StorageHealth::Report(Health* health) const {
-  if (const size_t count = CountAcknowledging(); count < kCopiesForCommit)
+  if (const size_t count = CountAcknowledging(); count < WriteQuorum())
     health->Add({ReasonKind::kQuorum, "the write quorum",
                  fmt::format("there is no write quorum: {} of 6 copies can acknowledge commits, "
                              "and {} are required",
-                             count, kCopiesForCommit)});
+                             count, WriteQuorum())});
   for (size_t i = 0; i < azs_.size(); ++i) ReportAz(config_.azs[i].name, azs_[i], health);
 }
 
@@ -146,12 +158,12 @@ Status StorageHealth::BeginDetach(size_t az_index, uint64_t copy_id) {
   std::set<CopyKey> without = detaching_;
   without.insert({az_index, copy_id});
   const bool acknowledges = CountAcknowledging({{az_index, copy_id}}) < CountAcknowledging();
-  if (const size_t left = CountAcknowledging(without); acknowledges && left < kCopiesForCommit)
+  if (const size_t left = CountAcknowledging(without); acknowledges && left < WriteQuorum())
     return FailedPrecondition(
         "copy {} was not detached: only {} of 6 copies could acknowledge commits without it, and "
         "writes need {}. Restore another copy first, or use --force (\"force\": true in the API) "
         "to stop all writes",
-        copy_id, left, kCopiesForCommit);
+        copy_id, left, WriteQuorum());
   detaching_ = std::move(without);
   return OkStatus();
 }

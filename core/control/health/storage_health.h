@@ -41,7 +41,7 @@ class StorageHealth {
   /// Adds the reasons and warnings that concern the storage.
   void Report(Health* health) const;
 
-  /// Returns FailedPrecondition if fewer than four copies could acknowledge commits without this
+  /// Returns FailedPrecondition if fewer than a write quorum could acknowledge commits without this
   /// one. Otherwise the copy does not count for other calls until EndDetach().
   Status BeginDetach(size_t az_index, uint64_t copy_id);
   void EndDetach(size_t az_index, uint64_t copy_id) { detaching_.erase({az_index, copy_id}); }
@@ -63,6 +63,8 @@ class StorageHealth {
   std::string CopyProblem(const Az& az, size_t slot) const;
   /// Returns why the AZ does not apply the log; empty if it does.
   std::string ApplyProblem(const Az& az) const;
+  /// Returns the number of copies that a commit needs under the newest known membership.
+  size_t WriteQuorum() const;
   size_t CountAcknowledging(const std::set<CopyKey>& except = {}) const;
   std::vector<const Az*> AzsReadBy(const InstanceConfig& instance) const;
   void ReportAz(const std::string& name, const Az& az, Health* health) const;

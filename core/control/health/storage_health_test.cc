@@ -127,6 +127,20 @@ TEST_F(StorageHealthTest, AReasonOfACopyDegradesAndAWarningDoesNot) {
   EXPECT_THAT(Reasons(), testing::ElementsAre("copy 1 in az-a has a problem: the disk is full"));
 }
 
+TEST_F(StorageHealthTest, ThreeCopiesAreAQuorumOnlyAfterTheOthersWereDeclaredLost) {
+  for (StorageStatus& az : azs_) az.membership_version = 1;
+  Copy(4).state = Copy(5).state = Copy(6).state = "failed";
+  Observe();
+  EXPECT_FALSE(health_.HasWriteQuorum());
+  azs_[1].write_quorum = 3;
+  Observe();
+  EXPECT_TRUE(health_.HasWriteQuorum());
+  EXPECT_FALSE(health_.BeginDetach(0, 1).ok());
+  azs_[0].membership_version = 4;  // a fourth member was admitted
+  Observe();
+  EXPECT_FALSE(health_.HasWriteQuorum());
+}
+
 TEST_F(StorageHealthTest, ConcurrentDetachesCannotBreakTheQuorumTogether) {
   Copy(1).state = "failed";
   Observe();
