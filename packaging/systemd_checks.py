@@ -162,7 +162,7 @@ def the_journal_knows_who_said_what():
 def logs_are_for_their_owner():
     for log in ("compute-db-1", "storage-az-a", "proxy"):
         assert f"{log}.log" in run("sixfoldctl", "logs")
-        assert run("stat", "--format=%a %U", f"/var/log/sixfold/{log}.log") == "640 sixfold"
+        assert run("stat", "--format=%a %U", f"/var/log/sixfold/{log}.log") == "600 sixfold"
 
 
 def it_stops_in_order():

@@ -22,7 +22,7 @@ rpmbuild -bb --quiet --define "_topdir $root/packages" "$root/packages/rhel-9.sp
 on_rpm -i "$root"/packages/RPMS/noarch/rhel-9-*.rpm
 
 on_rpm -i "$packages"/sixfold-server-*.rpm "$packages"/sixfold-client-*.rpm || fail "installing"
-[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "750 sixfold:sixfold" ] || fail "the folder of the data is another's"
+[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "700 sixfold:sixfold" ] || fail "the folder of the data is another's"
 echo "# changed here" >>"$root/etc/sixfold/sixfold.yaml"
 start
 query "CREATE DATABASE kept; CREATE TABLE kept.t (id INT PRIMARY KEY); INSERT INTO kept.t VALUES (42)"

@@ -9,6 +9,7 @@
 #include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/open_files.h"
+#include "core/base/private_files.h"
 #include "core/base/stack_guard.h"
 #include "core/base/version.h"
 #include "core/server/parameters.h"
@@ -72,6 +73,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 }  // namespace
 
 int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
   CLI::App app{"One compute instance of a Sixfold cluster"};
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path, cluster_id, host, instance_id;

@@ -6,6 +6,8 @@
 
 #include "core/base/crash_handler.h"
 #include "core/base/log.h"
+#include "core/base/open_files.h"
+#include "core/base/private_files.h"
 #include "core/base/version.h"
 #include "proxy/proxy_server.h"
 
@@ -31,6 +33,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   log::Init("proxy", log::LevelOf(cluster->settings.log_level));
   InstallCrashHandler("proxy");
   std::signal(SIGPIPE, SIG_IGN);
+  AllowManyOpenFiles();
   const char* inherited = std::getenv(topology::kListenFdsVariable);
   auto listeners = topology::ParseInheritedListeners(inherited != nullptr ? inherited : "");
   if (!listeners.ok()) {
@@ -56,6 +59,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 }  // namespace
 
 int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
   CLI::App app("Sixfold's endpoints");
   app.set_version_flag("--version", kVersion);
   std::string config_path, cluster_id, host;

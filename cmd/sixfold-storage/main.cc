@@ -15,6 +15,7 @@
 #include "core/base/open_files.h"
 #include "core/base/posix_disk.h"
 #include "core/base/posix_network.h"
+#include "core/base/private_files.h"
 #include "core/base/unique_fd.h"
 #include "core/base/version.h"
 #include "storage/node/storage_node.h"
@@ -93,7 +94,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
 /// Two daemons of one AZ would write the same files. Held until the process ends.
 StatusOr<UniqueFd> LockAz(const ClusterConfig& cluster, const std::string& az) {
   const std::string path = fmt::format("{}/storage-{}.lock", cluster.RunDir(), az);
-  UniqueFd fd(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
+  UniqueFd fd(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!fd.valid()) return ErrnoStatus(errno, fmt::format("open {}", path));
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     return FailedPrecondition("another sixfold-storage serves AZ {} already ({} is locked)", az,
@@ -146,6 +147,7 @@ Status Run(const Arguments& arguments) {
 }  // namespace sixfold
 
 int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
   CLI::App app("The storage daemon of one AZ of a Sixfold cluster");
   app.set_version_flag("--version", sixfold::kVersion);
   sixfold::Arguments arguments;

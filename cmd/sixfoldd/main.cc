@@ -13,6 +13,7 @@
 #include "core/base/crash_handler.h"
 #include "core/base/log.h"
 #include "core/base/open_files.h"
+#include "core/base/private_files.h"
 #include "core/base/version.h"
 #include "core/control/cluster_control.h"
 #include "core/control/control_groups.h"
@@ -171,6 +172,7 @@ int EndOfService() {
 }  // namespace sixfold::control
 
 int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
   CLI::App app(
       "Sixfold's supervisor: starts the clusters of the configuration and keeps them running");
   app.set_version_flag("--version", sixfold::kVersion);

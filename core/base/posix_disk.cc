@@ -10,6 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/base/private_files.h"
 #include "core/base/replace_file.h"
 #include "core/base/unique_fd.h"
 #include "core/base/worker_thread.h"
@@ -64,9 +65,9 @@ Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::Others* others) {
 Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::Others* others) {
   const std::string partial = path + ".partial";
   {
-    UniqueFd fd(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC | O_DIRECT, 0640));
+    UniqueFd fd(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC | O_DIRECT, 0600));
     if (!fd.valid())
-      fd.Reset(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC, 0640));
+      fd.Reset(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC, 0600));
     if (!fd.valid()) return ErrnoStatus(errno, fmt::format("create {}", partial));
     if (posix_fallocate(fd.get(), 0, static_cast<off_t>(bytes)) == ENOSPC) {
       unlink(partial.c_str());
@@ -217,9 +218,7 @@ StatusOr<DiskSpace> PosixDisk::Space(const std::string& path) {
 }
 
 Status PosixDisk::MakeFolders(const std::string& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (error) return ErrnoStatus(error.value(), fmt::format("create folder {}", path));
+  RETURN_IF_ERROR(CreatePrivateDirectories(path));
   return SyncFolder(ParentOf(path));
 }
 

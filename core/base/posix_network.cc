@@ -9,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/posix_connection.h"
+#include "core/base/private_files.h"
 #include "core/base/tcp_options.h"
 #include "core/base/tls_handshake.h"
 #include "core/base/tls_identity.h"
@@ -267,7 +268,7 @@ StatusOr<std::unique_ptr<Listener>> PosixNetwork::Listen(const std::string& text
   if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
   const int on = 1;
   if (address.family() == AF_UNIX) {
-    unlink(text.substr(5).c_str());
+    RETURN_IF_ERROR(PrepareSocketFile(fd.get(), text.substr(5)));
   } else {
     setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
   }

@@ -2,7 +2,7 @@
 
 #include <lmdb.h>
 
-#include <filesystem>
+#include "core/base/private_files.h"
 
 namespace sixfold::control {
 namespace {
@@ -32,9 +32,7 @@ int InTransaction(MDB_env* environment, unsigned flags, Body body) {
 
 StatusOr<std::unique_ptr<KeyStore>> KeyStore::Open(const std::string& folder, std::string_view what,
                                                    size_t most_bytes) {
-  std::error_code made;
-  std::filesystem::create_directories(folder, made);
-  if (made) return FailedPrecondition("{}: create folder {}: {}", what, folder, made.message());
+  RETURN_IF_ERROR(WithContext(CreatePrivateDirectories(folder), what));
   MDB_env* environment = nullptr;
   if (const int error = mdb_env_create(&environment); error != 0)
     return Internal("{}: create environment: {}", what, mdb_strerror(error));

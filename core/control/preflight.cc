@@ -12,6 +12,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "core/base/private_files.h"
 #include "core/base/replace_file.h"
 #include "core/base/version.h"
 
@@ -25,11 +26,9 @@ constexpr std::array<std::string_view, 15> kNetworkFilesystems = {
     "coda", "lustre", "glusterfs", "ncpfs", "beegfs", "orangefs", "gpfs"};
 
 Status MakeWritable(const std::string& folder, std::string_view what) {
-  std::error_code error;
-  fs::create_directories(folder, error);
-  if (error)
+  if (const Status created = CreatePrivateDirectories(folder); !created.ok())
     return FailedPrecondition("{} {}: cannot be created: {}. Create it, or name another folder",
-                              what, folder, error.message());
+                              what, folder, MessageOf(created));
   if (::access(folder.c_str(), W_OK | X_OK) != 0)
     return FailedPrecondition(
         "{} {}: cannot be written by user {}: {}. Give that user the folder (chown), or name "

@@ -90,7 +90,7 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
                                                   const ProcessSpec& spec, OnEnd on_end) {
   CHECK(!spec.arguments.empty());
   const UniqueFd log(
-      ::open(spec.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+      ::open(spec.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!log.valid()) return ErrnoStatus(errno, "open log " + spec.log_file);
   UniqueFd group;
   if (!spec.control_group.empty()) {

@@ -82,7 +82,7 @@ std::string ServerFileReader::Next() {
 }
 
 NewServerFile::NewServerFile(std::string path, std::string_view written) : path_(std::move(path)) {
-  file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
+  file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
   if (errno == EEXIST) throw MakeError(ErrorCode::kFileExistsError, written);
   FailFile(ErrorCode::kCantCreateFile, path_);

@@ -66,7 +66,7 @@ bool ProcessAlive(uint64_t pid, uint64_t start_time) {
 StatusOr<std::unique_ptr<InstanceStatusWriter>> InstanceStatusWriter::Create(
     const std::string& path, std::string_view instance, std::string_view address) {
   const std::string temporary = fmt::format("{}.{}", path, ::getpid());
-  const UniqueFd fd(::open(temporary.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  const UniqueFd fd(::open(temporary.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!fd.valid()) return ErrnoStatus(errno, "create status page " + temporary);
   // Allocated, not only sized: a full disk must be an error here and not SIGBUS later.
   if (const int error = ::posix_fallocate(fd.get(), 0, sizeof(InstanceStatusPage)); error != 0)

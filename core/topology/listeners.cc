@@ -6,6 +6,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 
 #include <cerrno>
@@ -21,6 +22,8 @@ namespace {
 static_assert(kMaxEndpoints <= 253);  // SCM_MAX_FD
 constexpr size_t kMaxListenerNames = 16 << 10;
 constexpr int kBacklog = 4096;
+// Like MySQL's socket and like a loopback port, it is open to local users, who must authenticate.
+constexpr mode_t kClientSocketMode = 0666;
 
 struct ResolvedAddress {
   sockaddr_storage address{};
@@ -70,15 +73,20 @@ void SharePort(const std::vector<int>& sockets, int on) {
   for (const int socket : sockets) ::setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on));
 }
 
+StatusOr<UniqueFd> OpenUnixListener(const EndpointConfig& endpoint) {
+  const std::string& path = endpoint.listen.unix_path;
+  if (IsSocketInUse(path)) return ListenFailed(endpoint, EADDRINUSE);
+  auto listener = ListenUnix(path, SOCK_STREAM);
+  if (!listener.ok())
+    return FailedPrecondition("endpoint {}: {}", endpoint.name, MessageOf(listener.status()));
+  if (::chmod(path.c_str(), kClientSocketMode) != 0) return ListenFailed(endpoint, errno);
+  return listener;
+}
+
 }  // namespace
 
 StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vector<int>& leaving) {
-  if (!endpoint.listen.unix_path.empty()) {
-    // A socket file somebody answers on is taken; one nobody answers on is a leftover.
-    if (ConnectUnix(endpoint.listen.unix_path, SOCK_STREAM).ok())
-      return ListenFailed(endpoint, EADDRINUSE);
-    return ListenUnix(endpoint.listen.unix_path, SOCK_STREAM);
-  }
+  if (!endpoint.listen.unix_path.empty()) return OpenUnixListener(endpoint);
   ASSIGN_OR_RETURN(const ResolvedAddress resolved, ResolveListen(endpoint));
   UniqueFd fd(::socket(resolved.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return ListenFailed(endpoint, errno);

@@ -21,7 +21,8 @@ using Listeners = std::map<std::string, UniqueFd>;
 
 /// Opens, binds and listens (non-blocking, close-on-exec). An address that is taken is an error
 /// that names the endpoint, the address and the way out. `leaving`: sockets that are closed once
-/// this one serves; one of them may have its port until then.
+/// this one serves; one of them may have its port until then. A Unix socket gets mode 0666 and
+/// replaces nothing but a socket file on which no process listens.
 StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint,
                                 const std::vector<int>& leaving = {});
 /// The address it really listens on: "127.0.0.1:3306", port 0 resolved.

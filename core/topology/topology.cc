@@ -8,6 +8,8 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "core/base/private_files.h"
+
 namespace sixfold::topology {
 namespace {
 
@@ -115,6 +117,7 @@ Status WriteTopology(const std::string& path, const Topology& topology) {
   const std::string temporary = path + ".new";
   {
     std::ofstream stream(temporary, std::ios::trunc);
+    SecureFile(temporary);  // a stream cannot be given a mode, and a default ACL beats the umask
     stream << EncodeTopology(topology) << "\n";
     stream.flush();
     if (!stream) return ErrnoStatus(errno, "write " + temporary);

@@ -9,9 +9,12 @@
 
 namespace sixfold::topology {
 
-/// A listening, non-blocking, close-on-exec socket. `type` is SOCK_STREAM or SOCK_SEQPACKET. A file
-/// already there is removed: who may own the path is decided by whoever starts the processes.
+/// A listening, non-blocking, close-on-exec socket. `type` is SOCK_STREAM or SOCK_SEQPACKET. Its
+/// file has mode 0600. An existing socket file is replaced; any other file yields AlreadyExists.
 StatusOr<UniqueFd> ListenUnix(const std::string& path, int type);
+
+/// Returns true unless it is certain that no process listens at the path.
+bool IsSocketInUse(const std::string& path);
 
 /// A connected, non-blocking, close-on-exec socket. Unavailable when nobody listens there.
 StatusOr<UniqueFd> ConnectUnix(const std::string& path, int type);

@@ -155,7 +155,7 @@ StatusOr<std::unique_ptr<BaseImport>> BaseImport::Begin(const BaseOptions& optio
   import->lsn_ = lsn;
   RETURN_IF_ERROR(BaseStore::Wipe(options.folder));
   RETURN_IF_ERROR(BaseStore::Wipe(import->folder_));
-  if (::mkdir(import->folder_.c_str(), 0755) != 0)
+  if (::mkdir(import->folder_.c_str(), 0700) != 0)
     return ErrnoStatus(errno, "create " + import->folder_);
   return import;
 }
@@ -239,11 +239,11 @@ Status BaseImport::TakeMap(const GroupMap& map, const std::vector<GroupChange>& 
 
 Status BaseImport::BeginGroup(GroupId id) {
   const std::string folder = GroupFolder(folder_, id), path = folder + "/data.mdb";
-  if (::mkdir(folder.c_str(), 0755) != 0) return ErrnoStatus(errno, "create " + folder);
+  if (::mkdir(folder.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + folder);
   constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
-  if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0644));
+  if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
   // Not every file system knows O_DIRECT.
-  if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0644));
+  if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0600));
   if (!file_.valid()) return ErrnoStatus(errno, "create " + path);
   on_their_way_.clear();
   ++begun_;

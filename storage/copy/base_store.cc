@@ -24,7 +24,7 @@ namespace sixfold::storage {
 namespace {
 
 Status MakeFolder(const std::string& folder) {
-  if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) {
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
     return ErrnoStatus(errno, "create " + folder);
   }
   return OkStatus();

@@ -47,7 +47,7 @@ StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_fold
 }
 
 Status StoreGroupChanges(const std::string& base_folder, const std::vector<GroupChange>& changes) {
-  return ReplaceFile(base_folder + "/splits", EncodeGroupChanges(changes), 0644);
+  return ReplaceFile(base_folder + "/splits", EncodeGroupChanges(changes));
 }
 
 }  // namespace sixfold::storage

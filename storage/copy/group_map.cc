@@ -106,7 +106,7 @@ std::string GroupMap::Encode() const {
 }
 
 Status GroupMap::Store(const std::string& base_folder) const {
-  return ReplaceFile(base_folder + "/groups", Encode(), 0644);
+  return ReplaceFile(base_folder + "/groups", Encode());
 }
 
 std::string GroupFolder(const std::string& base_folder, GroupId id) {

@@ -57,7 +57,7 @@ StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_folder) {
 }
 
 Status StoreMoments(const std::string& base_folder, const std::vector<Moment>& moments) {
-  return ReplaceFile(base_folder + "/moments", EncodeMoments(moments), 0644);
+  return ReplaceFile(base_folder + "/moments", EncodeMoments(moments));
 }
 
 }  // namespace sixfold::storage

@@ -43,7 +43,7 @@ StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& folder) {
 
 Status WriteArchiveFile(const std::string& folder, const LogPiece& piece) {
   CHECK(!piece.batches.empty());
-  if (::mkdir(folder.c_str(), 0750) == 0) {
+  if (::mkdir(folder.c_str(), 0700) == 0) {
     RETURN_IF_ERROR(SyncFolder(folder + "/.."));
   } else if (errno != EEXIST) {
     return ErrnoStatus(errno, "create " + folder);
@@ -57,7 +57,7 @@ Status WriteArchiveFile(const std::string& folder, const LogPiece& piece) {
     bytes += batch->bytes();
   }
   const std::string name = ArchiveName(piece.batches.front().prev_end, piece.batches.back().end);
-  return ReplaceFile(folder + "/" + name, bytes, 0640);
+  return ReplaceFile(folder + "/" + name, bytes);
 }
 
 }  // namespace sixfold::storage

@@ -131,7 +131,7 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
   // It has few readers, and clearing a large table at each of its many opens is slow.
   options.max_readers = std::min(options.max_readers, 126u);
 #endif
-  if (options.writable && ::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST) {
+  if (options.writable && ::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
     return ErrnoStatus(errno, "create " + folder);
   }
   EnvRegistry& registry = Registry();
@@ -161,7 +161,7 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
   } else {
     flags |= MDB_NORDAHEAD | (options.sync_later ? MDB_NOSYNC : 0);
   }
-  if (int code = mdb_env_open(env->env_, folder.c_str(), flags, 0644)) {
+  if (int code = mdb_env_open(env->env_, folder.c_str(), flags, 0600)) {
     return LmdbStatus(code, "open " + folder);
   }
   CHECK_EQ(mdb_env_get_maxkeysize(env->env_), 511);

@@ -53,7 +53,7 @@ void LogFile::Rotate() {
 }
 
 bool LogFile::Open() {
-  file_ = UniqueFd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640));
+  file_ = UniqueFd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   struct stat info {};
   if (!file_.valid() || ::fstat(file_.get(), &info) != 0) return false;
   file_bytes_ = static_cast<uint64_t>(info.st_size);
