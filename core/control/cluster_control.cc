@@ -14,6 +14,8 @@
 #include "core/base/replace_file.h"
 #include "core/base/shared_memory_directories.h"
 #include "core/base/uuid.h"
+#include "core/control/access/private_directories.h"
+#include "core/control/access/process_ownership.h"
 #include "core/control/endpoint_sockets.h"
 #include "core/control/etcd_store.h"
 #include "core/control/health/health_events.h"
@@ -91,12 +93,14 @@ StatusOr<std::unique_ptr<ClusterControl>> ClusterControl::Start(EventLoop& loop,
 }
 
 Status ClusterControl::Open() {
+  RETURN_IF_ERROR(SecureDataDirectory(config_));
   RETURN_IF_ERROR(CheckDataDir(config_));
   RETURN_IF_ERROR(LockDataDir());
   RETURN_IF_ERROR(CheckDataFormat(config_));
   ASSIGN_OR_RETURN(state_, ControlState::Open(config_.ControlDir()));
-  ASSIGN_OR_RETURN(const auto recorded, state_->Processes());
+  ASSIGN_OR_RETURN(const auto recorded, ClaimProcesses(config_, *state_));
   RETURN_IF_ERROR(TakeUpAppliedConfig(recorded));
+  RETURN_IF_ERROR(SecureCopyDirectories(config_));
   if (Status mounts = CheckMounts(config_); !mounts.ok()) {
     // A cluster that runs goes on without a disk; one that is to be started had better have all.
     if (!AnyAlive(recorded)) return mounts;
@@ -147,7 +151,9 @@ Status ClusterControl::TakeUpAppliedConfig(const std::map<std::string, ProcessId
   if (AnyAlive(recorded)) {
     const auto applied = LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore);
     auto cluster = applied.ok() ? applied->Cluster(config_.id) : applied.status();
-    if (cluster.ok() && cluster->SelectHost(config_.this_host).ok()) {
+    std::error_code error;
+    if (cluster.ok() && std::filesystem::equivalent(cluster->data_dir, config_.data_dir, error) &&
+        cluster->SelectHost(config_.this_host).ok()) {
       cluster->metrics = config_.metrics;  // sixfoldd's own, as the next one
       cluster->console = config_.console;
       config_ = *std::move(cluster);
@@ -161,7 +167,7 @@ Status ClusterControl::TakeUpAppliedConfig(const std::map<std::string, ProcessId
 
 Status ClusterControl::LockDataDir() {
   const std::string path = config_.RunDir() + "/sixfoldd.lock";
-  lock_.Reset(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  lock_.Reset(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!lock_.valid()) return ErrnoStatus(errno, "open " + path);
   if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0)
     return AlreadyExists(

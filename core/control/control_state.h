@@ -6,6 +6,7 @@
 //                    is ever formatted again
 //   port/<endpoint>  what port 0 of its `listen` came to; tried again at the next start
 //   process/<name>   "<boot id> <pid> <start time>" of a child, written before its program runs
+//   state/file       device and inode of this environment, which tell it from a copy
 //   settings/<instance>     start time of its process, if that was started with other settings
 //   maintenance/<instance>  when the maintenance window began (since 1970) in which it had its turn
 //   class/<instance>        the size class that an instance started with

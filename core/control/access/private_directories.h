@@ -1,0 +1,19 @@
+// Makes the directories of a cluster private before sixfoldd uses them, including those that an
+// earlier release created with wider modes. The rules are in core/base/private_files.h.
+#pragma once
+
+#include "core/base/cluster_config.h"
+#include "core/base/status.h"
+
+namespace sixfold::control {
+
+/// Creates data_dir and log_dir if they are missing, and makes them and Sixfold's own files in them
+/// private. Returns FailedPrecondition with a remedy if a directory belongs to another user.
+Status SecureDataDirectory(const ClusterConfig& config);
+
+/// Makes the existing copy directories on this host private. Creates nothing and does not change
+/// the mount points. Returns FailedPrecondition with a remedy if one belongs to another user. Disk
+/// errors are left to the storage daemon, which reports the copy as failed.
+Status SecureCopyDirectories(const ClusterConfig& config);
+
+}  // namespace sixfold::control
