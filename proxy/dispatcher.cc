@@ -6,6 +6,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/log.h"
+#include "core/base/open_files.h"
 #include "proxy/balance.h"
 #include "proxy/endpoint.h"
 
@@ -14,6 +15,8 @@ namespace {
 
 constexpr uint64_t kRetryUs = 10'000;
 constexpr size_t kMaxWaiting = 10'000;
+// Kept free for the control socket, the topology record and the links to instances.
+constexpr uint64_t kReservedFiles = 64;
 constexpr uint16_t kTooManyConnections = 1040;  // clients know it as one to retry
 
 }  // namespace
@@ -35,8 +38,21 @@ Dispatcher::Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig&
       clock_(clock),
       config_(config),
       find_endpoint_(std::move(find_endpoint)),
-      view_(config, clock) {}
+      view_(config, clock),
+      open_file_limit_(OpenFileLimit()) {}
 Dispatcher::~Dispatcher() = default;
+
+void Dispatcher::AdmitNew(Client client) {
+  // The kernel assigns the lowest free descriptor, so all below this one are in use.
+  if (static_cast<uint64_t>(client.fd.get()) + kReservedFiles < open_file_limit_)
+    return Admit(std::move(client));
+  if (!std::exchange(warned_of_file_limit_, true))
+    log::Warning(
+        "refusing new clients with error 1040 while the open-file limit of {} is nearly reached. "
+        "Raise the hard limit (LimitNOFILE=, ulimit -Hn) and restart sixfoldd",
+        open_file_limit_);
+  Refuse(client, "Too many connections");
+}
 
 void Dispatcher::Admit(Client client) {
   if (!Deliver(&client)) Enqueue(std::move(client));
@@ -140,7 +156,11 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
   auto relay = Relay::Start(loop_, client, member.mysql_address, std::move(events));
   if (!relay.ok()) {
     log::Debug("instance {}: {}", instance, MessageOf(relay.status()));
-    view_.Rest(instance);
+    if (relay.status().code() == StatusCode::kResourceExhausted) {
+      client->met_full_instance = true;  // out of descriptors: error 1040 instead of a long wait
+    } else {
+      view_.Rest(instance);
+    }
     return false;
   }
   ++endpoint->relayed;

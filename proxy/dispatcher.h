@@ -31,6 +31,9 @@ class Dispatcher {
              HandoffChannel::FindEndpoint find_endpoint);
   ~Dispatcher();
 
+  /// Admits a client that was just accepted, or refuses it with ER_CON_COUNT_ERROR if the proxy is
+  /// close to its open-file limit.
+  void AdmitNew(Client client);
   void Admit(Client client);
   /// One that comes back from an instance.
   void Readmit(Client client);
@@ -79,6 +82,8 @@ class Dispatcher {
   uint64_t next_relay_ = 1;
   std::list<Waiting> waiting_;  // in order of arrival
   EventLoop::Watch retry_;
+  const uint64_t open_file_limit_;
+  bool warned_of_file_limit_ = false;
 };
 
 /// The bytes of an ERR packet that stands in place of the server's greeting.

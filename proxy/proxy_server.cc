@@ -68,7 +68,7 @@ std::unique_ptr<Endpoint> ProxyServer::Serve(const EndpointConfig& config, int l
   endpoint->config = config;
   endpoint->listener = listener;
   StartAccepting(loop_, clock_, config_.settings, endpoint.get(),
-                 [this](Client client) { dispatcher_.Admit(std::move(client)); });
+                 [this](Client client) { dispatcher_.AdmitNew(std::move(client)); });
   return endpoint;
 }
 

@@ -11,4 +11,10 @@ void AllowManyOpenFiles() {
   (void)::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+uint64_t OpenFileLimit() {
+  rlimit limit{RLIM_INFINITY, RLIM_INFINITY};
+  (void)::getrlimit(RLIMIT_NOFILE, &limit);
+  return limit.rlim_cur;
+}
+
 }  // namespace sixfold

@@ -13,6 +13,7 @@
 #include "core/protocol/server_auth.h"
 #include "core/protocol/tls_session.h"
 #include "core/server/accounts.h"
+#include "core/server/admin/connection_limit.h"
 #include "core/server/client_address.h"
 #include "core/server/command_runner.h"
 #include "core/server/handoff_port.h"
@@ -81,8 +82,14 @@ void Connection::Start() {
   }
 }
 
-void Connection::RefuseTooMany() {
+void Connection::FinishEviction() {
+  if (queued_ || !evicted_) return;
+  if (logged_in()) evicted_ = false;
+  if (logged_in() || closing_) return;
+  StatusCounters::Add(server_.counters().max_connections_errors);
   const SqlError error = MakeError(ErrorCode::kConCountError);
+  // The client reads this as the answer to its next packet.
+  channel_.out().set_sequence(static_cast<uint8_t>(channel_.out().sequence() + 1));
   protocol::WriteError(&channel_.out(), error.number(), error.sqlstate(), error.message());
   channel_.Flush();
   Close();
@@ -144,6 +151,7 @@ void Connection::NoticePacket() {
   if (!TakeProxyHeader()) return;
   if (closing_) return Close();
   if (!channel_.in().HasPacket()) return;
+  responded_.store(true, std::memory_order_relaxed);
   queued_ = true;
   server_.pool().Ready(slot_, this);
 }
@@ -231,6 +239,8 @@ void Connection::Finished() {
       session_->killed() == static_cast<int>(KillKind::kConnection)) {
     return Close();
   }
+  FinishEviction();
+  if (closing_) return;
   CountTraffic();
   channel_.in().ReleaseLargeBuffers();
   if (server_.leaving()) ConsiderLeaving();
@@ -304,6 +314,7 @@ void Connection::End() {
   readable_.Cancel();
   writable_.Cancel();
   reading_ = false;
+  if (std::exchange(admitted_, false)) server_.connection_limit().Release();
   server_.Forget(*this);
 }
 
@@ -320,6 +331,10 @@ void Connection::Restore() {
   try {
     if (!session_->Restore(*arrival_->state)) {
       arrival_->verdict = topology::HandoffVerdict::kNotReady;
+      return;
+    }
+    if (!TryAdmit()) {
+      arrival_->verdict = topology::HandoffVerdict::kTooMany;
       return;
     }
     commands_->prepared().Restore(*arrival_->state);
@@ -483,6 +498,11 @@ void Connection::LogConnect(std::string_view refusal, uint16_t error) {
   server_.query_log().NoteCommand(*session_, "Connect", text);
 }
 
+bool Connection::TryAdmit() {
+  admitted_ = server_.connection_limit().TryAdmit(server_.IsAdministrator(*session_));
+  return admitted_;
+}
+
 void Connection::FinishExchange(bool allowed) {
   const bool used_password = auth_->used_password();
   auth_.reset();
@@ -493,8 +513,7 @@ void Connection::FinishExchange(bool allowed) {
                       used_password ? "YES" : "NO");
     }
     server_.accounts().Admit(*session_);
-    if (!logged_in() && server_.is_overfull() && !server_.IsAdministrator(*session_))
-      throw MakeError(ErrorCode::kConCountError);
+    if (!admitted_ && !TryAdmit()) throw MakeError(ErrorCode::kConCountError);
     if (!pending_database_.empty()) commands_->UseSchema(pending_database_);
   } catch (const SqlError& error) {
     // Any error refuses the login and is sent to the client.

@@ -69,8 +69,6 @@ class Connection final : public Task {
 
   /// At the loop: greets the client and listens.
   void Start();
-  /// Instead of Start(): 1040 and the end.
-  void RefuseTooMany();
   void Run() override;
   void Finished() override;
   BlockingHook* wait_hook() override;
@@ -100,6 +98,16 @@ class Connection final : public Task {
   /// statement that waits for a client that has left.
   void CheckIdle(uint64_t now_ms);
   void CloseSoon();
+
+  /// Marks a connection that has to give up its login slot (admin/connection_limit.h). These three
+  /// methods are thread-safe.
+  void set_evicted() { evicted_ = true; }
+  bool evicted() const { return evicted_; }
+  /// Returns true once the client has sent a complete packet.
+  bool has_responded() const { return responded_; }
+  /// Sends ER_CON_COUNT_ERROR and closes an evicted connection, unless it has logged in meanwhile.
+  /// If a worker is running it, this is repeated when the worker has finished. Call at the loop.
+  void FinishEviction();
 
   ConnectionId id() const { return id_; }
   LoopSlot& slot() { return slot_; }
@@ -136,6 +144,8 @@ class Connection final : public Task {
   void FinishExchange(bool allowed);
   void InitializeSession();
   void ReplyAborted();
+  /// Counts this connection against max_connections. Returns false if there is no room.
+  bool TryAdmit();
   /// An empty `refusal`: it was let in.
   void LogConnect(std::string_view refusal, uint16_t error = 0);
   void ChangeUser(std::string_view body);
@@ -156,6 +166,9 @@ class Connection final : public Task {
   std::string pending_database_;
   bool proxy_header_possible_ = false;
   std::atomic<bool> logged_in_{false};
+  std::atomic<bool> responded_{false};
+  std::atomic<bool> evicted_{false};
+  bool admitted_ = false;  // counts against max_connections
 
   struct Arrival {
     std::unique_ptr<SessionState> state;

@@ -11,6 +11,7 @@
 
 #include "core/base/event_loop.h"
 #include "core/base/log.h"
+#include "core/base/open_files.h"
 #include "core/base/tcp_options.h"
 #include "core/base/version.h"
 #include "core/protocol/key_pair.h"
@@ -18,6 +19,7 @@
 #include "core/protocol/reply.h"
 #include "core/protocol/server_auth.h"
 #include "core/server/accounts.h"
+#include "core/server/admin/connection_limit.h"
 #include "core/server/connection.h"
 #include "core/server/control_requests.h"
 #include "core/server/departure.h"
@@ -50,6 +52,7 @@
 #include "core/topology/unix_socket.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
 
 namespace sixfold::server {
 namespace {
@@ -59,6 +62,19 @@ constexpr uint64_t kSampleUs = 1'000'000;  // of who is at work
 constexpr uint64_t kIdleCheckUs = 1'000'000;
 constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
+
+size_t WorkerCount(const ClusterSettings& settings) {
+  return settings.workers != 0 ? settings.workers
+                               : std::max(1u, std::thread::hardware_concurrency());
+}
+
+/// Sends ER_CON_COUNT_ERROR in place of the greeting. The empty socket buffer has room for it.
+void RefuseClient(UniqueFd socket) {
+  Channel channel(std::move(socket), /*max_payload=*/0);
+  const SqlError error = MakeError(ErrorCode::kConCountError);
+  protocol::WriteError(&channel.out(), error.number(), error.sqlstate(), error.message());
+  channel.Flush();
+}
 
 }  // namespace
 
@@ -88,6 +104,8 @@ Server::Server(ClusterConfig cluster, InstanceConfig self)
       memory_limits_(MemoryLimits::ForInstance(cluster_.settings.memory_bytes)),
       instance_(std::make_unique<Instance>(cluster_, self_, clock_)),
       globals_(std::make_unique<GlobalVariables>()),
+      connection_limit_(std::make_unique<ConnectionLimit>(*globals_, OpenFileLimit(),
+                                                          WorkerCount(cluster_.settings))),
       persisted_(std::make_unique<PersistedVariables>(*this)),
       parameters_(std::make_unique<Parameters>(
           *globals_, [this](std::string_view name) { return persisted_->Held(name); })),
@@ -137,7 +155,7 @@ Status Server::Start() {
   std::string files = cluster_.settings.secure_file_priv;  // for OUTFILE and its like
   if (files.empty()) files = cluster_.data_dir + "/files";
   if (!files.ends_with('/')) files += '/';
-  ::mkdir(files.c_str(), 0750);
+  ::mkdir(files.c_str(), 0700);
   globals_->SetText("secure_file_priv", files);
   globals_->SetText("general_log_file",
                     fmt::format("{}/{}-general.log", cluster_.LogDir(), self_.id));
@@ -145,6 +163,8 @@ Status Server::Start() {
                     fmt::format("{}/{}-slow.log", cluster_.LogDir(), self_.id));
   globals_->SetText("socket", cluster_.MysqlSocket(self_.id));
   globals_->SetText("max_connections", fmt::format("{}", cluster_.settings.max_connections));
+  connection_limit_->ClampVariable();  // before it becomes the parameter's default
+  globals_->SetText("open_files_limit", fmt::format("{}", OpenFileLimit()));
   RETURN_IF_ERROR(
       parameters_->Begin({self_.size_class, cluster_.parameters, self_.parameters, self_.az}));
 
@@ -167,9 +187,7 @@ Status Server::Start() {
   persisted_->Load();
   GlobalsChanged();
 
-  const size_t workers = cluster_.settings.workers != 0
-                             ? cluster_.settings.workers
-                             : std::max(1u, std::thread::hardware_concurrency());
+  const size_t workers = WorkerCount(cluster_.settings);
   pool_ = std::make_unique<WorkerPool>(
       workers, WorkerGauges{&status_->page().worker_progress, &status_->page().busy});
   for (size_t i = 0; i < pool_->loop_count(); ++i) {
@@ -219,6 +237,7 @@ void Server::RunUntilStopped() {
 }
 
 void Server::GlobalsChanged() {
+  connection_limit_->ClampVariable();
   query_log_->Configure(*globals_);
   audit_log_->Configure(*globals_);
   const bool everybody = globals_->Get(vars::SuperReadOnly()).integer != 0;
@@ -347,15 +366,11 @@ topology::HandoffVerdict Server::Judge(const topology::Handoff& handoff) const {
   if (sockets_->fenced || sockets_->draining || (handoff.expects_writer && !instance_->is_writer()))
     return topology::HandoffVerdict::kNotReady;
   if (!handoff.client.valid()) return topology::HandoffVerdict::kBadMessage;
-  if (is_overfull()) {
+  if (!connection_limit_->AcceptsClient(connection_count())) {
     StatusCounters::Add(counters_->max_connections_errors);
     return topology::HandoffVerdict::kTooMany;
   }
   return topology::HandoffVerdict::kAccepted;
-}
-
-bool Server::is_overfull() const {
-  return connection_count() > static_cast<uint64_t>(globals_->Get(vars::MaxConnections()).integer);
 }
 
 uint64_t Server::login_timeout_ms() const {
@@ -364,15 +379,39 @@ uint64_t Server::login_timeout_ms() const {
 
 void Server::Adopt(UniqueFd socket, ClientOrigin origin) {
   if (origin.endpoint.empty()) origin.endpoint_index = status_->BeginSession("");
-  const bool too_many = is_overfull();
-  if (too_many) StatusCounters::Add(counters_->max_connections_errors);
+  if (!connection_limit_->AcceptsClient(connection_count())) {
+    StatusCounters::Add(counters_->max_connections_errors);
+    status_->EndSession(origin.endpoint_index);
+    return RefuseClient(std::move(socket));
+  }
+  EvictOldestLogin();
   Connection& connection = AddConnection(std::move(socket), std::move(origin), 0);
-  connection.slot().events().Post([&connection, too_many] {
-    if (too_many) {
-      connection.RefuseTooMany();
-    } else {
-      connection.Start();
-    }
+  connection.slot().events().Post([&connection] { connection.Start(); });
+}
+
+/// Makes room for one more handshake if all login slots are taken.
+void Server::EvictOldestLogin() {
+  const uint64_t threshold = connection_limit_->eviction_threshold();
+  std::lock_guard lock(connections_mutex_);
+  if (connections_.size() < threshold) return;
+  Connection* victim = nullptr;
+  const auto rank = [](const Connection& one) { return std::pair(one.has_responded(), one.id()); };
+  uint64_t staying = 0;
+  for (const auto& [id, connection] : connections_) {
+    if (connection->evicted()) continue;
+    ++staying;
+    if (connection->logged_in() || connection->origin().has_session) continue;
+    if (victim == nullptr || rank(*connection) < rank(*victim)) victim = connection.get();
+  }
+  if (victim == nullptr || staying < threshold) return;
+  victim->set_evicted();
+  victim->slot().events().Post([this, id = victim->id()] {
+    std::unique_lock lookup(connections_mutex_);
+    const auto found = connections_.find(id.value());
+    if (found == connections_.end()) return;
+    Connection& connection = *found->second;  // only this loop destroys it
+    lookup.unlock();
+    connection.FinishEviction();
   });
 }
 

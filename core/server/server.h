@@ -40,6 +40,7 @@ namespace sixfold::server {
 class Accounts;
 class AuditLog;
 class Connection;
+class ConnectionLimit;
 class DeadlockLog;
 class Departure;
 class GlobalVariables;
@@ -123,8 +124,7 @@ class Server {
   /// Calls with each connection while it cannot go away; brief work only.
   void ForEachConnection(const std::function<void(Connection&)>& visit);
   size_t connection_count() const;
-  /// The place above max_connections is taken, which is for administrators.
-  bool is_overfull() const;
+  ConnectionLimit& connection_limit() { return *connection_limit_; }
   /// SUPER or CONNECTION_ADMIN.
   bool IsAdministrator(Session& session);
   /// Has each connection do this at its loop, soon.
@@ -155,6 +155,7 @@ class Server {
   Connection& AddConnection(UniqueFd socket, ClientOrigin origin, uint64_t wanted_id);
   ConnectionId FreeConnectionId(uint64_t wanted);
   std::vector<Connection*> ConnectionsOf(const LoopSlot& slot);
+  void EvictOldestLogin();
   void AcceptLocal();
   Status ListenForRelays();
   void AcceptRelays();
@@ -172,6 +173,7 @@ class Server {
   std::unique_ptr<topology::InstanceStatusWriter> status_;
   std::unique_ptr<Instance> instance_;
   std::unique_ptr<GlobalVariables> globals_;
+  std::unique_ptr<ConnectionLimit> connection_limit_;
   std::atomic<ReadOnly> read_only_{ReadOnly::kNobody};  // for whom this writer is
   std::unique_ptr<PersistedVariables> persisted_;
   std::unique_ptr<Parameters> parameters_;

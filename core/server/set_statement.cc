@@ -3,6 +3,7 @@
 
 #include "core/exec/ddl/stopword_tables.h"
 #include "core/server/accounts.h"
+#include "core/server/admin/connection_limit.h"
 #include "core/server/constant_expression.h"
 #include "core/server/deprecation_warnings.h"
 #include "core/server/instance.h"
@@ -138,6 +139,12 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
   }
   VariableValue value = given.value.is_string() ? FromText(session, def, index, given, global)
                                                 : FromNumber(session, def, given);
+  if (index == vars::MaxConnections()) {
+    const auto ceiling = static_cast<int64_t>(session.server().connection_limit().ceiling());
+    const bool lowered = value.integer > ceiling;
+    value.integer = std::min(value.integer, ceiling);
+    value = Fitted(session, def, given, lowered, std::move(value));
+  }
   // DISABLED is for the start alone.
   if (index == vars::EventScheduler() && VariableText(def, value) == "DISABLED")
     ThrowWrongValue(def, given);
