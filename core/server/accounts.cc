@@ -55,8 +55,12 @@ Account Accounts::Master() {
 }
 
 catalog::AccountSetPtr Accounts::Current() {
-  catalog::AccountSetPtr set = server_.instance().transactions()->Accounts();
+  txn::TransactionManager& manager = *server_.instance().transactions();
+  catalog::AccountSetPtr set = manager.Accounts();
   if (set != nullptr && !set->accounts().empty()) return set;
+  // The first commit creates this schema together with the master account. If it exists, every
+  // account was dropped, and that must not bring the initial password back.
+  if (manager.catalog().Schema("mysql").definition != nullptr) return manager.Accounts();
   std::lock_guard lock(mutex_);
   if (initial_ == nullptr) {
     initial_ = std::make_shared<AccountSet>(std::vector<Account>{Master()});

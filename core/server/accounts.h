@@ -2,8 +2,7 @@
 // (core/catalog/accounts.h), which are cached as long as the catalog stands still: a GRANT or DROP
 // USER is felt by the next statement of every session of every instance. Thread-safe.
 //
-// While the catalog has no account at all (a cluster whose first writer has not come yet) the
-// configured master account is the only one.
+// Until the first writer has written the catalog, the configured master account is the only one.
 #pragma once
 
 #include <functional>
