@@ -261,7 +261,168 @@ paths:
               schema: {type: string}
         default: {$ref: "#/components/responses/Refused"}
 
+  /v1/sessions:
+    get:
+      tags: [watch]
+      operationId: listSessions
+      summary: List the sessions of an instance
+      description: Needs no MySQL connection, so it works at `max_connections` and while all workers are busy.
+      x-role: operator
+      parameters:
+        - name: instance
+          in: query
+          description: "Default: the writer."
+          schema: {type: string}
+        - name: after
+          in: query
+          description: Lists only sessions with a greater id. While `more` is true, repeat the request with the last id.
+          schema: {type: integer, format: int64, minimum: 0}
+      responses:
+        "200":
+          description: One page of sessions, in ascending order of id.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, instance, sessions, more]
+                properties:
+                  ok: {type: boolean}
+                  instance: {type: string}
+                  more: {type: boolean}
+                  sessions:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, user, host, database, command, time_s, state, transaction_s, statement]
+                      properties:
+                        id: {type: integer, format: int64, description: "The value of CONNECTION_ID()."}
+                        user: {type: string}
+                        host: {type: string}
+                        database: {type: string}
+                        command: {type: string}
+                        time_s: {type: integer, description: Seconds since the command or the idle period began.}
+                        state: {type: string}
+                        transaction_s: {type: integer, nullable: true, description: Age of the open transaction in seconds.}
+                        statement: {type: string, description: "The first 1 KiB, with passwords masked; empty if idle."}
+        default: {$ref: "#/components/responses/Refused"}
+
+  /v1/sessions/{session}/kill:
+    parameters:
+      - name: session
+        in: path
+        required: true
+        schema: {type: integer, format: int64}
+    post:
+      tags: [run]
+      operationId: killSession
+      summary: End a session or its current statement
+      x-role: operator
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                instance: {type: string, description: "Default: the writer. Each instance numbers its own sessions."}
+                query_only: {type: boolean, default: false, description: "Ends only the statement, like KILL QUERY."}
+      responses:
+        "200":
+          description: The session is marked as killed, as after KILL. It ends at its next check for interruption.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, instance, session, query_only]
+                properties:
+                  ok: {type: boolean}
+                  instance: {type: string}
+                  session: {type: integer, format: int64}
+                  query_only: {type: boolean}
+        default: {$ref: "#/components/responses/Refused"}
+
+  /v1/master_password:
+    put:
+      tags: [run]
+      operationId: resetMasterPassword
+      summary: Set the master password and restore the master account
+      description: Also unlocks the account, restores its privileges, and creates it if it was dropped.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [password]
+              properties:
+                password: {type: string, format: password, minLength: 1, maxLength: 256}
+      responses:
+        "200":
+          description: The change is durable.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, instance, account, notes]
+                properties:
+                  ok: {type: boolean}
+                  instance: {type: string}
+                  account: {type: string}
+                  notes:
+                    description: The changes other than the password.
+                    type: array
+                    items: {type: string}
+        default: {$ref: "#/components/responses/Refused"}
+
+  /v1/tokens/{id}:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        schema: {type: string}
+    delete:
+      tags: [run]
+      operationId: revokeToken
+      summary: Revoke one token
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Revoked"}
+        default: {$ref: "#/components/responses/Refused"}
+
   /v1/tokens:
+    get:
+      tags: [watch]
+      operationId: listTokens
+      summary: List the valid tokens
+      x-role: admin
+      responses:
+        "200":
+          description: Oldest first. The tokens themselves are not stored and cannot be shown.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, tokens]
+                properties:
+                  ok: {type: boolean}
+                  tokens:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, role, until]
+                      properties:
+                        id: {type: string}
+                        role: {type: string, enum: [viewer, operator, admin]}
+                        until: {type: integer, format: int64, description: "Seconds, UTC, since 1970."}
+        default: {$ref: "#/components/responses/Refused"}
+    delete:
+      tags: [run]
+      operationId: revokeAllTokens
+      summary: Revoke all tokens, including that of this request
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Revoked"}
+        default: {$ref: "#/components/responses/Refused"}
     post:
       tags: [run]
       operationId: issueToken
@@ -277,14 +438,15 @@ paths:
                 hours: {type: integer, minimum: 1, maximum: 8784, default: 24}
       responses:
         "200":
-          description: It cannot be taken back singly.
+          description: The token, and the id by which it can be revoked.
           content:
             application/json:
               schema:
                 type: object
-                required: [ok, token, until]
+                required: [ok, id, token, until]
                 properties:
                   ok: {type: boolean}
+                  id: {type: string}
                   token: {type: string}
                   until: {type: integer, format: int64, description: "Seconds, UTC, since 1970."}
         default: {$ref: "#/components/responses/Refused"}
@@ -727,11 +889,20 @@ components:
                 description: Present if a changed parameter has no effect in Sixfold or is overridden by SET PERSIST.
                 type: array
                 items: {type: string}
+    Revoked:
+      description: The revocation is durable and applies from the next request.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok]
+            properties:
+              ok: {type: boolean}
     Refused:
       description: |
         Nothing was changed. 400: the request makes no sense, or a value cannot be. 401: no valid token. 403: the token's
-        role is not enough. 404: there is no such thing. 409: it cannot be done now. 429: too many wrong tokens. 503: a
-        process does not answer.
+        role is not enough. 404: there is no such thing. 409: it cannot be done now. 429: too many invalid tokens. 500:
+        an internal error or a disk error. 503: a process does not answer, or a resource is exhausted.
       content:
         application/json:
           schema:

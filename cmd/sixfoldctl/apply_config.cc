@@ -1,5 +1,8 @@
 #include "cmd/sixfoldctl/apply_config.h"
 
+#include <unistd.h>
+
+#include <cerrno>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/outcome.h"
@@ -33,6 +36,10 @@ StatusOr<std::string> AskApi(const ClusterConfig& cluster, const std::string& me
                              const std::string& path, const std::string& body, uint64_t limit_ms,
                              const std::function<void()>& meanwhile) {
   const auto answer = CallApi(cluster.ApiSocket(), {method, path, body}, limit_ms, meanwhile);
+  if (!answer.ok() && ::access(cluster.ApiSocket().c_str(), W_OK) != 0 && errno == EACCES)
+    return FailedPrecondition(
+        "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
+        cluster.ApiSocket());
   if (!answer.ok())
     return Unavailable(
         "sixfoldd of cluster {} does not answer: {}. Is it running? (sixfoldd --config FILE)",

@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/access_commands.h"
 #include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/change_cluster.h"
 #include "cmd/sixfoldctl/compare.h"
@@ -18,6 +19,7 @@
 #include "cmd/sixfoldctl/upkeep.h"
 #include "cmd/sixfoldctl/usage.h"
 #include "core/base/cluster_config.h"
+#include "core/base/private_files.h"
 #include "core/base/version.h"
 
 namespace sixfold::control {
@@ -167,6 +169,7 @@ int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force,
 }  // namespace sixfold::control
 
 int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
   using namespace sixfold;
   CLI::App app("Looks at and steers a Sixfold cluster");
   app.set_version_flag("--version", sixfold::kVersion);
@@ -219,6 +222,7 @@ int main(int argc, char** argv) {
   control::LogCommands logs(app);
   control::LoadCommand load(app);
   control::UpkeepCommands upkeep(app);
+  control::AccessCommands access(app);
   app.failure_message(control::UsageError);
   try {
     app.parse(argc, argv);
@@ -233,6 +237,7 @@ int main(int argc, char** argv) {
   if (changes.parsed()) return changes.Run(*cluster, config->path, as_json);
   if (parameters.parsed()) return parameters.Run(*cluster, config->path, as_json);
   if (upkeep.parsed()) return upkeep.Run(*cluster, config->path, as_json);
+  if (access.parsed()) return access.Run(*cluster, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);
   if (wait->parsed()) return control::WaitForCluster(*cluster, timeout_s, healthy, as_json);

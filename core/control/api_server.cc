@@ -108,6 +108,26 @@ bufferevent* TlsClient(event_base* base, SSL_CTX* context) {
 
 }  // namespace
 
+int HttpStatusOf(const Status& status) {
+  switch (status.code()) {
+    case StatusCode::kInvalidArgument:
+    case StatusCode::kOutOfRange:
+      return 400;
+    case StatusCode::kNotFound:
+      return 404;
+    case StatusCode::kAborted:
+    case StatusCode::kAlreadyExists:
+    case StatusCode::kFailedPrecondition:
+      return 409;
+    case StatusCode::kDeadlineExceeded:
+    case StatusCode::kResourceExhausted:
+    case StatusCode::kUnavailable:
+      return 503;
+    default:  // includes kPermissionDenied, which is about sixfoldd's own access to a file
+      return 500;
+  }
+}
+
 struct ApiServer::State {
   ApiHandler handler;
   SSL_CTX* tls = nullptr;

@@ -37,6 +37,10 @@ inline constexpr char kMetricsPath[] = "/metrics";
 inline constexpr char kOpenApiPath[] = "/v1/openapi";
 inline constexpr char kLogPath[] = "/v1/logs/";  // … and its name
 
+/// Returns the HTTP status for a failed request: 4xx if the request or the cluster's state is the
+/// cause, 503 if a retry may succeed, and 500 for failures of the server itself.
+int HttpStatusOf(const Status& status);
+
 /// Call it once, on the loop's thread; later calls and those after the client left do nothing.
 using ApiReply = std::function<void(int http_status, const std::string& body)>;
 using ApiHandler = std::function<void(const ApiRequest&, ApiReply)>;

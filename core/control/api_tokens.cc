@@ -4,7 +4,9 @@
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
 
+#include <algorithm>
 #include <charconv>
+#include <sstream>
 
 #include "core/base/bytes.h"
 #include "core/control/control_state.h"
@@ -14,10 +16,20 @@ namespace {
 
 constexpr std::string_view kPrefix = "sixfold-";
 constexpr std::string_view kStateKey = "api/key";
+constexpr std::string_view kTokenListKey = "api/tokens";
 constexpr size_t kKeyBytes = 32;
+constexpr size_t kTokenIdBytes = 8;
+constexpr size_t kMaxValidTokens = 10'000;
 constexpr uint64_t kGuessWindowMs = 10'000;
 constexpr uint32_t kMostGuesses = 10;
-constexpr size_t kMostGuessers = 10'000;  // beyond, everybody waits
+constexpr size_t kMostGuessers = 10'000;  // bounds the memory of the counts
+
+StatusOr<std::string> SecureRandomBytes(size_t count) {
+  std::string bytes(count, '\0');
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(count)) != 1)
+    return Internal("cannot generate an API token or key: the random number generator failed");
+  return bytes;
+}
 
 }  // namespace
 
@@ -33,14 +45,37 @@ std::optional<ApiRole> ParseApiRole(std::string_view name) {
 }
 
 StatusOr<std::unique_ptr<ApiTokens>> ApiTokens::Open(ControlState& state) {
-  ASSIGN_OR_RETURN(auto key, state.Get(kStateKey));
-  if (!key) {
-    key.emplace(kKeyBytes, '\0');
-    if (RAND_bytes(reinterpret_cast<unsigned char*>(key->data()), kKeyBytes) != 1)
-      return Internal("no random bytes for the API's key");
-    RETURN_IF_ERROR(state.Put(kStateKey, *key));
+  std::unique_ptr<ApiTokens> tokens(new ApiTokens(state));
+  ASSIGN_OR_RETURN(const auto key, state.Get(kStateKey));
+  if (key) {
+    tokens->key_ = *key;
+  } else {
+    RETURN_IF_ERROR(tokens->ReplaceKey());
   }
-  return std::unique_ptr<ApiTokens>(new ApiTokens(*std::move(key)));
+  ASSIGN_OR_RETURN(const auto list, state.Get(kTokenListKey));
+  std::istringstream lines(list.value_or(""));
+  std::string role;
+  for (Entry entry; lines >> entry.id >> role >> entry.until_s;) {
+    entry.role = ParseApiRole(role).value_or(ApiRole::kNobody);
+    tokens->entries_.push_back(entry);
+  }
+  return tokens;
+}
+
+Status ApiTokens::ReplaceKey() {
+  ASSIGN_OR_RETURN(std::string key, SecureRandomBytes(kKeyBytes));
+  RETURN_IF_ERROR(state_.Put(kStateKey, key));
+  key_ = std::move(key);
+  return OkStatus();
+}
+
+Status ApiTokens::Store(std::vector<Entry> entries) {
+  std::string lines;
+  for (const Entry& entry : entries)
+    lines += fmt::format("{} {} {}\n", entry.id, NameOf(entry.role), entry.until_s);
+  RETURN_IF_ERROR(state_.Put(kTokenListKey, lines));
+  entries_ = std::move(entries);
+  return OkStatus();
 }
 
 std::string ApiTokens::Signature(std::string_view text) const {
@@ -51,9 +86,36 @@ std::string ApiTokens::Signature(std::string_view text) const {
   return ToHex({reinterpret_cast<const char*>(digest), size});
 }
 
-std::string ApiTokens::Issue(ApiRole role, int64_t until_s) const {
-  const std::string text = fmt::format("{}{}-{}-", kPrefix, NameOf(role), until_s);
-  return text + Signature(text);
+StatusOr<ApiTokens::Issued> ApiTokens::Issue(ApiRole role, int64_t until_s, int64_t now_s) {
+  std::vector<Entry> entries = List(now_s);
+  if (entries.size() >= kMaxValidTokens)
+    return FailedPrecondition(
+        "{} tokens are valid, which is the limit. Revoke some with `sixfoldctl token revoke`",
+        entries.size());
+  ASSIGN_OR_RETURN(const std::string random, SecureRandomBytes(kTokenIdBytes));
+  const std::string id = ToHex(random);
+  entries.push_back({id, role, until_s});
+  RETURN_IF_ERROR(Store(std::move(entries)));
+  const std::string text = fmt::format("{}{}-{}-{}-", kPrefix, NameOf(role), until_s, id);
+  return Issued{id, text + Signature(text)};
+}
+
+std::vector<ApiTokens::Entry> ApiTokens::List(int64_t now_s) const {
+  std::vector<Entry> valid = entries_;
+  std::erase_if(valid, [now_s](const Entry& entry) { return entry.until_s <= now_s; });
+  return valid;
+}
+
+Status ApiTokens::Revoke(std::string_view id, int64_t now_s) {
+  std::vector<Entry> entries = List(now_s);
+  if (std::erase_if(entries, [id](const Entry& entry) { return entry.id == id; }) == 0)
+    return NotFound("no valid token has that id; `sixfoldctl token list` shows the ids");
+  return Store(std::move(entries));
+}
+
+Status ApiTokens::RevokeAll() {
+  RETURN_IF_ERROR(ReplaceKey());
+  return Store({});
 }
 
 ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
@@ -70,6 +132,10 @@ ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
   rest.remove_prefix(std::min(rest.size(), role.size() + 1));
   int64_t until_s = 0;
   std::from_chars(rest.data(), rest.data() + rest.size(), until_s);
+  rest.remove_prefix(rest.find('-') + 1);
+  const std::string_view id = rest.substr(0, rest.find('-'));
+  if (!id.empty() && std::ranges::find(entries_, id, &Entry::id) == entries_.end())
+    return ApiRole::kNobody;
   return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kNobody) : ApiRole::kNobody;
 }
 

@@ -1,9 +1,13 @@
-// Who may use the API over TCP. A token names a role and when it ends, and is signed by a key that
-// only this cluster's sixfoldd has:
+// Bearer tokens for the API over TCP. A token carries its role, its expiry and an id, and is signed
+// with a key that only this sixfoldd has:
 //
-//   sixfold-<role>-<seconds since 1970>-<HMAC-SHA-256 of what stands before, 64 hex digits>
+//   sixfold-<role>-<expiry, seconds since 1970>-<id, 16 hex digits>-<HMAC-SHA-256, 64 hex digits>
 //
-// No list of them is kept. To take all of them back, delete `api/key` from the control state.
+// A token is valid while its id is in the list of issued tokens. The control state holds the key
+// (`api/key`) and the list (`api/tokens`), but not the tokens themselves. Tokens of release 0.1.0
+// have no id; they are valid until they expire or RevokeAll() replaces the key.
+//
+// Changes are durable when a call returns. All methods run on the loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/status.h"
 
@@ -26,22 +31,44 @@ std::optional<ApiRole> ParseApiRole(std::string_view name);
 
 class ApiTokens {
  public:
-  /// The key is made at the first start.
+  struct Entry {
+    std::string id;
+    ApiRole role = ApiRole::kNobody;
+    int64_t until_s = 0;
+  };
+  struct Issued {
+    std::string id;
+    std::string token;
+  };
+
+  /// Creates the key at the first start. `state` must outlive the result.
   static StatusOr<std::unique_ptr<ApiTokens>> Open(ControlState& state);
 
-  std::string Issue(ApiRole role, int64_t until_s) const;
-  /// kNobody for what is no token, or one that ended. Takes as long for a wrong signature as for a
-  /// right one.
+  /// Returns FailedPrecondition if 10,000 tokens are valid already.
+  StatusOr<Issued> Issue(ApiRole role, int64_t until_s, int64_t now_s);
+  /// Returns the token's role, or kNobody if it is forged, expired or revoked. Compares the
+  /// signature in constant time.
   ApiRole Check(std::string_view token, int64_t now_s) const;
+  /// Returns the valid tokens, oldest first.
+  std::vector<Entry> List(int64_t now_s) const;
+  /// Returns NotFound if no valid token has this id.
+  Status Revoke(std::string_view id, int64_t now_s);
+  Status RevokeAll();
 
  private:
-  explicit ApiTokens(std::string key) : key_(std::move(key)) {}
+  explicit ApiTokens(ControlState& state) : state_(state) {}
   std::string Signature(std::string_view text) const;
+  Status ReplaceKey();
+  Status Store(std::vector<Entry> entries);
 
-  const std::string key_;
+  ControlState& state_;
+  std::string key_;
+  std::vector<Entry> entries_;
 };
 
-/// Holds up who guesses: so many wrong tokens in ten seconds, and an address has to wait.
+/// Counts invalid tokens by client address. After ten within ten seconds, further invalid ones are
+/// answered with HTTP status 429. Valid tokens are never refused: all local users, and all clients
+/// of a reverse proxy, share one address.
 class GuessLimit {
  public:
   bool Exceeded(const std::string& address, uint64_t now_ms);

@@ -1,10 +1,13 @@
 // The HTTP API of a cluster (docs/formats/control-api.md): one function a request.
+#include <absl/strings/numbers.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/control/access/admin_requests.h"
 #include "core/control/cluster_control.h"
 #include "core/control/config_file.h"
 #include "core/control/health/storage_health.h"
@@ -25,20 +28,6 @@ constexpr uint64_t kDrainSecondsMax = 600;
 constexpr int64_t kMostLogBytes = 1 << 20;  // in one answer
 constexpr int64_t kTokenHours = 24;
 constexpr int64_t kTokenHoursMax = 24 * 366;
-
-int HttpStatusOf(const Status& status) {
-  switch (status.code()) {
-    case StatusCode::kInvalidArgument:
-      return 400;
-    case StatusCode::kNotFound:
-      return 404;
-    case StatusCode::kUnavailable:
-    case StatusCode::kDeadlineExceeded:
-      return 503;
-    default:
-      return 409;
-  }
-}
 
 /// Texts of the YAML, or of a client, may be no UTF-8: no reason to end.
 std::string Printed(const OrderedJson& json) {
@@ -187,11 +176,55 @@ struct ClusterControl::Api {
       return Fail(
           400, fmt::format("expected \"role\": viewer, operator or admin, and \"hours\" up to {}",
                            kTokenHoursMax));
-    const int64_t until_s = control.clock_.WallMicros() / 1'000'000 + hours * 3600;
-    reply(200, OrderedJson{{"ok", true},
-                           {"token", control.http_->tokens().Issue(*role, until_s)},
-                           {"until", until_s}}
-                   .dump());
+    const int64_t until_s = NowSeconds() + hours * 3600;
+    const auto issued = control.http_->tokens().Issue(*role, until_s, NowSeconds());
+    if (!issued.ok()) return Later()(issued.status());
+    reply(
+        200,
+        Printed({{"ok", true}, {"id", issued->id}, {"token", issued->token}, {"until", until_s}}));
+  }
+
+  int64_t NowSeconds() const { return control.clock_.WallMicros() / 1'000'000; }
+
+  void ListTokens() {
+    OrderedJson tokens = OrderedJson::array();
+    for (const ApiTokens::Entry& token : control.http_->tokens().List(NowSeconds()))
+      tokens.push_back({{"id", token.id}, {"role", NameOf(token.role)}, {"until", token.until_s}});
+    reply(200, Printed({{"ok", true}, {"tokens", std::move(tokens)}}));
+  }
+
+  /// Revokes the token that the path names, or all tokens if it names none.
+  void RevokeTokens() {
+    ApiTokens& tokens = control.http_->tokens();
+    const Status revoked = name.empty() ? tokens.RevokeAll() : tokens.Revoke(name, NowSeconds());
+    if (!revoked.ok()) return Later()(revoked);
+    log::Info("revoked {}", name.empty() ? "all API tokens" : "API token " + name);
+    reply(200, Printed({{"ok", true}}));
+  }
+
+  AdminRequests Admin() const { return {control.instances_, control.calls_}; }
+  std::string InstanceOrWriter(const std::string& id) const {
+    return id.empty() ? control.election_->topology().writer : id;
+  }
+
+  void ListSessions() {
+    auto query = request.query;
+    uint64_t after = 0;
+    if (query.contains("after") && !absl::SimpleAtoi(query["after"], &after))
+      return Fail(400, "expected a session id as the value of after");
+    Admin().ListSessions(InstanceOrWriter(query["instance"]), after, Later());
+  }
+
+  void KillSession() {
+    uint64_t session = 0;
+    if (!absl::SimpleAtoi(name, &session)) return Fail(400, "expected a numeric session id");
+    Admin().KillSession(InstanceOrWriter(body.value("instance", "")), session,
+                        body.value("query_only", false), Later());
+  }
+
+  void ResetMasterPassword() {
+    if (!body["password"].is_string()) return Fail(400, R"(expected {"password": "<text>"})");
+    Admin().ResetMasterPassword(InstanceOrWriter(""), body["password"].get<std::string>(), Later());
   }
 
   /// How long clients may hold up what ends their instance; nothing, and a failure, for nonsense.
@@ -362,6 +395,12 @@ const ClusterControl::Api::Route ClusterControl::Api::kRoutes[] = {
     {{ApiRole::kOperator, "GET", "/v1/logs"}, &Api::ShowLogs},
     {{ApiRole::kOperator, "GET", "/v1/logs/*"}, &Api::ShowLog},
     {{ApiRole::kAdmin, "POST", "/v1/tokens"}, &Api::IssueToken},
+    {{ApiRole::kAdmin, "GET", "/v1/tokens"}, &Api::ListTokens},
+    {{ApiRole::kAdmin, "DELETE", "/v1/tokens"}, &Api::RevokeTokens},
+    {{ApiRole::kAdmin, "DELETE", "/v1/tokens/*"}, &Api::RevokeTokens},
+    {{ApiRole::kOperator, "GET", "/v1/sessions"}, &Api::ListSessions},
+    {{ApiRole::kOperator, "POST", "/v1/sessions/*/kill"}, &Api::KillSession},
+    {{ApiRole::kAdmin, "PUT", "/v1/master_password"}, &Api::ResetMasterPassword},
     {{ApiRole::kOperator, "POST", "/v1/failover"}, &Api::Failover},
     {{ApiRole::kAdmin, "POST", "/v1/apply"}, &Api::Apply},
     {{ApiRole::kAdmin, "POST", "/v1/instances"}, &Api::AddInstance},

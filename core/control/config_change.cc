@@ -168,7 +168,8 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
       running.master_password != wanted.master_password ||
       running.master_auth_plugin != wanted.master_auth_plugin)
     change.later.push_back(
-        "the master user is made at a cluster's first start: change the account by ALTER USER");
+        "the master user is made at a cluster's first start: change the account with ALTER USER or "
+        "`sixfoldctl reset-password`");
   return change;
 }
 

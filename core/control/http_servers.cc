@@ -77,10 +77,11 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
   const auto refuse = [&reply](int http_status, std::string_view text) {
     reply(http_status, nlohmann::json{{"ok", false}, {"error", text}}.dump());
   };
-  if (guesses_.Exceeded(request.address, clock_.MonotonicMillis()))
-    return refuse(429, "too many wrong tokens: wait ten seconds");
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
   if (request.role != ApiRole::kNobody) return api_(request, reply);
+  if (guesses_.Exceeded(request.address, clock_.MonotonicMillis()))
+    return refuse(429,
+                  "too many invalid tokens from this address; `sixfoldctl console` issues one");
   if (!request.token.empty()) guesses_.Count(request.address);
   refuse(401, "expected a valid token (Authorization: Bearer …): `sixfoldctl console` gives one");
 }

@@ -25,7 +25,7 @@ class HttpServers {
                                                      ControlState& state, ApiHandler api);
   ~HttpServers();
 
-  const ApiTokens& tokens() const { return *tokens_; }
+  ApiTokens& tokens() { return *tokens_; }
   /// Empty: there is none.
   const std::string& metrics_address() const { return metrics_address_; }
   const std::string& console_address() const { return console_address_; }  // with its scheme

@@ -6,6 +6,7 @@
 
 #include "core/base/event_loop.h"
 #include "core/base/log.h"
+#include "core/server/admin/admin_commands.h"
 #include "core/server/bootstrap.h"
 #include "core/server/connection.h"
 #include "core/server/departure.h"
@@ -29,6 +30,15 @@ using nlohmann::json;
 
 std::string Failure(std::string_view error) {
   return json{{"ok", false}, {"error", error}}.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// Adds the number of the status code to a failure, from which sixfoldd derives the HTTP status.
+std::string ReplyOrFailure(const StatusOr<std::string>& reply) {
+  if (reply.ok()) return *reply;
+  return json{{"ok", false},
+              {"error", MessageOf(reply.status())},
+              {"code", static_cast<int>(reply.status().code())}}
+      .dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 /// Validates changed parameters, names the static ones, and warns of those that will have no
@@ -95,6 +105,21 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   if (command == "configure")
     return RunBeside([this, request, reply = std::move(reply)] {
       reply(AnswerOrFailure([&] { return Configure(request); }));
+    });
+  if (command == "sessions")
+    return reply(
+        AnswerOrFailure([&] { return ListSessions(server_, parsed.value("after", uint64_t{0})); }));
+  if (command == "kill")
+    return reply(AnswerOrFailure([&] {
+      return ReplyOrFailure(KillSession(server_, parsed.at("session").get<uint64_t>(),
+                                        parsed.value("query_only", false)));
+    }));
+  if (command == "reset_password")
+    return RunBeside([this, parsed, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] {
+        return ReplyOrFailure(
+            ResetMasterPassword(server_, parsed.at("password").get<std::string>()));
+      }));
     });
   if (command == "drain") {
     const json patience = parsed.value("patience_ms", json(0));

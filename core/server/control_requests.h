@@ -4,6 +4,7 @@
 //   {"cmd":"check_parameters","parameters":[{"name","value"}]} -> {"ok":true, "static":[names]}
 //   {"cmd":"configure","class","az","cluster":{},"instance":{}} -> {"ok":true, "pending":[names]}
 //   {"cmd":"parameters"} -> {"ok":true, "parameters":[{"name","value","source", …}]}
+//   {"cmd":"sessions"}, {"cmd":"kill"}, {"cmd":"reset_password"}: see admin/admin_commands.h
 //   {"cmd":"promote"}   -> after the volume is open for writing: {"ok":true, "epoch":N}
 //   {"cmd":"demote"}    -> once its clients have gone {"ok":true}, then the process ends: its
 //                          supervisor starts it as a reader

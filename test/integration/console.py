@@ -69,13 +69,27 @@ class ConsoleAccess(Story):
             self.assertEqual(cluster.ctl("logs", "long.log", "--all").stdout, long)
             self.assertEqual(cluster.ctl("logs", "long.log", "--bytes", "20").stdout, "line 199999\n")
 
-    def test_who_guesses_has_to_wait(self):
+    def test_invalid_tokens_do_not_lock_out_valid_ones(self):
         with self.console() as cluster:
             address, good = cluster.status()["console"], self.token(cluster, "admin")
             forged = good.replace("admin", "viewer")
             answers = [ask(address, "/v1/status", forged)[0] for _ in range(12)]
             self.assertEqual(answers[:10] + answers[-1:], [401] * 10 + [429])
-            self.assertEqual(ask(address, "/v1/status", good)[0], 429)  # whoever it is, from there
+            self.assertEqual(ask(address, "/v1/status", good)[0], 200)
+
+    def test_revoked_tokens_are_refused(self):
+        with self.console() as cluster:
+            address = cluster.status()["console"]
+            lost, kept = self.token(cluster, "admin"), self.token(cluster, "admin")
+            listed = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
+            self.assertEqual(listed, [token.split("-")[3] for token in (lost, kept)])
+            cluster.ctl("token", "revoke", listed[0])
+            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (lost, kept)], [401, 200])
+            self.assertNotIn(listed[0], cluster.ctl("token", "list").stdout)
+            self.assertIn("no valid token", cluster.ctl("token", "revoke", listed[0], check=False).stderr)
+            self.assertEqual(cluster.ctl("token", "revoke", check=False).returncode, 1)
+            cluster.ctl("token", "revoke", "--all")
+            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (kept, self.token(cluster, "viewer"))], [401, 200])
 
     def test_the_page_is_kept_from_other_sites(self):
         with self.console() as cluster:

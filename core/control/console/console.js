@@ -137,7 +137,9 @@ function instanceCard(instance) {
   const figures = counters.byInstance[instance.id] ?? {};
   const writer = instance.role === "writer";
   const buttons = [element("button", { class: "small", type: "button", "data-key": `reboot ${instance.id}`,
-    onclick: () => reboot(instance) }, "Reboot…")];
+    onclick: () => reboot(instance) }, "Reboot…"),
+    element("button", { class: "small", type: "button", "data-key": `sessions ${instance.id}`,
+      onclick: () => showSessions(instance.id) }, "Sessions")];
   if (!writer && !instance.scaled)
     buttons.push(element("button", { class: "small", type: "button", "data-key": `remove ${instance.id}`,
       onclick: () => removeInstance(instance) }, "Remove…"));
@@ -350,7 +352,7 @@ addEventListener("resize", () => {
 
 // ---- changes ----
 
-/** Asks, then does it; a refusal is shown where it was asked. `fields`: {name, label, checkbox or choices or placeholder, value, required}. */
+/** Asks, then does it; a refusal is shown where it was asked. `fields`: {name, label, checkbox or choices or placeholder, type, value, required}. */
 function ask({ title, text, ok, fields = [], act }) {
   const dialog = $("dialog");
   $("dialog-title").textContent = title;
@@ -360,7 +362,7 @@ function ask({ title, text, ok, fields = [], act }) {
   $("dialog-fields").replaceChildren(...fields.map((field) => element("label", {}, field.label,
     field.checkbox ? element("input", { name: field.name, type: "checkbox" }) : field.choices
       ? element("select", { name: field.name }, ...field.choices.map((choice) => element("option", { selected: choice === field.value }, choice)))
-      : element("input", { name: field.name, value: field.value, required: field.required ? "" : false, placeholder: field.placeholder }))));
+      : element("input", { name: field.name, type: field.type, value: field.value, required: field.required ? "" : false, placeholder: field.placeholder }))));
   dialog.querySelector("form").onsubmit = async (event) => {
     if (event.submitter?.value !== "ok") return;
     event.preventDefault();
@@ -386,6 +388,36 @@ function reboot(instance) {
     text: (hands ? "It is the writer: a reader takes over first. " : "") +
       "Open transactions get 5 seconds to end. Idle clients go on elsewhere; those with TLS have to connect again.",
     act: () => call("POST", `/v1/instances/${encodeURIComponent(instance.id)}/reboot`, {}),
+  });
+}
+
+/** Lists the first page of an instance's sessions. It is loaded on request, because it needs the operator role. */
+async function showSessions(instance) {
+  const hint = (text) => element("p", { class: "hint" }, text);
+  $("sessions-title").textContent = `Sessions of ${instance}`;
+  try {
+    const { sessions, more } = await call("GET", `/v1/sessions?instance=${encodeURIComponent(instance)}`);
+    show($("session-list"), table(["ID", "User", "Host", "Seconds", "State", "Statement", "Actions"], sessions.map((session) => [
+      session.id, short(session.user), short(session.host), session.time_s, session.state || session.command, session.statement,
+      short(element("button", { class: "small", type: "button", "data-key": `kill ${session.id}`,
+        onclick: () => killSession(instance, session) }, "Kill…"))])),
+    hint(more ? "The list is truncated; sixfoldctl sessions shows all of it." : `As of ${new Date().toLocaleTimeString("en-GB")}.`));
+  } catch (error) {
+    show($("session-list"), hint(error.message));
+  }
+  $("sessions").hidden = false;
+  $("sessions-title").focus();
+}
+
+function killSession(instance, session) {
+  ask({
+    title: `Kill session ${session.id} on ${instance}?`, ok: "Kill",
+    text: "Killing the connection rolls back its open transaction.",
+    fields: [{ name: "scope", label: "Scope", choices: ["connection", "statement"] }],
+    act: async ({ scope }) => {
+      await call("POST", `/v1/sessions/${session.id}/kill`, { instance, query_only: scope === "statement" });
+      await showSessions(instance);
+    },
   });
 }
 
@@ -441,6 +473,17 @@ const actions = {
     fields: [{ name: "to", label: "New writer", choices: ["the best reader",
       ...status.instances.filter((instance) => instance.role !== "writer").map((instance) => instance.id)] }],
     act: ({ to }) => call("POST", "/v1/failover", to === "the best reader" ? {} : { to }),
+  }),
+  "reset-password": () => ask({
+    title: "Reset the master password", ok: "Reset",
+    text: "This also unlocks the master account, restores its privileges, and creates it if it was dropped.",
+    fields: [{ name: "password", label: "New password", type: "password", required: true },
+      { name: "repeated", label: "Repeat the password", type: "password", required: true }],
+    act: async ({ password, repeated }) => {
+      if (password !== repeated) throw new Error("The two passwords differ.");
+      await call("PUT", "/v1/master_password", { password });
+      $("dialog-fields").replaceChildren();
+    },
   }),
   "add-instance": () => ask({
     title: "Add a reader", ok: "Add",

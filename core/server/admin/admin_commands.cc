@@ -1,0 +1,153 @@
+#include "core/server/admin/admin_commands.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "core/base/log.h"
+#include "core/protocol/password.h"
+#include "core/server/admin/master_account.h"
+#include "core/server/connection.h"
+#include "core/server/instance.h"
+#include "core/server/logs/logged_text.h"
+#include "core/server/server.h"
+#include "core/server/session.h"
+#include "core/sql/lexer.h"
+#include "core/topology/control_socket.h"
+#include "core/txn/catalog_view.h"
+#include "core/txn/catalog_writer.h"
+#include "core/txn/commit_and_wait.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error_codes.h"
+#include "core/types/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr size_t kListedStatementBytes = 1024;
+// A reply that crosses to another host is escaped once more.
+constexpr size_t kSessionPageBytes = topology::kMaxControlLine / 4;
+constexpr uint64_t kAccountLockTimeoutMs = 5'000;
+
+struct ListedSession {
+  ProcessInfo process;
+  bool logged_in = false;
+  int64_t transaction_since_us = 0;
+};
+
+/// Statements and user names may be invalid UTF-8.
+std::string ReplyLine(const nlohmann::ordered_json& json) {
+  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+/// Leaves out everything after the last complete token: it may be the start of a password.
+std::string MaskedStatement(std::string_view text) {
+  sql::Lexer lexer(text, /*sql_mode=*/0);
+  size_t end = 0;
+  sql::Token token = lexer.Next();
+  for (; token.type != sql::TokenType::kEnd && token.type != sql::TokenType::kInvalid;
+       token = lexer.Next())
+    end = token.end;
+  const bool truncated =
+      token.type == sql::TokenType::kInvalid || text.size() >= kListedStatementBytes;
+  return LoggedText(text.substr(0, end), {}, /*sql_mode=*/0) + (truncated ? " ..." : "");
+}
+
+std::vector<ListedSession> SessionsAfter(Server& server, uint64_t after) {
+  std::vector<ListedSession> sessions;
+  server.ForEachConnection([&](Connection& connection) {
+    if (connection.id().value() <= after) return;
+    ProcessInfo process = connection.session().Describe();
+    process.info = process.info.substr(0, kListedStatementBytes);
+    process.info.shrink_to_fit();
+    sessions.push_back(
+        {std::move(process), connection.logged_in(), connection.session().transaction_since_us()});
+  });
+  std::ranges::sort(sessions, {}, [](const ListedSession& one) { return one.process.id; });
+  return sessions;
+}
+
+nlohmann::ordered_json SessionJson(const ListedSession& session, const Clock& clock) {
+  const ProcessInfo& process = session.process;
+  const uint64_t now_ms = clock.MonotonicMillis();
+  nlohmann::ordered_json json{{"id", process.id},
+                              {"user", session.logged_in ? process.user : "unauthenticated user"},
+                              {"host", process.host},
+                              {"database", process.schema},
+                              {"command", process.command},
+                              {"time_s", (now_ms - std::min(now_ms, process.since_ms)) / 1000},
+                              {"state", process.state},
+                              {"transaction_s", nullptr},
+                              {"statement", process.has_info ? MaskedStatement(process.info) : ""}};
+  if (session.transaction_since_us != 0)
+    json["transaction_s"] =
+        std::max<int64_t>(0, clock.WallMicros() - session.transaction_since_us) / 1'000'000;
+  return json;
+}
+
+/// Throws SqlError.
+StatusOr<MasterAccountReset> CommitMasterAccount(Server& server, std::string_view password) {
+  const ClusterConfig& cluster = server.instance().cluster();
+  txn::TransactionOptions options;
+  options.metadata_wait_timeout_ms = kAccountLockTimeoutMs;
+  const auto transaction = server.instance().transactions()->Begin(options);
+  transaction->BeginStatement();
+  transaction->catalog_writer().LockTable("mysql", "user");
+  MasterAccountReset reset =
+      ResetMasterAccount(*transaction->catalog().Accounts(),
+                         {cluster.master_user, cluster.master_auth_plugin, password},
+                         server.clock().WallMicros(), server.random());
+  transaction->catalog_writer().PutAccount(reset.account);
+  transaction->EndStatement();
+  switch (txn::CommitAndWaitFor(*transaction)) {
+    case txn::CommitResult::kOk:
+      return reset;
+    case txn::CommitResult::kRefused:
+      return Unavailable("the password was not changed: the volume does not accept writes now");
+    case txn::CommitResult::kUnknown:
+      break;
+  }
+  return Unavailable("the commit was not confirmed, so either password may apply. Try again");
+}
+
+}  // namespace
+
+std::string ListSessions(Server& server, uint64_t after) {
+  const std::vector<ListedSession> sessions = SessionsAfter(server, after);
+  nlohmann::ordered_json page = nlohmann::ordered_json::array();
+  for (size_t bytes = 0; page.size() < sessions.size() && bytes < kSessionPageBytes;) {
+    page.push_back(SessionJson(sessions[page.size()], server.clock()));
+    bytes += ReplyLine(page.back()).size();
+  }
+  const bool more = page.size() < sessions.size();
+  return ReplyLine({{"ok", true}, {"sessions", std::move(page)}, {"more", more}});
+}
+
+StatusOr<std::string> KillSession(Server& server, uint64_t session, bool query_only) {
+  if (!server.Kill(ConnectionId(session), query_only ? KillKind::kQuery : KillKind::kConnection))
+    return NotFound("there is no session {}; `sixfoldctl sessions` lists them", session);
+  return ReplyLine({{"ok", true}, {"session", session}, {"query_only", query_only}});
+}
+
+StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view password) {
+  if (password.empty() || password.size() > protocol::kLongestSha2Password ||
+      password.find('\0') != std::string_view::npos)
+    return InvalidArgument("the password must have 1 to {} bytes and no NUL character",
+                           protocol::kLongestSha2Password);
+  if (!server.instance().is_writer())
+    return Unavailable("the password was not changed: this instance is not the writer. Try again");
+  try {
+    ASSIGN_OR_RETURN(const MasterAccountReset reset, CommitMasterAccount(server, password));
+    const std::string account = reset.account.Quoted();
+    log::Warning("the password of {} was reset through the control socket", account);
+    return ReplyLine({{"ok", true}, {"account", account}, {"notes", reset.notes}});
+  } catch (const SqlError& error) {  // the boundary of the request: every error goes to the caller
+    if (error.code() == ErrorCode::kLockWaitTimeout)
+      return Unavailable(
+          "the password was not changed: a session has locked the account tables or the instance. "
+          "Find it with `sixfoldctl sessions` and end it with `sixfoldctl kill`");
+    return Unavailable("the password was not changed: {} ({})", error.message(), error.number());
+  }
+}
+
+}  // namespace sixfold::server
