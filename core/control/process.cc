@@ -21,11 +21,9 @@ extern "C" {
 namespace sixfold::control {
 namespace {
 
-constexpr int kScratchFd = 512;  // above every number the child's descriptors get
-
 /// Only async-signal-safe calls from here on: this is the forked child.
 [[noreturn]] void RunProgram(char* const* arguments, char* const* environment, int gate, int log,
-                             int group, const std::vector<int>& inherited) {
+                             int group, std::vector<int>& inherited) {
   char go = 0;
   if (::read(gate, &go, 1) != 1) ::_exit(127);  // sixfoldd died before it recorded us
   ::setsid();
@@ -41,10 +39,12 @@ constexpr int kScratchFd = 512;  // above every number the child's descriptors g
     const char text[] = "cannot enter the control group of its size class\n";
     (void)!::write(2, text, sizeof(text) - 1);
   }
-  int next = kScratchFd;
+  // The descriptors first move above their final numbers, so that none overwrites another.
+  const int end = 3 + static_cast<int>(inherited.size());
+  for (int& fd : inherited) fd = ::fcntl(fd, F_DUPFD, end);
+  int next = 3;
   for (const int fd : inherited) ::dup2(fd, next++);
-  for (int i = 0; i < next - kScratchFd; ++i) ::dup2(kScratchFd + i, 3 + i);
-  ::close_range(static_cast<unsigned>(3 + next - kScratchFd), ~0u, 0);
+  ::close_range(static_cast<unsigned>(end), ~0u, 0);
   ::execve(arguments[0], arguments, environment);
   const char text[] = "cannot run the program: ";
   (void)!::write(2, text, sizeof(text) - 1);
@@ -105,12 +105,13 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   std::vector<std::string> environment = spec.environment;
   for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
   const std::vector<char*> arguments = Pointers(spec.arguments), variables = Pointers(environment);
+  std::vector<int> inherited = spec.inherited;  // the child changes it, and must not allocate
   const pid_t pid = ::fork();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec.name);
   if (pid == 0) {
     ::close(gate_write.get());
     RunProgram(arguments.data(), variables.data(), gate_read.get(), log.get(), group.get(),
-               spec.inherited);
+               inherited);
   }
   const ProcessIdentity identity{static_cast<uint64_t>(pid),
                                  topology::ProcessStartTime(static_cast<uint64_t>(pid))};
