@@ -242,8 +242,6 @@ struct ClusterConfig {
   std::string LogFile(std::string_view program, std::string_view name) const;
   /// Where copy 0 or 1 of the AZ lives: <mount>/sixfold-<cluster>/copy-<n>
   std::string CopyDir(const AzConfig& az, uint32_t n) const;
-  /// The AZ's shared-memory folder: /dev/shm/sixfold-<cluster>-<hash of data_dir>-<az>
-  std::string SharedMemoryDir(std::string_view az) const;
 };
 
 /// What this host shows to the others; null for a cluster on one machine.

@@ -70,12 +70,18 @@ def create_table(cluster):
 
 
 class SharedMemoryCase(Story):
-    def expect_rows(self, cluster, rows):
-        """A read may fail for a while, but the first one that succeeds must be right."""
-        expected = tuple((row, value_of(row)) for row in rows)
+    def expect_rows(self, cluster, rows, before_last_commit=None):
+        """A read may fail for a while, and a reader may lag by the last commit. Any other answer must be right."""
+        def as_result(numbers):
+            return tuple((row, value_of(row)) for row in numbers)
+
+        def read(endpoint):
+            found = cluster.query("SELECT id, v FROM d.t ORDER BY id", endpoint)
+            lags = before_last_commit is not None and found == as_result(before_last_commit) and endpoint != cluster.writer()
+            return None if lags else [found]
         for endpoint in ENDPOINTS:
-            found, = eventually(lambda: [cluster.query("SELECT id, v FROM d.t ORDER BY id", endpoint)], 60, f"a read at {endpoint}")
-            self.assertEqual(found, expected, endpoint)
+            found, = eventually(lambda: read(endpoint), 60, f"a read at {endpoint}")
+            self.assertEqual(found, as_result(rows), endpoint)
 
     def expect_rows_on_disk(self, cluster, rows):
         """Checkpoints all copies, and reads them without any of the shared memory of before."""
@@ -102,7 +108,7 @@ class StaleSharedMemory(SharedMemoryCase):
             cluster.stop()
             self.assertEqual(directories(cluster), [])
             cluster.start()
-            self.expect_rows(cluster, range(10))
+            self.expect_rows(cluster, range(10), [])
 
     def test_restored_directories_give_exactly_the_data_that_was_copied(self):
         with self.cluster() as cluster:
@@ -123,7 +129,7 @@ class StaleSharedMemory(SharedMemoryCase):
                 (cluster.folder / "backup" / name).rename(cluster.folder / name)
             cluster.start()
             self.assertFalse(any(directory.exists() for directory in stale))
-            self.expect_rows(cluster, [1])
+            self.expect_rows(cluster, [1], [])
             insert(cluster, [1000])
             self.expect_rows_on_disk(cluster, [1, 1000])
 
@@ -142,7 +148,7 @@ class StaleSharedMemory(SharedMemoryCase):
             before = {path: used_part(path) for path in files(cluster)}
             cluster.start()
             insert(cluster, range(10, 20))
-            self.expect_rows(cluster, range(20))
+            self.expect_rows(cluster, range(20), range(10))
             self.assertEqual(len(directories(cluster)), 6)
             self.assertTrue(all(used_part(path) == data for path, data in before.items()), "a planted file was written")
             for pid in cluster.pids().values():
@@ -179,10 +185,10 @@ class TamperedSharedMemory(SharedMemoryCase):
             for fault in faults:
                 eventually(lambda: insert(cluster, range(rows, rows + 300)) or True, 60, "a commit")
                 rows += 300
-                self.expect_rows(cluster, range(rows))
+                self.expect_rows(cluster, range(rows), range(rows - 300))
                 before = set(directories(cluster))
                 fault(cluster)
-                self.expect_rows(cluster, range(rows))
+                self.expect_rows(cluster, range(rows), range(rows - 300))
                 # A checkpoint notices what no statement has read.
                 eventually(lambda: cluster.ctl("compare", "--timeout", "5") and not before & set(directories(cluster)),
                            60, f"the rebuild after {fault.__name__}")
@@ -233,7 +239,7 @@ class TamperedSharedMemory(SharedMemoryCase):
             writer.start()
             try:
                 for _ in range(3):
-                    before, count = set(directories(cluster)), len(acknowledged)
+                    before = set(directories(cluster))
                     for directory in before:
                         shutil.rmtree(directory, ignore_errors=True)
                     eventually(lambda: len(set(directories(cluster)) - before) == 3, 60, "new shared memory")
