@@ -175,7 +175,9 @@ void SimCluster::OnDoomed(size_t n) {
 void SimCluster::CutPowerAmidCommit(size_t n, std::function<void()> off) {
   if (cut_ != nullptr || host(n).node == nullptr) return;
   cut_host_ = n;
-  cut_ = std::make_unique<PowerCut>(world_, HostFolder(n) + "/", [this, n, off = std::move(off)] {
+  // The host's directory may also hold its recent layer, which a power failure discards anyway.
+  const std::string mounts = HostFolder(n) + "/disk-";
+  cut_ = std::make_unique<PowerCut>(world_, mounts, [this, n, off = std::move(off)] {
     world_.Trace("the power goes amid a commit in " + host(n).machine.name);
     off_ = off;
     host(n).node->process().Doom();
