@@ -5,11 +5,13 @@
 // commit_watch      told before and after each commit of a base: what LMDB writes can be lost there
 // SIM_BROKEN(name)  true while the canary of this name is switched on: the rule beside it is left
 //                   out, and the simulator must notice.
-// kSimulated        simulated disks lie in memory: no room there is taken ahead of need
+// SIM_DISK_FULL(path) true while the simulated disk of a base refuses LMDB's writes for lack of
+// space kSimulated        simulated disks lie in memory: no room there is taken ahead of need
 #pragma once
 
 #if defined(SIXFOLD_SIM)
 
+#include <functional>
 #include <string>
 
 namespace sixfold::sim {
@@ -56,9 +58,12 @@ class CommitWatch {
 };
 inline CommitWatch* commit_watch = nullptr;
 
+inline std::function<bool(const std::string& path)> is_disk_full;
+
 }  // namespace sixfold::sim
 
 #define SIM_BROKEN(name) (::sixfold::sim::canary == ::sixfold::sim::Canary::name)
+#define SIM_DISK_FULL(path) (::sixfold::sim::is_disk_full && ::sixfold::sim::is_disk_full(path))
 #define SIM_MARK(text)                                                                            \
   do {                                                                                            \
     static ::sixfold::sim::Mark sim_mark __attribute__((section("sim_marks"), used)) = {text, 0}; \
@@ -72,6 +77,7 @@ inline constexpr bool kSimulated = false;
 }  // namespace sixfold::sim
 
 #define SIM_BROKEN(name) false
+#define SIM_DISK_FULL(path) false
 #define SIM_MARK(text) ((void)0)
 
 #endif

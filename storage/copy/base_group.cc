@@ -8,6 +8,8 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/file_system.h"
+#include "core/base/sim_hooks.h"
 #include "storage/copy/free_pages.h"
 #include "storage/copy/group_check.h"
 #include "storage/copy/group_drain.h"
@@ -27,7 +29,9 @@ constexpr size_t kReserveBytesMin = size_t{1} << 20;
 constexpr size_t kReserveBytesMax = size_t{16} << 20;
 constexpr size_t kLmdbPageBytes = 4096;
 constexpr size_t kSpareBytesMin = size_t{4} << 20;
-constexpr unsigned kTablesOfAGroup = 4;  // made one a transaction, then the state
+constexpr size_t kSpareBytesMinLowOnSpace = size_t{1} << 20;
+constexpr uint64_t kPreallocatedShare = 16;  // At most 1/16 of the free space is preallocated.
+constexpr unsigned kTablesOfAGroup = 4;      // made one a transaction, then the state
 
 uint64_t StateChecksum(const GroupState& state) {
   return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
@@ -136,7 +140,11 @@ StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
 Status BaseGroup::MakeRoom() {
   ASSIGN_OR_RETURN(const auto env, Env());
   env->ClearDeadReaders();  // of killed computes: they keep freed pages from being used again
-  return env->Reserve(std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax));
+  if (SIM_DISK_FULL(env->folder())) return ErrnoStatus(ENOSPC, "write " + env->folder());
+  // The last free bytes are not preallocated: this transaction may need few of them, or none.
+  const size_t bytes = std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
+  const uint64_t available = AvailableBytesAt(env->folder()).value_or(UINT64_MAX);
+  return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
 }
 
 /// LMDB does not tell how many pages it copied: about one an entry at most, and none twice.
@@ -422,8 +430,10 @@ Status BaseGroup::WeighFile() {
   ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
   spare_kept_ = std::min(spare_kept_, spare);
-  if (!has_spare() && spare > spare_kept_ + std::max(kSpareBytesMin, used / 2))
-    spare_since_.store(env->last_txn_id());
+  const size_t worthwhile = low_on_space_.load(std::memory_order_relaxed)
+                                ? kSpareBytesMinLowOnSpace
+                                : std::max(kSpareBytesMin, used / 2);
+  if (!has_spare() && spare > spare_kept_ + worthwhile) spare_since_.store(env->last_txn_id());
   return OkStatus();
 }
 

@@ -96,6 +96,10 @@ class BaseGroup {
     map_changes_ = map_changes;
     end_ = end;
   }
+  /// Returns the number of map changes that the group's last checkpoint or cut had seen.
+  uint64_t stored_map_changes() const { return state_.map_changes; }
+  /// Makes the group return even small amounts of free pages to the file system. Any thread.
+  void set_low_on_space(bool low) { low_on_space_.store(low, std::memory_order_relaxed); }
   /// What LMDB may keep of the memory that its transactions took (group_env.h).
   void set_memory_bytes_max(size_t bytes) { memory_bytes_max_ = bytes; }
   /// After a transaction that put or removed so many entries: sees to that limit.
@@ -191,6 +195,7 @@ class BaseGroup {
   uint64_t map_changes_ = 0;
   std::string end_;
   std::atomic<bool> needs_cut_ = false;
+  std::atomic<bool> low_on_space_ = false;
   std::atomic<size_t> spare_since_ = 0;  // the transaction that left spare pages; 0: none are
   size_t spare_kept_ = 0;                // bytes of those that were not worth it the last time
   std::atomic<uint64_t> untrimmed_ = kMaxLsn.value();

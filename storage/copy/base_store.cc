@@ -1,20 +1,19 @@
 #include "storage/copy/base_store.h"
 
 #include <lmdb.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <numeric>
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/file_system.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_compare.h"
+#include "storage/copy/base_files.h"
 #include "storage/copy/group_changes.h"
 #include "storage/copy/group_drain.h"
 #include "storage/recent/recent_layer.h"
@@ -22,13 +21,6 @@
 
 namespace sixfold::storage {
 namespace {
-
-Status MakeFolder(const std::string& folder) {
-  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
-    return ErrnoStatus(errno, "create " + folder);
-  }
-  return OkStatus();
-}
 
 /// The present does not depend on them.
 StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& folder) {
@@ -54,13 +46,9 @@ DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns, uint64_t 
 
 StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options) {
   std::unique_ptr<BaseStore> store(new BaseStore(options));
-  RETURN_IF_ERROR(MakeFolder(options.folder));
-  if (::access((options.folder + "/groups").c_str(), F_OK) == 0) {
-    ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.folder));
-  } else {
-    store->map_ = GroupMap::Cut(options.split_keys);
-    RETURN_IF_ERROR(store->map_.Store(options.folder));
-  }
+  RETURN_IF_ERROR(CreateBaseIfAbsent(options));
+  ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.folder));
+  RETURN_IF_ERROR(CheckBaseFiles(options.folder, store->map_));
   ASSIGN_OR_RETURN(store->group_changes_, LoadGroupChanges(options.folder));
   while (!store->group_changes_.empty() && !store->map_.Allows(store->group_changes_.front()))
     store->group_changes_.erase(store->group_changes_.begin());  // done
@@ -70,6 +58,8 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
     GroupId id = store->map_.group(i).id;
     ASSIGN_OR_RETURN(auto group, BaseGroup::Open(GroupFolder(options.folder, id), id,
                                                  options.volume, options.map_bytes));
+    if (group->stored_map_changes() > store->map_.changes())
+      return Corrupt("{}/groups is older than group {}", options.folder, id);
     store->groups_.push_back(std::move(group));
   }
   store->PlaceGroups();
@@ -89,7 +79,8 @@ Status BaseStore::FindGone() {
     if (!known) gone_.push_back(path);
   }
   const std::string import = ImportFolder(options_.folder);
-  if (::access(import.c_str(), F_OK) == 0) gone_.push_back(import);
+  ASSIGN_OR_RETURN(const bool has_import, PathExists(import));
+  if (has_import) gone_.push_back(import);
   std::sort(gone_.begin(), gone_.end());
   return error ? Internal("read {}: {}", options_.folder, error.message()) : OkStatus();
 }
@@ -99,6 +90,10 @@ void BaseStore::PlaceGroups() {
     groups_[i]->SetPlace(map_.changes(), map_.group(i).end);
     groups_[i]->set_memory_bytes_max(options_.memory_bytes / groups_.size());
   }
+}
+
+void BaseStore::SetLowOnSpace(bool low) {
+  for (const auto& group : groups_) group->set_low_on_space(low);
 }
 
 Status BaseStore::Wipe(const std::string& folder) {

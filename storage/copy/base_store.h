@@ -43,7 +43,8 @@ class GroupCheck;
 
 class BaseStore {
  public:
-  /// Opens the base, or creates it empty at LSN 0.
+  /// Opens the base, or creates it empty at LSN 0 if it has no files at all. Returns DataLoss if
+  /// some of its files are missing or corrupt.
   static StatusOr<std::unique_ptr<BaseStore>> Open(const BaseOptions& options);
   /// Removes a base from its disk. Nobody may have it open for writing.
   static Status Wipe(const std::string& folder);
@@ -81,6 +82,8 @@ class BaseStore {
   /// Files take much more than their tables need: RegroupStep gives it back when it has nothing
   /// else to do. Home thread.
   bool has_spare() const;
+  /// Makes the groups return even small amounts of free pages to the file system. Home thread.
+  void SetLowOnSpace(bool low);
   /// Gets on with it by about `bytes` of rows that are copied or removed. How many it were. On a
   /// background thread, in turn with drains.
   StatusOr<size_t> RegroupStep(size_t bytes);

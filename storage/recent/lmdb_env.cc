@@ -15,6 +15,7 @@
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
+#include "core/base/unique_fd.h"
 #include "storage/recent/lmdb_metas.h"
 
 #if defined(__SANITIZE_THREAD__)
@@ -91,6 +92,33 @@ int TouchValue(const MDB_val& value) {
   return MDB_SUCCESS;
 }
 
+/// LMDB reports a short write as EIO, although that is how a write ends on a disk that is filling
+/// up. Unlike a real I/O error, it leaves errno untouched.
+template <typename Call>
+int GuardedWrite(const Call& call) {
+  return GuardedMapCall([&call] {
+    errno = 0;
+    const int code = call();
+    return code == EIO && errno != EIO ? ENOSPC : code;
+  });
+}
+
+/// LMDB maps its reader table as a sparse file, and touching a hole on a full disk raises SIGBUS.
+/// The environment must not be open in this process: closing the file would release its locks.
+Status AllocateReaderTable(const std::string& folder, unsigned max_readers) {
+  constexpr off_t kReaderBytes = 64, kHeaderBytes = 128;
+  const off_t bytes = kHeaderBytes + kReaderBytes * max_readers;
+  const std::string path = folder + "/lock.mdb";
+  const UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  struct stat info;
+  if (!file.valid() || ::fstat(file.get(), &info) != 0) return ErrnoStatus(errno, "open " + path);
+  if (info.st_blocks * 512 >= bytes) return OkStatus();
+  const bool failed = ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, bytes) != 0;
+  // A table that an earlier release has used already has the pages that a few readers need.
+  if (failed && errno == ENOSPC && info.st_blocks == 0) return ErrnoStatus(errno, "create " + path);
+  return OkStatus();
+}
+
 /// Left by a jump where a guarded call met it; else the process ends, as LMDB has it.
 void OnLmdbAssertion(MDB_env*, const char*) { LeaveGuardedMapCall(); }
 
@@ -154,6 +182,8 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
   mdb_env_set_userctx(env->env_, env.get());
   if (options.writable && !options.memory_only)
     RETURN_IF_ERROR(CheckLmdbMetas(folder + "/data.mdb", options.map_bytes));
+  if (options.writable && !options.memory_only && !sim::kSimulated)
+    RETURN_IF_ERROR(AllocateReaderTable(folder, options.max_readers));
   unsigned flags = MDB_NOTLS;
   if (!options.writable) flags |= MDB_RDONLY;
   if (options.memory_only) {
@@ -319,19 +349,19 @@ int GuardedCursorRenew(MDB_txn* txn, MDB_cursor* cursor) {
 }
 
 int GuardedPut(MDB_txn* txn, unsigned table, MDB_val* key, MDB_val* value, unsigned flags) {
-  return GuardedMapCall([=] { return mdb_put(txn, table, key, value, flags); });
+  return GuardedWrite([=] { return mdb_put(txn, table, key, value, flags); });
 }
 
 int GuardedDel(MDB_txn* txn, unsigned table, MDB_val* key, MDB_val* value) {
-  return GuardedMapCall([=] { return mdb_del(txn, table, key, value); });
+  return GuardedWrite([=] { return mdb_del(txn, table, key, value); });
 }
 
 int GuardedCursorPut(MDB_cursor* cursor, MDB_val* key, MDB_val* value, unsigned flags) {
-  return GuardedMapCall([=] { return mdb_cursor_put(cursor, key, value, flags); });
+  return GuardedWrite([=] { return mdb_cursor_put(cursor, key, value, flags); });
 }
 
 int GuardedCursorDel(MDB_cursor* cursor, unsigned flags) {
-  return GuardedMapCall([=] { return mdb_cursor_del(cursor, flags); });
+  return GuardedWrite([=] { return mdb_cursor_del(cursor, flags); });
 }
 
 Status LmdbEnv::Probe() const {
@@ -373,7 +403,7 @@ Status LmdbWriteTxn::Commit() {
   if (sim::commit_watch != nullptr) sim::commit_watch->Before(env->folder());
 #endif
   volatile bool returned = false;
-  const int code = GuardedMapCall([this, &returned] {
+  const int code = GuardedWrite([this, &returned] {
     const int result = mdb_txn_commit(txn_);
     returned = true;
     return result;
