@@ -6,12 +6,16 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/server/connection.h"
+#include "core/server/instance.h"
+#include "core/server/server.h"
 #include "core/server/session.h"
 #include "core/server/statement_runner.h"
 #include "core/server/statements.h"
 #include "core/server/status_counters.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/instance_lock.h"
 #include "core/txn/transaction.h"
+#include "core/txn/transaction_manager.h"
 #include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
@@ -114,7 +118,7 @@ StatementRunner::Outcome StatementRunner::CommitDecided(int result) {
       WriteReply();
       return pending_.release ? Outcome::kClose : Outcome::kReplied;
     case CommitResult::kRefused:
-      ReplyError(MakeError(ErrorCode::kReadOnlyMode));
+      ReplyError(txn::CommitRefusedError(server_.instance().transactions()->writer()));
       measures_.Finish({.error = pending_.error});
       return Outcome::kFailed;
     case CommitResult::kUnknown:
@@ -149,7 +153,7 @@ void StatementRunner::CommitAndWait(bool chain) {
     case CommitResult::kOk:
       return;
     case CommitResult::kRefused:
-      throw MakeError(ErrorCode::kReadOnlyMode);
+      throw txn::CommitRefusedError(server_.instance().transactions()->writer());
     case CommitResult::kUnknown:
       GiveUpOutcome();
   }

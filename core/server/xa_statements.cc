@@ -12,6 +12,7 @@
 #include "core/server/status_counters.h"
 #include "core/server/variable_ids.h"
 #include "core/server/xa_branch.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/instance_lock.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error_codes.h"
@@ -73,7 +74,7 @@ void CheckOutcome(StatementContext& context, CommitResult result) {
   if (!context.server.instance().is_writer()) {
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
-  throw MakeError(ErrorCode::kReadOnlyMode);
+  throw txn::CommitRefusedError(context.server.instance().transactions()->writer());
 }
 
 /// While a branch is prepared or decided: what FLUSH TABLES WITH READ LOCK of others keeps out.

@@ -2,6 +2,7 @@
 
 #include "core/txn/catalog_writer.h"
 #include "core/txn/commit_and_wait.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/collation.h"
@@ -36,7 +37,7 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
   writer.PutAccount(master);
   transaction.Put(FactKey(kVersionFact), kCatalogVersion);
   if (CommitAndWaitFor(transaction) != CommitResult::kOk) {
-    throw MakeError(ErrorCode::kReadOnlyMode);
+    throw CommitRefusedError(manager.writer());
   }
   return true;
 }

@@ -13,6 +13,7 @@
 #include "core/base/check.h"
 #include "core/txn/build_log.h"
 #include "core/txn/catalog_writer.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/duplicate_text.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merged_cursor.h"
@@ -55,7 +56,7 @@ Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
   std::unique_lock<std::mutex> lock(wait->mutex);
   wait->decided.wait(lock, [&] { return wait->done; });
   // Undecided entries of an index nobody knows do no harm: the statement may simply be repeated.
-  if (wait->outcome != storage::CommitOutcome::kDurable) throw MakeError(ErrorCode::kReadOnlyMode);
+  if (wait->outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
   return wait->lsn;
 }
 

@@ -4,6 +4,7 @@
 #include "core/catalog/encoding.h"
 #include "core/txn/catalog_store.h"
 #include "core/txn/commit_and_wait.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error_codes.h"
@@ -24,7 +25,7 @@ void ChangePersisted(TransactionManager& manager, Change change) {
     case CommitResult::kOk:
       return;
     case CommitResult::kRefused:
-      throw MakeError(ErrorCode::kReadOnlyMode);
+      throw CommitRefusedError(manager.writer());
     case CommitResult::kUnknown:
       throw MakeError(ErrorCode::kErrorDuringCommit, 0, "outcome unknown");
   }

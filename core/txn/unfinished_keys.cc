@@ -2,11 +2,11 @@
 
 #include "core/txn/catalog_store.h"
 #include "core/txn/commit_and_wait.h"
+#include "core/txn/commit_refusal.h"
 #include "core/txn/keyspace.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
-#include "core/types/error_codes.h"
 #include "core/types/sql_error.h"
 
 namespace sixfold::txn {
@@ -64,7 +64,8 @@ void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> pre
 
 void CommitUnfinished(VolumeTransaction& part) {
   part.EndStatement();
-  if (CommitAndWaitFor(part) != CommitResult::kOk) throw MakeError(ErrorCode::kReadOnlyMode);
+  if (CommitAndWaitFor(part) != CommitResult::kOk)
+    throw CommitRefusedError(part.manager().writer());
 }
 
 void DropUnfinishedKeys(TransactionManager& manager, storage::VolumeWriter& writer) {

@@ -108,6 +108,11 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
       owner_.OnRegroup(wanted);
       return OkStatus();
     }
+    case MessageType::kSpace: {
+      ASSIGN_OR_RETURN(const SpaceReport report, SpaceReport::Decode(body));
+      owner_.OnSpaceReport(report);
+      return OkStatus();
+    }
     default:
       return InvalidArgument("unexpected message {}", static_cast<int>(type));
   }

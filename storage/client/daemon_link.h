@@ -30,6 +30,7 @@ class DaemonLink {
     virtual void OnAck(DaemonLink& link, const Ack& ack) = 0;
     virtual void OnFetchReply(DaemonLink& link, const FetchReply& reply) = 0;
     virtual void OnRegroup(const Regroup& wanted) = 0;
+    virtual void OnSpaceReport(const SpaceReport& report) = 0;
   };
 
   struct Copy {

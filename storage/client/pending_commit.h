@@ -20,6 +20,9 @@ struct PendingCommit {
 
   bool handed_over() const { return next > 0; }
   size_t bytes() const;
+  /// Returns true for a small commit that drops a table or an index. Such a commit may use the
+  /// reserve of a full disk.
+  bool frees_space() const { return (batch_flags & kBatchDrops) != 0 && records.size() == 1; }
 };
 
 /// Encodes a request, sorted by key; in parts of about `part_bytes` where it is larger.

@@ -214,7 +214,46 @@ void QuorumWriter::TakeQueued() {
   CloseBatches();
 }
 
+/// Returns the directory of a full disk that leaves no write quorum for `commit`, which would
+/// follow `bytes_ahead` in its batch.
+std::optional<std::string> QuorumWriter::FullDiskFor(const PendingCommit& commit,
+                                                     uint64_t bytes_ahead) const {
+  if (commit.handed_over() || commit.frees_space()) return std::nullopt;
+  const uint64_t bytes = RoundUpToBlock(bytes_ahead + commit.bytes());
+  if (space_.FitsEverywhere(bytes)) return std::nullopt;
+  return space_.FindFullDisk(bytes, tracker_->membership(), Following());
+}
+
+void QuorumWriter::RefuseWhatDoesNotFit() {
+  while (!waiting_.empty() && !fenced()) {
+    std::optional<std::string> full_disk = FullDiskFor(waiting_.front(), 0);
+    if (!full_disk.has_value()) return;
+    RefuseFirst(*std::move(full_disk));
+  }
+}
+
+void QuorumWriter::RefuseFirst(std::string full_disk) {
+  const PendingCommit commit = std::move(waiting_.front());
+  waiting_.pop_front();
+  {
+    std::lock_guard lock(mutex_);
+    refusing_full_disk_ = std::move(full_disk);
+  }
+  if (commit.done) commit.done(CommitOutcome::kRefused, Lsn());
+}
+
+std::string QuorumWriter::RefusingFullDisk() {
+  std::lock_guard lock(mutex_);
+  return fenced() ? "" : refusing_full_disk_;
+}
+
+void QuorumWriter::OnSpaceReport(const SpaceReport& report) {
+  const uint64_t pending_bytes = tracker_.has_value() ? tracker_->sent() - tracker_->vdl() : 0;
+  for (const SpaceReport::Copy& copy : report.copies) space_.OnReport(copy, pending_bytes);
+}
+
 bool QuorumWriter::MayCloseBatch() {
+  RefuseWhatDoesNotFit();
   if (waiting_.empty() || fenced()) return false;
   // Without a quorum nothing new gets an LSN, unless it is the rest of what has one.
   if (!writable() && !waiting_.front().handed_over()) return false;
@@ -258,6 +297,7 @@ void QuorumWriter::CloseOne() {
     PendingCommit& commit = waiting_.front();
     std::string& record = commit.records[commit.next];
     if (!builder.empty() && builder.unpadded_bytes() + record.size() > options_.batch_bytes) break;
+    if (!builder.empty() && FullDiskFor(commit, builder.unpadded_bytes()).has_value()) break;
     const Lsn lsn = builder.Append(record);
     flags |= commit.batch_flags;
     record = std::string();
@@ -280,6 +320,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
   tracker_->OnSent(tail_.end);
+  space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   pace_.OnSent();
@@ -336,6 +377,11 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
 }
 
 void QuorumWriter::OnLinkChanged(DaemonLink& link) {
+  std::set<CopyId> connected;
+  for (const auto& each : links_) {
+    for (const auto& [id, copy] : each->copies()) connected.insert(id);
+  }
+  space_.RetainOnly(connected);
   if (!tracker_.has_value()) return opener_->OnLinkChanged(link);
   if (fenced()) return;
   if (link.state() == DaemonLink::State::kReady) JoinStream(link);
@@ -470,10 +516,8 @@ void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
   };
   while (!waiting_.empty() && !waiting_.front().handed_over() &&
          waited(waiting_.front().since_ms, options_.refuse_after_ms)) {
-    PendingCommit commit = std::move(waiting_.front());
-    waiting_.pop_front();
     SIM_MARK("a commit is refused");
-    if (commit.done) commit.done(CommitOutcome::kRefused, Lsn());
+    RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), Following()).value_or(""));
   }
   // A large transaction of which some parts have an LSN: the rest must still go, the client need
   // not wait.

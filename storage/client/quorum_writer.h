@@ -28,6 +28,7 @@
 #include "storage/client/commit_inbox.h"
 #include "storage/client/daemon_link.h"
 #include "storage/client/pending_commit.h"
+#include "storage/client/space_budget.h"
 #include "storage/client/volume_opener.h"
 #include "storage/quorum/append_tracker.h"
 
@@ -58,6 +59,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Epoch epoch() const override { return epoch_; }
   bool fenced() const override { return fenced_.load(std::memory_order_acquire); }
   bool writable() const override { return writable_.load(std::memory_order_acquire); }
+  std::string RefusingFullDisk() override;
   void Simulate(const VolumeFault& fault) override;
   void BreakConnections() override;
 
@@ -86,10 +88,14 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void OnAck(DaemonLink& link, const Ack& ack) override;
   void OnFetchReply(DaemonLink& link, const FetchReply& reply) override;
   void OnRegroup(const Regroup& wanted) override;
+  void OnSpaceReport(const SpaceReport& report) override;
 
   void TakeQueued();
   void CloseBatches();
   bool MayCloseBatch();
+  std::optional<std::string> FullDiskFor(const PendingCommit& commit, uint64_t bytes_ahead) const;
+  void RefuseWhatDoesNotFit();
+  void RefuseFirst(std::string full_disk);
   size_t WantedCommits();
   bool IsBatchFull() const;
   void CloseOne();
@@ -139,6 +145,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Lsn last_regroup_;                    // the last record of a group's split or merge that was sent
   CommitInbox inbox_;
   BatchPace pace_;
+  SpaceBudget space_;
   std::unique_ptr<TaskLoop::OneShot> company_timer_;
   bool vdl_due_ = false;
   std::unique_ptr<TaskLoop::OneShot> vdl_timer_;
@@ -150,6 +157,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
 
   std::mutex mutex_;
   std::vector<DecidedCommit> decided_;  // guarded by mutex_; durable after they were told unknown
+  std::string refusing_full_disk_;      // guarded by mutex_
 };
 
 }  // namespace sixfold::storage

@@ -152,6 +152,9 @@ class VolumeWriter {
   virtual bool fenced() const = 0;
   /// False while fewer than the write quorum of copies answer: new commits would wait.
   virtual bool writable() const = 0;
+  /// Returns the directory of a copy whose disk is full if that is why the most recent refused
+  /// commit was refused; otherwise "". Thread-safe.
+  virtual std::string RefusingFullDisk() { return ""; }
   /// Orders the storage daemons to behave as if something were broken. Thread-safe, not answered.
   virtual void Simulate(const VolumeFault& fault) { (void)fault; }
   /// Breaks the connections to the storage daemons, as if what writes to them had died: they are

@@ -58,6 +58,7 @@ void VolumeOpener::StartWhenGreeted() {
     const bool silent = !link->tried() || link->state() == DaemonLink::State::kGreeting;
     if (silent && patient_) return;
     if (link->state() < DaemonLink::State::kGreeted) continue;
+    if (link->hello().volume.IsNil()) continue;  // Its disks are not mounted: it has no copy.
     if (volume_.IsNil()) volume_ = link->hello().volume;
     if (link->hello().volume != volume_) {
       return Finish(FailedPrecondition("storage daemons hold different volumes: {} and {}",

@@ -199,6 +199,26 @@ StatusOr<Ack> Ack::Decode(std::string_view body) {
   return Finished(in, std::move(m));
 }
 
+std::string SpaceReport::Encode() const {
+  std::string out;
+  PutVarint(&out, copies.size());
+  for (const Copy& each : copies) {
+    Put(&out, each.copy);
+    PutFixed(&out, each.room_bytes);
+    PutLengthPrefixed(&out, each.directory);
+  }
+  return out;
+}
+StatusOr<SpaceReport> SpaceReport::Decode(std::string_view body) {
+  ByteReader in(body);
+  SpaceReport m;
+  const uint64_t count = in.Varint();
+  if (count > kMaxCopiesInMessage) return Corrupt("space report with {} copies", count);
+  for (uint64_t i = 0; i < count; ++i)
+    m.copies.push_back({Take<CopyId>(in), in.Fixed<uint64_t>(), std::string(in.LengthPrefixed())});
+  return Finished(in, std::move(m));
+}
+
 std::string Regroup::Encode() const {
   std::string out;
   Put(&out, known);

@@ -41,6 +41,7 @@ enum class MessageType : uint16_t {
   kRegroup = 14,
   kCompare = 15,
   kCompareReply = 16,
+  kSpace = 17,
 };
 
 /// First on every connection.
@@ -116,6 +117,22 @@ struct Ack {
   std::vector<CopyAck> copies;
   std::string Encode() const;
   static StatusOr<Ack> Decode(std::string_view body);
+};
+
+/// Tells the writer how much more the copies of an AZ can store. It is sent only while a disk has
+/// little free space, and once more when that ends.
+struct SpaceReport {
+  static constexpr uint64_t kUnlimited = UINT64_MAX;
+  struct Copy {
+    CopyId copy;
+    uint64_t room_bytes = kUnlimited;  // bytes of log, not counting the reserve; 0: full
+    std::string directory;
+    bool operator==(const Copy&) const = default;
+  };
+
+  std::vector<Copy> copies;
+  std::string Encode() const;
+  static StatusOr<SpaceReport> Decode(std::string_view body);
 };
 
 /// A daemon to the writer: log these splits of groups that have outgrown their limit; or, where the

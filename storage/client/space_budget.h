@@ -1,0 +1,39 @@
+// Decides whether the disks of a write quorum have room for a commit, before it gets an LSN. A
+// commit that is refused at that point is rolled back cleanly; one that ran out of space later
+// would stay undecided and block every commit behind it.
+//
+// Pure state machine, used on the writer's thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "storage/quorum/membership.h"
+#include "storage/quorum/messages.h"
+
+namespace sixfold::storage {
+
+class SpaceBudget {
+ public:
+  /// Replaces the budget of a copy. `pending_bytes` have been sent, but are not in its report yet.
+  void OnReport(const SpaceReport::Copy& report, uint64_t pending_bytes);
+  /// Charges bytes of log to every copy.
+  void Spend(uint64_t bytes);
+  /// Forgets the budgets of all other copies. A daemon reports again on a new connection.
+  void RetainOnly(const std::set<CopyId>& connected);
+  /// Returns true if every copy has room for `bytes`.
+  bool FitsEverywhere(uint64_t bytes) const;
+
+  /// Returns the directory of a copy without room for `bytes` if such copies are what keeps the
+  /// `following` copies from being a write quorum. Otherwise returns nothing.
+  std::optional<std::string> FindFullDisk(uint64_t bytes, const Membership& membership,
+                                          std::set<CopyId> following) const;
+
+ private:
+  std::map<CopyId, SpaceReport::Copy> limits_;
+};
+
+}  // namespace sixfold::storage
