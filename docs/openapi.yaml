@@ -769,9 +769,10 @@ paths:
               type: object
               required: [cmd]
               properties:
-                cmd: {type: string, enum: [status, drain, hash, detach, attach]}
+                cmd: {type: string, enum: [status, drain, hash, detach, attach, replace]}
                 copy: {type: integer, description: "For detach and attach: the copy's id."}
                 force: {$ref: "#/components/schemas/Force"}
+                mount: {type: string, description: "For replace: the mount whose disk was replaced by an empty one."}
       responses:
         "200":
           description: The daemon's reply.

@@ -4,6 +4,7 @@
 #include <malloc.h>
 #include <signal.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -39,6 +40,20 @@ log::Level LevelOf(const std::string& name) {
   return name == "error" ? log::Level::kError : log::Level::kInfo;
 }
 
+/// Returns how many of this host's copies are on the file system of `mount`; at least one.
+uint32_t CopiesOnFileSystemOf(const ClusterConfig& cluster, const std::string& mount) {
+  struct stat own, other;
+  if (::stat(mount.c_str(), &own) != 0) return 1;
+  uint32_t copies = 0;
+  for (const AzConfig& az : cluster.azs) {
+    for (size_t n = 0; n < 2 && cluster.IsLocal(az); ++n) {
+      const std::string& path = az.mounts[n % az.mounts.size()];
+      copies += ::stat(path.c_str(), &other) == 0 && other.st_dev == own.st_dev;
+    }
+  }
+  return std::max(copies, 1u);
+}
+
 StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
                                            const Arguments& arguments) {
   const AzConfig* az = cluster.FindAz(arguments.az);
@@ -56,6 +71,8 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.control_socket = cluster.StorageControlSocket(az->name);
   options.mounts = az->mounts;
   options.copy_folders = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
+  options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
+                                   CopiesOnFileSystemOf(cluster, az->mounts.back())};
   for (const AzConfig& other : cluster.azs) {
     if (&other == az) {
       options.az_index = static_cast<uint32_t>(&other - cluster.azs.data());

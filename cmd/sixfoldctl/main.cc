@@ -165,6 +165,15 @@ int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force,
               fmt::format("copy {} is {}", copy, state));
 }
 
+int Replace(const ClusterConfig& cluster, const std::string& az, const std::string& mount,
+            bool as_json) {
+  const Status status = ReplaceDisk(cluster, az, mount);
+  if (!status.ok()) return Fail(MessageOf(status));
+  return Done(
+      as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
+      fmt::format("a new copy is being built on {}; sixfoldctl status shows its progress", mount));
+}
+
 }  // namespace
 }  // namespace sixfold::control
 
@@ -208,6 +217,11 @@ int main(int argc, char** argv) {
       "attach", "back in: it catches up, or is built anew where its folder is empty");
   for (auto* const each : {detach, attach})
     each->add_option("id", copy_id, "as `status` shows it")->required();
+  std::string replaced_az, replaced_mount;
+  auto* const replace = copy->add_subcommand(
+      "replace", "Build a new copy on a disk that was replaced by an empty one");
+  replace->add_option("az", replaced_az, "The AZ of the disk")->required();
+  replace->add_option("mount", replaced_mount, "The mount, as in the configuration")->required();
   std::string role = "admin";
   uint64_t hours = 24;
   auto* const console =
@@ -246,6 +260,7 @@ int main(int argc, char** argv) {
   if (os_metrics->parsed()) return control::ShowOsMetrics(*cluster, as_json);
   if (compare->parsed()) return control::Compare(*cluster, timeout_s, as_json);
   if (declare_lost.parsed()) return declare_lost.Run(*cluster, as_json);
+  if (replace->parsed()) return control::Replace(*cluster, replaced_az, replaced_mount, as_json);
   if (copy->parsed()) return control::Switch(*cluster, copy_id, attach->parsed(), force, as_json);
   return control::Failover(*cluster, to, drain_s, as_json);
 }

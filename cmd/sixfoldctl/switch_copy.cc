@@ -1,5 +1,6 @@
 #include "cmd/sixfoldctl/switch_copy.h"
 
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/apply_config.h"
@@ -56,6 +57,24 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
   }
   return NotFound("no copy {} in cluster {}{}", copy, cluster.id,
                   silent.empty() ? "" : "; no answer from" + silent);
+}
+
+Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount) {
+  const AzConfig* const found = cluster.FindAz(az);
+  if (found == nullptr) {
+    std::vector<std::string> names;
+    for (const AzConfig& each : cluster.azs) names.push_back(each.name);
+    return NotFound("cluster {} has no AZ {}; its AZs are {}", cluster.id, az,
+                    fmt::join(names, ", "));
+  }
+  std::string path =
+      std::filesystem::absolute(mount.empty() ? "." : mount).lexically_normal().string();
+  if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  ASSIGN_OR_RETURN(
+      const auto reply,
+      CallStorage(cluster, *found, {{"cmd", "replace"}, {"mount", path}}, kSwitchTimeoutMs));
+  if (reply.contains("error")) return FailedPrecondition("{}", reply.value("error", ""));
+  return OkStatus();
 }
 
 }  // namespace sixfold::control

@@ -11,4 +11,8 @@ namespace sixfold::control {
 /// Without `force`, a detach goes through sixfoldd, which refuses to break the write quorum.
 Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force);
 
+/// Tells the storage daemon of `az` that the disk at `mount` was replaced by an empty one, so that
+/// it builds a new copy there (`sixfoldctl copy replace`). Returns once the rebuild has begun.
+Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount);
+
 }  // namespace sixfold::control

@@ -38,6 +38,12 @@ struct DiskSpace {
   uint64_t available_bytes = 0;
 };
 
+/// Holds the lock on a directory until it is destroyed.
+class DirectoryLock {
+ public:
+  virtual ~DirectoryLock() = default;
+};
+
 class Disk {
  public:
   using OpenDone = std::function<void(StatusOr<std::unique_ptr<File>>)>;
@@ -58,7 +64,8 @@ class Disk {
 
   /// Names in the folder, sorted.
   virtual StatusOr<std::vector<std::string>> List(const std::string& folder) = 0;
-  virtual bool Exists(const std::string& path) = 0;
+  /// Returns false only if the path is known not to exist; a failure to look is an error.
+  virtual StatusOr<bool> Exists(const std::string& path) = 0;
   /// Returns the space of the file system that holds `path`.
   virtual StatusOr<DiskSpace> Space(const std::string& path) = 0;
   virtual Status MakeFolders(const std::string& path) = 0;
@@ -70,6 +77,14 @@ class Disk {
   virtual void RemoveInBackground(const std::string& path) = 0;
   /// That is still to come, though the file may be found yet: nobody may write to it any more.
   virtual bool IsBeingRemoved(const std::string& path) = 0;
+
+  /// Locks an existing directory for the cluster in `data_dir` (directory_lock.h). Returns
+  /// FailedPrecondition if another process or cluster uses it.
+  virtual StatusOr<std::unique_ptr<DirectoryLock>> Lock(const std::string& directory,
+                                                        const std::string& data_dir) = 0;
+  /// Resizes a file that only occupies space, and returns the bytes that it occupies afterwards. If
+  /// the disk has no room for the growth, the file keeps its size. Blocks.
+  virtual StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) = 0;
 };
 
 /// OK when the folder exists, is writable and lies on a local file system; else a message that

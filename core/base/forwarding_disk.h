@@ -30,7 +30,7 @@ class ForwardingDisk : public Disk {
   StatusOr<std::vector<std::string>> List(const std::string& folder) override {
     return below_.List(folder);
   }
-  bool Exists(const std::string& path) override { return below_.Exists(path); }
+  StatusOr<bool> Exists(const std::string& path) override { return below_.Exists(path); }
   StatusOr<DiskSpace> Space(const std::string& path) override { return below_.Space(path); }
   Status MakeFolders(const std::string& path) override { return below_.MakeFolders(path); }
   Status Rename(const std::string& from, const std::string& to) override {
@@ -39,6 +39,13 @@ class ForwardingDisk : public Disk {
   Status Remove(const std::string& path) override { return below_.Remove(path); }
   void RemoveInBackground(const std::string& path) override { below_.RemoveInBackground(path); }
   bool IsBeingRemoved(const std::string& path) override { return below_.IsBeingRemoved(path); }
+  StatusOr<std::unique_ptr<DirectoryLock>> Lock(const std::string& directory,
+                                                const std::string& data_dir) override {
+    return below_.Lock(directory, data_dir);
+  }
+  StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) override {
+    return below_.ResizeReserve(path, bytes);
+  }
 
  protected:
   Disk& below() { return below_; }

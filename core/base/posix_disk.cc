@@ -9,6 +9,8 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/directory_lock.h"
+#include "core/base/file_system.h"
 #include "core/base/log.h"
 #include "core/base/private_files.h"
 #include "core/base/replace_file.h"
@@ -33,6 +35,10 @@ constexpr NetworkFileSystem kNetworkFileSystems[] = {
     {0x6969, "NFS"},        {0x517b, "SMB"},      {0xff534d42, "CIFS"},  {0xfe534d42, "SMB2"},
     {0x65735546, "FUSE"},   {0x00c36400, "Ceph"}, {0x5346414f, "AFS"},   {0x01021997, "9P"},
     {0x0bd00bd0, "Lustre"}, {0x47504653, "GPFS"}, {0x7461636f, "OCFS2"}, {0x01161970, "GFS2"},
+};
+
+struct PosixDirectoryLock final : DirectoryLock {
+  UniqueFd directory;
 };
 
 std::string ParentOf(const std::string& path) {
@@ -209,11 +215,23 @@ StatusOr<std::vector<std::string>> PosixDisk::List(const std::string& folder) {
   return names;
 }
 
-bool PosixDisk::Exists(const std::string& path) { return access(path.c_str(), F_OK) == 0; }
+StatusOr<bool> PosixDisk::Exists(const std::string& path) { return PathExists(path); }
+
+StatusOr<std::unique_ptr<DirectoryLock>> PosixDisk::Lock(const std::string& directory,
+                                                         const std::string& data_dir) {
+  auto lock = std::make_unique<PosixDirectoryLock>();
+  ASSIGN_OR_RETURN(lock->directory, LockDirectory(directory, data_dir));
+  return lock;
+}
+
+StatusOr<uint64_t> PosixDisk::ResizeReserve(const std::string& path, uint64_t bytes) {
+  return ResizeReserveFile(path, bytes);
+}
 
 StatusOr<DiskSpace> PosixDisk::Space(const std::string& path) {
   struct statvfs info;
   if (statvfs(path.c_str(), &info) != 0) return ErrnoStatus(errno, "statvfs " + path);
+  if (info.f_blocks == 0) return DiskSpace{UINT64_MAX, UINT64_MAX};  // ramfs has no limit.
   return DiskSpace{info.f_blocks * info.f_frsize, info.f_bavail * info.f_frsize};
 }
 

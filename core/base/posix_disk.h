@@ -29,13 +29,16 @@ class PosixDisk final : public Disk {
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override;
   StatusOr<std::vector<std::string>> List(const std::string& folder) override;
-  bool Exists(const std::string& path) override;
+  StatusOr<bool> Exists(const std::string& path) override;
   StatusOr<DiskSpace> Space(const std::string& path) override;
   Status MakeFolders(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;
   void RemoveInBackground(const std::string& path) override;
   bool IsBeingRemoved(const std::string& path) override;
+  StatusOr<std::unique_ptr<DirectoryLock>> Lock(const std::string& directory,
+                                                const std::string& data_dir) override;
+  StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) override;
 
   /// Writes queued or under way.
   size_t pending_writes() const;

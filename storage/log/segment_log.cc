@@ -13,6 +13,8 @@ namespace {
 constexpr std::string_view kSegmentPrefix = "segment-";
 constexpr uint64_t kFirstSegmentBytes = 2 << 20;
 constexpr uint64_t kSegmentGrowth = 2;
+constexpr uint64_t kSmallSegmentBytes = 512 << 10;
+constexpr uint64_t kFreeSpaceShare = 32;  // A new segment takes at most 1/32 of the free space.
 
 bool Chains(const BatchHeader& header, const BatchHeader& previous) {
   return header.prev_lsn == previous.first_lsn && header.prev_checksum == previous.checksum &&
@@ -349,15 +351,28 @@ void SegmentLog::OrderSpare(uint64_t needed) {
 }
 
 /// A new log starts with small files, each of which is ready before the one in front of it is full.
+/// Files also become small as the disk fills up, so that its last bytes can be used and recycled.
 uint64_t SegmentLog::NextSegmentBytes() const {
   uint64_t largest = 0;
   for (const auto& [start, segment] : segments_) largest = std::max(largest, segment.file->size());
   for (const Segment& spare : spares_) largest = std::max(largest, spare.file->size());
-  return std::min(options_.segment_bytes, std::max(kFirstSegmentBytes, kSegmentGrowth * largest));
+  const StatusOr<DiskSpace> space = disk_.Space(folder_);
+  const uint64_t share = (space.ok() ? space->available_bytes : UINT64_MAX) / kFreeSpaceShare;
+  return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, kSegmentGrowth * largest),
+                   std::max(kSmallSegmentBytes, RoundUpToBlock(share))});
+}
+
+void SegmentLog::SetLowOnSpace(bool low) {
+  low_on_space_ = low;
+  // A waiting write may be about to use any of them.
+  while (low && waiting_.empty() && spares_.size() > options_.spare_segments) {
+    disk_.RemoveInBackground(spares_.back().path);
+    spares_.pop_back();
+  }
 }
 
 void SegmentLog::MakeRoom(uint64_t bytes) {
-  if (bytes_on_disk() < bytes && spares_.size() < options_.max_spare_segments)
+  if (!low_on_space_ && bytes_on_disk() < bytes && spares_.size() < options_.max_spare_segments)
     OrderSpare(options_.segment_bytes);
 }
 
@@ -514,7 +529,7 @@ void SegmentLog::RecycleBefore(Lsn lsn) {
     const auto next = std::next(oldest);
     if (next->first > lsn) return;
     while (!index_.empty() && index_.front().first < next->first) index_.pop_front();
-    const bool keep = spares_.size() < options_.max_spare_segments &&
+    const bool keep = !low_on_space_ && spares_.size() < options_.max_spare_segments &&
                       oldest->second.file->size() == options_.segment_bytes;
     if (keep) {
       spares_.push_back(std::move(oldest->second));

@@ -72,6 +72,10 @@ class SegmentLog {
 
   /// From here on the log can still be read.
   Lsn start() const { return index_.empty() ? tail_.end : index_.front().prev_end; }
+  /// Returns the LSN at which the newest segment starts; kMaxLsn if the log has no segment.
+  Lsn newest_segment_start() const {
+    return segments_.empty() ? kMaxLsn : segments_.rbegin()->first;
+  }
   /// Batches accepted so far, durable or not.
   const LogTail& tail() const { return tail_; }
   const std::deque<BatchEntry>& index() const { return index_; }
@@ -122,6 +126,8 @@ class SegmentLog {
   void Hurry() {
     if (!waiting_.empty()) disk_.Hurry();
   }
+  /// While `low` is set, the log keeps no more unused segment files than it needs to go on.
+  void SetLowOnSpace(bool low);
   /// Why no file can be made for what comes; OK: one can.
   const Status& room() const { return room_; }
 
@@ -184,6 +190,7 @@ class SegmentLog {
   Lsn vdl_seen_;
   bool damaged_at_tail_ = false;
   bool spare_ordered_ = false;
+  bool low_on_space_ = false;
   Status room_;  // of the last file that was to be made
   size_t writes_under_way_ = 0;
   size_t unwritten_bytes_ = 0;

@@ -30,6 +30,7 @@ std::string Superblock::Encode() const {
   PutLengthPrefixed(&out, cluster_id);
   PutLengthPrefixed(&out, az);
   PutLengthPrefixed(&out, membership);
+  PutFixed(&out, log_extent.value());
   out.resize(kSuperblockChecksumOffset, '\0');
   PutFixed(&out, Checksum64(out));
   CHECK_EQ(out.size(), kBlockBytes);
@@ -61,6 +62,7 @@ StatusOr<Superblock> Superblock::Decode(std::string_view slot) {
   s.cluster_id = in.LengthPrefixed();
   s.az = in.LengthPrefixed();
   s.membership = in.LengthPrefixed();
+  s.log_extent = Lsn(in.Fixed<uint64_t>());  // Earlier releases left zeros here.
   const bool fits = s.cluster_id.size() <= kSuperblockNameBytesMax &&
                     s.az.size() <= kSuperblockNameBytesMax &&
                     s.membership.size() <= kSuperblockMembershipBytesMax;

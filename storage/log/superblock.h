@@ -39,6 +39,9 @@ struct Superblock {
   std::string cluster_id;
   std::string az;
   std::string membership;  // encoded Membership (storage/quorum)
+  /// The log has held all durable batches up to here; 0 if unknown. Advanced once per segment and
+  /// checkpoint, so that a log that has lost files is not taken for a shorter one.
+  Lsn log_extent;
 
   /// 4 KiB.
   std::string Encode() const;

@@ -31,6 +31,11 @@ void BaseRebuild::End(const Status& status) {
     if (!slot_.out) built_(image_);
     return;
   }
+  if (absl::IsResourceExhausted(status)) {
+    constexpr uint64_t kRetryMs = 10'000;
+    slot_.space.retry_at_ms = node_.seams_.clock.MonotonicMillis() + kRetryMs;
+    slot_.waits_for = fmt::format("cannot be rebuilt: {}", MessageOf(status));
+  }
   // What is damaged there is mended there, and another one is asked.
   const bool damaged = status.code() == StatusCode::kDataLoss;
   log::Write(damaged ? log::Level::kWarning : log::Level::kError,

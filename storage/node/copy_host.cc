@@ -45,7 +45,7 @@ Status CopyHost::Format(Disk& disk, const std::string& folder, const Identity& i
   return SuperblockFile::Create(disk, SuperblockPath(folder), first).status();
 }
 
-bool CopyHost::Exists(Disk& disk, const std::string& folder) {
+StatusOr<bool> CopyHost::Exists(Disk& disk, const std::string& folder) {
   return disk.Exists(SuperblockPath(folder));
 }
 
@@ -232,6 +232,23 @@ bool CopyHost::MendSuperblock(std::function<void()> mended) {
   return true;
 }
 
+/// Only what is known to be durable is recorded, because no later epoch truncates that.
+void CopyHost::RecordLogExtent() {
+  // Without its newest segment, the copy would seem to end here.
+  const Lsn apparent_end = std::max(log_->newest_segment_start(), base_applied_);
+  if (state_->applicable() <= apparent_end || superblock().log_extent > apparent_end) return;
+  // The current superblock lacks what the writes under way are adding to it.
+  if (superblock_writes_ > 0 || !health_.ok()) return;
+  Superblock next = superblock_->current();
+  next.log_extent = state_->applicable();
+  ++superblock_writes_;
+  superblock_->Write(std::move(next), [this, alive = alive_](Status status) {
+    if (!*alive) return;
+    --superblock_writes_;
+    if (!status.ok()) Fail(status);
+  });
+}
+
 void CopyHost::OnVdl(Epoch epoch, Lsn vdl) { state_->OnVdl(epoch, vdl); }
 
 void CopyHost::RecycleBefore(Lsn lsn) {
@@ -251,6 +268,10 @@ CopyReport CopyHost::Report() const {
   report.log_start = log_->start();
   report.applied = base_applied_;
   report.place = place_;
+  if (log_is_incomplete()) {
+    report.uncertain = true;
+    report.vdl = std::max(report.vdl, superblock().log_extent);
+  }
   return report;
 }
 

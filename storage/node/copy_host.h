@@ -39,7 +39,8 @@ class CopyHost {
   /// Makes a new copy in the (empty) folder.
   static Status Format(Disk& disk, const std::string& folder, const Identity& identity, CopyId copy,
                        CopyStanding standing, const Membership& membership);
-  static bool Exists(Disk& disk, const std::string& folder);
+  /// Returns whether the directory has a superblock.
+  static StatusOr<bool> Exists(Disk& disk, const std::string& folder);
   /// What the superblock says, without touching anything.
   static StatusOr<Superblock> Peek(Disk& disk, const std::string& folder);
   /// `base_applied`: the log below it is not needed. Nothing: there is no base.
@@ -65,6 +66,11 @@ class CopyHost {
   /// way.
   void StoreMembership(const Membership& membership, std::function<void(Status)> done);
   bool writing_superblock() const { return superblock_writes_ > 0; }
+  /// Records in the superblock how far the log reaches, after a new segment or a checkpoint.
+  void RecordLogExtent();
+  /// Returns true while the log ends below the extent that the superblock records, because files
+  /// or parts of them were lost. The copy then keeps a new epoch from opening below that extent.
+  bool log_is_incomplete() const { return state_->durable() < superblock().log_extent; }
   /// After the base was replaced by a peer's image that holds all up to `applied`.
   void OnRebuilt(Lsn applied);
 

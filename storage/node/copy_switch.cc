@@ -37,7 +37,10 @@ void CopySwitch::Detach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
   if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", node_.options_.az, copy));
   slot->trouble = OkStatus();
-  if (slot->detached()) return done(OkStatus());
+  if (slot->detached()) {
+    slot->Close();  // A failed copy that is being examined holds its lock.
+    return done(OkStatus());
+  }
   Order& order = orders_[slot->number];
   order.attach = false;
   order.waiting.push_back(std::move(done));
@@ -57,6 +60,28 @@ void CopySwitch::Attach(CopyId copy, Done done) {
   order.attach = true;
   order.waiting.push_back(std::move(done));
   Leave(*slot);
+}
+
+Status CopySwitch::AcceptNewDisk(const std::string& mount) {
+  const NodeOptions& options = node_.options_;
+  if (std::ranges::find(options.mounts, mount) == options.mounts.end()) {
+    return NotFound("AZ {} has no mount {}; its mounts are {}", options.az, mount,
+                    fmt::join(options.mounts, ", "));
+  }
+  bool accepted = false;
+  for (const auto& slot : node_.slots_) {
+    if (MountOf(options, slot->folder) != mount || !slot->detached()) continue;
+    ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, options, slot->folder));
+    if (found.has_value()) continue;
+    RETURN_IF_ERROR(AcceptEmptyDisk(node_.seams_.disk, slot->folder));
+    RETURN_IF_ERROR(Open(*slot, /*base_sound=*/true));
+    accepted = true;
+  }
+  if (accepted) return OkStatus();
+  return FailedPrecondition(
+      "no copy of AZ {} is missing from mount {}, so nothing was changed. To change its disk, "
+      "detach the copy first",
+      options.az, mount);
 }
 
 void CopySwitch::Leave(CopySlot& slot) {
@@ -89,12 +114,21 @@ void CopySwitch::Tick() {
     LookForItsDisk(*slot);
     LookForItsReturn(*slot, now_ms);
   }
+  StartVolumeOnceFound();
+}
+
+/// A daemon that started without either of its disks starts serving when the first one appears.
+void CopySwitch::StartVolumeOnceFound() {
+  const auto serves = [](const auto& slot) { return slot->serves(); };
+  if (node_.feeder_ != nullptr || std::ranges::none_of(node_.slots_, serves)) return;
+  if (const Status started = node_.StartVolume(); !started.ok())
+    log::Error("cannot serve the volume: {}", ToString(started));
 }
 
 /// Writes to files of a folder that was removed or unmounted may still succeed, into nowhere.
 void CopySwitch::LookForItsDisk(CopySlot& slot) {
   if (slot.host == nullptr || slot.out || !slot.host->health().ok()) return;
-  if (CopyHost::Exists(node_.seams_.disk, slot.folder)) return;
+  if (CopyHost::Exists(node_.seams_.disk, slot.folder).value_or(false)) return;
   const Status there = CheckItIsThere(slot);
   if (!there.ok()) slot.host->Fail(there);
 }
@@ -120,7 +154,8 @@ bool CopySwitch::MayReturn(const CopySlot& slot) const {
 /// one.
 Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
   ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.folder));
-  if (!found.has_value() && slot.id() == CopyId()) return OkStatus();
+  if (!found.has_value() && slot.id() == CopyId())
+    return CheckDiskIsMounted(node_.seams_.disk, node_.options_, slot.folder);
   if (!found.has_value()) {
     return Unavailable(
         "{} is gone; it goes on once that is back, and on an empty disk after: sixfoldctl copy "
@@ -128,7 +163,7 @@ Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
         slot.folder, slot.id());
   }
   const bool same = slot.id() == CopyId() || found->copy == slot.id();
-  if (!same || found->volume != node_.volume_) {
+  if (!same || (found->volume != node_.volume_ && !node_.volume_.IsNil())) {
     return FailedPrecondition("{} holds copy {} of volume {}, not copy {}", slot.folder,
                               found->copy, found->volume.ToString(), slot.id());
   }
@@ -138,11 +173,15 @@ Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
 void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
   Order& order = orders_[slot.number];
   if (!MayReturn(slot) || order.looking || now_ms < order.look_at_ms) return;
+  // A substitute may lie on the sibling's disk, which was not mounted either.
+  if (HasEmptyMount(slot))
+    slot.folder = FolderOfCopy(node_.seams_.disk, node_.options_, slot.number);
   if (const Status there = CheckItIsThere(slot); !there.ok()) {
     if (MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
     return StayOut(slot, there);
   }
-  if (!CopyHost::Exists(node_.seams_.disk, slot.folder)) return Return(slot, true);
+  if (!CopyHost::Exists(node_.seams_.disk, slot.folder).value_or(true)) return Return(slot, true);
+  if (const Status locked = node_.LockSlot(slot); !locked.ok()) return StayOut(slot, locked);
   order.looking = true;
   const std::string probe = slot.folder + "/probe";
   node_.seams_.disk.CreateZeroedInBackground(
@@ -174,6 +213,7 @@ void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
   const std::string folder = SubstituteFolder(node_.options_, slot.number);
   log::Warning("copy {} at {} has been away for {} s: a new one is built at {}", slot.id(),
                slot.folder, (now_ms - orders_[slot.number].failed_ms) / 1'000, folder);
+  slot.Close();
   slot.folder = folder;
   slot.out_id = CopyId();
   if (const Status opened = Open(slot, /*base_sound=*/true); !opened.ok()) StayOut(slot, opened);
@@ -216,7 +256,9 @@ void CopySwitch::Return(CopySlot& slot, bool base_sound) {
 void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
   Order& order = orders_[slot.number];
   order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
+  if (HasEmptyMount(slot)) order.pause_ms = kReturnMsMin;  // Looking at it costs nothing.
   order.look_at_ms = node_.seams_.clock.MonotonicMillis() + order.pause_ms;
+  slot.Close();
   if (ToString(why) != ToString(slot.trouble))
     log::Info("copy {} at {} stays out: {}", slot.id(), slot.folder, ToString(why));
   slot.trouble = why;
@@ -239,7 +281,7 @@ void CopySwitch::CloseFiles(CopySlot& slot) {
 
 void CopySwitch::Closed(CopySlot& slot) {
   Order& order = orders_[slot.number];
-  slot.host.reset();
+  slot.Close();
   order.closing = false;
   log::Info("copy {} at {} is {}: its files are closed", slot.out_id, slot.folder,
             slot.trouble.ok() ? "detached" : "out");
@@ -251,15 +293,17 @@ void CopySwitch::Closed(CopySlot& slot) {
 Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
   CHECK(slot.detached());
   ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.folder));
+  // A daemon that started without either of its disks does not know the volume yet.
+  if (found.has_value() && node_.volume_.IsNil()) node_.volume_ = found->volume;
   if (found.has_value() && found->volume != node_.volume_) {
     return FailedPrecondition("{} holds volume {}, but {} is expected", slot.folder,
                               found->volume.ToString(), node_.volume_.ToString());
   }
   slot.rebuilding = false;
+  slot.waits_for.clear();
   if (found.has_value()) {
     if (Status opened = node_.OpenSlot(slot); !opened.ok()) {
-      slot.base.reset();
-      slot.host.reset();
+      slot.Close();
       return opened;
     }
   }

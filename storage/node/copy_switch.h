@@ -13,7 +13,8 @@
 // first, and rebuilt from its peers where that finds anything.
 // One that stays away for `replace_after_ms` is replaced: a new copy is built beside the other one
 // of the AZ, where there is room, and takes its place in the membership.
-// A restart of the daemon attaches what it finds. Home thread only.
+// A restart of the daemon attaches what it finds, and waits for a mount that is empty (mounts.h).
+// The directory of a copy is locked while its files are open. Home thread only.
 #pragma once
 
 #include <array>
@@ -39,6 +40,9 @@ class CopySwitch {
   Status ReplaceLostCopy(CopySlot& slot);
   void Detach(CopyId copy, Done done);
   void Attach(CopyId copy, Done done);
+  /// Builds new copies on `mount`, whose disk an operator has replaced by an empty one. Returns an
+  /// error, and changes nothing, if the mount is not this AZ's or still holds its copies.
+  Status AcceptNewDisk(const std::string& mount);
   /// Every 50 ms or so.
   void Tick();
 
@@ -59,6 +63,7 @@ class CopySwitch {
   void CloseFiles(CopySlot& slot);
   void Closed(CopySlot& slot);
   Status Open(CopySlot& slot, bool base_sound);
+  void StartVolumeOnceFound();
   void LookForItsDisk(CopySlot& slot);
   void TakeOutFailed(CopySlot& slot);
   bool MayReturn(const CopySlot& slot) const;

@@ -12,6 +12,9 @@ namespace {
 
 constexpr size_t kTrimEntriesAtOnce = 2'000;  // then commits get their turn
 constexpr size_t kLogPieceBytes = 16 << 20;
+constexpr size_t kFullDiskPieceBytes = 2 << 20;  // of log that a copy on a full disk takes at once
+constexpr uint64_t kLowSpaceIntervalMs = 1'000;
+constexpr uint64_t kFullDiskRetryMs = 500;
 constexpr size_t kBytesATurn = 32 << 20;      // that are copied or removed between drains
 constexpr size_t kLeastBytesATurn = 1 << 20;  // as many it counts for, whatever came of it
 constexpr uint64_t kCopiedAndRemoved = 2;     // times what a drain brings
@@ -85,6 +88,31 @@ void Drainer::DrainSoon() {
   forced_ms_.push_back(now_ms + options_.age_min_ms);
 }
 
+/// Returns the LSN above which the recent layer must keep its versions. A base that lags because of
+/// a full disk does not count, or it would stop its sibling too. The served base never lags.
+Lsn Drainer::NeededInRecent() const {
+  Lsn lowest = kMaxLsn;
+  for (const auto& slot : slots_) {
+    if (slot->serves() && !slot->space.lagging)
+      lowest = std::min(lowest, slot->host->base_applied());
+  }
+  return lowest == kMaxLsn ? drained() : lowest;
+}
+
+/// Returns true if a copy needs a checkpoint to recycle its log, or to catch up with its sibling.
+bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
+  return std::ranges::any_of(slots_, [&](const auto& slot) {
+    const CopySpace& space = slot->space;
+    if (!slot->serves() || (!space.low() && !space.lagging) || now_ms < space.retry_at_ms)
+      return false;
+    const Lsn from = slot->host->base_applied();
+    const Lsn to = std::min(target, slot->host->state().applicable());
+    if (to <= from) return false;
+    const bool hurry = (space.full() || space.lagging) && to - from >= kFullDiskPieceBytes;
+    return hurry || now_ms >= last_drain_ms_ + kLowSpaceIntervalMs;
+  });
+}
+
 void Drainer::DrainForPeer() {
   constexpr uint64_t kLeastBetweenMs = 2'000;  // it asks again and again
   if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kLeastBetweenMs)
@@ -141,6 +169,7 @@ bool Drainer::Meets(Lsn target) {
 bool Drainer::TrimBases() {
   for (const auto& slot : slots_) {
     if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
+    if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
     const DrainFloors floors = Floors(slot->base->applied_lsn());
     if (!slot->base->HasUntrimmed(floors)) continue;  // a snapshot still sees it
     auto status = std::make_shared<Status>();
@@ -164,7 +193,7 @@ bool Drainer::RegroupSome(bool drain_waits) {
   auto turns = std::make_shared<std::vector<Turn>>();
   bool regroups = false;
   for (const auto& slot : slots_) {
-    if (!slot->serves()) continue;
+    if (!slot->serves() || clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
     regroups |= slot->base->may_regroup();
     if (slot->base->may_regroup() || slot->base->has_spare()) turns->push_back({slot.get()});
   }
@@ -215,8 +244,8 @@ Lsn Drainer::OldEnough(uint64_t now_ms) {
 
 bool Drainer::ShouldDrain(uint64_t now_ms, Lsn target) const {
   const DrainTurns turns{.interval_ms = options_.interval_ms, .phase_ms = options_.phase_ms};
-  return turns.IsDue(now_ms, last_drain_ms_) || target - drained() >= options_.bytes ||
-         feeder_.recent().full();
+  return turns.IsDue(now_ms, last_drain_ms_) || target >= NeededInRecent() + options_.bytes ||
+         feeder_.recent().full() || IsDueForSpace(now_ms, target);
 }
 
 /// What one copy drains this time.
@@ -275,7 +304,11 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
   work.slot = &slot;
   work.to = target;
   const Lsn from = slot.host->base_applied();
-  if (feeder_.complete_from() <= from) {
+  // On a full disk small steps let the log be recycled, which pays for the next step.
+  const bool in_steps =
+      slot.space.full() && slot.host->log().start() <= std::max(from, kFirstLogLsn) &&
+      std::min(target, slot.host->state().applicable()) > from + kFullDiskPieceBytes;
+  if (feeder_.complete_from() <= from && !in_steps) {
     work.dropped = feeder_.Dropped(from, target);
     work.group_changes = feeder_.GroupChanges(from, target);
     return work;
@@ -283,7 +316,8 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
   // A rebuilt copy: from its own log until it meets the recent layer.
   SIM_MARK("a base is drained from the log");
   const Lsn limit = std::min(target, slot.host->state().applicable());
-  for (size_t bytes = kLogPieceBytes; work.log.empty() || OpenPartsOnly(work.log); bytes *= 2) {
+  for (size_t bytes = in_steps ? kFullDiskPieceBytes : kLogPieceBytes;
+       work.log.empty() || OpenPartsOnly(work.log); bytes *= 2) {
     const size_t before = work.log.size();
     work.log.clear();
     RETURN_IF_ERROR(slot.host->log().Read(std::max(from, kFirstLogLsn), limit, bytes, &work.log));
@@ -323,6 +357,7 @@ void Drainer::Start(Lsn target) {
   auto work = std::make_shared<std::vector<Work>>();
   for (const auto& slot : slots_) {
     if (!slot->serves() || slot->host->base_applied() >= target) continue;
+    if (last_drain_ms_ < slot->space.retry_at_ms) continue;
     auto prepared = Prepare(*slot, target);
     if (prepared.ok()) {
       work->push_back(std::move(*prepared));
@@ -364,6 +399,10 @@ void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
 }
 
 void Drainer::Report(CopySlot& slot, const Status& status) {
+  if (absl::IsResourceExhausted(status)) {
+    slot.space.write_failed = true;
+    slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
+  }
   slot.waits_for = status.ok() ? "" : fmt::format("drain: {}", MessageOf(status));
   const std::string news = troubles_.News(slot.id(), slot.folder, status);
   if (news.empty()) return;
@@ -386,7 +425,7 @@ void Drainer::RecycleLogs() {
     const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
     const Lsn kept_for_peers =
         end.value() > options_.keep_log_bytes ? end - options_.keep_log_bytes : Lsn();
-    slot->host->RecycleBefore(std::min(unneeded, kept_for_peers));
+    slot->host->RecycleBefore(slot->space.low() ? unneeded : std::min(unneeded, kept_for_peers));
   }
 }
 
@@ -394,7 +433,7 @@ void Drainer::RecycleLogs() {
 void Drainer::TrimSome() {
   if (draining_ || drained() == kMaxLsn) return;
   const Lsn up_to =
-      std::min(SIM_BROKEN(kTrimmedEarly) ? kMaxLsn : drained(), feeder_.recent().applied());
+      std::min(SIM_BROKEN(kTrimmedEarly) ? kMaxLsn : NeededInRecent(), feeder_.recent().applied());
   if (up_to <= trimmed_) return;
   auto done = feeder_.recent().TrimStep(up_to, kTrimEntriesAtOnce);
   if (!done.ok()) {

@@ -81,6 +81,8 @@ class Drainer {
   void NoteMoment(uint64_t now_ms, Lsn applied);
   Lsn OldEnough(uint64_t now_ms);
   bool ShouldDrain(uint64_t now_ms, Lsn target) const;
+  Lsn NeededInRecent() const;
+  bool IsDueForSpace(uint64_t now_ms, Lsn target) const;
   void Start(Lsn target);
   bool Meets(Lsn target);
   struct Work;

@@ -13,10 +13,12 @@ Status CheckNotAnotherClusters(Disk& disk, const std::string& mount,
   std::string other;
   for (const std::string& name : names) {
     if (name == own) return OkStatus();
-    if (name.starts_with("sixfold-") && disk.Exists(mount + "/" + name + "/copy-0/superblock"))
-      other = name;
-    if (name.starts_with("sixfold-") && disk.Exists(mount + "/" + name + "/copy-1/superblock"))
-      other = name;
+    if (!name.starts_with("sixfold-")) continue;
+    for (const char* copy : {"copy-0", "copy-1"}) {
+      // What cannot be examined may well be another cluster's.
+      if (CopyHost::Exists(disk, fmt::format("{}/{}/{}", mount, name, copy)).value_or(true))
+        other = name;
+    }
   }
   if (other.empty()) return OkStatus();
   return FailedPrecondition(
@@ -45,7 +47,53 @@ Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mou
   return CheckNotAnotherClusters(disk, mount, options.cluster_id);
 }
 
+std::string ClusterDirectoryOf(const std::string& folder) {
+  return folder.substr(0, folder.rfind('/'));
+}
+
+/// A copy gets its superblock before any other part, so these cannot exist without one.
+Status CheckHasNoData(Disk& disk, const std::string& folder) {
+  for (const char* part : {"log", "base"}) {
+    ASSIGN_OR_RETURN(const bool exists, disk.Exists(fmt::format("{}/{}", folder, part)));
+    if (!exists) continue;
+    return NotFound(
+        "{}/superblock is missing, although the directory holds data. Move the directory away, "
+        "and a new copy is built from the other copies",
+        folder);
+  }
+  return OkStatus();
+}
+
 }  // namespace
+
+std::string MountOf(const NodeOptions& options, const std::string& folder) {
+  std::string longest;
+  for (const std::string& mount : options.mounts) {
+    if (folder.starts_with(mount + "/") && mount.size() > longest.size()) longest = mount;
+  }
+  return longest;
+}
+
+Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& folder) {
+  ASSIGN_OR_RETURN(const bool mounted, disk.Exists(ClusterDirectoryOf(folder)));
+  if (mounted) return OkStatus();
+  return Unavailable(
+      "mount {0} is empty. If its disk is not mounted, mount it. If the disk was replaced, build a "
+      "new copy on it with: sixfoldctl copy replace {1} {0}",
+      MountOf(options, folder), options.az);
+}
+
+bool HasEmptyMount(const CopySlot& slot) {
+  return slot.detached() && slot.id() == CopyId() && absl::IsUnavailable(slot.trouble);
+}
+
+Status AcceptEmptyDisk(Disk& disk, const std::string& folder) {
+  return disk.MakeFolders(ClusterDirectoryOf(folder));
+}
+
+bool IsAbsent(const Status& trouble) {
+  return absl::IsNotFound(trouble) || absl::IsUnavailable(trouble);
+}
 
 bool IsMisconfigured(const Status& status) {
   return status.code() == StatusCode::kFailedPrecondition ||
@@ -57,7 +105,11 @@ StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& opti
   for (const std::string& mount : options.mounts) {
     if (folder.starts_with(mount + "/")) RETURN_IF_ERROR(CheckMount(disk, options, mount));
   }
-  if (!CopyHost::Exists(disk, folder)) return std::optional<Superblock>();
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, folder));
+  if (!exists) {
+    RETURN_IF_ERROR(CheckHasNoData(disk, folder));
+    return std::optional<Superblock>();
+  }
   ASSIGN_OR_RETURN(Superblock superblock, CopyHost::Peek(disk, folder));
   RETURN_IF_ERROR(CheckBelongsHere(superblock, options, folder));
   return std::optional<Superblock>(std::move(superblock));
@@ -72,11 +124,9 @@ std::string SubstituteFolder(const NodeOptions& options, size_t number) {
 std::string FolderOfCopy(Disk& disk, const NodeOptions& options, size_t number) {
   std::string own = options.copy_folders[number];
   const std::string other = SubstituteFolder(options, number);
-  if (!CopyHost::Exists(disk, other)) return own;
   const auto substitute = CopyHost::Peek(disk, other);
   if (!substitute.ok()) return own;
-  const auto original = CopyHost::Exists(disk, own) ? CopyHost::Peek(disk, own)
-                                                    : StatusOr<Superblock>(NotFound("{}", own));
+  const auto original = CopyHost::Peek(disk, own);
   const bool replaced = substitute->standing == CopyStanding::kMember;
   return replaced || !original.ok() ? other : own;
 }
@@ -92,7 +142,9 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
     const auto superblock = FindCopy(disk, options, folder);
     if (IsMisconfigured(superblock.status())) return superblock.status();
     copy.trouble = superblock.status();
-    usable += copy.trouble.ok();
+    if (superblock.ok() && !superblock->has_value() && !options.create)
+      copy.trouble = CheckDiskIsMounted(disk, options, folder);
+    usable += copy.trouble.ok() || IsAbsent(copy.trouble);
     if (!superblock.ok() || !superblock->has_value()) continue;
     copy.id = (*superblock)->copy;
     const Uuid& volume = (*superblock)->volume;

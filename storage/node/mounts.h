@@ -3,6 +3,10 @@
 // Two kinds of trouble: a disk that cannot be used, which takes out the copies on it, and a mount
 // that is not this AZ's (another cluster's, another volume's, a network file system), which is a
 // mistake of the configuration and stops the daemon.
+//
+// A mount without the cluster's directory `sixfold-<cluster>` may be the mount point of a disk that
+// is not mounted. No copy is built there until an operator says that the disk was replaced, which
+// creates that directory.
 #pragma once
 
 #include <optional>
@@ -24,19 +28,32 @@ struct FoundMounts {
   std::vector<FoundCopy> copies;
 };
 
-/// Of a copy that may be there; nothing: an empty folder. FailedPrecondition: not this AZ's.
+/// Returns the superblock of the copy in `folder`, or nothing if no copy has been there. Returns
+/// FailedPrecondition if the copy is not this AZ's, and NotFound if it has lost its superblock.
 StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& options,
                                              const std::string& folder);
+
+/// Returns the configured mount that contains `folder`.
+std::string MountOf(const NodeOptions& options, const std::string& folder);
+/// Returns OK if the mount of `folder` has the cluster's directory, which shows that its disk is
+/// mounted. Otherwise returns an error that tells the operator what to do.
+Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& folder);
+/// Returns true if the copy is out of service because CheckDiskIsMounted() failed.
+bool HasEmptyMount(const CopySlot& slot);
+/// Creates the cluster's directory on the mount of `folder`, so that a copy may be built there.
+Status AcceptEmptyDisk(Disk& disk, const std::string& folder);
 
 /// Where a copy is built whose own disk stays away: beside the other one.
 std::string SubstituteFolder(const NodeOptions& options, size_t number);
 /// Where copy `number` is: its own folder, unless a substitute took its place.
 std::string FolderOfCopy(Disk& disk, const NodeOptions& options, size_t number);
 
-/// Not OK: the configuration is wrong, no copy's disk can be used, or any cannot and the copies are
-/// to be made (`create`).
+/// Not OK: the configuration is wrong, the disks of both copies fail, or any cannot be used and the
+/// copies are to be made (`create`).
 StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options);
 
+/// Returns true if a mount or a file is absent, so that the daemon should wait for it.
+bool IsAbsent(const Status& trouble);
 /// Not a disk's trouble but somebody's mistake.
 bool IsMisconfigured(const Status& status);
 

@@ -168,6 +168,7 @@ Status StorageNode::OnPromise(Session& session, std::string_view body) {
 Status StorageNode::OnAppend(Session& session, std::string_view body) {
   ASSIGN_OR_RETURN(const AppendView append, AppendView::Decode(body));
   ASSIGN_OR_RETURN(const BatchView view, BatchView::Parse(append.batch));
+  if (volume_.IsNil()) return OkStatus();  // Neither disk is mounted.
   if (view.header().volume != volume_) return InvalidArgument("batch of another volume");
   const SharedBatch batch = TakeBatch(view);
   bool writing = false;

@@ -17,6 +17,8 @@ struct StorageNode::Session {
   bool remote = false;  // of another host: its monotonic clock says nothing here
   bool writes = false;  // it asked for a promise
   Epoch epoch;          // promised to it by a copy here
+  /// The last space report that this writer got had a limit.
+  bool space_limited = false;
   // A peer that catches up: log from here on is kept for it, until it is silent for a while. The
   // lowest position it asked for in this span of time and in the one before.
   Lsn pinned = kMaxLsn;

@@ -94,7 +94,7 @@ void PeerCatchUp::Tick() {
     if (need->base != nullptr) TendBase(*need);
     if (need->tag != 0 || need->base != nullptr || need->slot->out) continue;
     if (need->wants_base) {
-      BeginBase(*need->slot, *need);
+      if (now_ms >= need->slot->space.retry_at_ms) BeginBase(*need->slot, *need);
     } else if (need->ticks_stuck >= kPatienceTicks && !TakeFromSibling(*need->slot)) {
       AskForLog(*need->slot, *need);
     }
@@ -246,12 +246,16 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
         CopyHost::Format(node_.seams_.disk, slot.folder,
                          {node_.volume_, node_.options_.cluster_id, node_.options_.az}, id,
                          CopyStanding::kRebuilding, *newest);
-    if (!formatted.ok()) return log::Error("new copy at {}: {}", slot.folder, ToString(formatted));
-    const Status opened = node_.OpenSlot(slot);
-    if (!opened.ok()) return log::Error("new copy at {}: {}", slot.folder, ToString(opened));
+    if (const Status opened = formatted.ok() ? node_.OpenSlot(slot) : formatted; !opened.ok()) {
+      const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
+      if (std::exchange(slot.waits_for, reason) != reason)
+        log::Error("{}: {}", slot.folder, reason);
+      return;
+    }
+    slot.waits_for.clear();
     slot.base.reset();
     slot.rebuilding = true;
-    log::Info("empty disk at {}: copy {} is being rebuilt", slot.folder, id);
+    log::Warning("no copy at {}: copy {} is being rebuilt there", slot.folder, id);
     // The writer asks for promises when it connects.
     node_.CloseWriters(Unavailable("a copy joined"));
     return;
@@ -323,6 +327,7 @@ void PeerCatchUp::FinishBase(CopySlot& slot, Need& need, Lsn image) {
   log::Info("copy {}: base rebuilt up to {}", slot.host->state().copy(), image);
   slot.host->OnRebuilt(image);
   slot.rebuilding = false;
+  slot.waits_for.clear();
   slot.answer = AckState::kGap;  // whatever its writer sent meanwhile passed it by
   need.wants_base = false;
   need.ticks_stuck = kPatienceTicks;

@@ -87,7 +87,8 @@ void PeerLinks::OnHello(Peer& peer, std::string_view body) {
   peer.awaits_hello = false;
   auto reply = HelloReply::Decode(body);
   const Uuid volume = volume_();
-  if (reply.ok() && reply->error.empty() && (volume.IsNil() || reply->volume == volume)) {
+  if (reply.ok() && reply->error.empty() &&
+      (volume.IsNil() || reply->volume.IsNil() || reply->volume == volume)) {
     peer.hello = std::move(*reply);
     peer.greeted = true;
     return;

@@ -2,11 +2,15 @@
 
 #include <nlohmann/json.hpp>
 
+#include "storage/node/disk_space_monitor.h"
+#include "storage/node/mounts.h"
+
 namespace sixfold::storage {
 
 namespace {
 
 std::string StateOf(const CopySlot& slot, Lsn vdl) {
+  if (HasEmptyMount(slot)) return "empty";
   if (slot.out && !slot.trouble.ok()) return "failed";
   if (slot.out) return slot.detached() ? "detached" : "leaving";
   if (slot.host == nullptr) return "empty";
@@ -15,14 +19,18 @@ std::string StateOf(const CopySlot& slot, Lsn vdl) {
     return "rebuilding";
   if (const CopyReport report = slot.host->Report(); report.membership.IsVacant(report.place))
     return "rebuilding";  // it was declared lost and has not been admitted again
+  if (slot.space.full()) return "full";
+  if (slot.host->log_is_incomplete()) return "behind";
   return slot.host->state().acknowledged() < vdl ? "behind" : "ok";
 }
 
 /// What a person should know of it; "" where all is well.
 std::string ReasonOf(const CopySlot& slot) {
   if (!slot.trouble.ok()) return std::string(MessageOf(slot.trouble));
-  if (slot.host == nullptr) return "";
+  if (slot.host == nullptr) return slot.out ? "" : slot.waits_for;
   if (!slot.host->health().ok()) return std::string(MessageOf(slot.host->health()));
+  if (slot.space.full()) return DescribeFullDisk(slot);
+  if (slot.host->log_is_incomplete()) return DescribeIncompleteLog(*slot.host);
   if (!slot.host->log().room().ok()) return std::string(MessageOf(slot.host->log().room()));
   return slot.waits_for;
 }
@@ -47,6 +55,13 @@ nlohmann::json NewestMembershipJson(const NodeStatus& status) {
 }
 
 }  // namespace
+
+std::string DescribeIncompleteLog(const CopyHost& host) {
+  return fmt::format(
+      "files in {}/log are missing or corrupt: the log ends at LSN {}, but had reached {}. The "
+      "rest is fetched from the other copies; if none has it, restore the files",
+      host.folder(), host.state().durable(), host.superblock().log_extent);
+}
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
   nlohmann::json copies = nlohmann::json::array();
@@ -141,6 +156,13 @@ CopyId ControlCopy(const std::string& request) {
   const auto copy = json.find("copy");
   return copy != json.end() && copy->is_number_unsigned() ? CopyId(copy->get<uint64_t>())
                                                           : CopyId();
+}
+
+std::string ControlMount(const std::string& request) {
+  const auto json = nlohmann::json::parse(request, nullptr, false);
+  if (!json.is_object()) return "";
+  const auto mount = json.find("mount");
+  return mount != json.end() && mount->is_string() ? mount->get<std::string>() : "";
 }
 
 std::string EncodeOutcome(const Status& status) {

@@ -36,10 +36,15 @@ struct CopyHash {
 };
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes);
 
+/// Returns the explanation that the status and the log give for a log that has lost files.
+std::string DescribeIncompleteLog(const CopyHost& host);
+
 std::string EncodeNodeStatus(const NodeStatus& status);
 /// The "cmd" of a request; "" when it is none.
 /// The copy a command names ("copy": id); none: CopyId().
 CopyId ControlCopy(const std::string& request);
+/// Returns the mount that a command names ("mount": path), or "".
+std::string ControlMount(const std::string& request);
 /// {"ok":true} or {"error":…}.
 std::string EncodeOutcome(const Status& status);
 std::string ControlCommand(const std::string& request);

@@ -7,6 +7,7 @@
 #include "core/topology/control_socket.h"
 #include "storage/node/base_scrub.h"
 #include "storage/node/copy_switch.h"
+#include "storage/node/disk_space_monitor.h"
 #include "storage/node/group_growth.h"
 #include "storage/node/log_retention.h"
 #include "storage/node/log_scrub.h"
@@ -63,6 +64,8 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
   node->loss_declarer_ = std::make_unique<LossDeclarer>(
       node->seams_, node->options_, node->volume_, node->slots_, *node->switch_,
       [raw = node.get()] { raw->CloseWriters(Unavailable("copies were declared lost")); });
+  node->disk_space_ = std::make_unique<DiskSpaceMonitor>(
+      node->seams_.disk, node->slots_, options.log.segment_bytes, options.copies_on_file_system);
   RETURN_IF_ERROR(node->Listen());
   node->tick_ = seams.loop.Every(kTickUs, [raw = node.get()] { raw->Tick(); });
   return node;
@@ -81,19 +84,24 @@ Status StorageNode::OpenSlots(const FoundMounts& found) {
       if (options_.create || IsMisconfigured(slot->trouble)) return slot->trouble;
       log::Error("copy {} at {} takes no part any more: {}", found.copies[n].id, slot->folder,
                  ToString(slot->trouble));
-      slot->base.reset();
-      slot->host.reset();
+      slot->Close();
       slot->out = true;
       slot->out_id = found.copies[n].id;
     }
-    usable += slot->trouble.ok();
+    usable += slot->trouble.ok() || IsAbsent(slot->trouble);
     slots_.push_back(std::move(slot));
   }
   return usable > 0 ? OkStatus() : slots_[0]->trouble;
 }
 
 Status StorageNode::OpenOrFormat(CopySlot& slot) {
-  if (!CopyHost::Exists(seams_.disk, slot.folder) && options_.create) {
+  if (options_.create) {
+    RETURN_IF_ERROR(seams_.disk.MakeFolders(slot.folder));
+    RETURN_IF_ERROR(LockSlot(slot));
+  }
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(seams_.disk, slot.folder));
+  if (!exists && !options_.create) return OkStatus();
+  if (!exists) {
     std::vector<CopyId> founding;
     for (uint64_t id = 1; id <= kCopies; ++id) founding.emplace_back(id);
     const CopyId id(2 * options_.az_index + slot.number + 1);
@@ -102,13 +110,25 @@ Status StorageNode::OpenOrFormat(CopySlot& slot) {
                          CopyStanding::kMember, Membership::Founding(std::move(founding))));
     log::Info("formatted copy {} at {}", id, slot.folder);
   }
-  return CopyHost::Exists(seams_.disk, slot.folder) ? OpenSlot(slot) : OkStatus();
+  return OpenSlot(slot);
+}
+
+Status StorageNode::LockSlot(CopySlot& slot) {
+  if (slot.lock != nullptr) return OkStatus();
+  ASSIGN_OR_RETURN(slot.lock, seams_.disk.Lock(slot.folder, options_.data_dir));
+  return OkStatus();
 }
 
 Status StorageNode::OpenSlot(CopySlot& slot) {
+  RETURN_IF_ERROR(LockSlot(slot));
   auto base = BaseStore::Open({.folder = slot.base_folder(), .volume = volume_});
   slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
   if (!base.ok() && !slot.rebuilding) return base.status();
+  if (!base.ok()) {
+    slot.waits_for = fmt::format("its base store is rebuilt from the other copies: {}",
+                                 MessageOf(base.status()));
+    log::Warning("copy at {}: {}", slot.folder, slot.waits_for);
+  }
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
   std::optional<Lsn> needed_from;
   if (applied != Lsn()) needed_from = applied;
@@ -125,6 +145,9 @@ Status StorageNode::OpenSlot(CopySlot& slot) {
             slot.host->state().copy(), slot.folder, slot.host->log().start(),
             slot.host->state().tail().end, slot.host->state().vdl(), applied,
             slot.host->state().uncertain() ? ", something damaged behind its end" : "");
+  if (slot.host->log_is_incomplete())
+    log::Warning("copy {} at {}: {}", slot.host->state().copy(), slot.folder,
+                 DescribeIncompleteLog(*slot.host));
   return OkStatus();
 }
 
@@ -242,6 +265,7 @@ void StorageNode::Tick() {
   }
   ReseatRecent();
   ServeOneBase();
+  WatchDiskSpace();
   PublishFloor();
   AdvanceRecent();
   // Before the drains: a rebuild begins between two of them, and a copy far behind, which it is
@@ -259,6 +283,7 @@ void StorageNode::Tick() {
   SendAcks();
   for (const auto& slot : slots_) {
     if (slot->host == nullptr) continue;
+    if (options_.records_log_extent && slot->takes_part()) slot->host->RecordLogExtent();
     slot->host->log().Retry();
     if (slot->answer == AckState::kFollowing) slot->host->log().Hurry();
   }
@@ -331,6 +356,10 @@ bool StorageNode::KeepsSnapshots(CopySlot& slot) {
   if (keeps.load() == slot.id().value()) return true;
   if (drainer_->busy()) return false;
   const Status raised = slot.base->RaiseFloor();
+  if (absl::IsResourceExhausted(raised)) {
+    slot.space.write_failed = true;  // DiskSpaceMonitor reports it once.
+    return false;
+  }
   if (!raised.ok()) {
     log::Error("base of {}: {}", slot.folder, ToString(raised));
     return false;
@@ -375,6 +404,19 @@ void StorageNode::WatchReaders() {
     envs.insert(envs.end(), groups.begin(), groups.end());
   }
   read_watch_.Look(envs);
+}
+
+void StorageNode::WatchDiskSpace() {
+  if (!disk_space_->Tick(seams_.clock.MonotonicMillis(), served_)) return;
+  if (served_ != nullptr && disk_space_->ShouldServeSibling(*served_)) ServeAnotherThan(*served_);
+  if (writer_ == nullptr) return;
+  // A new connection assumes that nothing is limited.
+  const SpaceReport report = disk_space_->Report();
+  const bool limited = std::ranges::any_of(report.copies, [](const SpaceReport::Copy& copy) {
+    return copy.room_bytes != SpaceReport::kUnlimited;
+  });
+  if (std::exchange(writer_->space_limited, limited) || limited)
+    writer_->connection->Send(static_cast<uint16_t>(MessageType::kSpace), report.Encode());
 }
 
 std::array<FeedSource, 2> StorageNode::Sources() const {
@@ -455,13 +497,16 @@ void StorageNode::AnswerControl(const std::string& request, topology::ControlRep
   if (command == "attach" || command == "detach")
     return AnswerSwitch(request, command == "attach", std::move(reply));
   if (command == "declare_lost") return loss_declarer_->Answer(request, std::move(reply));
+  if (command == "replace")
+    return reply(EncodeOutcome(switch_->AcceptNewDisk(ControlMount(request))));
   if (drainer_ == nullptr) return reply(R"({"error":"no copy yet"})");
   if (command == "drain") {
     drainer_->DrainSoon();
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));
-  reply(R"({"error":"unknown command; known: status, drain, hash, detach, attach, declare_lost"})");
+  reply(
+      R"({"error":"unknown command; known: status, drain, hash, detach, attach, replace, declare_lost"})");
 }
 
 void StorageNode::AnswerSwitch(const std::string& request, bool attach,

@@ -52,10 +52,13 @@ struct NodeOptions {
   std::string control_socket;             // "" for none
   std::vector<std::string> mounts;        // checked; copy n lies under mounts[n % size]
   std::vector<std::string> copy_folders;  // of copies 0 and 1
-  std::vector<std::string> peers;         // addresses of the other AZs' daemons
-  bool create = false;                    // format empty mounts as founding copies …
-  Uuid volume;  // … of this volume; else nil: whatever the superblocks say
+  /// For each copy, the number of this host's copies on its file system, itself included.
+  std::array<uint32_t, 2> copies_on_file_system = {1, 1};
+  std::vector<std::string> peers;  // addresses of the other AZs' daemons
+  bool create = false;             // format empty mounts as founding copies …
+  Uuid volume;                     // … of this volume; else nil: whatever the superblocks say
   bool allow_network_filesystem = false;
+  bool records_log_extent = true;  // Only the simulator turns this off, for its older seeds.
   SegmentLogOptions log;
   DrainOptions drain;
   ScrubOptions scrub;
@@ -71,6 +74,7 @@ struct Fetch;
 class GroupGrowth;
 class BaseScrub;
 class CopySwitch;
+class DiskSpaceMonitor;
 class LogRetention;
 class LogScrub;
 class LossDeclarer;
@@ -117,6 +121,7 @@ class StorageNode {
   StorageNode(const Seams& seams, const NodeOptions& options);
   Status OpenSlots(const FoundMounts& found);
   Status OpenOrFormat(CopySlot& slot);
+  Status LockSlot(CopySlot& slot);
   Status OpenSlot(CopySlot& slot);
   Status StartVolume();
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
@@ -157,6 +162,7 @@ class StorageNode {
   void PublishFloor();
   void PublishDamage();
   void WatchReaders();
+  void WatchDiskSpace();
   void AskToRegroup(const Regroup& wanted);
   void ReseatRecent();
   std::array<FeedSource, 2> Sources() const;
@@ -187,6 +193,7 @@ class StorageNode {
   std::unique_ptr<BaseScrub> base_scrub_;
   std::unique_ptr<CopySwitch> switch_;
   std::unique_ptr<LossDeclarer> loss_declarer_;
+  std::unique_ptr<DiskSpaceMonitor> disk_space_;
   ReadWatch read_watch_;
   uint64_t watched_ms_ = 0;
   std::unique_ptr<topology::ControlServer> control_;

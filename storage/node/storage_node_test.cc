@@ -324,6 +324,69 @@ TEST_F(StorageNodeTest, AMountThatIsMissingAtTheStartTakesOutItsCopyAlone) {
   EXPECT_TRUE(Until([&] { return CopiesInState("ok") == 2; }));
 }
 
+TEST_F(StorageNodeTest, EmptyMountsAreLeftAloneUntilTheirDisksAppear) {
+  node_.reset();
+  for (const std::string& mount : options_.mounts) {
+    std::filesystem::rename(mount, mount + "-away");
+    std::filesystem::create_directory(mount);
+  }
+  options_.volume = Uuid();
+  Restart();
+  PassTicks(2);
+  EXPECT_EQ(CopiesInState("empty"), 2u);
+  EXPECT_NE(node_->StatusJson().find("copy replace az-a " + options_.mounts[1]), std::string::npos);
+  for (const std::string& mount : options_.mounts) {
+    ASSERT_TRUE(std::filesystem::is_empty(mount));
+    std::filesystem::rename(mount + "-away", mount);
+  }
+  ASSERT_TRUE(Until([&] { return CopiesInState("ok") == 2; })) << node_->StatusJson();
+  TestWriter& writer = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  EXPECT_TRUE(Until([&] { return writer.Acknowledged(); }));
+}
+
+TEST_F(StorageNodeTest, ACopyWithoutItsSuperblockIsNotAnEmptyDirectory) {
+  node_.reset();
+  std::filesystem::remove(options_.copy_folders[0] + "/superblock");
+  EXPECT_FALSE(StorageNode::Open({loop_, *disk_, network_, clock_, random_}, options_).ok());
+  Restart();
+  EXPECT_EQ(CopiesInState("failed"), 1u);
+  EXPECT_NE(node_->StatusJson().find("superblock is missing"), std::string::npos);
+}
+
+TEST_F(StorageNodeTest, ALogThatLostItsNewestSegmentStillKnowsWhatWasDurable) {
+  TestWriter& writer = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+  const Lsn durable = writer.tail.end;
+  writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, durable, 0}.Encode());
+  ASSERT_TRUE(Until([&] {
+    return std::ranges::all_of(options_.copy_folders, [&](const std::string& folder) {
+      return CopyHost::Peek(*disk_, folder)->log_extent == durable;
+    });
+  }));
+  node_.reset();
+  for (size_t copy = 0; copy < 2; ++copy) std::filesystem::remove(SegmentInUse(copy));
+  Restart();
+  EXPECT_NE(node_->StatusJson().find("log are missing or corrupt"), std::string::npos);
+  TestWriter& candidate = Connect();
+  Promise(candidate, 2);
+  EXPECT_TRUE(candidate.reports[CopyId(1)].uncertain);
+  EXPECT_EQ(candidate.reports[CopyId(1)].vdl, durable);
+}
+
+TEST_F(StorageNodeTest, ASecondDaemonIsRefusedOnTheSameCopies) {
+  NodeOptions second = options_;
+  second.create = false;
+  second.data_dir = folder_ / "second";
+  second.address = "unix:" + folder_ / "second.sock";
+  const Status opened =
+      StorageNode::Open({loop_, *disk_, network_, clock_, random_}, second).status();
+  EXPECT_NE(ToString(opened).find("in use by another storage daemon"), std::string::npos) << opened;
+}
+
 /// Tests what a daemon does with the shared memory that it finds.
 class InheritedMemoryTest : public StorageNodeTest {
  protected:

@@ -84,7 +84,10 @@ std::vector<RecoverySession::Behind> RecoverySession::behind() const {
     // One epoch has one writer, so a log whose last batch is of the kept epoch is a beginning of
     // the kept log. Of any other only what is below its VDL is sure to be.
     const bool beginning = report.tail.epoch == kept_.epoch && report.tail.end <= kept_.end;
-    behind.push_back({copy, beginning ? report.tail.end : report.vdl});
+    // A log that has lost files knows a VDL beyond its end, and is sure only of its base.
+    const Lsn sure =
+        report.vdl <= report.tail.end ? report.vdl : std::max(report.applied, report.log_start);
+    behind.push_back({copy, beginning ? report.tail.end : sure});
   }
   return behind;
 }

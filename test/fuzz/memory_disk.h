@@ -40,7 +40,7 @@ class MemoryDisk final : public Disk {
     }
     return names;
   }
-  bool Exists(const std::string& path) override { return files_.contains(path); }
+  StatusOr<bool> Exists(const std::string& path) override { return files_.contains(path); }
   StatusOr<DiskSpace> Space(const std::string&) override {
     return DiskSpace{UINT64_MAX, UINT64_MAX};
   }
@@ -56,6 +56,10 @@ class MemoryDisk final : public Disk {
   }
   void RemoveInBackground(const std::string& path) override { files_.erase(path); }
   bool IsBeingRemoved(const std::string&) override { return false; }
+  StatusOr<std::unique_ptr<DirectoryLock>> Lock(const std::string&, const std::string&) override {
+    return std::make_unique<DirectoryLock>();
+  }
+  StatusOr<uint64_t> ResizeReserve(const std::string&, uint64_t bytes) override { return bytes; }
 
  private:
   class MemoryFile final : public File {

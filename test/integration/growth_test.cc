@@ -174,8 +174,7 @@ TEST(Growth, a_copy_killed_amid_splits_and_a_rebuilt_one_have_the_same_groups) {
     last = WriteGrowth(**writer, kRows, kRows + 200);
   }
   cluster.Kill('c', SIGTERM);
-  std::filesystem::remove_all(cluster.Mount('c', '2'));
-  std::filesystem::create_directories(cluster.Mount('c', '2'));
+  cluster.ReplaceDisk('c', '2');
   cluster.Start('c');
   EXPECT_TRUE(WaitFor([&] { return SettledWith(cluster, 5, 100); })) << cluster.Status('c').dump(1);
   EXPECT_TRUE(WaitFor([&] { return cluster.CaughtUp('c', last); }));

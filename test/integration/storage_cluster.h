@@ -79,6 +79,11 @@ class StorageCluster {
     return cluster_.CopyDir(*cluster_.FindAz(Az(az)), n);
   }
   SharedMemoryDirectories SharedMemoryOf(char az) const { return {id_, cluster_.data_dir, Az(az)}; }
+  /// Puts an empty disk in place of the mount, which the daemon may use for a new copy.
+  void ReplaceDisk(char az, char disk) const {
+    std::filesystem::remove_all(Mount(az, disk));
+    std::filesystem::create_directories(Mount(az, disk) + "/sixfold-" + id_);
+  }
   std::string config_path() const { return folder_ / "sixfold.yaml"; }
   const ClusterConfig& cluster() const { return cluster_; }
 

@@ -235,8 +235,7 @@ TEST(StorageStory, an_empty_mount_is_rebuilt_and_only_then_counts) {
   ASSERT_TRUE(writer.ok()) << writer.status();
   WriteRows(**writer, 50, "v1");
   cluster.Kill('b');
-  std::filesystem::remove_all(cluster.Mount('b', '2'));
-  std::filesystem::create_directories(cluster.Mount('b', '2'));
+  cluster.ReplaceDisk('b', '2');
   const Lsn last = WriteRows(**writer, 50, "v2");
   cluster.Start('b');
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
@@ -258,8 +257,7 @@ TEST(StorageStory, an_az_that_lost_both_disks_is_rebuilt) {
   WriteRows(**writer, 50, "v1");
   cluster.Kill('c');
   for (char disk : {'1', '2'}) {
-    std::filesystem::remove_all(cluster.Mount('c', disk));
-    std::filesystem::create_directories(cluster.Mount('c', disk));
+    cluster.ReplaceDisk('c', disk);
   }
   ASSERT_TRUE(cluster.SharedMemoryOf('c').Remove().ok());
   const Lsn last = WriteRows(**writer, 50, "v2");

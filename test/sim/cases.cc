@@ -463,6 +463,93 @@ void InterruptADeclaration(Stage& stage) {
   AwaitMoreCommits(stage, stage.Promote(az.a));
 }
 
+// ---- missing files and full disks ----
+
+void SplitAndCheckpointOften(ClusterOptions& options) {
+  options.watches_disks = true;
+  options.group_bytes = 32 << 10;
+  options.workload.think_ns = 100 * kMs;
+  options.drain.interval_ms = 200;
+  options.drain.history_seconds = 3;
+  options.scrub.interval_ms = 0;  // A scrub would repair what opening the copy has overlooked.
+}
+
+bool AwaitWell(Stage& stage) {
+  return stage.Until(kPatienceNs, "the copies do not recover", [&stage] {
+    return stage.cluster().IsWell(0) && stage.cluster().IsWell(1) && stage.cluster().IsWell(2);
+  });
+}
+
+/// One copy loses each kind of file in turn.
+void LoseEachKindOfFile(Stage& stage) {
+  AwaitCommits(stage);
+  SimCluster& cluster = stage.cluster();
+  for (const std::string_view kind :
+       {"/groups", "/splits", "/moments", "/data.mdb", "/pg-1", "/base", "/superblock"}) {
+    std::string path;
+    const auto find = [&] {
+      for (const std::string& each : cluster.FilesOfCopy(1, 0)) {
+        if (each.ends_with(kind)) path = each;
+      }
+      return !path.empty();
+    };
+    if (!AwaitWell(stage) || !stage.Until(kPatienceNs, "the file does not appear", find)) return;
+    stage.PowerOff(1);
+    cluster.LoseFile(1, path);
+  }
+}
+
+void CheckpointSeldomAndWatchDisks(ClusterOptions& options) {
+  DrainSeldomWithPatience(options);
+  options.watches_disks = true;
+}
+
+/// The last commits are in two AZs. One loses its log files, and the other is slow to answer.
+void LoseTheLogOfTheLastCommits(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = stage.cluster();
+  TakeAway(stage, az.c);
+  const uint64_t before = az.first->workload()->durable();
+  if (!stage.Until(kPatienceNs, "nobody commits with two AZs",
+                   [&] { return az.first->workload()->durable() > before + 3; }))
+    return;
+  TakeAway(stage, az.a);
+  cluster.PowerOff(az.a);
+  for (size_t copy = 0; copy < 2; ++copy) {
+    const std::string log = cluster.CopyFolderOf(az.a, copy) + "/log/";
+    for (const std::string& path : cluster.host(az.a).drives->FilesWithPrefix(log))
+      cluster.LoseFile(az.a, path);
+  }
+  cluster.host(az.b).node->process().Pause();
+  BringBack(stage, az.a);
+  BringBack(stage, az.c);
+  SimInstance& candidate = stage.Promote(az.c);
+  Pass(stage, kSecond);
+  if (cluster.oracle().failed()) return;
+  cluster.host(az.b).node->process().Resume();
+  AwaitOpen(stage, candidate);
+}
+
+void FillTheRecentLayerQuickly(ClusterOptions& options) {
+  options.watches_disks = true;
+  options.recent_bytes = 256 << 10;
+  options.workload.large_one_in = 3;
+  options.workload.think_ns = 2 * kMs;
+}
+
+/// The served copies of two AZs have full disks, so every commit needs both of their siblings.
+void FillOneDiskInTwoAzs(Stage& stage) {
+  constexpr uint64_t kCommits = 600;  // several times what the recent layer holds
+  AwaitCommits(stage);
+  SimCluster& cluster = stage.cluster();
+  if (cluster.oracle().failed()) return;
+  for (const size_t host : {0, 1}) cluster.host(host).drives->mounts()[0].full = true;
+  const uint64_t before = cluster.oracle().durable();
+  stage.Until(kPatienceNs, "a full disk stops the other copy of its AZ",
+              [&] { return cluster.oracle().durable() >= before + kCommits; });
+}
+
 constexpr std::array kCases = {
     Case{"torn-everywhere", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
     Case{"base-lost-ahead-of-peers", DrainSeldom, LoseABaseAheadOfAllOthers},
@@ -481,6 +568,9 @@ constexpr std::array kCases = {
     Case{"three-survivors", GivePatience, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
     Case{"lost-copies-return", GivePatience, BringBackLostCopies},
     Case{"declaration-interrupted", GivePatience, InterruptADeclaration},
+    Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
+    Case{"log-missing", CheckpointSeldomAndWatchDisks, LoseTheLogOfTheLastCommits},
+    Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},
 };
 
 }  // namespace

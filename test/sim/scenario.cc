@@ -16,7 +16,11 @@ constexpr uint64_t kWaitForWritesNs = 50 * kUs;
 }  // namespace
 
 Scenario::Scenario(uint64_t seed, bool print)
-    : stage_(seed, print), shared_memory_faults_(stage_, seed) {
+    : stage_(
+          seed, print,
+          [seed](ClusterOptions& options) { options.watches_disks = MissingFiles::IsOnFor(seed); }),
+      shared_memory_faults_(stage_, seed),
+      missing_files_(stage_, seed) {
   victim_host_ = world().random().Uniform(kHosts);
   victim_copy_ = world().random().Uniform(2);
   const Fault end = seed >= kFirstLosingSeed ? Fault::kCount : kFirstLosingFault;
@@ -26,6 +30,7 @@ Scenario::Scenario(uint64_t seed, bool print)
   if (world().Chance(3))
     cluster().wires().SetWeather(world().Between(3, 30), world().Between(1, 100) * kMs);
   if (seed % 5 == 3) cluster().wires().SetStorm(world().Between(5, 200));
+  if (MissingFiles::IsOnFor(seed)) missing_files_.Begin(victim_host_, victim_copy_);
   if (seed >= kFirstLosingSeed && seed % 11 == 4) PlanDisaster(seed);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "test/sim/disaster.h"
+#include "test/sim/missing_files.h"
 #include "test/sim/shared_memory_faults.h"
 #include "test/sim/stage.h"
 
@@ -59,6 +60,7 @@ class Scenario {
 
   Stage stage_;
   SharedMemoryFaults shared_memory_faults_;
+  MissingFiles missing_files_;
   std::vector<Fault> faults_;  // of this history
   // Where disks lose what they had. In one place, so that there is always enough left.
   size_t victim_host_ = 0;

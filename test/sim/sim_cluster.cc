@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
+#include "core/base/sim_hooks.h"
 #include "test/sim/sim_worker.h"
 
 namespace sixfold::sim {
@@ -62,6 +63,7 @@ SimCluster::SimCluster(SimWorld& world, const ClusterOptions& options, const std
       volume_(Uuid::Generate(world.random())),
       wires_(world),
       oracle_(options.lanes) {
+  std::filesystem::remove_all(root_);  // A killed process with the same pid may have left it.
   for (size_t n = 0; n < kHosts; ++n) {
     hosts_[n] = std::make_unique<Host>();
     hosts_[n]->machine.name = AzName(n);
@@ -69,10 +71,14 @@ SimCluster::SimCluster(SimWorld& world, const ClusterOptions& options, const std
     if (options.one_machine) hosts_[n]->machine.boot_ns = hosts_[0]->machine.boot_ns;
     hosts_[n]->drives = std::make_unique<SimDrives>(world);
     for (size_t copy = 0; copy < 2; ++copy) hosts_[n]->drives->AddMount(MountOf(n, copy));
+    if (options.watches_disks) hosts_[n]->drives->SupportReserves();
   }
+  if (options.watches_disks)
+    is_disk_full = [this](const std::string& path) { return IsDiskFull(path); };
 }
 
 SimCluster::~SimCluster() {
+  is_disk_full = nullptr;
   for (size_t n = 0; n < kHosts; ++n) PowerOff(n);
   std::filesystem::remove_all(root_);
 }
@@ -114,6 +120,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
     if (other != host) options.peers.push_back(AddressOf(other));
   }
   options.volume = volume_;
+  options.records_log_extent = options_.watches_disks;
   options.log = options_.log;
   options.drain = options_.drain;
   options.scrub = options_.scrub;
@@ -227,10 +234,37 @@ void SimCluster::LoseBase(size_t n, size_t copy) {
   sim::LoseBase(world_, CopyFolderOf(n, copy) + "/base");
 }
 
+bool SimCluster::IsDiskFull(const std::string& path) const {
+  return std::ranges::any_of(hosts_, [&](const auto& at) {
+    return std::ranges::any_of(at->drives->mounts(), [&](const SimDrives::Mount& mount) {
+      return mount.full && path.starts_with(mount.folder + "/");
+    });
+  });
+}
+
+std::vector<std::string> SimCluster::FilesOfCopy(size_t n, size_t copy) const {
+  const std::string directory = CopyFolderOf(n, copy);
+  std::vector<std::string> paths = hosts_[n]->drives->FilesWithPrefix(directory + "/");
+  paths.push_back(directory + "/base");
+  std::error_code absent;
+  for (const auto& entry :
+       std::filesystem::recursive_directory_iterator(directory + "/base", absent))
+    paths.push_back(entry.path());
+  std::ranges::sort(paths);
+  return paths;
+}
+
+void SimCluster::LoseFile(size_t n, const std::string& path) {
+  CHECK(host(n).node == nullptr && host(n).instances.empty());
+  world_.Trace(WithoutPaths(path) + " is lost");
+  host(n).drives->Delete(path);
+}
+
 void SimCluster::WipeDisk(size_t n, size_t copy) {
   KillNode(n);
   world_.Trace("an empty disk in " + host(n).machine.name);
   host(n).drives->Wipe(host(n).drives->mounts()[copy]);
+  std::filesystem::create_directory(std::filesystem::path(CopyFolderOf(n, copy)).parent_path());
 }
 
 SimInstance& SimCluster::StartInstance(size_t n) {

@@ -34,6 +34,9 @@ struct ClusterOptions {
   WorkloadOptions workload;
   size_t lanes = 4;
   bool archives = false;
+  /// Turns on what seeds gained later: the log extent in superblocks, measurement of free space,
+  /// and checkpoints that fail on a full disk. Older seeds run without, to keep their histories.
+  bool watches_disks = false;
   bool one_machine = false;  // instances may read in every AZ
 };
 
@@ -149,7 +152,11 @@ class SimCluster {
   /// A copy's base is beyond use when its daemon, which does not run, starts again.
   void LoseBase(size_t host, size_t copy);
   bool rotten() const { return rotten_; }
-  /// A disk is replaced by an empty one; its daemon ends first.
+  /// Returns the files and directories of a copy that a careless operator or fsck may remove.
+  std::vector<std::string> FilesOfCopy(size_t host, size_t copy) const;
+  /// Deletes one of them. Nothing may run on the host.
+  void LoseFile(size_t host, const std::string& path);
+  /// A disk is replaced by an empty one, and the operator says so; its daemon ends first.
   void WipeDisk(size_t host, size_t copy);
 
   /// Notes that a host's shared memory was tampered with, which its readers may notice for a while.
@@ -183,6 +190,7 @@ class SimCluster {
 
  private:
   void OnDoomed(size_t host);
+  bool IsDiskFull(const std::string& path) const;
 
   bool calm_ = false;
   bool rotten_ = false;

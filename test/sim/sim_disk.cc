@@ -21,6 +21,17 @@ constexpr uint64_t kTornBytes = 512;  // what a disk writes whole
 
 Status Ended() { return Unavailable("the process is ending"); }
 
+class SimDirectoryLock final : public DirectoryLock {
+ public:
+  SimDirectoryLock(std::set<std::string>& locked, std::string directory)
+      : locked_(locked), directory_(std::move(directory)) {}
+  ~SimDirectoryLock() override { locked_.erase(directory_); }
+
+ private:
+  std::set<std::string>& locked_;
+  const std::string directory_;
+};
+
 }  // namespace
 
 class SimFile final : public File {
@@ -151,6 +162,19 @@ void SimDrives::Wipe(const Mount& mount) {
   std::filesystem::create_directories(mount.folder);
 }
 
+std::vector<std::string> SimDrives::FilesWithPrefix(const std::string& prefix) const {
+  std::vector<std::string> paths;
+  for (const auto& [path, file] : files_) {
+    if (path.starts_with(prefix)) paths.push_back(path);
+  }
+  return paths;
+}
+
+void SimDrives::Delete(const std::string& path) {
+  files_.erase(path);
+  std::filesystem::remove_all(path);
+}
+
 bool SimDrives::Rot(const std::string& part) {
   std::vector<std::pair<SimFileData*, uint64_t>> candidates;
   for (const auto& [path, file] : files_) {
@@ -276,7 +300,7 @@ StatusOr<std::vector<std::string>> SimDisk::List(const std::string& folder) {
   return names;
 }
 
-bool SimDisk::Exists(const std::string& path) {
+StatusOr<bool> SimDisk::Exists(const std::string& path) {
   return drives_.files_.contains(path) || std::filesystem::exists(path);
 }
 
@@ -315,6 +339,19 @@ void SimDisk::RemoveInBackground(const std::string& path) {
 
 bool SimDisk::IsBeingRemoved(const std::string& path) {
   return std::find(removing_.begin(), removing_.end(), path) != removing_.end();
+}
+
+StatusOr<std::unique_ptr<DirectoryLock>> SimDisk::Lock(const std::string& directory,
+                                                       const std::string&) {
+  if (!drives_.locked_.insert(directory).second)
+    return FailedPrecondition("{} is in use", directory);
+  return std::make_unique<SimDirectoryLock>(drives_.locked_, directory);
+}
+
+/// Releasing the reserve does not help: a simulated disk stays full until its fault ends.
+StatusOr<uint64_t> SimDisk::ResizeReserve(const std::string& path, uint64_t bytes) {
+  if (!drives_.supports_reserves_) return ErrnoStatus(ENOSYS, "reserve " + path);
+  return drives_.MountOf(path).full ? 0 : bytes;
 }
 
 void SimDisk::RemoveNext() {

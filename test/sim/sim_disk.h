@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ class SimDrives {
 
   Mount& AddMount(const std::string& folder);
   std::vector<Mount>& mounts() { return mounts_; }
+  /// Without this, daemons do not monitor free space, and meet a full disk only as a failed write.
+  void SupportReserves() { supports_reserves_ = true; }
   void ProcessEnded(const SimProcess& process);
   void PowerLost();
   size_t writes_under_way() const { return under_way_.size(); }
@@ -50,6 +53,10 @@ class SimDrives {
   void TearNextAtHead() { tears_at_head_ = true; }
   /// Everything on the mount is gone.
   void Wipe(const Mount& mount);
+  /// Returns the sorted paths of the simulated files that start with `prefix`.
+  std::vector<std::string> FilesWithPrefix(const std::string& prefix) const;
+  /// Deletes a simulated or a real file, or a real directory. No daemon may be running.
+  void Delete(const std::string& path);
   /// Flips a bit of a block that is not zeros, of a file whose path contains `part`. False: none.
   bool Rot(const std::string& part);
   /// … of the last batch of the log in the folder. False: there is none.
@@ -77,7 +84,9 @@ class SimDrives {
   std::vector<Mount> mounts_;
   std::map<std::string, std::shared_ptr<SimFileData>> files_;
   std::vector<std::shared_ptr<Write>> under_way_;
+  std::set<std::string> locked_;  // directories
   bool tears_at_head_ = false;
+  bool supports_reserves_ = false;
 };
 
 /// A process's access to them.
@@ -95,13 +104,16 @@ class SimDisk final : public Disk {
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override { after_ = std::move(after); }
   StatusOr<std::vector<std::string>> List(const std::string& folder) override;
-  bool Exists(const std::string& path) override;
+  StatusOr<bool> Exists(const std::string& path) override;
   StatusOr<DiskSpace> Space(const std::string& path) override;
   Status MakeFolders(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;
   void RemoveInBackground(const std::string& path) override;
   bool IsBeingRemoved(const std::string& path) override;
+  StatusOr<std::unique_ptr<DirectoryLock>> Lock(const std::string& directory,
+                                                const std::string& data_dir) override;
+  StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) override;
 
  private:
   friend class SimFile;

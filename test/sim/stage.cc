@@ -167,12 +167,15 @@ void Stage::RestartFailedCopies() {
   }
 }
 
-/// A copy whose superblock is beyond reading is nobody's any more: the operator does what its
+/// A copy whose superblock is lost or unreadable is nobody's any more: the operator does what its
 /// message says, and a new one is built there.
 bool Stage::ReplaceLostCopies(size_t host, const SimNode& node) {
   const auto status = nlohmann::json::parse(node.StatusJson());
   for (size_t copy = 0; copy < status["copies"].size(); ++copy) {
-    if (status["copies"][copy].dump().find("no valid slot") == std::string::npos) continue;
+    const std::string reason = status["copies"][copy]["reason"];
+    if (reason.find("no valid slot") == std::string::npos &&
+        reason.find("superblock is missing") == std::string::npos)
+      continue;
     cluster_->WipeDisk(host, copy);
     return true;
   }

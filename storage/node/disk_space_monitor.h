@@ -1,0 +1,64 @@
+// Watches the free space on the disks of an AZ's copies, and keeps a reserve on each.
+//
+// The *room* of a copy is the amount of further log that it can take. It is what remains of the
+// free space after the reserve and the pending checkpoint, divided among the copies that share the
+// file system, and halved because every byte goes to the log and then to the base. The writer
+// admits a commit only if a write quorum has room for it (client/space_budget.h).
+//
+// The *reserve* is the file `reserve` in the copy's directory. It is a real file, because other
+// programs can fill the disk too. Half of it is released each time that a write of the copy fails
+// for lack of space. That pays for opening an epoch, for a DROP TABLE, and for the checkpoints that
+// return the table's space. The copy has no room until the reserve is whole again.
+//
+// The result is in CopySlot::space. Home thread only.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <vector>
+
+#include "core/base/disk.h"
+#include "storage/node/copy_slot.h"
+#include "storage/quorum/messages.h"
+
+namespace sixfold::storage {
+
+class DiskSpaceMonitor {
+ public:
+  /// `disk` and `slots` outlive the monitor. `copies_on_file_system` is as in NodeOptions.
+  DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr<CopySlot>>& slots,
+                   uint64_t segment_bytes, std::array<uint32_t, 2> copies_on_file_system);
+
+  /// Measures the disks if that is due, and returns whether it did. `served` is the copy whose base
+  /// the readers use, or null.
+  bool Tick(uint64_t now_ms, const CopySlot* served);
+  /// Returns true if the disk of `served` is full and its sibling is the better copy to read.
+  bool ShouldServeSibling(const CopySlot& served) const;
+  /// Returns the room of the copies as last measured. One that is out of service has no limit.
+  SpaceReport Report() const;
+
+ private:
+  struct Account {
+    uint64_t copies = 1;  // that share the file system
+    bool reserve_known = false;
+    uint64_t reserve_bytes = 0;
+    uint64_t room_bytes = SpaceReport::kUnlimited;
+    uint64_t last_failure_ms = 0;  // of a write, for lack of space; 0: none
+  };
+
+  Status Measure(CopySlot& slot, Account& account, uint64_t now_ms);
+  Status ResizeReserve(const CopySlot& slot, Account& account, uint64_t bytes);
+  void SetLevel(CopySlot& slot, CopySpace::Level level);
+  void UpdateLagging(CopySlot& slot, const CopySlot* served);
+
+  Disk& disk_;
+  const std::vector<std::unique_ptr<CopySlot>>& slots_;
+  const uint64_t segment_bytes_;
+  std::array<Account, 2> accounts_;  // by slot
+  uint64_t next_ms_ = 0;
+};
+
+/// Returns the explanation that the status and the log give for a copy whose disk is full.
+std::string DescribeFullDisk(const CopySlot& slot);
+
+}  // namespace sixfold::storage
