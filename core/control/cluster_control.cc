@@ -97,6 +97,7 @@ Status ClusterControl::Open() {
   RETURN_IF_ERROR(CheckDataDir(config_));
   RETURN_IF_ERROR(LockDataDir());
   RETURN_IF_ERROR(CheckDataFormat(config_));
+  reserve_.Poll(clock_.MonotonicMillis());
   ASSIGN_OR_RETURN(state_, ControlState::Open(config_.ControlDir()));
   ASSIGN_OR_RETURN(const auto recorded, ClaimProcesses(config_, *state_));
   RETURN_IF_ERROR(TakeUpAppliedConfig(recorded));
@@ -106,6 +107,7 @@ Status ClusterControl::Open() {
     if (!AnyAlive(recorded)) return mounts;
     log::Error("{}", MessageOf(mounts));
   }
+  if (!AnyAlive(recorded)) RETURN_IF_ERROR(CheckCopiesAreFree(config_));
   const auto proxy = RecordedOf(recorded, "proxy");
   sockets_ = std::make_unique<EndpointSockets>(loop_, config_, *state_);
   RETURN_IF_ERROR(sockets_->Open(proxy && topology::ProcessAlive(proxy->pid, proxy->start_time)));
@@ -171,9 +173,8 @@ Status ClusterControl::LockDataDir() {
   if (!lock_.valid()) return ErrnoStatus(errno, "open " + path);
   if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0)
     return AlreadyExists(
-        "cluster {}: another sixfoldd runs it (it holds {}). Stop that one first, or give this "
-        "cluster "
-        "another data_dir",
+        "cluster {}: another sixfoldd runs it (it holds {}). Stop that one first. A second cluster "
+        "needs its own data_dir, mounts and ports",
         config_.id, path);
   return OkStatus();
 }
@@ -224,8 +225,9 @@ void ClusterControl::OnRecord(const topology::Topology& record) {
 
 void ClusterControl::WriteRecord() {
   const Status written = topology::WriteTopology(config_.TopologyFile(), record_);
-  record_written_ = written.ok();
-  if (!written.ok()) log::Error("publish the topology record: {}", MessageOf(written));
+  // Poll() tries again until it succeeds; only the first failure is logged.
+  if (std::exchange(record_written_, written.ok()) && !written.ok())
+    log::Error("publish the topology record: {}", MessageOf(written));
 }
 
 /// The first start of the first host names the volume, for all of them.
@@ -242,7 +244,10 @@ Status ClusterControl::LearnVolume() {
     loop_.RunOnce();
   }
   volume_id_ = etcd_->volume_id();
-  creating_ = !etcd_->created() && (begun || !AnyCopyExists(config_));
+  creating_ = !etcd_->created();
+  if (creating_ && !begun) {
+    ASSIGN_OR_RETURN(creating_, IsFirstStart(config_));
+  }
   if (!creating_) RETURN_IF_ERROR(state_->Put("volume/created", "1"));
   if (creating_ && !begun) ForgetRecord();
   return state_->Put("volume/id", volume_id_);
@@ -261,8 +266,11 @@ Status ClusterControl::DecideCreation() {
   ASSIGN_OR_RETURN(const auto created, state_->Get("volume/created"));
   if (known) volume_id_ = *known;
   if (config_.several_hosts()) return created ? OkStatus() : LearnVolume();
-  creating_ = !created && (known || !AnyCopyExists(config_));
-  if (!creating_ || known) return OkStatus();
+  creating_ = known && !created;  // The first start was interrupted.
+  if (known || created) return OkStatus();
+  ASSIGN_OR_RETURN(creating_, IsFirstStart(config_));
+  // The control state was lost and the copies are taken over: never format their mounts.
+  if (!creating_) return state_->Put("volume/created", "1");
   SystemRandom random;
   volume_id_ = Uuid::Generate(random).ToString();
   log::Info("cluster {}: first start; creating volume {}", config_.id, volume_id_);
@@ -433,6 +441,7 @@ void ClusterControl::Poll() {
   StartInstancesWhenStorageAnswers();
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& instance : instances_) instance->Poll(now_ms);
+  reserve_.Poll(now_ms);
   ProbeProxy(now_ms);
   FollowReaders(now_ms);  // before they are members
   election_->Tick();

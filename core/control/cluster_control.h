@@ -32,6 +32,7 @@
 #include "core/base/cluster_config.h"
 #include "core/control/api_server.h"
 #include "core/control/config_file.h"
+#include "core/control/data_dir_reserve.h"
 #include "core/control/election.h"
 #include "core/control/health/health.h"
 #include "core/control/host_watch.h"
@@ -208,6 +209,7 @@ class ClusterControl {
   ClusterConfig config_;  // as applied last
   const ControlOptions options_;
   UniqueFd lock_;
+  DataDirReserve reserve_{config_.data_dir};
   std::unique_ptr<ControlState> state_;
   std::string volume_id_;
   bool creating_ = false;

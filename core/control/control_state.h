@@ -2,8 +2,8 @@
 // durable.
 //
 //   volume/id        the volume's uuid, chosen before anything is formatted
-//   volume/created   "1" once all three daemons reported their founding copies; after that nothing
-//                    is ever formatted again
+//   volume/created   "1" once all three daemons reported their founding copies, or existing copies
+//                    were taken over; after that nothing is ever formatted again
 //   port/<endpoint>  what port 0 of its `listen` came to; tried again at the next start
 //   process/<name>   "<boot id> <pid> <start time>" of a child, written before its program runs
 //   state/file       device and inode of this environment, which tell it from a copy

@@ -216,10 +216,10 @@ TEST_F(ControlTest, FoldersAreMadeAndForeignVolumesRefused) {
   EXPECT_TRUE(CheckDataDir(config).ok());
   EXPECT_TRUE(CheckMounts(config).ok());
   EXPECT_TRUE(std::filesystem::is_directory(config.RunDir()));
-  EXPECT_FALSE(AnyCopyExists(config));
+  EXPECT_FALSE(*AnyCopyExists(config));
   std::filesystem::create_directories(config.CopyDir(config.azs[1], 0) + "/log");
   EXPECT_TRUE(CheckMounts(config).ok());
-  EXPECT_TRUE(AnyCopyExists(config));
+  EXPECT_TRUE(*AnyCopyExists(config));
   std::filesystem::create_directories(folder_ / "a/sixfold-other");
   EXPECT_THAT(std::string(MessageOf(CheckMounts(config))),
               HasSubstr("volume of another cluster (other)"));

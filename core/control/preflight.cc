@@ -12,6 +12,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "core/base/directory_lock.h"
+#include "core/base/file_system.h"
 #include "core/base/private_files.h"
 #include "core/base/replace_file.h"
 #include "core/base/version.h"
@@ -64,17 +66,43 @@ struct DataFormat {
 
 std::string DataFormatFile(const ClusterConfig& config) { return config.data_dir + "/format"; }
 
-DataFormat ReadDataFormat(const ClusterConfig& config) {
+StatusOr<DataFormat> ReadDataFormat(const ClusterConfig& config) {
+  const std::string path = DataFormatFile(config);
   DataFormat format;
-  std::ifstream stream(DataFormatFile(config));
-  if (!(stream >> format.number >> format.release)) return {};
-  return format;
+  ASSIGN_OR_RETURN(const bool exists, PathExists(path));
+  if (!exists) return format;
+  std::ifstream stream(path);
+  if (!stream) return ErrnoStatus(errno, "open " + path);
+  if (stream >> format.number >> format.release) return format;
+  return Corrupt(
+      "cluster {}: {} is corrupt, so the format of the data is unknown. Restore the file, or "
+      "remove "
+      "it if no release newer than {} has run here; nothing was touched",
+      config.id, path, kVersion);
+}
+
+/// Returns the directories of copies, including substitutes, that are on this host's mounts.
+StatusOr<std::vector<std::string>> ListCopyDirectories(const ClusterConfig& config) {
+  std::vector<std::string> directories;
+  for (const AzConfig& az : config.azs) {
+    for (uint32_t n = 0; n < az.mounts.size() && config.IsLocal(az); ++n) {
+      const fs::path parent = fs::path(config.CopyDir(az, n)).parent_path();
+      std::error_code error;
+      for (fs::directory_iterator at(parent, error), end; !error && at != end;
+           at.increment(error)) {
+        if (at->path().filename().string().starts_with("copy-")) directories.push_back(at->path());
+      }
+      if (error && error != std::errc::no_such_file_or_directory)
+        return ErrnoStatus(error.value(), "list " + parent.string());
+    }
+  }
+  return directories;
 }
 
 }  // namespace
 
 Status CheckDataFormat(const ClusterConfig& config) {
-  const DataFormat found = ReadDataFormat(config);
+  ASSIGN_OR_RETURN(const DataFormat found, ReadDataFormat(config));
   if (found.number <= kDataFormat) return OkStatus();
   return FailedPrecondition(
       "cluster {}: Sixfold {} wrote its data, in format {} ({}); this is {}, which reads up to {}. "
@@ -84,7 +112,8 @@ Status CheckDataFormat(const ClusterConfig& config) {
 }
 
 Status NoteDataFormat(const ClusterConfig& config) {
-  if (ReadDataFormat(config).number >= kDataFormat) return OkStatus();
+  ASSIGN_OR_RETURN(const DataFormat found, ReadDataFormat(config));
+  if (found.number >= kDataFormat) return OkStatus();
   return ReplaceFile(DataFormatFile(config), fmt::format("{} {}\n", kDataFormat, kVersion));
 }
 
@@ -113,15 +142,37 @@ std::string FilesystemOf(const std::string& path) {
   return type;
 }
 
-bool AnyCopyExists(const ClusterConfig& config) {
-  for (const AzConfig& az : config.azs) {
-    for (uint32_t n = 0; n < 2 && config.IsLocal(az); ++n) {
-      std::error_code error;
-      if (fs::exists(config.CopyDir(az, n), error) && !fs::is_empty(config.CopyDir(az, n), error))
-        return true;
-    }
+StatusOr<bool> AnyCopyExists(const ClusterConfig& config) {
+  ASSIGN_OR_RETURN(const auto directories, ListCopyDirectories(config));
+  for (const std::string& directory : directories) {
+    std::error_code error;
+    const bool empty = fs::is_empty(directory, error);
+    if (error) return ErrnoStatus(error.value(), "list " + directory);
+    if (!empty) return true;
   }
   return false;
+}
+
+Status CheckCopiesAreFree(const ClusterConfig& config) {
+  // A disk that cannot be read takes out only its own copy; the storage daemon reports that.
+  const auto directories = ListCopyDirectories(config).value_or(std::vector<std::string>());
+  for (const std::string& directory : directories) {
+    const Status free = CheckDirectoryIsFree(directory, config.data_dir);
+    if (absl::IsFailedPrecondition(free)) return WithContext(free, "cluster " + config.id);
+  }
+  return OkStatus();
+}
+
+StatusOr<bool> IsFirstStart(const ClusterConfig& config) {
+  ASSIGN_OR_RETURN(const bool has_copies, AnyCopyExists(config));
+  if (has_copies) return false;
+  ASSIGN_OR_RETURN(const bool used_before, PathExists(DataFormatFile(config)));
+  if (!used_before) return true;
+  return FailedPrecondition(
+      "cluster {}: it has run here before, but its control state ({}) is missing and all of its "
+      "mounts are empty. If the disks are not mounted, mount them. To create a new, empty volume "
+      "instead, remove {}",
+      config.id, config.ControlDir(), DataFormatFile(config));
 }
 
 Status CheckDataDir(const ClusterConfig& config) {

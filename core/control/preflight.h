@@ -26,7 +26,14 @@ Status NoteDataFormat(const ClusterConfig& config);
 bool IsNetworkFilesystem(std::string_view type);
 /// The file system's type of the mount a path is on; "" when not known.
 std::string FilesystemOf(const std::string& path);
-/// Does a copy of this cluster's volume exist on any mount?
-bool AnyCopyExists(const ClusterConfig& config);
+/// Returns whether any mount of this host holds files of a copy of this cluster. A mount that
+/// cannot be examined is an error.
+StatusOr<bool> AnyCopyExists(const ClusterConfig& config);
+/// Returns an error if a copy on this host is in use by another cluster or by a stray storage
+/// daemon. Call it only while none of this cluster's processes runs.
+Status CheckCopiesAreFree(const ClusterConfig& config);
+/// Decides whether a cluster whose control state names no volume is to create one. Returns false if
+/// its mounts hold copies, and an error if they do not although data_dir has been used before.
+StatusOr<bool> IsFirstStart(const ClusterConfig& config);
 
 }  // namespace sixfold::control

@@ -94,6 +94,7 @@ class Supervision(Story):
             cluster.stop()
             for folder in (cluster.folder / "var/control", *cluster.folder.glob("az-*")):
                 shutil.rmtree(folder)
+            (cluster.folder / "var/format").unlink()
             for az in cluster.config["clusters"][0]["azs"]:
                 az["mounts"] = [str(cluster.folder / f"mnt-{az['name']}")]
             cluster.rewrite(lambda c: None)
