@@ -167,6 +167,10 @@ bool SimCluster::IsWell(size_t host) const {
   return status.contains("copies") && std::ranges::all_of(status["copies"], is_well);
 }
 
+Lsn SimCluster::KnownDurable(size_t host) const {
+  return Lsn(nlohmann::json::parse(hosts_[host]->node->StatusJson())["vdl"].get<uint64_t>());
+}
+
 void SimCluster::KillNode(size_t n) {
   if (host(n).node == nullptr) return;
   world_.Trace(host(n).machine.name + " ends");

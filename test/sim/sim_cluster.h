@@ -169,6 +169,8 @@ class SimCluster {
   bool calm() const { return calm_; }
   /// Both copies of the host serve and lack nothing.
   bool IsWell(size_t host) const;
+  /// Returns the VDL that the host's daemon knows. The daemon must be running.
+  Lsn KnownDurable(size_t host) const;
 
   SimWorld& world() { return world_; }
   SimWires& wires() { return wires_; }

@@ -113,7 +113,9 @@ void SimInstance::ExpectReadable(const Status& refused) {
   if (cluster_.world().now_ns() < cluster_.shared_memory_fault_ns() + kSecond / 2) return;
   for (size_t n = 0; n < kHosts; ++n) {
     const bool read_there = n == host_ || cluster_.options().one_machine;
-    if (read_there && !cluster_.IsWell(n)) return;
+    if (!read_there) continue;
+    // After losing its shared memory, an AZ must hear from a writer that its last batch is durable.
+    if (!cluster_.IsWell(n) || cluster_.KnownDurable(n) < seen_applied_) return;
   }
   if (cluster_.rotten() && refused.code() == StatusCode::kDataLoss) return;  // not mended yet
   cluster_.oracle().Fail(
