@@ -17,6 +17,7 @@
 #include "core/base/version.h"
 #include "core/control/cluster_control.h"
 #include "core/control/control_groups.h"
+#include "core/control/health/health.h"
 #include "core/control/service_manager.h"
 
 namespace sixfold::control {

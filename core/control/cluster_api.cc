@@ -10,6 +10,7 @@
 #include "core/control/access/admin_requests.h"
 #include "core/control/cluster_control.h"
 #include "core/control/config_file.h"
+#include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"
 #include "core/control/http_servers.h"
 #include "core/control/load_collector.h"

@@ -28,16 +28,18 @@
 #include <string>
 #include <vector>
 
-#include "core/base/clock.h"
 #include "core/base/cluster_config.h"
 #include "core/control/api_server.h"
 #include "core/control/config_file.h"
 #include "core/control/data_dir_reserve.h"
 #include "core/control/election.h"
-#include "core/control/health/health.h"
-#include "core/control/host_watch.h"
+#include "core/control/host_links.h"
 #include "core/control/instance_parameters.h"
 #include "core/control/storage_status.h"
+
+namespace sixfold {
+class Clock;
+}
 
 namespace sixfold::control {
 
@@ -53,7 +55,10 @@ class MetricsText;
 class OsMetrics;
 class ReaderScaling;
 class Reboots;
+class HostWatch;
 class StorageHealth;
+struct Health;
+struct ProcessReport;
 
 struct ControlOptions {
   std::string config_path;  // absolute

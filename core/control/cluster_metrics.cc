@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/control/cluster_control.h"
+#include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"
 #include "core/control/metrics_text.h"
 #include "core/control/process_usage.h"

@@ -18,7 +18,6 @@
 #include <string>
 #include <vector>
 
-#include "core/base/background_worker.h"
 #include "core/base/clock.h"
 #include "core/base/disk.h"
 #include "core/base/network.h"
@@ -32,6 +31,7 @@
 #include "storage/node/shared_memory.h"
 
 namespace sixfold {
+class BackgroundWorker;
 class EventLoop;
 class Random;
 }  // namespace sixfold

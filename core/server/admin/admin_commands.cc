@@ -141,7 +141,8 @@ StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view passw
     const std::string account = reset.account.Quoted();
     log::Warning("the password of {} was reset through the control socket", account);
     return ReplyLine({{"ok", true}, {"account", account}, {"notes", reset.notes}});
-  } catch (const SqlError& error) {  // the boundary of the request: every error goes to the caller
+  } catch (const SqlError& error) {
+    // Any error is reported to the caller, because this is the boundary of the request.
     if (error.code() == ErrorCode::kLockWaitTimeout)
       return Unavailable(
           "the password was not changed: a session has locked the account tables or the instance. "
