@@ -5,6 +5,8 @@
 #include "core/base/log.h"
 #include "core/control/cluster_control.h"
 #include "core/control/etcd_store.h"
+#include "core/control/host_report.h"
+#include "core/control/host_watch.h"
 #include "core/control/maintenance.h"
 
 namespace sixfold::control {
