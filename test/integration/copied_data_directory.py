@@ -75,7 +75,7 @@ class CopiedDataDirectory(Story):
         original.kill_daemon()
         for directory in directories(original):
             directory.rename(moved.folder / directory.name)
-        moved.allow_error(f"copy . at {original.folder}/")  # the former daemons lose their mounts
+        moved.allow_error(f"{original.folder}/az-")  # the former daemons lose their mounts
         moved.rewrite(lambda c: c.update(tags={"place": "new"}))
         moved.start()
         self.assertEqual([name for name, pid in pids.items() if alive(pid)], [])
