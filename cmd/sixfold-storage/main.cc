@@ -1,5 +1,5 @@
 // sixfold-storage: the storage daemon of one AZ. SIGTERM and SIGINT stop it; whatever it
-// acknowledged is on disk already, so there is nothing to save on the way out.
+// acknowledged is on disk already, so on the way out it only records how far that is durable.
 #include <fcntl.h>
 #include <malloc.h>
 #include <signal.h>
@@ -24,6 +24,8 @@
 
 namespace sixfold {
 namespace {
+
+constexpr uint64_t kStopTimeoutUs = 2'000'000;  // for a disk that hangs
 
 struct Arguments {
   std::string config;
@@ -152,8 +154,13 @@ Status Run(const Arguments& arguments) {
   ASSIGN_OR_RETURN(const auto node,
                    storage::StorageNode::Open(
                        {loop, disk, network, clock, random, &loop, {}, restart}, options));
-  const auto on_term = loop.OnSignal(SIGTERM, [&] { loop.Stop(); });
-  const auto on_int = loop.OnSignal(SIGINT, [&] { loop.Stop(); });
+  TaskLoop::Timer stop_timeout;
+  const auto stop = [&] {
+    stop_timeout = loop.After(kStopTimeoutUs, [&] { loop.Stop(); });
+    node->RecordDurableLsn([&] { loop.Stop(); });
+  };
+  const auto on_term = loop.OnSignal(SIGTERM, stop);
+  const auto on_int = loop.OnSignal(SIGINT, stop);
   log::Info("serving at {}", node->address());
   loop.Run();
   log::Info("stopped");

@@ -74,6 +74,9 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
   found.index = host->log_->index();
   found.log_start = host->log_->start();
   found.vdl = std::max({host->log_->vdl_seen(), host->base_applied_, kFirstLogLsn});
+  // The log extent was durable when it was recorded, and no later epoch reuses its LSNs.
+  if (found.tail.end >= superblock.log_extent)
+    found.vdl = std::max(found.vdl, superblock.log_extent);
   found.damaged = host->log_->damaged_at_tail() && !SIM_BROKEN(kRotTakenForTorn);
   host->state_ = std::make_unique<CopyState>(found);
   return host;
@@ -237,16 +240,23 @@ void CopyHost::RecordLogExtent() {
   // Without its newest segment, the copy would seem to end here.
   const Lsn apparent_end = std::max(log_->newest_segment_start(), base_applied_);
   if (state_->applicable() <= apparent_end || superblock().log_extent > apparent_end) return;
+  RecordDurableLsn([] {});
+}
+
+void CopyHost::RecordDurableLsn(std::function<void()> done) {
   // The current superblock lacks what the writes under way are adding to it.
-  if (superblock_writes_ > 0 || !health_.ok()) return;
+  if (superblock_writes_ > 0 || !health_.ok() || state_->applicable() <= superblock().log_extent)
+    return done();
   Superblock next = superblock_->current();
   next.log_extent = state_->applicable();
   ++superblock_writes_;
-  superblock_->Write(std::move(next), [this, alive = alive_](Status status) {
-    if (!*alive) return;
-    --superblock_writes_;
-    if (!status.ok()) Fail(status);
-  });
+  superblock_->Write(std::move(next),
+                     [this, alive = alive_, done = std::move(done)](Status status) {
+                       if (!*alive) return;
+                       --superblock_writes_;
+                       if (!status.ok()) Fail(status);
+                       done();
+                     });
 }
 
 void CopyHost::OnVdl(Epoch epoch, Lsn vdl) { state_->OnVdl(epoch, vdl); }

@@ -68,6 +68,9 @@ class CopyHost {
   bool writing_superblock() const { return superblock_writes_ > 0; }
   /// Records in the superblock how far the log reaches, after a new segment or a checkpoint.
   void RecordLogExtent();
+  /// Records in the superblock how far the log is known to be durable, and then calls `done`.
+  /// Records nothing while another write of the superblock is under way.
+  void RecordDurableLsn(std::function<void()> done);
   /// Returns true while the log ends below the extent that the superblock records, because files
   /// or parts of them were lost. The copy then keeps a new epoch from opening below that extent.
   bool log_is_incomplete() const { return state_->durable() < superblock().log_extent; }

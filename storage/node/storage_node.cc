@@ -216,6 +216,15 @@ void StorageNode::VerifyBases() {
   }
 }
 
+void StorageNode::RecordDurableLsn(std::function<void()> done) {
+  const auto pending = std::make_shared<size_t>(slots_.size());
+  const auto finish_one = [pending, done = std::move(done)] {
+    if (--*pending == 0) done();
+  };
+  for (const auto& slot : slots_)
+    slot->takes_part() ? slot->host->RecordDurableLsn(finish_one) : finish_one();
+}
+
 /// Shared memory is rebuilt in one way only, by the start of a daemon. Returns false if it must be.
 bool StorageNode::VerifySharedMemory() {
   const Status verified = shared_memory_->Verify(feeder_->recent());

@@ -104,6 +104,10 @@ class StorageNode {
                                                      const NodeOptions& options);
   ~StorageNode();
 
+  /// Prepares an orderly stop, and then calls `done`. A batch names only the VDL before it, so
+  /// without this the next daemon could not serve the last commit until a writer confirms it.
+  void RecordDurableLsn(std::function<void()> done);
+
   /// What `status` on the control socket answers.
   std::string StatusJson() const;
   LossDeclarer& loss_declarer() { return *loss_declarer_; }

@@ -424,6 +424,24 @@ TEST_F(InheritedMemoryTest, ADirectoryThatMatchesTheLogIsKept) {
   EXPECT_EQ(Published(), lsn);
 }
 
+TEST_F(InheritedMemoryTest, TheLastCommitIsReadableAfterAnOrderlyStopWithoutAWriter) {
+  TestWriter& writer = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  writer.Append(false);
+  const Lsn last = writer.tail.end;
+  ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+  writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, last, 0}.Encode());
+  ASSERT_TRUE(Until([&] { return Published() == last; }));
+  bool recorded = false;
+  node_->RecordDurableLsn([&] { recorded = true; });
+  ASSERT_TRUE(Until([&] { return recorded; }));
+  Stop();
+  ASSERT_TRUE(Directories().Remove().ok());
+  Restart();
+  EXPECT_TRUE(Until([&] { return Published() == last; }));
+}
+
 /// Volume, epoch and LSN are the same in both histories. Only the checksum tells them apart.
 TEST_F(InheritedMemoryTest, ADirectoryOfAnotherHistoryIsDiscarded) {
   Stop();

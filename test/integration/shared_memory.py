@@ -108,7 +108,7 @@ class StaleSharedMemory(SharedMemoryCase):
             cluster.stop()
             self.assertEqual(directories(cluster), [])
             cluster.start()
-            self.expect_rows(cluster, range(10), [])
+            self.expect_rows(cluster, range(10))
 
     def test_restored_directories_give_exactly_the_data_that_was_copied(self):
         with self.cluster() as cluster:
@@ -129,7 +129,7 @@ class StaleSharedMemory(SharedMemoryCase):
                 (cluster.folder / "backup" / name).rename(cluster.folder / name)
             cluster.start()
             self.assertFalse(any(directory.exists() for directory in stale))
-            self.expect_rows(cluster, [1], [])
+            self.expect_rows(cluster, [1])
             insert(cluster, [1000])
             self.expect_rows_on_disk(cluster, [1, 1000])
 
