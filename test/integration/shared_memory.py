@@ -76,8 +76,12 @@ class SharedMemoryCase(Story):
             return tuple((row, value_of(row)) for row in numbers)
 
         def read(endpoint):
-            found = cluster.query("SELECT id, v FROM d.t ORDER BY id", endpoint)
-            lags = before_last_commit is not None and found == as_result(before_last_commit) and endpoint != cluster.writer()
+            with contextlib.closing(cluster.connect(endpoint)) as connection, connection.cursor() as cursor:
+                cursor.execute("SELECT @@innodb_read_only")
+                is_reader, = cursor.fetchone()
+                cursor.execute("SELECT id, v FROM d.t ORDER BY id")
+                found = cursor.fetchall()
+            lags = is_reader and before_last_commit is not None and found == as_result(before_last_commit)
             return None if lags else [found]
         for endpoint in ENDPOINTS:
             found, = eventually(lambda: read(endpoint), 60, f"a read at {endpoint}")

@@ -312,9 +312,9 @@ class CrashReports(LimitsTest):
             cluster.allow_error("crashed with|SIGSEGV|signal 11")
             for name, program in (("db-3", "compute db-3"), ("az-c", "storage az-c"), ("proxy", "proxy")):
                 cluster.kill(name, signal.SIGSEGV)
-                self.assertRegex(self.report(cluster, program, "SIGSEGV", "EventLoop::Run"), "stack: 0x[1-9a-f]")
+                self.assertRegex(self.report(cluster, program, "SIGSEGV", "event_base_loop"), "stack: 0x[1-9a-f]")
             cluster.wait()
             cluster.daemon.send_signal(signal.SIGSEGV)
             self.assertEqual(cluster.daemon.wait(30), -signal.SIGSEGV)
-            self.report(cluster, "sixfoldd", "SIGSEGV", "EventLoop::Run")
+            self.report(cluster, "sixfoldd", "SIGSEGV", "event_base_loop")
             cluster.start()
