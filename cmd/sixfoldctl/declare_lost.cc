@@ -82,7 +82,7 @@ StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
 
 void PrintDeclarationPlan(const DeclarationReplies& plan) {
   fmt::print(stderr,
-             "Surviving copies: {}. Until a fourth copy is rebuilt, every commit needs all of "
+             "Surviving copies: {}. Until another copy is rebuilt, every commit needs all of "
              "them.\n",
              fmt::join(plan.survivors, ", "));
   for (const uint64_t copy : plan.uncertain) {

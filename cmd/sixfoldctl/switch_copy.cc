@@ -55,8 +55,11 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
     if (reply.contains("error")) return FailedPrecondition("{}", reply.value("error", ""));
     return OkStatus();
   }
-  return NotFound("no copy {} in cluster {}{}", copy, cluster.id,
-                  silent.empty() ? "" : "; no answer from" + silent);
+  return NotFound(
+      "no copy {} in cluster {}{}", copy, cluster.id,
+      silent.empty()
+          ? ""
+          : "; it may be in one of the AZs whose storage daemon does not answer:" + silent);
 }
 
 Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount) {

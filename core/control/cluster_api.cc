@@ -438,8 +438,9 @@ void ClusterControl::OnApi(const ApiRequest& request, const ApiReply& reply) {
     there_is += fmt::format("{}{} {}", there_is.empty() ? "" : ", ", route.method, route.path);
     if (request.method != route.method || !api.Matches(route.path)) continue;
     if (request.role < route.least)
-      return api.Fail(403, fmt::format("this token is for {}s, and this is for {}s",
-                                       NameOf(request.role), NameOf(route.least)));
+      return api.Fail(
+          403, fmt::format("permission denied: the token has role {}, this operation requires {}",
+                           NameOf(request.role), NameOf(route.least)));
     api.body = request.body.empty() ? OrderedJson::object()
                                     : OrderedJson::parse(request.body, nullptr, false);
     if (!api.body.is_object()) return api.Fail(400, "expected a JSON object or no body");

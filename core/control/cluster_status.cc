@@ -4,6 +4,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "core/base/uuid.h"
 #include "core/control/cluster_control.h"
 #include "core/control/control_groups.h"
 #include "core/control/endpoint_sockets.h"
@@ -167,7 +168,8 @@ std::string ClusterControl::StatusJson() {
                                            {"damage_mended", copy.damage_mended}});
     }
     if (!last) continue;
-    newest.volume_id = last->volume_id;
+    // A daemon without a readable copy does not know the volume.
+    if (last->volume_id != Uuid().ToString()) newest.volume_id = last->volume_id;
     newest.epoch = std::max(newest.epoch, last->epoch);
     newest.vdl = std::max(newest.vdl, last->vdl);
   }

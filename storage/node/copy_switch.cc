@@ -50,8 +50,11 @@ void CopySwitch::Detach(CopyId copy, Done done) {
 void CopySwitch::Attach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
   if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", node_.options_.az, copy));
+  const std::string folder = FolderOfCopy(node_.seams_.disk, node_.options_, slot->number);
+  const Status mounted = CheckDiskIsMounted(node_.seams_.disk, node_.options_, folder);
+  if (!mounted.ok()) return done(mounted);
   if (slot->detached()) {
-    slot->folder = FolderOfCopy(node_.seams_.disk, node_.options_, slot->number);
+    slot->folder = folder;
     return done(Open(*slot, /*base_sound=*/true));
   }
   if (!slot->out && slot->host->health().ok()) return done(OkStatus());
@@ -79,9 +82,9 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
   }
   if (accepted) return OkStatus();
   return FailedPrecondition(
-      "no copy of AZ {} is missing from mount {}, so nothing was changed. To change its disk, "
-      "detach the copy first",
-      options.az, mount);
+      "mount {} still holds its copy, so nothing was changed. To replace its disk, detach the copy "
+      "and mount an empty disk first",
+      mount);
 }
 
 void CopySwitch::Leave(CopySlot& slot) {

@@ -91,8 +91,9 @@ Status AcceptEmptyDisk(Disk& disk, const std::string& folder) {
   return disk.MakeFolders(ClusterDirectoryOf(folder));
 }
 
-bool IsAbsent(const Status& trouble) {
-  return absl::IsNotFound(trouble) || absl::IsUnavailable(trouble);
+bool IsAbsentOrCorrupt(const Status& trouble) {
+  return absl::IsNotFound(trouble) || absl::IsUnavailable(trouble) || absl::IsDataLoss(trouble) ||
+         absl::IsOutOfRange(trouble);  // a truncated file
 }
 
 bool IsMisconfigured(const Status& status) {
@@ -144,7 +145,7 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
     copy.trouble = superblock.status();
     if (superblock.ok() && !superblock->has_value() && !options.create)
       copy.trouble = CheckDiskIsMounted(disk, options, folder);
-    usable += copy.trouble.ok() || IsAbsent(copy.trouble);
+    usable += copy.trouble.ok() || IsAbsentOrCorrupt(copy.trouble);
     if (!superblock.ok() || !superblock->has_value()) continue;
     copy.id = (*superblock)->copy;
     const Uuid& volume = (*superblock)->volume;

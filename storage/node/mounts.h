@@ -52,8 +52,9 @@ std::string FolderOfCopy(Disk& disk, const NodeOptions& options, size_t number);
 /// copies are to be made (`create`).
 StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options);
 
-/// Returns true if a mount or a file is absent, so that the daemon should wait for it.
-bool IsAbsent(const Status& trouble);
+/// Returns true if a mount or a file is absent or corrupt. A daemon whose copies are both in that
+/// state still starts, so that the other AZs can serve and its status can report the cause.
+bool IsAbsentOrCorrupt(const Status& trouble);
 /// Not a disk's trouble but somebody's mistake.
 bool IsMisconfigured(const Status& status);
 

@@ -88,7 +88,7 @@ Status StorageNode::OpenSlots(const FoundMounts& found) {
       slot->out = true;
       slot->out_id = found.copies[n].id;
     }
-    usable += slot->trouble.ok() || IsAbsent(slot->trouble);
+    usable += slot->trouble.ok() || IsAbsentOrCorrupt(slot->trouble);
     slots_.push_back(std::move(slot));
   }
   return usable > 0 ? OkStatus() : slots_[0]->trouble;

@@ -42,7 +42,7 @@ Status CheckRecoveryIsNeededAndSafe(const LossDeclaration& found) {
   if (found.membership.IsWriteQuorum(found.survivors)) {
     return FailedPrecondition(
         "copies {} answer and form a write quorum, so no declaration is needed. To rebuild a lost "
-        "copy, replace its disk and run: sixfoldctl copy attach ID",
+        "copy, replace its disk and run: sixfoldctl copy replace AZ MOUNT",
         JoinCopyIds(found.survivors));
   }
   if (!found.membership.IsReadQuorum(found.survivors)) {

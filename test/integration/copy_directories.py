@@ -132,6 +132,20 @@ class CopyDirectories(Story):
             cluster.wait()
             self.assertEqual(count_rows(cluster, "db-2"), ROWS + 1)
 
+    def test_the_cluster_starts_although_both_superblocks_of_an_az_are_corrupt(self):
+        with self.cluster() as cluster:
+            cluster.allow_error("superblock")
+            fill(cluster)
+            before = cluster.status()
+            truncated, overwritten = (pathlib.Path(each["path"]) for each in before["copies"][4:])
+            cluster.stop()
+            (truncated / "superblock").write_bytes(b"")
+            (overwritten / "superblock").write_bytes(b"x" * 8192)
+            cluster.start_daemon()
+            wait_for_states(cluster, ["ok"] * 4 + ["failed"] * 2)
+            eventually(lambda: cluster.query("REPLACE INTO d.t VALUES (-1, '')") == (), 60, "a commit on four copies")
+            self.assertEqual(cluster.status()["volume"]["id"], before["volume"]["id"])
+
     def test_a_lost_control_directory_never_leads_to_a_new_volume(self):
         with self.cluster() as cluster:
             cluster.allow_error("mount .* is empty")

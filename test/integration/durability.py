@@ -168,7 +168,9 @@ class Durability(Story):
                 rows = cluster.query("SELECT COUNT(*) FROM load_test.pairs", endpoint="db-2")[0][0]
                 self.assertGreater(rows, 0)
                 mount.mkdir()
-                cluster.ctl("copy", "attach", str(victim["id"]))
+                self.assertIn("is empty", cluster.ctl("copy", "attach", str(victim["id"]), check=False).stderr)
+                self.assertEqual(list(mount.iterdir()), [])
+                cluster.ctl("copy", "replace", victim["az"], str(mount))
                 eventually(lambda: copy_state(cluster, victim["path"]) == "ok", 60, "a copy on the new disk")
                 self.assertEqual(cluster.pids(), pids)
             self.verify(cluster, load)
