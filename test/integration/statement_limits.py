@@ -26,6 +26,7 @@ NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE 
 LONG_LIKE = "SELECT REPEAT('a', 2000000) LIKE CONCAT('%', REPEAT('a', 1000000), 'hidden')"
 LONG_STATEMENTS = {
     "LIKE": LONG_LIKE,
+    "JSON_OVERLAPS": "SELECT JSON_OVERLAPS(CONCAT('[', REPEAT('1,', 200000), '1]'), CONCAT('[', REPEAT('2,', 200000), '2]'))",
     "LOCATE": "SELECT LOCATE(CONCAT(REPEAT('a', 1000000), 'b'), REPEAT('a', 2000000))",
     "SUBSTRING_INDEX": "SELECT SUBSTRING_INDEX(REPEAT('a', 16000000), CONCAT(REPEAT('a', 8000000), 'b'), -1)",
     "ExtractValue": "SELECT ExtractValue(REPEAT('<a>1</a>', 2000), '//a[count(//a[count(//a[count(//a)>0])>0])>0]')",
@@ -173,6 +174,7 @@ class Memory(LimitsTest):
             "syntax tree": "DO 1 IN (1" + ",1" * 500000 + ")",
             "plan": LONG_STATEMENTS["planning"],
             "one function": "DO REPLACE(REPEAT('a', 100000), 'a', REPEAT('b', 100000))",
+            "a library's function": "DO REGEXP_REPLACE(REPEAT('a', 1000), 'a', REPEAT('b', 500000))",
             "many values": "SELECT " + joined(",", "REPEAT('a', 500000)", 1000),
         }
         with self.cluster(settings=SMALL) as cluster:

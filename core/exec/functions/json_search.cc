@@ -2,6 +2,7 @@
 
 #include <absl/container/flat_hash_set.h>
 
+#include "core/base/work_monitor.h"
 #include "core/exec/functions/json_arguments.h"
 #include "core/types/charset.h"
 #include "core/types/collation.h"
@@ -30,6 +31,7 @@ bool AnyIndexOf(JsonView json, Predicate holds) {
 // An array contains what one of its items contains, or all items of an array; an object contains an
 // object whose members it has and contains; scalars contain their equals.
 bool JsonContains(JsonView target, JsonView candidate) {
+  CountWork();
   if (target.IsScalar()) return types::CompareJson(target, candidate) == 0;
   if (target.IsObject()) {
     return candidate.IsObject() && !AnyIndexOf(candidate, [&](size_t i) {
@@ -43,7 +45,12 @@ bool JsonContains(JsonView target, JsonView candidate) {
 }
 
 bool JsonOverlaps(JsonView a, JsonView b) {
-  if (a.IsArray()) return AnyIndexOf(a, [&](size_t i) { return types::HasEqualItem(b, a.at(i)); });
+  if (a.IsArray()) {
+    return AnyIndexOf(a, [&](size_t i) {
+      CountWork(b.IsArray() ? b.size() : 1);
+      return types::HasEqualItem(b, a.at(i));
+    });
+  }
   if (!a.IsObject() || !b.IsObject()) return types::HasEqualItem(b, a);
   return AnyIndexOf(a, [&](size_t i) {
     const std::optional<JsonView> other = b.Member(a.key(i));

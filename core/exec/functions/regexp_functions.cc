@@ -3,8 +3,10 @@
 #include <unicode/regex.h>
 #include <unicode/unistr.h>
 
+#include <algorithm>
 #include <memory>
 
+#include "core/base/work_monitor.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/charset.h"
@@ -236,20 +238,26 @@ Value EvalRegexpReplace(const FunctionCall& call, EvalContext& context) {
   subject.Start();
   const int32_t start = subject.unicode.moveIndex32(0, static_cast<int32_t>(subject.position - 1));
   UErrorCode status = U_ZERO_ERROR;
-  icu::UnicodeString result;
+  // ICU's memory is not counted against the session, so the result is built outside it, in pieces.
+  std::string text;
+  icu::UnicodeString piece;
+  const size_t group_references = static_cast<size_t>(std::ranges::count(with, '$'));
   // appendReplacement begins at the last append position, the start of the text: MySQL keeps what
   // stands before the position too.
   int64_t n = 0;
   for (bool found = subject.matcher->find(start, status); found && U_SUCCESS(status);
        found = subject.matcher->find(status)) {
     if (only != 0 && ++n != only) continue;
-    subject.matcher->appendReplacement(result, replacement, status);
+    const auto matched =
+        static_cast<size_t>(subject.matcher->end(status) - subject.matcher->start(status));
+    text.reserve(text.size() + group_references * matched);  // refused if it exceeds the limit
+    subject.matcher->appendReplacement(piece.remove(), replacement, status);
+    piece.toUTF8String(text);
+    CountWork(1 + static_cast<size_t>(piece.length()));
     if (only != 0) break;
   }
   RequireOk(status);
-  subject.matcher->appendTail(result);
-  std::string text;
-  result.toUTF8String(text);
+  subject.matcher->appendTail(piece.remove()).toUTF8String(text);
   return ResultOfUtf8(call, text, context);
 }
 
