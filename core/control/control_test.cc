@@ -248,8 +248,9 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
   const Status refused = write(fmt::format("{} 9.8.7\n", kDataFormat + 1));
   EXPECT_THAT(std::string(MessageOf(refused)), HasSubstr("Install 9.8.7 or a newer one"));
   EXPECT_TRUE(write(fmt::format("{} 0.0.1\n", kDataFormat)).ok());
-  EXPECT_TRUE(write("").ok());
-  EXPECT_TRUE(write("nonsense\n").ok());
+  // A corrupt file may have named a newer format.
+  EXPECT_FALSE(write("").ok());
+  EXPECT_FALSE(write("nonsense\n").ok());
 }
 
 TEST(Successor, ByNearnessThenTierThenLag) {
