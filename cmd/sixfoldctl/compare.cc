@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/storage_call.h"
@@ -29,6 +30,18 @@ void AskAz(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDig
                         entry.value("error", "")});
 }
 
+/// Returns the highest LSN that an AZ has applied. AZs that do not answer are left out.
+uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
+  uint64_t highest = 0;
+  for (const AzConfig& az : cluster.azs) {
+    const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kDrainTimeoutMs);
+    const auto json =
+        nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+    if (json.is_object()) highest = std::max(highest, json.value("applied_lsn", uint64_t{0}));
+  }
+  return highest;
+}
+
 }  // namespace
 
 Comparison Judge(const std::vector<CopyDigest>& digests, size_t expected_copies) {
@@ -44,13 +57,17 @@ Comparison CompareCopies(const ClusterConfig& cluster, double timeout_s,
                          std::vector<CopyDigest>* digests) {
   const SystemClock clock;
   const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
+  const uint64_t wanted_lsn = HighestAppliedLsn(cluster);
   while (true) {
     for (const AzConfig& az : cluster.azs)
       (void)StorageCall(cluster, az, R"({"cmd":"drain"})", kDrainTimeoutMs);
     ::usleep(kAgainUs);
     digests->clear();
     for (const AzConfig& az : cluster.azs) AskAz(cluster, az, digests);
-    const Comparison comparison = Judge(*digests, 2 * cluster.azs.size());
+    Comparison comparison = Judge(*digests, 2 * cluster.azs.size());
+    // Copies that are equal at an earlier checkpoint say nothing about the rows written since.
+    if (comparison == Comparison::kEqual && digests->front().base_lsn < wanted_lsn)
+      comparison = Comparison::kNotNow;
     if (comparison != Comparison::kNotNow || clock.MonotonicMillis() >= deadline_ms)
       return comparison;
   }
