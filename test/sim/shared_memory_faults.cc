@@ -122,6 +122,7 @@ void SharedMemoryFaults::CorruptVersion(const std::string& folder) {
   const std::string_view part = parts[random_.Uniform(parts.size())];
   const char* const byte = part.data() + random_.Uniform(part.size());
   stage_.world().Trace("  a bit of a row version changes");
+  stage_.cluster().NoteCorruptVersion();
   FlipBit(environment + "/data.mdb",
           static_cast<uint64_t>(byte - static_cast<const char*>((*env)->tree()->map())));
 }

@@ -171,6 +171,13 @@ Lsn SimCluster::KnownDurable(size_t host) const {
   return Lsn(nlohmann::json::parse(hosts_[host]->node->StatusJson())["vdl"].get<uint64_t>());
 }
 
+bool SimCluster::BlameCorruptVersion() {
+  if (unnoticed_corrupt_versions_ == 0) return false;
+  --unnoticed_corrupt_versions_;
+  NoteSharedMemoryFault();
+  return true;
+}
+
 void SimCluster::KillNode(size_t n) {
   if (host(n).node == nullptr) return;
   world_.Trace(host(n).machine.name + " ends");

@@ -161,6 +161,10 @@ class SimCluster {
 
   /// Notes that a host's shared memory was tampered with, which its readers may notice for a while.
   void NoteSharedMemoryFault() { shared_memory_fault_ns_ = world_.now_ns(); }
+  /// Notes that a row version was corrupted, which stays unnoticed until somebody reads it.
+  void NoteCorruptVersion() { ++unnoticed_corrupt_versions_; }
+  /// Attributes a failed read to such a version, once for each. Returns false if there is none.
+  bool BlameCorruptVersion();
   /// Returns the time of the last such fault or of the last start of a daemon, whichever is later.
   uint64_t shared_memory_fault_ns() const { return shared_memory_fault_ns_; }
 
@@ -197,6 +201,7 @@ class SimCluster {
   bool calm_ = false;
   bool rotten_ = false;
   uint64_t shared_memory_fault_ns_ = 0;
+  size_t unnoticed_corrupt_versions_ = 0;
   std::string HostFolder(size_t host) const;
 
   SimWorld& world_;

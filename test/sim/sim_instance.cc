@@ -1,5 +1,6 @@
 // A simulated database instance: reads views and checks them, holds snapshots and looks again, and
 // runs the workload while it is the writer.
+#include <absl/strings/match.h>
 #include <fmt/format.h>
 
 #include "core/base/check.h"
@@ -118,6 +119,9 @@ void SimInstance::ExpectReadable(const Status& refused) {
     if (!cluster_.IsWell(n) || cluster_.KnownDurable(n) < seen_applied_) return;
   }
   if (cluster_.rotten() && refused.code() == StatusCode::kDataLoss) return;  // not mended yet
+  const bool names_shared_memory = absl::StrContains(refused.message(), "recent layer in") ||
+                                   absl::StrContains(refused.message(), "shared memory");
+  if (names_shared_memory && cluster_.BlameCorruptVersion()) return;
   cluster_.oracle().Fail(
       fmt::format("{} cannot read though all is well: {}", process_.name(), ToString(refused)));
 }
