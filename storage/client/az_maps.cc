@@ -1,5 +1,6 @@
 #include "storage/client/az_maps.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
@@ -29,7 +30,9 @@ Status ReadState::Renew(Lsn lsn) {
   }
   const uint64_t committed_txn = az->page().recent_txn.load(std::memory_order_acquire);
   RETURN_IF_ERROR(recent->Renew().status());
-  if (recent->id() < committed_txn && az->IsCurrent(*this)) [[unlikely]]
+  // LMDB takes a transaction's id from the lock file, and its root from the meta pages.
+  const uint64_t visible_txn = std::min(recent->id(), recent->env().last_txn_id());
+  if (visible_txn < committed_txn && az->IsCurrent(*this)) [[unlikely]]
     return places->recent->Failed(Corrupt("it was overwritten with an older state"));
   base->Renew(lsn, Lsn(az->page().covered_from.load()));  // a trim may have come between
   return recent_cursor->Renew(lsn);

@@ -272,6 +272,16 @@ TEST_F(TwoAzTest, AReaderThatFindsCorruptionTellsTheDaemonAndReadsElsewhere) {
   EXPECT_EQ(Get(Lsn(10)), value);
 }
 
+TEST_F(TwoAzTest, OlderMetaPagesDoNotShowAnOlderRow) {
+  Put(0, Lsn(10), "1");
+  OpenReader();
+  char* const map = static_cast<char*>(const_cast<void*>(azs_[0].recent->env().tree()->map()));
+  const std::string meta_pages(map, 8192);
+  Put(0, Lsn(20), "2");
+  std::memcpy(map, meta_pages.data(), meta_pages.size());
+  EXPECT_EQ(reader_->OpenView(Lsn(20)).status().code(), StatusCode::kDataLoss);
+}
+
 TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
   Put(0, Lsn(10), "1");
   OpenReader();

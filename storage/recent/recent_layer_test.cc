@@ -222,6 +222,11 @@ TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
   }
 }
 
+TEST_F(RecentLayerTest, AWriterMutexThatOnlyLooksTakenDoesNotBlockTheDaemon) {
+  MapOf(PublishedFolder() + "/lock.mdb")[64] = 1;
+  EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
+}
+
 TEST_F(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
   for (size_t bit = 0; bit < 128; bit += 3) {
     Open();

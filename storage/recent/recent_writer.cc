@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
+#include "core/base/sim_hooks.h"
 #include "storage/recent/lmdb_val.h"
 #include "storage/recent/version_key.h"
 
@@ -20,6 +21,15 @@ size_t TableBytes(MDB_txn* txn, unsigned table) {
   MDB_stat stat;
   mdb_stat(txn, table, &stat);
   return (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * stat.ms_psize;
+}
+
+/// Returns true if LMDB's lock file has its magic number and a free writer mutex. A mutex that only
+/// looks taken would block the daemon for ever. The layout is that of LMDB 0.9 (MDB_txninfo).
+bool IsIdleLockFile(const char* map) {
+  constexpr uint32_t kLmdbLockMagic = 0xBEEFC0DE;
+  constexpr size_t kWriterMutexOffset = 64;
+  return LoadFixed<uint32_t>(map) == kLmdbLockMagic &&
+         LoadFixed<uint32_t>(map + kWriterMutexOffset) == 0;
 }
 
 uint64_t DigestOf(std::string_view key, const RecentVersion& version) {
@@ -54,21 +64,30 @@ StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& 
        {folder + "/data.mdb", folder + "/lock.mdb", ValueFile::PathIn(folder)}) {
     ASSIGN_OR_RETURN(writer->files_.emplace_back(), WatchedFile::At(path));
   }
+  // Finding a mapping is slow, and the simulator does not corrupt lock files.
+  const char* const lock_map = sim::kSimulated ? nullptr : MapOf(folder + "/lock.mdb").data();
+  if (lock_map != nullptr && IsIdleLockFile(lock_map)) writer->lock_map_ = lock_map;
   return writer;
 }
 
 Status RecentWriter::Verify() const {
   for (const WatchedFile& file : files_) RETURN_IF_ERROR(file.Check());
-  if (env_->tree()->last_txn_id() == last_txn_id_) return OkStatus();
-  return env_->Failed(Corrupt("its meta pages were overwritten"));
+  return VerifyHeaders();
+}
+
+Status RecentWriter::VerifyHeaders() const {
+  const LmdbEnv& tree = *env_->tree();
+  if (tree.last_txn_id() != last_txn_id_ || tree.used_bytes() != used_bytes_)
+    return env_->Failed(Corrupt("its meta pages were overwritten"));
+  if (lock_map_ != nullptr && !IsIdleLockFile(lock_map_))
+    return env_->Failed(Corrupt("its lock file was overwritten"));
+  return OkStatus();
 }
 
 Status RecentWriter::Begin(size_t reserve_bytes) {
   CHECK(!txn_.has_value());
-  LmdbEnv& tree = *env_->tree();
-  if (tree.last_txn_id() != last_txn_id_ || tree.used_bytes() != used_bytes_)
-    return env_->Failed(Corrupt("its meta pages were overwritten"));
-  RETURN_IF_ERROR(tree.Reserve(reserve_bytes));
+  RETURN_IF_ERROR(VerifyHeaders());
+  RETURN_IF_ERROR(env_->tree()->Reserve(reserve_bytes));
   auto txn = LmdbWriteTxn::Begin(env_->tree());
   if (!txn.ok()) return env_->Failed(txn.status());
   // LMDB takes the id, and with it the choice of the meta page, from the lock file.

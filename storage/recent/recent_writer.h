@@ -63,6 +63,7 @@ class RecentWriter {
   using Bucket = std::map<std::string, std::map<Lsn, std::string, std::greater<>>, std::less<>>;
 
   explicit RecentWriter(std::shared_ptr<RecentEnv> env);
+  Status VerifyHeaders() const;
   Status PutLongKey(std::string_view key, const RecentVersion& version);
   Status PutPlainKey(std::string_view stored_key, const RecentVersion& version, unsigned put_flags);
   Status PutEntry(std::string_view stored_key, std::string_view head, std::string_view rest,
@@ -77,6 +78,7 @@ class RecentWriter {
   const std::shared_ptr<RecentEnv> env_;
   ValueHeap heap_;
   std::vector<WatchedFile> files_;
+  const char* lock_map_ = nullptr;  // LMDB's mapping of its lock file; null: not known
   size_t last_txn_id_ = 0;
   size_t tree_bytes_ = 0;
   size_t used_bytes_ = 0;

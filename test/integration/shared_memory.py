@@ -1,5 +1,6 @@
 """Shared memory is an untrusted, disposable cache: stale, planted, deleted, corrupt or too small, it costs no data."""
 import contextlib
+import json
 import os
 import pathlib
 import random
@@ -90,7 +91,9 @@ class SharedMemoryCase(Story):
     def expect_rows_on_disk(self, cluster, rows):
         """Checkpoints all copies, and reads them without any of the shared memory of before."""
         cluster.wait(60)
-        cluster.ctl("compare")
+        vdl = cluster.status()["volume"]["vdl"]
+        compared = json.loads(cluster.ctl("compare", "--json").stdout)
+        self.assertGreaterEqual(min(copy["base_lsn"] for copy in compared["copies"]), vdl)
         cluster.stop()
         self.assertEqual(directories(cluster), [])
         cluster.start()
@@ -224,6 +227,29 @@ class TamperedSharedMemory(SharedMemoryCase):
             for path in files(cluster):
                 overwrite(path, 0, noise.randbytes(4096 if path.name == "progress" else 65536))
         self.survives(delete, truncate, fill_with_noise)
+
+    def test_old_meta_pages_and_a_corrupt_lock_file_lose_no_update(self):
+        increment = "UPDATE d.counter SET n = n + 1"
+        with self.cluster() as cluster:
+            cluster.allow_error(".")
+            create_table(cluster)
+            cluster.query("CREATE TABLE d.counter AS SELECT 0 AS n")
+            old = {path: used_part(path)[:8192] for path in files(cluster, "data.mdb")}
+            acknowledged = 0
+            for fault in (lambda: None,
+                          lambda: [overwrite(path, 0, data) for path, data in old.items()],
+                          lambda: [overwrite(path, 0, random.Random(2).randbytes(4096)) for path in files(cluster, "lock.mdb")]):
+                with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
+                    fault()
+                    with contextlib.suppress(pymysql.Error):
+                        for _ in range(3):
+                            cursor.execute(increment)
+                            acknowledged += 1
+                eventually(lambda: cluster.query(increment) == (), 60, "a commit")
+                acknowledged += 1
+                cluster.ctl("wait", "--healthy")
+            count, = eventually(lambda: cluster.query("SELECT n FROM d.counter")[0], 60)
+            self.assertGreaterEqual(count, acknowledged)  # a statement that failed may have committed
 
     def test_no_commit_is_lost_when_it_is_deleted_under_load(self):
         with self.cluster() as cluster:
