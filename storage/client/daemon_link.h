@@ -39,6 +39,7 @@ class DaemonLink {
     Lsn end;         // acknowledged
     Lsn rewound_to;  // the last gap that was answered
     uint64_t rewound_ms = 0;
+    bool was_sent_membership = false;  // it was following when the newest record was logged
   };
 
   DaemonLink(TaskLoop& loop, Network& network, std::string address, std::string cluster_id,

@@ -614,6 +614,28 @@ void QuorumWriter::SendMembership(Membership membership) {
   tracker_->SetMembership(membership);
   SendBatch(builder, kBatchMembership, 0);
   membership_end_ = tail_.end;
+  for (const auto& link : links_) {
+    for (auto& [id, copy] : link->copies())
+      copy.was_sent_membership = copy.state == AckState::kFollowing;
+  }
+}
+
+/// A copy that is rebuilt from a base store skips part of the log, and with it any membership
+/// records there. Returns true if a member has caught up and may have missed the newest one.
+bool QuorumWriter::AnyMemberMissedMembership() const {
+  const Membership& current = tracker_->membership();
+  for (const auto& link : links_) {
+    if (link->state() != DaemonLink::State::kReady) continue;
+    for (const auto& [id, copy] : link->copies()) {
+      const bool caught_up =
+          copy.report.accepted && copy.state == AckState::kFollowing && copy.end >= tracker_->vdl();
+      if (caught_up && current.Contains(id) && !copy.was_sent_membership &&
+          current.NewerThan(copy.report.membership)) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 /// A rebuilt copy that caught up takes the place of the one it replaces, in two records. A copy
@@ -644,6 +666,9 @@ void QuorumWriter::LookForNewcomers() {
       return SendMembership(*changed);
     }
   }
+  if (!AnyMemberMissedMembership()) return;
+  SIM_MARK("the membership is logged again for a copy that was away");
+  SendMembership(current.LoggedAgain());
 }
 
 // ---- growth ----

@@ -101,6 +101,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void CloseOne();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
+  bool AnyMemberMissedMembership() const;
   void Pump(DaemonLink& link);
   void JoinStream(DaemonLink& link);
   bool Rewind(DaemonLink& link, Lsn from);
