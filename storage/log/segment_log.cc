@@ -523,6 +523,14 @@ Lsn SegmentLog::SealedUpTo(Lsn durable) const {
   return first_open == index_.end() ? start() : first_open->prev_end;
 }
 
+std::string SegmentLog::DeletedSegmentAbove(Lsn lsn) const {
+  for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment) {
+    if (!disk_.Exists(segment->second.path).value_or(true)) return segment->second.path;
+    if (segment->first <= lsn) break;
+  }
+  return "";
+}
+
 void SegmentLog::RecycleBefore(Lsn lsn) {
   while (segments_.size() > 1) {
     const auto oldest = segments_.begin();

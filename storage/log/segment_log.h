@@ -72,6 +72,9 @@ class SegmentLog {
 
   /// From here on the log can still be read.
   Lsn start() const { return index_.empty() ? tail_.end : index_.front().prev_end; }
+  /// Returns the path of a segment that holds log above `lsn` and was deleted while it was open;
+  /// empty if there is none. Reads and writes of such a file succeed, but a restart loses it.
+  std::string DeletedSegmentAbove(Lsn lsn) const;
   /// Returns the LSN at which the newest segment starts; kMaxLsn if the log has no segment.
   Lsn newest_segment_start() const {
     return segments_.empty() ? kMaxLsn : segments_.rbegin()->first;

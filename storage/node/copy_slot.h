@@ -36,12 +36,13 @@ struct CopySlot {
   std::unique_ptr<BaseStore> base;         // while it is being rebuilt: the drain thread's
   AckState answer = AckState::kFollowing;  // to the last append
   bool rebuilding = false;
-  bool out = false;           // detached or failed, or on the way there (CopySwitch) …
-  CopyId out_id;              // … with this id
-  Status trouble;             // why it is out; OK: an operator took it out
-  bool base_suspect = false;  // its base failed: looked through before it is used again
-  std::string waits_for;      // what keeps it from draining; "": nothing
-  Lsn log_suspect;            // a batch from here on could not be read; 0: none
+  bool out = false;             // detached or failed, or on the way there (CopySwitch) …
+  CopyId out_id;                // … with this id
+  Status trouble;               // why it is out; OK: an operator took it out
+  bool base_suspect = false;    // its base failed: looked through before it is used again
+  std::string waits_for;        // what keeps it from draining; "": nothing
+  Lsn log_suspect;              // a batch from here on could not be read; 0: none
+  std::string deleted_segment;  // a file of its open log that was deleted; "": none
   // The position of the slowest member for which this copy retains log (LogRetention).
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
@@ -62,6 +63,7 @@ struct CopySlot {
     host.reset();
     lock.reset();
     space = {};
+    deleted_segment.clear();
   }
   std::string base_folder() const { return folder + "/base"; }
 };

@@ -115,6 +115,7 @@ void CopySwitch::Tick() {
   looked_ms_ = now_ms;
   for (const auto& slot : node_.slots_) {
     LookForItsDisk(*slot);
+    CheckLogFiles(*slot);
     LookForItsReturn(*slot, now_ms);
   }
   StartVolumeOnceFound();
@@ -126,6 +127,20 @@ void CopySwitch::StartVolumeOnceFound() {
   if (node_.feeder_ != nullptr || std::ranges::none_of(node_.slots_, serves)) return;
   if (const Status started = node_.StartVolume(); !started.ok())
     log::Error("cannot serve the volume: {}", ToString(started));
+}
+
+/// The copy stays in service, because closing a deleted segment would lose it, and the same may
+/// have happened to every copy. Checkpoints move its commits into the base store meanwhile.
+void CopySwitch::CheckLogFiles(CopySlot& slot) {
+  if (!slot.serves() || node_.drainer_ == nullptr) return;
+  std::string deleted = slot.host->log().DeletedSegmentAbove(slot.host->base_applied());
+  if (!deleted.empty() && slot.deleted_segment.empty()) {
+    log::Warning(
+        "copy {}: log segment {} was deleted; checkpointing continuously to save its commits",
+        slot.id(), deleted);
+  }
+  slot.deleted_segment = std::move(deleted);
+  if (!slot.deleted_segment.empty()) node_.drainer_->DrainSoon();
 }
 
 /// Writes to files of a folder that was removed or unmounted may still succeed, into nowhere.

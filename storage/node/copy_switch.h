@@ -65,6 +65,7 @@ class CopySwitch {
   Status Open(CopySlot& slot, bool base_sound);
   void StartVolumeOnceFound();
   void LookForItsDisk(CopySlot& slot);
+  void CheckLogFiles(CopySlot& slot);
   void TakeOutFailed(CopySlot& slot);
   bool MayReturn(const CopySlot& slot) const;
   Status CheckItIsThere(const CopySlot& slot) const;

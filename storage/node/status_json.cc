@@ -29,6 +29,12 @@ std::string ReasonOf(const CopySlot& slot) {
   if (!slot.trouble.ok()) return std::string(MessageOf(slot.trouble));
   if (slot.host == nullptr) return slot.out ? "" : slot.waits_for;
   if (!slot.host->health().ok()) return std::string(MessageOf(slot.host->health()));
+  if (!slot.deleted_segment.empty()) {
+    return fmt::format(
+        "log segment {} was deleted. Do not stop the cluster: detach and attach copy {} to fetch "
+        "its log again",
+        slot.deleted_segment, slot.id());
+  }
   if (slot.space.full()) return DescribeFullDisk(slot);
   if (slot.host->log_is_incomplete()) return DescribeIncompleteLog(*slot.host);
   if (!slot.host->log().room().ok()) return std::string(MessageOf(slot.host->log().room()));

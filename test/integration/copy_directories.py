@@ -110,6 +110,26 @@ class CopyDirectories(Story):
             self.assertIn("base/groups is missing", logs)
             self.assertIn("data.mdb is missing", logs)
 
+    def test_log_segments_that_are_deleted_while_it_runs_are_reported_and_cost_no_commit(self):
+        with self.cluster() as cluster:
+            cluster.allow_error("no file for what comes")
+            fill(cluster)
+            copies = cluster.status()["copies"]
+            for each in copies:
+                for segment in pathlib.Path(each["path"]).glob("log/*"):
+                    segment.unlink(missing_ok=True)
+            cluster.query("INSERT INTO d.t VALUES (-1, 'after the deletion')")
+            eventually(lambda: all("was deleted" in each["reason"] for each in cluster.status()["copies"]), 30, "the reports")
+            self.assertEqual(cluster.api("GET", "/v1/health")[1]["state"], "degraded")
+            for each in copies:
+                cluster.ctl("copy", "detach", str(each["id"]))
+                cluster.ctl("copy", "attach", str(each["id"]))
+                wait_for_states(cluster, ["ok"] * 6)
+            cluster.ctl("wait", "--healthy")
+            cluster.stop()
+            cluster.start(60)
+            self.assertEqual(count_rows(cluster), ROWS + 1)
+
     def test_an_empty_mount_waits_for_its_disk_or_for_the_operator(self):
         with self.cluster() as cluster:
             cluster.allow_error("mount .* is empty")
