@@ -366,7 +366,10 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
     // Its tail is ours as far as it is of this epoch; else only what it knows to be durable is.
     const bool ours = report.tail.epoch == epoch_;
     // The batch that ends there is sent again: it confirms the position (CopyState::verified).
-    Rewind(link, ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl);
+    Lsn from = ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl;
+    // The batch that opens an epoch chains to a position below its own.
+    if (from == kept_.front().header.first_lsn) from = kept_.front().header.prev_end;
+    Rewind(link, from);
   }
   // Far behind: it asks peers for what is durable. What is not nobody else gives it, and it may be
   // needed for that very quorum: it is told of it now, and gets it once it says that it is there.

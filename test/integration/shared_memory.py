@@ -251,6 +251,20 @@ class TamperedSharedMemory(SharedMemoryCase):
             count, = eventually(lambda: cluster.query("SELECT n FROM d.counter")[0], 60)
             self.assertGreaterEqual(count, acknowledged)  # a statement that failed may have committed
 
+    def test_it_is_rebuilt_when_the_last_batch_opened_an_epoch(self):
+        with self.cluster() as cluster:
+            cluster.allow_error(".")
+            create_table(cluster)
+            insert(cluster, range(10))
+            cluster.ctl("failover")
+            cluster.wait()
+            before = set(directories(cluster))
+            for directory in before:
+                shutil.rmtree(directory, ignore_errors=True)
+            eventually(lambda: len(set(directories(cluster)) - before) == 3, 60, "new shared memory")
+            eventually(lambda: all(copy["state"] == "ok" for copy in cluster.status()["copies"]), 60, "six current copies")
+            self.expect_rows(cluster, range(10))
+
     def test_no_commit_is_lost_when_it_is_deleted_under_load(self):
         with self.cluster() as cluster:
             cluster.allow_error(".")
