@@ -68,6 +68,11 @@ void Drainer::RunAlone(std::function<void()> job, std::function<void()> done) {
   });
 }
 
+void Drainer::RunAloneWhenIdle(std::function<void()> job, std::function<void()> done) {
+  when_idle_.push_back(
+      [this, job = std::move(job), done = std::move(done)] { RunAlone(job, done); });
+}
+
 void Drainer::RunInBackground(std::function<void()> job, std::function<void()> done) {
   worker_->Run(std::move(job), std::move(done));
 }
@@ -139,6 +144,10 @@ void Drainer::Tick(Lsn pin) {
   NoteMoment(now_ms, feeder_.drainable());
   TrimSome();
   if (busy_) return;
+  if (!when_idle_.empty()) {
+    when_idle_.front()();
+    return when_idle_.pop_front();
+  }
   RecycleLogs();  // Retained log is released between checkpoints, too.
   const Lsn target = OldEnough(now_ms);
   if (Meets(target)) return;

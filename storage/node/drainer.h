@@ -54,6 +54,8 @@ class Drainer {
   void RunInBackground(std::function<void()> job, std::function<void()> done);
   /// … with nothing else begun before `done` has returned. Not while busy().
   void RunAlone(std::function<void()> job, std::function<void()> done);
+  /// Calls RunAlone() at the first tick at which nothing else is under way.
+  void RunAloneWhenIdle(std::function<void()> job, std::function<void()> done);
   /// Told when groups of a slot's base were split or merged: who reads it must open it anew.
   void set_on_regrouped(std::function<void(const CopySlot&)> on_regrouped) {
     on_regrouped_ = std::move(on_regrouped);
@@ -108,6 +110,7 @@ class Drainer {
   uint64_t next_moment_ms_ = 0;
   uint64_t last_drain_ms_ = 0;
   bool busy_ = false;
+  std::deque<std::function<void()>> when_idle_;  // one for each request that is waiting
   std::vector<uint64_t> forced_ms_;  // When the first and the last request of DrainSoon() are due.
   uint64_t others_bytes_ = 0;        // that others may copy or remove before the next drain
   bool trimmed_last_ = false;

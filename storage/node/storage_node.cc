@@ -530,7 +530,8 @@ void StorageNode::AnswerSwitch(const std::string& request, bool attach,
 /// Reads the whole base of each copy, between drains.
 void StorageNode::AnswerHash(topology::ControlReply reply) {
   auto hashes = std::make_shared<std::vector<CopyHash>>();
-  drainer_->RunInBackground(
+  // A split that has just finished replaces the base store's groups on the home thread.
+  drainer_->RunAloneWhenIdle(
       [this, hashes] {
         for (const auto& slot : slots_) {
           if (!slot->serves()) continue;
