@@ -144,7 +144,9 @@ void Drainer::Tick(Lsn pin) {
   NoteMoment(now_ms, feeder_.drainable());
   TrimSome();
   if (busy_) return;
-  if (!when_idle_.empty()) {
+  // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
+  ran_waiting_job_ = !when_idle_.empty() && !ran_waiting_job_;
+  if (ran_waiting_job_) {
     when_idle_.front()();
     return when_idle_.pop_front();
   }

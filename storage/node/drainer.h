@@ -111,6 +111,7 @@ class Drainer {
   uint64_t last_drain_ms_ = 0;
   bool busy_ = false;
   std::deque<std::function<void()>> when_idle_;  // one for each request that is waiting
+  bool ran_waiting_job_ = false;                 // in the last turn
   std::vector<uint64_t> forced_ms_;  // When the first and the last request of DrainSoon() are due.
   uint64_t others_bytes_ = 0;        // that others may copy or remove before the next drain
   bool trimmed_last_ = false;
