@@ -91,6 +91,7 @@ class CopyDirectories(Story):
 
     def test_copies_with_missing_files_are_repaired(self):
         with self.cluster(settings={"group_bytes": 1 << 20, "drain_interval_ms": 100}) as cluster:
+            cluster.allow_error("promotion failed: UNAVAILABLE")  # It is retried while three copies are being repaired.
             fill(cluster)
             for step in range(4):
                 cluster.query(f"INSERT INTO d.t SELECT id + {ROWS << step}, text FROM d.t", timeout_s=60)
