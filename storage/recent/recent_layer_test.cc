@@ -204,6 +204,18 @@ TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   }
 }
 
+TEST_F(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
+  Put(Lsn(10), "b key", "1");
+  FlipBitOf("b key", 0);  // it now sorts before "a"
+  const Mutation mutation{MutationKind::kPut, "a", "2"};
+  std::string bytes;
+  EncodeRecord({}, std::span(&mutation, 1), {}, &bytes);
+  std::string_view input = bytes;
+  const DurableRecord record{Lsn(20), false, RecordView::Parse(&input, Lsn())->mutations()};
+  EXPECT_FALSE(layer_->Apply(std::span(&record, 1), Lsn(20)).ok());
+  EXPECT_TRUE(layer_->corrupt());
+}
+
 TEST_F(RecentLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
   Put(Lsn(10), "a key", "1");
   FlipBitOf("a key", 0);

@@ -135,15 +135,15 @@ Status RecentWriter::Put(std::string_view key, const RecentVersion& version) {
     return PutLongKey(key, version);
   KeyBuffer stored;
   stored.SetVersioned(key, version.lsn);
-  const Status put = PutPlainKey(stored.view(), version, MDB_NOOVERWRITE);
-  if (!absl::IsAlreadyExists(put)) [[likely]]
-    return put;
-  // A slice is applied again, or a later part of a large transaction changes the same key.
+  // The seek verifies the place. A corrupt key would otherwise mislead LMDB into storing a valid
+  // entry out of order, where readers miss it without noticing.
   ASSIGN_OR_RETURN(const bool found, SeekInTransaction(stored.view()));
-  if (!found) return env_->Failed(Corrupt("an entry is missing"));
-  RecentVersion replaced;
-  RETURN_IF_ERROR(env_->Decode(entries_->payload(), version.lsn, &replaced));
-  ChangeDigest(version.lsn, -DigestOf(key, replaced));
+  if (found && entries_->key() == stored.view()) {
+    // A slice is applied again, or a later part of a large transaction changes the same key.
+    RecentVersion replaced;
+    RETURN_IF_ERROR(env_->Decode(entries_->payload(), version.lsn, &replaced));
+    ChangeDigest(version.lsn, -DigestOf(key, replaced));
+  }
   return PutPlainKey(stored.view(), version, 0);
 }
 
@@ -171,13 +171,12 @@ Status RecentWriter::PutPlainKey(std::string_view stored_key, const RecentVersio
                   put_flags);
 }
 
-/// Stores `head`, `rest` and their checksum. Fails with AlreadyExists under MDB_NOOVERWRITE.
+/// Stores `head`, `rest` and their checksum.
 Status RecentWriter::PutEntry(std::string_view stored_key, std::string_view head,
                               std::string_view rest, unsigned put_flags) {
   const size_t payload_bytes = head.size() + rest.size();
   MDB_val key = ValOf(stored_key), room{payload_bytes + kEntryChecksumBytes, nullptr};
   const int code = GuardedPut(txn_->get(), env_->table(), &key, &room, put_flags | MDB_RESERVE);
-  if (code == MDB_KEYEXIST && put_flags == MDB_NOOVERWRITE) return AlreadyExists("entry");
   if (code != MDB_SUCCESS) return env_->Failed(LmdbStatus(code, "write an entry"));
   txn_->OrderAfterReaders();
   char* const to = static_cast<char*>(room.mv_data);
