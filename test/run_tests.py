@@ -52,7 +52,8 @@ DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
 SIM_FIRST_LOSING_SEED = 1_000_001  # disks lose what was written, too (test/sim/scenario.h)
-SIM_ONCE_STUCK = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979, 21_000_243)]  # copies never caught up
+# With these seeds, copies once failed to catch up.
+SIM_ONCE_STUCK = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979, 21_000_243, 22_000_948)]
 SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_LOSING_SEED, SIM_FIRST_LOSING_SEED + 100), *SIM_ONCE_STUCK]
 SIM_SEEDS = {"check": [range(1, 61), *SIM_ONCE_STUCK], "sanitize": [range(1, 21), *SIM_ONCE_STUCK],
              "test": SIM_TEST_SEEDS, "all": SIM_TEST_SEEDS, "long-sim": [range(101, 1001)]}

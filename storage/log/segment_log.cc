@@ -371,6 +371,14 @@ void SegmentLog::SetLowOnSpace(bool low) {
   }
 }
 
+void SegmentLog::Retry() {
+  if (!spare_ordered_) FailWaiting();
+  RunWaiting();
+  OrderSpare();
+  // Recycled segments have made a new file unnecessary, so no later attempt would clear the error.
+  if (!spare_ordered_) NoteRoom(OkStatus());
+}
+
 void SegmentLog::MakeRoom(uint64_t bytes) {
   if (!low_on_space_ && bytes_on_disk() < bytes && spares_.size() < options_.max_spare_segments)
     OrderSpare(options_.segment_bytes);

@@ -118,11 +118,7 @@ class SegmentLog {
 
   /// Tries again to get a file ready where that failed. On a full disk what is appended waits for
   /// it; on one that makes no file for another reason it fails.
-  void Retry() {
-    if (!spare_ordered_) FailWaiting();
-    RunWaiting();
-    OrderSpare();
-  }
+  void Retry();
   /// Has files made for so many bytes of log, while there is time: one at each call.
   void MakeRoom(uint64_t bytes);
   /// What waits for a file holds up the writer.

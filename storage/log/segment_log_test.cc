@@ -48,6 +48,18 @@ class CountedFiles final : public ForwardingDisk {
   std::vector<uint64_t> mib;
 };
 
+/// Creates no more files once `full` is set.
+class FillingDisk final : public ForwardingDisk {
+ public:
+  using ForwardingDisk::ForwardingDisk;
+
+  void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
+    if (full) return done(ErrnoStatus(ENOSPC, "create " + path));
+    below().CreateZeroedInBackground(path, bytes, std::move(done));
+  }
+  bool full = false;
+};
+
 class SegmentLogTest : public testing::Test {
  protected:
   SegmentLogTest() { Reopen(); }
@@ -277,6 +289,25 @@ TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
   EXPECT_EQ(log_->tail(), tail);
   std::string bytes;
   EXPECT_TRUE(log_->Read(log_->start(), tail.end, 1 << 20, &bytes).ok());
+}
+
+TEST_F(SegmentLogTest, RecycledSegmentsClearAFullDiskError) {
+  FillingDisk disk(*disk_);
+  log_ = std::move(
+      *SegmentLog::Open(disk, folder_ / "new", kVolume, {.segment_bytes = 32 << 10}, Lsn()));
+  for (int i = 0; i < 50; ++i) Append(10);
+  disk.full = true;
+  const auto timer = loop_.Every(1'000, [&] {
+    log_->MakeRoom(1 << 30);
+    if (!log_->room().ok()) loop_.Stop();
+  });
+  loop_.Run();
+  ASSERT_TRUE(absl::IsResourceExhausted(log_->room())) << log_->room();
+
+  log_->RecycleBefore(log_->tail().last_lsn);
+  log_->Retry();
+  EXPECT_TRUE(log_->room().ok()) << log_->room();
+  log_.reset();
 }
 
 /// The first commits do not wait for large files, nor do those behind them.
