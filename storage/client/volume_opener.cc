@@ -100,10 +100,18 @@ void VolumeOpener::StartOver() {
   });
 }
 
+void VolumeOpener::ChooseLog() {
+  for (const auto& link : links_) {
+    if (link->state() < DaemonLink::State::kGreeted) continue;
+    for (const CopyReport& report : link->hello().copies) session_->OnGreeting(report);
+  }
+  session_->Choose(AllAnswered());
+}
+
 void VolumeOpener::Look() {
   using Step = RecoverySession::Step;
   if (finished_ || restarting_ || !session_.has_value()) return;
-  if (session_->step() == Step::kCollect) session_->Choose(AllAnswered());
+  if (session_->step() == Step::kCollect) ChooseLog();
   switch (session_->step()) {
     case Step::kCollect:
       return;

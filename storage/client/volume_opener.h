@@ -46,6 +46,7 @@ class VolumeOpener {
   void StartWhenGreeted();
   void StartSession(Epoch epoch);
   void StartOver();
+  void ChooseLog();
   void Look();
   bool AllAnswered() const;
   void BeginShipping();

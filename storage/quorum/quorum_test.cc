@@ -411,6 +411,25 @@ TEST(Recovery, WhatAStrangerHoldsIsNotKept) {
   EXPECT_EQ(r.kept(), TailOf(4, 8192));
 }
 
+/// Four copies were restored from a backup, and they answer before the two newer ones.
+TEST(Recovery, WaitsForACopyThatReportedAHigherDurableLsn) {
+  RecoverySession r(Six(), Epoch(5));
+  const CopyReport newer = Promised(5, TailOf(4, 40960), Lsn(40960));
+  r.OnGreeting(newer);
+  for (int id : {1, 2, 3, 4}) r.OnPromise(Promised(id, TailOf(3, 8192), Lsn(8192)));
+  r.Choose(false);
+  EXPECT_EQ(r.step(), Step::kCollect);
+
+  RecoverySession newer_copy_gone = r;
+  newer_copy_gone.Choose(true);
+  EXPECT_EQ(newer_copy_gone.step(), Step::kFailed);
+
+  r.OnPromise(newer);
+  r.Choose(false);
+  EXPECT_EQ(r.step(), Step::kShip);
+  EXPECT_EQ(r.kept(), newer.tail);
+}
+
 TEST(Recovery, NoTwoCandidatesOpenAtOnePosition) {
   RecoverySession first(Six(), Epoch(5)), second(Six(), Epoch(6));
   for (int id : {1, 2, 3, 4}) first.OnPromise(Promised(id, TailOf(4, 8192)));

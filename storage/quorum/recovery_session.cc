@@ -17,6 +17,10 @@ bool Newer(const LogTail& a, const LogTail& b) {
 RecoverySession::RecoverySession(const Membership& membership, Epoch epoch)
     : membership_(membership), epoch_(epoch), above_epoch_(epoch) {}
 
+void RecoverySession::OnGreeting(const CopyReport& report) {
+  if (membership_.Contains(report.copy)) greeted_vdl_ = std::max(greeted_vdl_, report.vdl);
+}
+
 void RecoverySession::OnPromise(const CopyReport& report) {
   if (step_ == Step::kRestart || step_ == Step::kFailed) return;
   if (report.membership.NewerThan(membership_) && !SIM_BROKEN(kOldMembership)) {
@@ -58,13 +62,14 @@ void RecoverySession::Choose(bool all_answered) {
     SIM_MARK("too few certain tails");
     if (!all_answered) return;  // somebody may hold more
   }
-  kept_ = best->tail;
-  vdl_ = vdl;
-  if (kept_.end < vdl) {
+  if (const Lsn durable = std::max(vdl, greeted_vdl_); best->tail.end < durable) {
+    if (!all_answered) return;
     return Fail(
         Corrupt("the log is known durable up to {}, but no copy that answered holds it beyond {}",
-                vdl, kept_.end));
+                durable, best->tail.end));
   }
+  kept_ = best->tail;
+  vdl_ = vdl;
   // Of the copies that hold all of it, the one whose log begins first can bring most of the others
   // up.
   source_ = best->copy;

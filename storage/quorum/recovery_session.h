@@ -13,7 +13,8 @@
 //  enough.
 //  3. A copy with damage at its tail does not count in the read quorum that vouches for the end of
 //     the kept log, unless every reachable copy, at least a write quorum, answered.
-//  4. The kept log may not end below a VDL any of them knows.
+//  4. The kept log may not end below a VDL that any copy has reported, with or without a promise.
+//     A write quorum lacks durable batches only if its files were restored from an older backup.
 //  5. Open only when the opening batch itself is at a write quorum.
 #pragma once
 
@@ -31,6 +32,8 @@ class RecoverySession {
 
   RecoverySession(const Membership& membership, Epoch epoch);
 
+  /// Records the state that a copy reported before it was asked for a promise (rule 4).
+  void OnGreeting(const CopyReport& report);
   /// A reply to the promise asked for.
   void OnPromise(const CopyReport& report);
   /// Moves on from kCollect when the promises suffice. `all_answered`: no copy that can be reached
@@ -79,6 +82,7 @@ class RecoverySession {
   Step step_ = Step::kCollect;
   Status status_;
   std::map<CopyId, CopyReport> promised_;
+  Lsn greeted_vdl_;  // the highest VDL in a greeting
   LogTail kept_;
   Lsn vdl_;
   CopyId source_;

@@ -131,6 +131,27 @@ class CopyDirectories(Story):
             cluster.start(60)
             self.assertEqual(count_rows(cluster), ROWS + 1)
 
+    def test_a_restore_of_only_some_copies_does_not_fork_the_volume(self):
+        with self.cluster() as cluster:
+            cluster.allow_error("promotion failed: UNAVAILABLE")  # It is retried while the restored copies catch up.
+            fill(cluster)
+            for row, restored in enumerate((4, 5), 1):
+                cluster.stop()
+                mounts = mounts_of(cluster)[:restored]
+                for mount in mounts:
+                    subprocess.run(["cp", "-a", mount, f"{mount}.backup"], check=True)
+                cluster.start(60)
+                cluster.query(f"INSERT INTO d.t VALUES (-{row}, 'after the backup')")
+                eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
+                cluster.stop()
+                for mount in mounts:
+                    shutil.rmtree(mount)
+                    os.rename(f"{mount}.backup", mount)
+                cluster.start(60)
+                self.assertEqual(count_rows(cluster), ROWS + row)
+                wait_for_states(cluster, ["ok"] * 6)
+                eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
+
     def test_an_empty_mount_waits_for_its_disk_or_for_the_operator(self):
         with self.cluster() as cluster:
             cluster.allow_error("mount .* is empty")
