@@ -232,8 +232,8 @@ bool StorageNode::VerifySharedMemory() {
   if (const auto restart = std::exchange(seams_.restart, nullptr)) {
     SIM_MARK("shared memory is discarded while the daemon runs");
     log::Error(
-        "shared memory is unusable: {}. No data is lost: the storage daemon restarts and "
-        "rebuilds it from the log",
+        "shared memory is unusable: {}. The storage daemon restarts and rebuilds it from the log, "
+        "which holds every commit",
         MessageOf(verified));
     shared_memory_->Discard();
     restart(verified);
