@@ -48,7 +48,8 @@ std::string ClusterControl::ReportJson() const {
                                         instance->page(),
                                         maintenance_->WaitingFor(*instance),
                                         by_processor ? instance->processor_time() : std::nullopt,
-                                        instance->without_quorum_ms()};
+                                        instance->without_quorum_ms(),
+                                        instance->super_read_only()};
   for (size_t i = 0; i < storage_.size(); ++i)
     if (storage_[i] != nullptr) report.storage[config_.azs[i].name] = ReportOf(*storage_[i]);
   if (proxy_ != nullptr) report.proxy = ReportOf(*proxy_);

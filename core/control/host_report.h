@@ -28,6 +28,7 @@ struct InstanceReport {
   std::vector<std::string> pending_reboot;
   std::optional<ProcessorTime> processor_time;  // where auto scaling goes by it
   uint64_t without_quorum_ms = 0;
+  bool super_read_only = false;
 };
 
 struct HostReport {

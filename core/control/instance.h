@@ -64,6 +64,8 @@ class Instance {
   bool hung() const { return hung_; }
   /// Returns for how long this writer has reported that it lacks a write quorum; 0 if it has one.
   uint64_t without_quorum_ms() const { return without_quorum_ms_; }
+  /// Returns true if the global variable `super_read_only` is on, so that no account can write.
+  bool super_read_only() const { return super_read_only_; }
   /// Parameters, "class" and "az", that the YAML has changed and its next start will bring.
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }
   topology::MemberState member_state() const {
@@ -78,6 +80,7 @@ class Instance {
   std::optional<topology::InstanceStatus> page_;
   bool hung_ = false;
   uint64_t without_quorum_ms_ = 0;
+  bool super_read_only_ = false;
   std::vector<std::string> pending_reboot_;
 };
 

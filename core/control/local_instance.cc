@@ -28,7 +28,7 @@ LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& 
                Supervised::Events{[](bool) {},
                                   [this, ended = std::move(ended)](const ProcessEnd&) {
                                     page_.reset();
-                                    hung_ = probe_failed_ = false;
+                                    hung_ = probe_failed_ = super_read_only_ = false;
                                     NoteQuorum(/*without_quorum=*/false);
                                     configuration_.clear();
                                     pending_reboot_.clear();
@@ -136,6 +136,7 @@ void LocalInstance::Probe(uint64_t now_ms) {
         if (!reply.ok()) return;
         const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
         NoteQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
+        super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
       });
 }
 

@@ -19,6 +19,7 @@ void RemoteInstance::Poll(uint64_t) {
   page_ = found->second.page;
   hung_ = found->second.hung;
   without_quorum_ms_ = found->second.without_quorum_ms;
+  super_read_only_ = found->second.super_read_only;
   processor_time_ = found->second.processor_time;
   pending_reboot_ = found->second.pending_reboot;
   Mirror();

@@ -148,6 +148,7 @@ std::string ControlRequests::Status() const {
               {"role", instance.is_writer() ? "writer" : "reader"},
               {"state", fenced ? "fenced" : "ready"},
               {"without_quorum", writer != nullptr && !writer->writable()},
+              {"super_read_only", server_.globals_flag("super_read_only")},
               {"epoch", progress.epoch.value()},
               {"durable_lsn", progress.durable.value()},
               {"applied_lsn", progress.applied.value()},

@@ -54,6 +54,15 @@ def create_table(cluster):
 
 @check
 class OneHost(Story):
+    def test_super_read_only(self):
+        with self.cluster() as cluster:
+            cluster.query("SET GLOBAL super_read_only = ON")
+            eventually(lambda: has_reason(cluster, "super_read_only is ON"), 30, "the reason")
+            self.assertFalse(health(cluster)["writable"])
+            cluster.query("SET GLOBAL super_read_only = OFF")
+            cluster.ctl("wait", "--healthy")
+            create_table(cluster)
+
     def test_detached_copies(self):
         with self.cluster(settings=SETTINGS) as cluster:
             create_table(cluster)

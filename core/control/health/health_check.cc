@@ -22,6 +22,7 @@ std::string WriterProblem(const HealthInputs& inputs) {
     return "cannot run statements: no AZ on its host applies the log";
   if (writer.without_quorum_ms() >= inputs.config.settings.refuse_after_ms)
     return "gets acknowledgements from fewer than 4 copies";
+  if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
   return "";
 }
 
