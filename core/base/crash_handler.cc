@@ -17,7 +17,8 @@
 #include "core/base/version.h"
 
 // The linker defines the bounds of the program's code.
-extern "C" const char __executable_start[], etext[];  // NOLINT(bugprone-reserved-identifier)
+// NOLINTNEXTLINE(clang-diagnostic-reserved-identifier)
+extern "C" const char __executable_start[], etext[];
 
 namespace sixfold {
 namespace {
