@@ -281,6 +281,9 @@ bool SegmentLog::FitsCurrent(const Waiting& write) const {
 
 /// False when no file is ready: the write waits for the background.
 bool SegmentLog::StartSegment(const Waiting& write) {
+  // An open file accepts writes after it has been deleted, but a restart would not find them.
+  std::erase_if(spares_,
+                [&](const Segment& spare) { return !disk_.Exists(spare.path).value_or(true); });
   const uint64_t bytes = write.padded->size() + kBlockBytes;
   // What is still read or mended by somebody who knew it as a part of the log has to wait.
   const auto fits = [&](const Segment& spare) {

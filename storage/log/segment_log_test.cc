@@ -291,6 +291,20 @@ TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
   EXPECT_TRUE(log_->Read(log_->start(), tail.end, 1 << 20, &bytes).ok());
 }
 
+/// An operator deletes old segments to free space.
+TEST_F(SegmentLogTest, DeletedSegmentsAreNotReused) {
+  for (int i = 0; i < 50; ++i) Append(10);
+  const Lsn keep = log_->tail().last_lsn;
+  auto names = *disk_->List(folder_ / "log");
+  std::ranges::sort(names);
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(disk_->Remove(folder_ / "log/" + names[i]).ok());
+  log_->RecycleBefore(keep);
+  for (int i = 0; i < 50; ++i) Append(10);
+  const LogTail tail = log_->tail();
+  Reopen(keep);
+  EXPECT_EQ(log_->tail(), tail);
+}
+
 TEST_F(SegmentLogTest, RecycledSegmentsClearAFullDiskError) {
   FillingDisk disk(*disk_);
   log_ = std::move(
