@@ -59,6 +59,9 @@ class SuperblockFile {
   static StatusOr<std::unique_ptr<SuperblockFile>> Open(Disk& disk, const std::string& path);
 
   const Superblock& current() const { return current_; }
+  /// Returns the superblock that will be current once all queued writes have finished. Every change
+  /// must start from it, or it would undo those writes.
+  const Superblock& newest() const { return queue_.empty() ? current_ : queue_.back().superblock; }
   /// Makes `next` current and durable; its sequence is set here. One at a time: later ones queue.
   void Write(Superblock next, Done done);
   /// What is on the disk is what was written last, or a write is under way. Blocks.

@@ -100,28 +100,30 @@ void CopyHost::PersistPromises() {
   std::vector<AskedPromise> asked;
   asked.swap(asked_);
   for (AskedPromise& promise : asked) {
-    Superblock next = superblock_->current();
+    Superblock next = superblock_->newest();
     next.promised = promise.epoch;
     next.writer = promise.writer;
     next.membership = state_->membership().Encode();
     next.standing = state_->standing();
-    ++superblock_writes_;
-    superblock_->Write(std::move(next),
-                       [this, alive = alive_, promise = std::move(promise)](Status status) {
-                         if (!*alive) return;
-                         --superblock_writes_;
-                         if (!status.ok()) Fail(status);
-                         CopyReport report;
-                         if (status.ok() && promise.epoch >= state_->promised()) {
-                           state_->PromisePersisted(promise.epoch);
-                           report = Report();
-                           report.accepted = true;
-                         } else {
-                           report = Report();
-                         }
-                         promise.done(std::move(report));
-                       });
+    WriteSuperblock(std::move(next), [this, promise = std::move(promise)](const Status& status) {
+      const bool accepted = status.ok() && promise.epoch >= state_->promised();
+      if (accepted) state_->PromisePersisted(promise.epoch);
+      CopyReport report = Report();
+      report.accepted = accepted;
+      promise.done(std::move(report));
+    });
   }
+}
+
+void CopyHost::WriteSuperblock(Superblock next, std::function<void(const Status&)> done) {
+  ++superblock_writes_;
+  superblock_->Write(std::move(next),
+                     [this, alive = alive_, done = std::move(done)](Status status) {
+                       if (!*alive) return;
+                       --superblock_writes_;
+                       if (!status.ok()) Fail(status);
+                       done(status);
+                     });
 }
 
 CopyState::AppendVerdict CopyHost::OnAppend(Epoch sender, const SharedBatch& batch) {
@@ -190,16 +192,12 @@ void CopyHost::TakeMembership(const SharedBatch& batch) {
   if (!newest.NewerThan(state_->membership())) return;
   state_->set_membership(newest);
   if (newest.Contains(state_->copy())) state_->set_standing(CopyStanding::kMember);
-  Superblock next = superblock_->current();
+  Superblock next = superblock_->newest();
   next.membership = newest.Encode();
   next.standing = state_->standing();
   ++membership_writes_;
-  ++superblock_writes_;
-  superblock_->Write(std::move(next), [this, alive = alive_](Status status) {
-    if (!*alive) return;
-    --superblock_writes_;
-    if (!status.ok()) return Fail(status);
-    if (--membership_writes_ > 0) return;
+  WriteSuperblock(std::move(next), [this](const Status& status) {
+    if (!status.ok() || --membership_writes_ > 0) return;
     std::vector<std::pair<Lsn, Epoch>> held;
     held.swap(held_back_);
     for (const auto& [first, epoch] : held) Written(first, epoch);
@@ -208,30 +206,18 @@ void CopyHost::TakeMembership(const SharedBatch& batch) {
 
 void CopyHost::StoreMembership(const Membership& membership, std::function<void(Status)> done) {
   CHECK(membership.NewerThan(state_->membership()));
-  CHECK(!writing_superblock());  // otherwise current() would lack a promise that is being written
+  CHECK(!writing_superblock());
   state_->set_membership(membership);
-  Superblock next = superblock_->current();
+  Superblock next = superblock_->newest();
   next.membership = membership.Encode();
-  ++superblock_writes_;
-  superblock_->Write(std::move(next),
-                     [this, alive = alive_, done = std::move(done)](Status status) {
-                       if (!*alive) return;
-                       --superblock_writes_;
-                       if (!status.ok()) Fail(status);
-                       done(std::move(status));
-                     });
+  WriteSuperblock(std::move(next), std::move(done));
 }
 
 bool CopyHost::MendSuperblock(std::function<void()> mended) {
   if (superblock_->IsOnDisk()) return false;
-  ++superblock_writes_;
-  superblock_->Write(superblock_->current(),
-                     [this, alive = alive_, mended = std::move(mended)](Status status) {
-                       if (!*alive) return;
-                       --superblock_writes_;
-                       if (!status.ok()) return Fail(status);
-                       mended();
-                     });
+  WriteSuperblock(superblock_->newest(), [mended = std::move(mended)](const Status& status) {
+    if (status.ok()) mended();
+  });
   return true;
 }
 
@@ -244,19 +230,11 @@ void CopyHost::RecordLogExtent() {
 }
 
 void CopyHost::RecordDurableLsn(std::function<void()> done) {
-  // The current superblock lacks what the writes under way are adding to it.
-  if (superblock_writes_ > 0 || !health_.ok() || state_->applicable() <= superblock().log_extent)
+  if (writing_superblock() || !health_.ok() || state_->applicable() <= superblock().log_extent)
     return done();
-  Superblock next = superblock_->current();
+  Superblock next = superblock_->newest();
   next.log_extent = state_->applicable();
-  ++superblock_writes_;
-  superblock_->Write(std::move(next),
-                     [this, alive = alive_, done = std::move(done)](Status status) {
-                       if (!*alive) return;
-                       --superblock_writes_;
-                       if (!status.ok()) Fail(status);
-                       done();
-                     });
+  WriteSuperblock(std::move(next), [done = std::move(done)](const Status&) { done(); });
 }
 
 void CopyHost::OnVdl(Epoch epoch, Lsn vdl) { state_->OnVdl(epoch, vdl); }

@@ -104,6 +104,8 @@ class CopyHost {
   void TakeMembership(const SharedBatch& batch);
   void Written(Lsn first, Epoch epoch);
   void PersistPromises();
+  /// Queues a write of the superblock. If it fails, the copy fails before `done` is called.
+  void WriteSuperblock(Superblock next, std::function<void(const Status&)> done);
 
   struct AskedPromise {
     Epoch epoch;

@@ -126,7 +126,7 @@ class CopyHostTest : public testing::Test {
     ASSERT_TRUE(Until([&] { return reply.has_value(); }));
     ASSERT_TRUE(reply->accepted);
   }
-  CopyState::AppendVerdict Append(int epoch, const std::string& record, uint16_t flags = 0) {
+  SharedBatch NextBatch(int epoch, const std::string& record, uint16_t flags) {
     const LogTail tail = host_->state().tail();
     const bool opens = tail.epoch != Epoch(epoch);
     BatchBuilder builder(tail.end + (opens ? 64 * kBlockBytes : 0));
@@ -137,7 +137,10 @@ class CopyHostTest : public testing::Test {
     header.epoch = Epoch(epoch);
     tail.Chain(&header);
     auto padded = std::make_shared<AlignedBuffer>(builder.Finish(&header));
-    const auto verdict = host_->OnAppend(Epoch(epoch), {header, std::move(padded)});
+    return {header, std::move(padded)};
+  }
+  CopyState::AppendVerdict Append(int epoch, const std::string& record, uint16_t flags = 0) {
+    const auto verdict = host_->OnAppend(Epoch(epoch), NextBatch(epoch, record, flags));
     disk_->Flush();
     return verdict;
   }
@@ -225,6 +228,29 @@ TEST_F(CopyHostTest, AMembershipRecordIsInTheSuperblockBeforeItIsAcknowledged) {
   disk_->Release();
   ASSERT_TRUE(Until([&] { return host_->state().acknowledged() > before; }));
   const auto found = CopyHost::Peek(*disk_, folder_ / "copy");
+  EXPECT_EQ(*Membership::Decode(found->membership), changed);
+}
+
+TEST_F(CopyHostTest, AMembershipRecordFromAPeerDoesNotUndoAPromiseThatIsBeingWritten) {
+  Promise(1);
+  ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
+  ASSERT_TRUE(Until([&] { return !host_->state().writes_under_way(); }));
+  disk_->held = "superblock";
+  std::optional<CopyReport> reply;
+  Ask(2, kRival, &reply);
+
+  const Membership changed = *six_.Replacing(CopyId(6), CopyId(7));
+  std::string record;
+  EncodeControlRecord({.kind = RecordKind::kMembership, .epoch = Epoch(1)}, changed.Encode(),
+                      &record);
+  const SharedBatch batch = NextBatch(1, record, kBatchMembership);
+  ASSERT_EQ(host_->OnPeerBatch(batch, batch.header.end_lsn), CopyState::AppendVerdict::kAppend);
+  disk_->Release();
+  ASSERT_TRUE(Until([&] { return host_->idle(); }));
+
+  EXPECT_TRUE(reply->accepted);
+  const auto found = CopyHost::Peek(*disk_, folder_ / "copy");
+  EXPECT_EQ(found->promised, Epoch(2));
   EXPECT_EQ(*Membership::Decode(found->membership), changed);
 }
 
