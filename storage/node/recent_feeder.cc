@@ -36,7 +36,10 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
   position_ = changes_from_ = base_applied;
   dropped_.clear();
   group_changes_.clear();
-  return recent_->Reset(base_applied, base_folder);
+  Status status = recent_->Reset(base_applied, base_folder);
+  // The layer would lack the changes between its old position and the new one.
+  if (!status.ok()) recent_->MarkCorrupt(status);
+  return status;
 }
 
 void RecentFeeder::Remember(const SharedBatch& batch) {

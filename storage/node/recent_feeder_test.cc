@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
+
 #include "storage/node/fed_layer_fixture.h"
 #include "storage/recent/recent_cursor.h"
 
@@ -57,6 +60,17 @@ TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
   ASSERT_TRUE((*cursor)->Renew(first_end).ok());
   RecentVersion version;
   EXPECT_TRUE(*(*cursor)->Get("key 000 of 001", &version));
+}
+
+TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {
+  Append(1);
+  while (Advance()) {
+  }
+  Append(2);
+  std::filesystem::remove_all(folder_ / "recent");
+  std::ofstream(folder_ / "recent") << "a file in the place of the directory";
+  EXPECT_FALSE(feeder_->Reset(end(), "").ok());
+  EXPECT_TRUE(feeder_->recent().corrupt());
 }
 
 TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
