@@ -85,7 +85,10 @@ void AzMaps::ReleaseStalePlaces() {
 
 StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places& named) const {
   if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
+  // Once the AZ's directory has been removed, any user can create another one of the same name.
+  if (Abandoned()) return BeingRebuilt();
   auto recent = RecentEnv::OpenToRead(named.recent_folder);
+  if (Abandoned()) return BeingRebuilt();
   const bool unusable =
       absl::IsDataLoss(recent.status()) || absl::IsFailedPrecondition(recent.status());
   if (unusable && page().generation.load() == named.generation) ReportCorruption();

@@ -247,6 +247,20 @@ TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
   EXPECT_EQ(azs_[0].recent->snapshots().Collect().size(), 1u);
 }
 
+TEST_F(TwoAzTest, FilesThatReplaceARemovedDirectoryAreNotOpened) {
+  const auto maps = *AzMaps::Open(azs_[0].folder);
+  ASSERT_TRUE(azs_[0].recent->Reset(Lsn(10), root_ + "/base-0").ok());
+  maps->ReleaseStalePlaces();
+  const std::string planted = azs_[0].folder + "-planted";
+  std::filesystem::create_directory(planted);
+  for (const auto& entry : std::filesystem::directory_iterator(azs_[0].folder)) {
+    if (entry.is_directory()) std::filesystem::rename(entry, planted / entry.path().filename());
+  }
+  std::filesystem::remove_all(azs_[0].folder);
+  std::filesystem::rename(planted, azs_[0].folder);
+  EXPECT_EQ(maps->TakeState().status().code(), StatusCode::kUnavailable);
+}
+
 /// A checkpoint that misses a snapshot discards its versions, and would leave it with older ones.
 TEST_F(TwoAzTest, ARegistrationThatTheDaemonCannotSeeDoesNotCount) {
   const auto maps = *AzMaps::Open(azs_[0].folder);
