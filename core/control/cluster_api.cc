@@ -254,7 +254,7 @@ struct ClusterControl::Api {
                   "POST /v1/storage/<az>/declare-lost");
     control.calls_.Keep(
         [&](Call::Done done) {
-          return control.AskStorage(*az, request.body, kStorageCallLimitMs, std::move(done));
+          return control.AskStorage(*az, Printed(body), kStorageCallLimitMs, std::move(done));
         },
         Later());
   }
@@ -264,7 +264,7 @@ struct ClusterControl::Api {
     if (!body.contains("copy") || !body["copy"].is_number_unsigned())
       return Fail(400, R"(expected "copy": the id of a copy)");
     const auto az_index = static_cast<size_t>(&az - control.config_.azs.data());
-    control.storage_monitor_->Refresh([&control = control, az_index, detach = request.body,
+    control.storage_monitor_->Refresh([&control = control, az_index, detach = Printed(body),
                                        copy = body["copy"].get<uint64_t>(), answer = Later()] {
       if (const Status safe = control.storage_health_->BeginDetach(az_index, copy); !safe.ok())
         return answer(safe);

@@ -43,13 +43,20 @@ Status SendSome(int fd, const std::string& path, std::string* output) {
   return OkStatus();
 }
 
+/// Refuses a request with a line break, which the server would take for several requests.
+StatusOr<UniqueFd> ConnectFor(const std::string& path, std::string_view request) {
+  if (request.find('\n') != std::string_view::npos)
+    return InvalidArgument("control socket {}: a request must be a single line", path);
+  return ConnectUnix(path, SOCK_STREAM);
+}
+
 }  // namespace
 
 StatusOr<std::string> ControlCall(const std::string& path, std::string_view request,
                                   uint64_t timeout_ms) {
   const SystemClock clock;
   const uint64_t deadline = clock.MonotonicMillis() + timeout_ms;
-  ASSIGN_OR_RETURN(const UniqueFd fd, ConnectUnix(path, SOCK_STREAM));
+  ASSIGN_OR_RETURN(const UniqueFd fd, ConnectFor(path, request));
   std::string output = std::string(request) + "\n";
   std::string input;
   while (true) {
@@ -115,7 +122,7 @@ PendingCall ControlCallAsync(EventLoop& loop, const std::string& path, std::stri
   state->output = std::string(request) + "\n";
   state->done = std::move(done);
   std::weak_ptr<PendingCall::State> weak = state;
-  auto fd = ConnectUnix(path, SOCK_STREAM);
+  auto fd = ConnectFor(path, request);
   if (!fd.ok()) {
     state->timeout = loop.After(0, [weak, status = fd.status()] {
       if (const auto self = weak.lock()) self->Finish(status);

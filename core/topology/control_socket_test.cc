@@ -40,6 +40,14 @@ TEST_F(ControlSocket, AnswersALineWithALine) {
         });
 }
 
+TEST_F(ControlSocket, ARequestWithALineBreakIsNotSent) {
+  Serve([](std::string request, ControlReply reply) { reply(request); },
+        [&] {
+          EXPECT_EQ(ControlCall(path_, "allowed\nforbidden", 2000).status().code(),
+                    StatusCode::kInvalidArgument);
+        });
+}
+
 TEST_F(ControlSocket, AReplyMayComeLaterFromAnotherThread) {
   std::thread answering;
   Serve(

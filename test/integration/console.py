@@ -19,7 +19,8 @@ from story import Story, browser, check
 
 def ask(address, path, token=None, method="GET", body=None, context=None):
     """HTTP status, headers and text."""
-    request = urllib.request.Request(address + path, method=method, data=None if body is None else json.dumps(body).encode())
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    request = urllib.request.Request(address + path, method=method, data=data)
     if token:
         request.add_header("Authorization", f"Bearer {token}")
     try:

@@ -114,6 +114,10 @@ class LostCopies(Story):
             request = {"cmd": "declare_lost", "copies": [2, 4, 6], "confirm": True}
             for path in ("/v1/storage/az-a/declare-lost", "/v1/storage/az-a"):
                 self.assertEqual(ask(address, path, operator, "POST", request)[0], 403, path)
+            # The daemon's control socket takes one request per line, so line breaks in a body must not reach it.
+            smuggled = f'{{"cmd": "status", "x":\n{json.dumps(request)}\n}}'.encode()
+            status, _, text = ask(address, "/v1/storage/az-a", operator, "POST", smuggled)
+            self.assertEqual((status, json.loads(text).get("az")), (200, "az-a"))
 
             # An interrupted command has reached only one daemon.
             status, reply = cluster.api("POST", "/v1/storage/az-b/declare-lost", request)
