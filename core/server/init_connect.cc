@@ -48,9 +48,13 @@ Status RunInitStatement(StatementRunner& runner, exec::ResultSink& rows, std::st
 Status RunInitConnect(StatementRunner& runner) {
   Session& session = runner.session();
   const std::string statements = runner.server().globals().Get(vars::InitConnect()).text;
-  if (statements.empty() || session.must_change_password ||
-      runner.server().IsAdministrator(session))
-    return OkStatus();
+  if (statements.empty() || session.must_change_password) return OkStatus();
+  try {
+    if (runner.server().IsAdministrator(session)) return OkStatus();
+  } catch (const SqlError& error) {
+    // Any error in reading the privileges is returned to the caller as a Status.
+    return Unavailable("{} ({})", error.message(), error.number());
+  }
 
   // The client must see none of this: no rows, no replies and no request for a local file.
   exec::DiscardingSink rows;
