@@ -166,7 +166,7 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   const KillKind kind = statement.query_only ? KillKind::kQuery : KillKind::kConnection;
   bool found = false;
   bool mine = false;
-  context.server.ForEachConnection([&](Connection& connection) {
+  context.server.ForEachConnectionOrEvent([&](Connection& connection) {
     if (connection.id() != id) return;
     found = true;
     mine = connection.session().Describe().user == context.session.user();

@@ -116,6 +116,8 @@ class Connection final : public Task {
   const Session& session() const { return *session_; }
   CommandRunner& commands() { return *commands_; }
   const ClientOrigin& origin() const { return origin_; }
+  /// Marks the connection of an event as logged in. An event has no client that could do so.
+  void set_logged_in() { logged_in_.store(true, std::memory_order_relaxed); }
   bool logged_in() const { return logged_in_.load(std::memory_order_relaxed); }
 
  private:

@@ -1,5 +1,6 @@
 #include "core/server/event_scheduler.h"
 
+#include <absl/cleanup/cleanup.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -205,6 +206,10 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
       run->session = nullptr;
     }
   } leave{*this, run};
+  session.SetCommand("Connect", event.body, true);
+  connection.set_logged_in();
+  server_.RegisterEvent(connection);
+  const absl::Cleanup unregister = [&] { server_.UnregisterEvent(connection); };
   SetThreadBlockingHook(&session.waits());
   StatementRunner& runner = connection.commands().statements();
   exec::DiscardingSink rows;

@@ -475,11 +475,29 @@ bool Server::HasConnection(ConnectionId id) const {
 }
 
 bool Server::Kill(ConnectionId id, KillKind kind) {
+  bool found = false;
+  ForEachConnectionOrEvent([&](Connection& connection) {
+    if (connection.id() != id) return;
+    connection.Kill(kind);
+    found = true;
+  });
+  return found;
+}
+
+void Server::RegisterEvent(Connection& connection) {
   std::lock_guard lock(connections_mutex_);
-  const auto found = connections_.find(id.value());
-  if (found == connections_.end()) return false;
-  found->second->Kill(kind);
-  return true;
+  event_connections_.push_back(&connection);
+}
+
+void Server::UnregisterEvent(Connection& connection) {
+  std::lock_guard lock(connections_mutex_);
+  std::erase(event_connections_, &connection);
+}
+
+void Server::ForEachConnectionOrEvent(const std::function<void(Connection&)>& visit) {
+  std::lock_guard lock(connections_mutex_);
+  for (auto& [id, connection] : connections_) visit(*connection);
+  for (Connection* connection : event_connections_) visit(*connection);
 }
 
 void Server::ForEachConnection(const std::function<void(Connection&)>& visit) {

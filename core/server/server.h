@@ -119,10 +119,16 @@ class Server {
   std::atomic<uint64_t>* worker_progress();
 
   bool HasConnection(ConnectionId id) const;
-  /// False: no such connection.
+  /// Interrupts a client or a running event. Returns false if neither has this id.
   bool Kill(ConnectionId id, KillKind kind);
   /// Calls with each connection while it cannot go away; brief work only.
   void ForEachConnection(const std::function<void(Connection&)>& visit);
+  /// Works like ForEachConnection(), and also visits the connections in which events are running.
+  void ForEachConnectionOrEvent(const std::function<void(Connection&)>& visit);
+  /// Makes the connection of a running event visible to ForEachConnectionOrEvent() and Kill().
+  /// Call UnregisterEvent() before the connection is destroyed.
+  void RegisterEvent(Connection& connection);
+  void UnregisterEvent(Connection& connection);
   size_t connection_count() const;
   ConnectionLimit& connection_limit() { return *connection_limit_; }
   /// SUPER or CONNECTION_ADMIN.
@@ -197,6 +203,7 @@ class Server {
 
   mutable std::mutex connections_mutex_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_;  // guarded
+  std::vector<Connection*> event_connections_;                             // guarded
   uint64_t next_connection_ = 1;                                           // guarded
 };
 

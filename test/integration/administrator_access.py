@@ -77,6 +77,25 @@ class Sessions(Story):
             cluster.ctl("kill", str(reader.thread_id()), "--instance", "db-2")
             self.assertIsNotNone(error_of(run, reader, "SELECT 1"))
 
+    def test_a_running_event_is_listed_and_killed(self):
+        with self.cluster() as cluster:
+            admin = cluster.connect(timeout_s=60)
+            run(admin, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)")
+
+            def holders():
+                return run(admin, "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_rows_modified > 0")
+            for number, kill in enumerate((lambda thread: cluster.ctl("kill", str(thread)),
+                                           lambda thread: run(admin, f"KILL QUERY {thread}"))):
+                run(admin, f"CREATE EVENT d.e{number} ON SCHEDULE AT NOW() DO "
+                           "BEGIN START TRANSACTION; DELETE FROM d.t; LOOP DO SLEEP(1000); END LOOP; END")
+                eventually(holders, what="the transaction of the event")
+                thread = holders()[0][0]
+                self.assertEqual(sessions(cluster)[thread]["user"], "admin")
+                self.assertIn(thread, [row[0] for row in run(admin, "SHOW PROCESSLIST")])
+                kill(thread)
+                eventually(lambda: thread not in sessions(cluster), what="the end of the event")
+                self.assertEqual(run(admin, "SELECT id FROM d.t FOR UPDATE"), ((1,),))
+
     def test_silent_sockets_keep_nobody_out(self):
         with self.cluster(settings={"max_connections": 2}) as cluster, contextlib.ExitStack() as stack:
             port = cluster.port()

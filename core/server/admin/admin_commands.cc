@@ -55,7 +55,7 @@ std::string MaskedStatement(std::string_view text) {
 
 std::vector<ListedSession> SessionsAfter(Server& server, uint64_t after) {
   std::vector<ListedSession> sessions;
-  server.ForEachConnection([&](Connection& connection) {
+  server.ForEachConnectionOrEvent([&](Connection& connection) {
     if (connection.id().value() <= after) return;
     ProcessInfo process = connection.session().Describe();
     process.info = process.info.substr(0, kListedStatementBytes);

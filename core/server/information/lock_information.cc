@@ -199,7 +199,7 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   }
   std::vector<Open> all;
   const int64_t now_us = session.server().clock().WallMicros();
-  session.server().ForEachConnection([&](Connection& connection) {
+  session.server().ForEachConnectionOrEvent([&](Connection& connection) {
     const Session& other = connection.session();
     const int64_t since_us = other.transaction_since_us();
     if (since_us == 0) return;

@@ -17,7 +17,7 @@ bool SeesAllSessions(Session& session) {
 }
 
 void ForEachSession(Session& session, bool all, const std::function<void(Session&)>& visit) {
-  session.server().ForEachConnection([&](Connection& connection) {
+  session.server().ForEachConnectionOrEvent([&](Connection& connection) {
     Session& other = connection.session();
     if (connection.logged_in() && (all || other.Describe().user == session.user())) visit(other);
   });
