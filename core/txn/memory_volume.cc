@@ -120,6 +120,7 @@ storage::VolumeProgress MemoryVolume::Progress() const {
 }
 
 StatusOr<std::unique_ptr<storage::ReadView>> MemoryVolume::OpenView(Lsn lsn) {
+  if (unreadable_) return Unavailable("the volume cannot be read");
   return std::make_unique<MemoryView>(*this, lsn);
 }
 

@@ -43,6 +43,8 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   void set_outcome(storage::CommitOutcome outcome);
   /// Whether unknown ones come with the LSN they may have; large ones given up on early have none.
   void set_unknown_has_lsn(bool has) { unknown_has_lsn_ = has; }
+  /// Makes OpenView() return Unavailable.
+  void set_unreadable(bool unreadable) { unreadable_ = unreadable; }
   /// What was told unknown is durable after all.
   void DecideUnknown();
   std::vector<storage::DecidedCommit> TakeDecided() override;
@@ -71,6 +73,7 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   size_t commits_ = 0;
   storage::CommitOutcome outcome_ = storage::CommitOutcome::kDurable;
   bool unknown_has_lsn_ = true;
+  bool unreadable_ = false;
   std::vector<TxnId> unknown_;
   std::vector<storage::DecidedCommit> decided_;
 };

@@ -1,5 +1,7 @@
 #include "core/txn/prepared_transactions.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <condition_variable>
 
 #include "core/base/blocking.h"
@@ -143,10 +145,9 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
     if (writer == nullptr) return CommitResult::kRefused;
     branch = std::exchange(found->second, {});  // the name stays taken
   }
-  if (branch.in_doubt && !IsOnVolume(branch)) {
-    Keep(xid, std::move(branch));
-    return std::nullopt;
-  }
+  // The branch keeps its locks until it is decided, even if an exception is thrown.
+  absl::Cleanup keep_prepared = [&] { Keep(xid, std::move(branch)); };
+  if (branch.in_doubt && !IsOnVolume(branch)) return std::nullopt;
   VolumeTransaction& own = *branch.transaction;
   storage::CommitRequest request;
   std::vector<std::string> bytes;
@@ -156,10 +157,8 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
     request.mutations.push_back({storage::MutationKind::kDelete, key, {}});
   }
   const Decided decided = CommitAndWaitFor(*writer, request);
-  if (decided.outcome == storage::CommitOutcome::kRefused) {
-    Keep(xid, std::move(branch));
-    return CommitResult::kRefused;
-  }
+  if (decided.outcome == storage::CommitOutcome::kRefused) return CommitResult::kRefused;
+  std::move(keep_prepared).Cancel();
   if (!commit) own.core()->row_deltas.clear();
   manager_.Finish(own.core(), decided.outcome, decided.lsn);
   End(xid);

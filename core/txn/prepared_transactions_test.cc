@@ -90,6 +90,19 @@ TEST_F(PreparedTest, ARefusedDecisionLeavesItPrepared) {
   EXPECT_EQ(All(*Begin(), table_), std::vector<int64_t>{1});
 }
 
+TEST_F(PreparedTest, AStorageErrorDuringTheDecisionLeavesItPrepared) {
+  InsertRows(table_, {1});
+  auto t = Branch(xid_);
+  volume_.set_outcome(storage::CommitOutcome::kUnknown);
+  ASSERT_EQ(manager_.prepared().Prepare(std::move(t), xid_), CommitResult::kUnknown);
+  volume_.set_outcome(storage::CommitOutcome::kDurable);
+  volume_.set_unreadable(true);
+  EXPECT_THROW(manager_.prepared().Decide(xid_, false), SqlError);
+  // A branch that had been lost would be reported as unknown, without reading the volume.
+  EXPECT_THROW(manager_.prepared().Decide(xid_, false), SqlError);
+  volume_.set_unreadable(false);
+}
+
 TEST_F(PreparedTest, ARefusedPrepareRollsBack) {
   InsertRows(table_, {1});
   auto t = Branch(xid_);
