@@ -83,7 +83,7 @@ class Sessions(Story):
             run(admin, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)")
 
             def holders():
-                return run(admin, "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_rows_modified > 0")
+                return run(admin, "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_lock_structs > 0")
             for number, kill in enumerate((lambda thread: cluster.ctl("kill", str(thread)),
                                            lambda thread: run(admin, f"KILL QUERY {thread}"))):
                 run(admin, f"CREATE EVENT d.e{number} ON SCHEDULE AT NOW() DO "

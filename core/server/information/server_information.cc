@@ -96,7 +96,7 @@ void FillProcesslist(Session& session, const VirtualHints&, VirtualRow& row) {
   Server& server = session.server();
   const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
   std::vector<ProcessInfo> processes;
-  server.ForEachConnection([&](Connection& connection) {
+  server.ForEachConnectionOrEvent([&](Connection& connection) {
     ProcessInfo info = connection.session().Describe();
     if (!connection.logged_in()) info.user = "unauthenticated user";
     if (all || info.user == session.user()) processes.push_back(std::move(info));
