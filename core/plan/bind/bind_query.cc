@@ -12,6 +12,7 @@
 #include "core/types/error_codes.h"
 #include "core/types/names.h"
 #include "core/types/raise.h"
+#include "core/types/result_type.h"
 
 namespace sixfold::plan {
 
@@ -40,6 +41,44 @@ bool BodyRefersTo(const sql::QueryBody& body, std::string_view name) {
       return false;
   }
   return false;
+}
+
+/// Returns `body` if it is a UNION without parentheses, and otherwise null.
+const sql::SetOperation* AsUnion(const sql::QueryBody* body) {
+  const auto* operation = sql::TryAs<sql::SetOperation>(body);
+  return operation != nullptr && operation->op == sql::SetOperator::kUnion ? operation : nullptr;
+}
+
+/// Returns `root`, which is the plan of `body`, and updates `types` to its column types. If `body`
+/// is a part of a longer chain of UNION operators, its members are converted directly to `common`,
+/// the types of that chain. A conversion in steps could lose digits or change the text of a value.
+const PlanNode* WithCommonTypes(Arena* arena, const sql::QueryBody* body, const PlanNode* root,
+                                const std::vector<types::DataType>& common,
+                                std::vector<types::DataType>* types) {
+  const sql::SetOperation* syntax = AsUnion(body);
+  const auto is_final = [](const types::DataType& from, const types::DataType& to) {
+    return !NeedsConversion(from, to) && from.collation == to.collation;
+  };
+  if (syntax == nullptr || std::ranges::equal(*types, common, is_final)) return root;
+  CHECK(root->kind == NodeKind::kSetOperation);
+  CountWork(common.size());
+  auto* node = arena->New<SetOperation>(static_cast<const SetOperation&>(*root));
+  node->left = WithCommonTypes(arena, syntax->left, node->left, common, &node->left_types);
+  node->right = WithCommonTypes(arena, syntax->right, node->right, common, &node->right_types);
+  *types = node->types = common;
+  return node;
+}
+
+/// Returns an equivalent chain whose right operand is its last member. The parser balances long
+/// chains of UNION operators, so the right operand may be a chain itself.
+const sql::SetOperation& WithLastMemberAtRight(Arena* arena, const sql::SetOperation& chain) {
+  const sql::SetOperation* right = AsUnion(chain.right);
+  if (right == nullptr) return chain;
+  auto* left = arena->New<sql::SetOperation>(chain);
+  left->right = right->left;
+  auto* rotated = arena->New<sql::SetOperation>(*right);
+  rotated->left = left;
+  return WithLastMemberAtRight(arena, *rotated);
 }
 
 /// SQL_CALC_FOUND_ROWS stands in the first SELECT of a UNION.
@@ -222,8 +261,11 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
                           : operation.op == sql::SetOperator::kIntersect
                               ? SetOperationKind::kIntersect
                               : SetOperationKind::kExcept;
+  std::vector<types::DataType> side_types[2] = {types_of(sides[0]), types_of(sides[1])};
+  for (int i = 0; i < 2 && kind == SetOperationKind::kUnion; i++)
+    sides[i].root = WithCommonTypes(arena(), bodies[i], sides[i].root, types, &side_types[i]);
   query->root = arena()->New<SetOperation>(kind, operation.all, sides[0].root, sides[1].root,
-                                           types_of(sides[0]), types_of(sides[1]), types);
+                                           side_types[0], side_types[1], types);
   const char* roles[] = {"UNION", "INTERSECT", "EXCEPT"};
   for (QueryBlock& block : sides[1].blocks) {
     block.role = roles[static_cast<int>(kind)];
@@ -405,7 +447,7 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
   const sql::QueryBody* rest = &operation;
   while (rest->kind == sql::QueryBody::Kind::kSetOperation &&
          BodyRefersTo(*rest, entry->cte->name)) {
-    const auto& step = sql::As<sql::SetOperation>(*rest);
+    const auto& step = WithLastMemberAtRight(arena(), sql::As<sql::SetOperation>(*rest));
     parts.insert(parts.begin(), step.right);
     rest = step.left;
   }
