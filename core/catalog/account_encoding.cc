@@ -170,6 +170,11 @@ void Account::SetComment(std::string_view comment) {
 }
 
 bool Account::MergeAttribute(std::string_view json) {
+  // This throws ER_JSON_DOCUMENT_TOO_DEEP before the recursive merge could exhaust the stack.
+  types::Json validated;
+  std::string error;
+  size_t error_at = 0;
+  if (!types::ParseJson(json, &validated, &error, &error_at)) return false;
   const Json added = Json::parse(json, nullptr, false);
   if (!added.is_object()) return false;
   Json object = Json::parse(attribute, nullptr, false);

@@ -27,8 +27,22 @@ constexpr uint64_t kStorageCallLimitMs = 60'000;
 constexpr uint64_t kDrainSeconds = 5;
 constexpr uint64_t kDrainSecondsMax = 600;
 constexpr int64_t kMostLogBytes = 1 << 20;  // in one answer
+constexpr int kMaxBodyDepth = 32;
 constexpr int64_t kTokenHours = 24;
 constexpr int64_t kTokenHoursMax = 24 * 366;
+
+/// Parses the body of a request. Returns a discarded value if it is not JSON, or if it is nested so
+/// deeply that copying or printing it, which is recursive, could exhaust the stack.
+OrderedJson ParseBody(const std::string& body) {
+  if (body.empty()) return OrderedJson::object();
+  bool too_deep = false;
+  const auto keep = [&too_deep](int depth, OrderedJson::parse_event_t, OrderedJson&) {
+    too_deep |= depth > kMaxBodyDepth;
+    return !too_deep;
+  };
+  OrderedJson json = OrderedJson::parse(body, keep, /*allow_exceptions=*/false);
+  return too_deep ? OrderedJson(OrderedJson::value_t::discarded) : json;
+}
 
 /// Texts of the YAML, or of a client, may be no UTF-8: no reason to end.
 std::string Printed(const OrderedJson& json) {
@@ -441,9 +455,10 @@ void ClusterControl::OnApi(const ApiRequest& request, const ApiReply& reply) {
       return api.Fail(
           403, fmt::format("permission denied: the token has role {}, this operation requires {}",
                            NameOf(request.role), NameOf(route.least)));
-    api.body = request.body.empty() ? OrderedJson::object()
-                                    : OrderedJson::parse(request.body, nullptr, false);
-    if (!api.body.is_object()) return api.Fail(400, "expected a JSON object or no body");
+    api.body = ParseBody(request.body);
+    if (!api.body.is_object())
+      return api.Fail(400, fmt::format("expected no body, or a JSON object with at most {} levels",
+                                       kMaxBodyDepth));
     try {
       return (api.*route.answer)();
     } catch (const OrderedJson::exception& error) {  // a value of another type than asked for

@@ -52,6 +52,15 @@ class ConsoleAccess(Story):
                 self.assertEqual(status, 200 if may else 403, text)
             self.assertNotEqual(cluster.ctl("console", "--role", "king", check=False).returncode, 0)
 
+    def test_a_deeply_nested_body_is_refused(self):
+        with self.console() as cluster:
+            address, operator = cluster.status()["console"], self.token(cluster, "operator")
+            for nested in ("[" * 32_000 + "]" * 32_000, '{"":' * 12_000 + "1" + "}" * 12_000):
+                body = f'{{"x": {nested}, "cmd": "status"}}'.encode()
+                status, _, text = ask(address, "/v1/storage/az-a", operator, "POST", body)
+                self.assertEqual(status, 400, text)
+            self.assertEqual(ask(address, "/v1/status", operator)[0], 200)
+
     def test_logs_are_for_operators(self):
         with self.console() as cluster:
             address, viewer, operator = cluster.status()["console"], self.token(cluster, "viewer"), self.token(cluster, "operator")

@@ -21,6 +21,7 @@ MIB = 1 << 20
 OUT_OF_RESOURCES, RECORD_FILE_FULL, INTERRUPTED, STACK_OVERRUN, TIMEOUT = 1041, 1114, 1317, 1436, 3024
 SMALL = {"memory_bytes": 64 * MIB}  # 16 MiB for a session, 48 MiB for all
 NO_WATCHDOG = {"hang_after_ms": 60000}  # on a busy machine it would kill a process that is writing its report
+JSON_DOCUMENT_TOO_DEEP = 3157
 NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) "
 # Each of these would take hours.
 LONG_LIKE = "SELECT REPEAT('a', 2000000) LIKE CONCAT('%', REPEAT('a', 1000000), 'hidden')"
@@ -110,6 +111,12 @@ class Depth(LimitsTest):
             errors = [error_of(connection, f"CREATE VIEW v{n + 1} AS SELECT a{'+1' * 500} a FROM v{n}") for n in range(11)]
             self.assertIsNone(errors[0])
             self.assertEqual(next(error for error in errors if error), STACK_OVERRUN)
+
+    def test_a_deeply_nested_account_attribute_is_refused(self):
+        with self.cluster() as cluster:
+            with self.assertRaises(pymysql.MySQLError) as refused:
+                cluster.query("CREATE USER u ATTRIBUTE '" + '{"a":' * 500_000 + "1" + "}" * 500_000 + "'")
+            self.assertEqual(refused.exception.args[0], JSON_DOCUMENT_TOO_DEEP)
 
     @sanitize
     def test_long_statements_work(self):
