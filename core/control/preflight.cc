@@ -81,22 +81,23 @@ StatusOr<DataFormat> ReadDataFormat(const ClusterConfig& config) {
       config.id, path, kVersion);
 }
 
-/// Returns the directories of copies, including substitutes, that are on this host's mounts.
-StatusOr<std::vector<std::string>> ListCopyDirectories(const ClusterConfig& config) {
-  std::vector<std::string> directories;
+/// Appends the directories of copies, including substitutes, that are on this host's mounts. If a
+/// mount cannot be listed, it lists the others and returns the error.
+Status ListCopyDirectories(const ClusterConfig& config, std::vector<std::string>* directories) {
+  Status first_error;
   for (const AzConfig& az : config.azs) {
     for (uint32_t n = 0; n < az.mounts.size() && config.IsLocal(az); ++n) {
       const fs::path parent = fs::path(config.CopyDir(az, n)).parent_path();
       std::error_code error;
       for (fs::directory_iterator at(parent, error), end; !error && at != end;
            at.increment(error)) {
-        if (at->path().filename().string().starts_with("copy-")) directories.push_back(at->path());
+        if (at->path().filename().string().starts_with("copy-")) directories->push_back(at->path());
       }
       if (error && error != std::errc::no_such_file_or_directory)
-        return ErrnoStatus(error.value(), "list " + parent.string());
+        first_error.Update(ErrnoStatus(error.value(), "list " + parent.string()));
     }
   }
-  return directories;
+  return first_error;
 }
 
 }  // namespace
@@ -143,7 +144,8 @@ std::string FilesystemOf(const std::string& path) {
 }
 
 StatusOr<bool> AnyCopyExists(const ClusterConfig& config) {
-  ASSIGN_OR_RETURN(const auto directories, ListCopyDirectories(config));
+  std::vector<std::string> directories;
+  RETURN_IF_ERROR(ListCopyDirectories(config, &directories));
   for (const std::string& directory : directories) {
     std::error_code error;
     const bool empty = fs::is_empty(directory, error);
@@ -155,7 +157,8 @@ StatusOr<bool> AnyCopyExists(const ClusterConfig& config) {
 
 Status CheckCopiesAreFree(const ClusterConfig& config) {
   // A disk that cannot be read takes out only its own copy; the storage daemon reports that.
-  const auto directories = ListCopyDirectories(config).value_or(std::vector<std::string>());
+  std::vector<std::string> directories;
+  ListCopyDirectories(config, &directories).IgnoreError();
   for (const std::string& directory : directories) {
     const Status free = CheckDirectoryIsFree(directory, config.data_dir);
     if (absl::IsFailedPrecondition(free)) return WithContext(free, "cluster " + config.id);
