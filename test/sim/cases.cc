@@ -308,13 +308,42 @@ void OpenWithTheOtherThree(Stage& stage) {
   Pass(stage, 2 * kSecond);
   cluster.KillInstance(*az.first);
   TakeAway(stage, az.a);
-  std::swap(mounts[0].fails_writes, mounts[1].fails_writes);
+  mounts[1].fails_writes = false;
+  mounts[0].fails_reads = true;  // Otherwise its greeting would tell the candidate what is durable.
   cluster.KillNode(az.b);
   BringBack(stage, az.c);
   stage.Promote(az.c);
   Pass(stage, 3 * kSecond);
-  mounts[0].fails_writes = false;
+  mounts[0].fails_reads = false;
   BringBack(stage, az.a);
+}
+
+/// The write quorum depends on two slow disks when the power fails, and the next epoch is opened
+/// without the two fast ones. The slow disks must hold every commit that they have acknowledged.
+void LosePowerWithSlowDisks(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = stage.cluster();
+  const auto disk = [&cluster](size_t host, size_t copy) -> SimDrives::Mount& {
+    return cluster.host(host).drives->mounts()[copy];
+  };
+  TakeAway(stage, az.c);
+  for (const size_t host : {az.a, az.b}) disk(host, 1).slow_factor = 1000;
+  const uint64_t before = cluster.oracle().durable();
+  stage.Until(kPatienceNs, "nothing is committed on slow disks",
+              [&] { return cluster.oracle().durable() >= before + 5; });
+  for (const size_t host : {az.a, az.b}) {
+    stage.PowerOff(host);
+    disk(host, 0).fails_reads = true;
+    disk(host, 1).slow_factor = 1;
+  }
+  BringBack(stage, az.c);
+  stage.Until(kPatienceNs, "the hosts do not return", [&] {
+    return cluster.host(az.a).node != nullptr && cluster.host(az.b).node != nullptr;
+  });
+  AwaitOpen(stage, stage.Promote(az.c));
+  Pass(stage, kSecond);
+  for (const size_t host : {az.a, az.b}) disk(host, 0).fails_reads = false;
 }
 
 /// The end of the log is in one AZ, and the copy that a candidate reads it from has it no more.
@@ -562,6 +591,7 @@ constexpr std::array kCases = {
     Case{"outdated-membership", GivePatience, OpenAfterAReplacement, Canary::kOldMembership},
     Case{"last-commit-rots", DrainSeldomWithPatience, RotTheLastCommit, Canary::kRotTakenForTorn},
     Case{"other-three", GivePatience, OpenWithTheOtherThree, Canary::kSmallWriteQuorum},
+    Case{"slow-disks-lose-power", GivePatience, LosePowerWithSlowDisks, Canary::kAckBeforeDisk},
     Case{"parts-left", WriteInManyParts, LeaveParts, Canary::kAnnulmentLost},
     Case{"wrong-sibling", GivePatience, LackWhatTheSiblingHasWrong, Canary::kPeersGiveAll},
     Case{"two-candidates", GivePatience, PromoteTwoAtOnce, Canary::kEpochForTwo},
