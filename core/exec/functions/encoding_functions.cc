@@ -117,7 +117,7 @@ uint64_t ReadDigits(string_view text, unsigned base, EvalContext& context) {
   bool negative, found;
   const uint64_t value = ParseBase(text, base, &negative, &found);
   if (!found) context.diagnostics->Warn(ErrorCode::kTruncatedWrongValue, "DECIMAL", text);
-  return negative ? static_cast<uint64_t>(-static_cast<int64_t>(value)) : value;
+  return negative ? 0 - value : value;
 }
 
 Value EvalConv(const FunctionCall& call, EvalContext& context) {
@@ -125,13 +125,12 @@ Value EvalConv(const FunctionCall& call, EvalContext& context) {
   int64_t from, to;
   if (!DigitsArg(call, context, &text)) return Value::Null();
   if (!IntArg(call, 1, context, &from) || !IntArg(call, 2, context, &to)) return Value::Null();
+  const auto is_base = [](int64_t n) { return (n >= 2 && n <= 36) || (n >= -36 && n <= -2); };
+  if (!is_base(from) || !is_base(to) || text.empty()) return Value::Null();
   const int64_t from_base = std::abs(from), to_base = std::abs(to);
-  if (from_base < 2 || from_base > 36 || to_base < 2 || to_base > 36 || text.empty())
-    return Value::Null();
   const uint64_t value = ReadDigits(text, static_cast<unsigned>(from_base), context);
   if (to < 0 && static_cast<int64_t>(value) < 0) {
-    return TextResult(context, "-" + InBase(static_cast<uint64_t>(-static_cast<int64_t>(value)),
-                                            static_cast<unsigned>(to_base)));
+    return TextResult(context, "-" + InBase(0 - value, static_cast<unsigned>(to_base)));
   }
   return TextResult(context, InBase(value, static_cast<unsigned>(to_base)));
 }
