@@ -192,7 +192,13 @@ class OnThreeHosts(Story):
                 return instance["state"] == "ready" and instance["replica_lag_ms"] > 1500 and readers and old not in readers
             eventually(left_out, 60, "the old writer as a reader outside the endpoint")
             eventually(lambda: has_reason(observer, "cannot apply the log") and health(observer)["writable"], 30, "degraded")
-            self.assertIn("cannot take over", observer.ctl("failover", "--to", old, check=False).stderr)
+
+            def is_refused():
+                """The leading host may learn later than the observer that the instance has restarted."""
+                done = observer.ctl("failover", "--to", old, check=False)
+                self.assertNotEqual(done.returncode, 0)
+                return "cannot take over" in done.stderr
+            eventually(is_refused, 30, "the refusal of a failover")
 
             # The new writer cannot reach the stalled daemon, so only a restart ends the simulated fault.
             os.kill(observer.status()["storage"][index]["pid"], signal.SIGKILL)
