@@ -29,6 +29,12 @@ constexpr uint64_t kVdlSoonUs = 300;  // longer than commits wait for company
 constexpr uint64_t kRewindAgainMs = 200;
 constexpr uint64_t kNewcomerDistanceBytes = 4 << 20;
 
+/// Returns true for a copy that is being rebuilt, or that has returned after it was declared lost.
+bool SeeksAdmission(const Membership& membership, const CopyReport& report) {
+  return !membership.Contains(report.copy) &&
+         (report.standing == CopyStanding::kRebuilding || membership.IsVacant(report.place));
+}
+
 }  // namespace
 
 /// The production seams, and the thread that runs them.
@@ -554,23 +560,30 @@ void QuorumWriter::GiveUpEpoch() {
   }
 }
 
-/// A copy that promised this very epoch to another candidate never follows. Where only such copies
-/// are missing for a write quorum, and stay missing, a newer epoch has one.
-void QuorumWriter::LeaveASharedEpoch(uint64_t now_ms) {
+/// A copy that promised this very epoch to another candidate never follows. Returns true if such
+/// copies are needed for a write quorum, or if one of them is waiting to become a member.
+bool QuorumWriter::NeedsCopiesOfARival() const {
+  const Membership& membership = tracker_->membership();
   std::set<CopyId> answer = Following();
-  const bool enough = tracker_->membership().IsWriteQuorum(answer);
+  const bool enough = membership.IsWriteQuorum(answer);
   for (const auto& link : links_) {
     for (const auto& [id, copy] : link->copies()) {
-      if (!copy.report.accepted) answer.insert(id);  // and not a newer one: that fences
+      const CopyReport& report = copy.report;
+      if (report.accepted) continue;  // Otherwise its epoch is not newer, because that fences.
+      if (report.promised == epoch_ && SeeksAdmission(membership, report)) return true;
+      answer.insert(id);
     }
   }
-  if (enough || !tracker_->membership().IsWriteQuorum(answer)) {
+  return !enough && membership.IsWriteQuorum(answer);
+}
+
+/// Those copies will promise the next epoch.
+void QuorumWriter::LeaveASharedEpoch(uint64_t now_ms) {
+  if (!NeedsCopiesOfARival()) {
     shared_since_ms_ = now_ms;
   } else if (now_ms - shared_since_ms_ >= options_.refuse_after_ms) {
-    log::Warning(
-        "epoch {} is left: copies without which it has no write quorum promised it to "
-        "another candidate",
-        epoch_);
+    log::Warning("epoch {} ends: copies that it needs have promised it to another candidate",
+                 epoch_);
     GiveUpEpoch();
   }
 }
@@ -655,8 +668,7 @@ void QuorumWriter::LookForNewcomers() {
     if (link->state() != DaemonLink::State::kReady) continue;
     for (const auto& [id, copy] : link->copies()) {
       const size_t place = copy.report.place;
-      if (current.Contains(id) || !copy.report.accepted) continue;
-      if (copy.report.standing != CopyStanding::kRebuilding && !current.IsVacant(place)) continue;
+      if (!copy.report.accepted || !SeeksAdmission(current, copy.report)) continue;
       if (copy.state != AckState::kFollowing || copy.end + kNewcomerDistanceBytes < tracker_->vdl())
         continue;
       const auto changed = current.Admitting(place, id);

@@ -115,6 +115,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void RefuseAndGiveUp(uint64_t now_ms);
   void Fence(Epoch by);
   void GiveUpEpoch();
+  bool NeedsCopiesOfARival() const;
   void LeaveASharedEpoch(uint64_t now_ms);
   std::set<CopyId> Following() const;
   uint64_t NowUs() const { return clock_.MonotonicNanos() / 1000; }

@@ -84,7 +84,12 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
 
 void CopyHost::OnPromise(Epoch epoch, const Uuid& writer, ReportDone done) {
   const auto verdict = state_->OnPromise(epoch, writer);
-  if (!health_.ok() || verdict == CopyState::PromiseVerdict::kRefused) return done(Report());
+  if (!health_.ok()) return done(Report());
+  if (verdict == CopyState::PromiseVerdict::kRefused) {
+    CopyReport report = Report();
+    report.promised = std::max(report.promised, epoch);  // The rival's may not be on disk yet.
+    return done(std::move(report));
+  }
   if (verdict == CopyState::PromiseVerdict::kHeld) {
     CopyReport report = Report();
     report.accepted = true;

@@ -173,6 +173,18 @@ TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
   EXPECT_EQ(found->writer, kWriter);
 }
 
+TEST_F(CopyHostTest, ARefusalNamesAPromiseThatIsStillBeingWritten) {
+  disk_->held = "superblock";
+  std::optional<CopyReport> first, second;
+  Ask(1, kRival, &first);
+  Ask(1, kWriter, &second);
+  ASSERT_TRUE(second.has_value());
+  EXPECT_FALSE(second->accepted);
+  EXPECT_EQ(second->promised, Epoch(1));
+  disk_->Release();
+  ASSERT_TRUE(Until([&] { return first.has_value(); }));
+}
+
 TEST_F(CopyHostTest, APromiseThatDidNotReachTheDiskIsNone) {
   disk_->held = "superblock";
   disk_->fails = Unavailable("no disk");

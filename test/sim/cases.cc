@@ -297,6 +297,37 @@ void PromoteTwoAtOnce(Stage& stage) {
               [&] { return one.writes() || other.writes(); });
 }
 
+/// A candidate that has lost its epoch to the writer reaches a new copy first. That copy can join
+/// only in the next epoch.
+void PromiseANewCopyToALoser(Stage& stage) {
+  const Azs az = Begin(stage);
+  if (az.first == nullptr) return;
+  SimCluster& cluster = stage.cluster();
+  Cut(stage, az.a, az.b);
+  Cut(stage, az.b, az.a);
+  cluster.WipeDisk(az.b, 1);
+  Pass(stage, 2 * kSecond);
+
+  SimProcess loser(stage.world(), cluster.host(az.b).machine, "loser");
+  SimNetwork network(cluster.wires(), loser);
+  const storage::VolumeOptions options = cluster.VolumeOptionsOf(az.b);
+  const Epoch epoch = az.first->writer().epoch();
+  std::unique_ptr<Connection> connection;
+  network.Connect(options.storage_sockets[az.b], [&](auto connected) {
+    connection = *std::move(connected);
+    connection->Start([](uint16_t, std::string_view) {}, [](const Status&) {});
+    connection->Send(static_cast<uint16_t>(storage::MessageType::kHello),
+                     storage::Hello{options.cluster_id, "loser"}.Encode());
+    connection->Send(static_cast<uint16_t>(storage::MessageType::kPromise),
+                     storage::Promise{epoch, Uuid::Generate(loser.random())}.Encode());
+  });
+  stage.Until(kPatienceNs, "the new copy promises nothing",
+              [&] { return stage.PromisedByAllOf(az.b) == epoch; });
+  cluster.wires().HealAll();
+  stage.Until(kPatienceNs, "the writer keeps an epoch that the new copy cannot join",
+              [&] { return az.first->over(); });
+}
+
 /// Three copies take what is committed, the three others are there afterwards.
 void OpenWithTheOtherThree(Stage& stage) {
   const Azs az = Begin(stage);
@@ -595,6 +626,7 @@ constexpr std::array kCases = {
     Case{"parts-left", WriteInManyParts, LeaveParts, Canary::kAnnulmentLost},
     Case{"wrong-sibling", GivePatience, LackWhatTheSiblingHasWrong, Canary::kPeersGiveAll},
     Case{"two-candidates", GivePatience, PromoteTwoAtOnce, Canary::kEpochForTwo},
+    Case{"new-copy-promised-to-loser", GivePatience, PromiseANewCopyToALoser},
     Case{"three-survivors", GivePatience, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
     Case{"lost-copies-return", GivePatience, BringBackLostCopies},
     Case{"declaration-interrupted", GivePatience, InterruptADeclaration},
