@@ -52,10 +52,10 @@ DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
 SIM_FIRST_LOSING_SEED = 1_000_001  # disks lose what was written, too (test/sim/scenario.h)
-# With these seeds, copies once failed to catch up.
-SIM_ONCE_STUCK = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979, 21_000_243, 22_000_948)]
-SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_LOSING_SEED, SIM_FIRST_LOSING_SEED + 100), *SIM_ONCE_STUCK]
-SIM_SEEDS = {"check": [range(1, 61), *SIM_ONCE_STUCK], "sanitize": [range(1, 21), *SIM_ONCE_STUCK],
+# These seeds have found faults.
+SIM_REGRESSIONS = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979, 21_000_243, 22_000_948, 33_003_762)]
+SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_LOSING_SEED, SIM_FIRST_LOSING_SEED + 100), *SIM_REGRESSIONS]
+SIM_SEEDS = {"check": [range(1, 61), *SIM_REGRESSIONS], "sanitize": [range(1, 21), *SIM_REGRESSIONS],
              "test": SIM_TEST_SEEDS, "all": SIM_TEST_SEEDS, "long-sim": [range(101, 1001)]}
 SIM_SEEDS_AT_ONCE = 50
 SIM_SEEDS_FOR_MARKS = 800

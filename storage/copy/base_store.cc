@@ -227,6 +227,10 @@ Status BaseStore::RaiseFloor() {
   return OkStatus();
 }
 
+Lsn BaseStore::AppliedLsnOf(std::string_view key) const {
+  return groups_[map_.IndexOf(key)]->applied();
+}
+
 StatusOr<bool> BaseStore::GetNewest(std::string_view key, std::string* value) const {
   return groups_[map_.IndexOf(key)]->GetNewest(key, value);
 }

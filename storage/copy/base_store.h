@@ -53,6 +53,9 @@ class BaseStore {
 
   const std::string& folder() const { return options_.folder; }
   Lsn applied_lsn() const;
+  /// Returns the applied LSN of the group that holds `key`. It is above applied_lsn() if a
+  /// checkpoint was interrupted after it had committed that group.
+  Lsn AppliedLsnOf(std::string_view key) const;
   Lsn floor() const;
   const GroupMap& map() const { return map_; }
 

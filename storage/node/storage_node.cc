@@ -306,9 +306,9 @@ StatusOr<bool> StorageNode::NewestInBase(std::string_view key, std::string* valu
   const RecentLayer& recent = feeder_->recent();
   // A base that is past the recent layer knows the counter's future, which a base that is drained
   // from here would then have at too low an LSN.
-  const auto fits = [&recent](const CopySlot& slot) {
+  const auto fits = [&recent, key](const CopySlot& slot) {
     if (!slot.serves()) return false;
-    const Lsn applied = slot.base->applied_lsn();
+    const Lsn applied = slot.base->AppliedLsnOf(key);
     return applied >= recent.covered_from() && applied <= recent.applied();
   };
   const CopySlot* asked = served_;
