@@ -190,6 +190,7 @@ class CopyDirectories(Story):
 
     def test_a_lost_control_directory_never_leads_to_a_new_volume(self):
         with self.cluster() as cluster:
+            cluster.allow_error("promotion failed: .*fewer than 4 copies answer")  # It is retried until the mounts return.
             cluster.allow_error("mount .* is empty")
             fill(cluster)
             cluster.stop()
