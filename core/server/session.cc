@@ -362,7 +362,8 @@ bool Session::WaitFor(const std::function<bool()>& condition, uint64_t timeout_m
   } noted{*this};
   set_waits_for(sleeps ? txn::WaitFor::kSleep : txn::WaitFor::kUserLock);
   BlockingScope blocking;
-  const uint64_t end_ms = server_.clock().MonotonicMillis() + timeout_ms;
+  // The clock is rounded down, so the wait could end early without the extra millisecond.
+  const uint64_t end_ms = server_.clock().MonotonicMillis() + timeout_ms + 1;
   for (;;) {
     if (condition()) return true;
     CheckInterrupted();
