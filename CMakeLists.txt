@@ -167,8 +167,9 @@ endif()
 
 sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_only absl::status absl::statusor
   absl::flat_hash_map absl::flat_hash_set absl::btree absl::synchronization absl::time absl::symbolize
-  PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::YAMLCPP PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
-sixfold_module(core/topology DEPS core_base nlohmann_json::nlohmann_json)
+  PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
+sixfold_module(core/config DEPS core_base PkgConfig::YAMLCPP)
+sixfold_module(core/topology DEPS core_config nlohmann_json::nlohmann_json)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)
 sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
 set(target ${CMAKE_BINARY_DIR}/weight_table_text.cc)
@@ -181,10 +182,11 @@ set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geo
   COMPILE_DEFINITIONS BOOST_ALLOW_DEPRECATED_HEADERS
   COMPILE_OPTIONS "-g0;$<IF:$<CONFIG:Release>,-O1,-O0>;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
 sixfold_module(core/sql DEPS core_types)
-sixfold_module(core/catalog DEPS core_sql nlohmann_json::nlohmann_json)
+sixfold_module(core/catalog DEPS core_sql core_config nlohmann_json::nlohmann_json)
 sixfold_module(storage/log DEPS core_base PkgConfig::URING)
 sixfold_module(storage/quorum DEPS storage_log)
-sixfold_module(storage/recent DEPS storage_log PkgConfig::LMDB)
+sixfold_module(storage/lmdb DEPS storage_log PkgConfig::LMDB)
+sixfold_module(storage/recent DEPS storage_lmdb)
 sixfold_module(storage/copy DEPS storage_recent storage_quorum PkgConfig::LMDB)
 sixfold_module(storage/node DEPS storage_copy core_topology)
 sixfold_module(storage/client DEPS storage_copy core_topology)

@@ -1,7 +1,7 @@
 // Chooses one of the instances a connection may go to.
 #pragma once
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 #include "proxy/instance_view.h"
 
 namespace sixfold::proxy {

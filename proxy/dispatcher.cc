@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
+#include "core/base/disk/open_files.h"
 #include "core/base/log.h"
-#include "core/base/open_files.h"
 #include "proxy/balance.h"
 #include "proxy/endpoint.h"
 

@@ -17,8 +17,8 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/base/cluster_config.h"
-#include "core/base/event_loop.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
 #include "proxy/handoff_channel.h"
 #include "proxy/instance_view.h"
 #include "proxy/relay.h"

@@ -5,8 +5,8 @@
 #include <functional>
 
 #include "core/base/clock.h"
-#include "core/base/cluster_config.h"
-#include "core/base/event_loop.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
 #include "proxy/client.h"
 
 namespace sixfold::proxy {

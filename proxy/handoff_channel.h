@@ -13,7 +13,7 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/base/event_loop.h"
+#include "core/base/runtime/event_loop.h"
 #include "core/topology/handoff.h"
 #include "proxy/client.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 #include "core/topology/endpoint_rule.h"
 #include "core/topology/instance_status.h"
 #include "core/topology/topology.h"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/cluster_config.h"
-#include "core/base/event_loop.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
 #include "core/topology/control_socket.h"
 #include "core/topology/listeners.h"
 #include "core/topology/topology.h"

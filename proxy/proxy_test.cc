@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 #include "core/protocol/proxy_header.h"
 #include "core/topology/handoff.h"
 #include "core/topology/instance_status.h"

@@ -10,7 +10,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
-#include "core/base/tcp_options.h"
+#include "core/base/net/tcp_options.h"
 #include "core/protocol/proxy_header.h"
 #include "core/topology/unix_socket.h"
 

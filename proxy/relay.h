@@ -12,9 +12,9 @@
 #include <memory>
 #include <string>
 
-#include "core/base/event_loop.h"
+#include "core/base/disk/unique_fd.h"
+#include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/base/unique_fd.h"
 #include "proxy/client.h"
 
 namespace sixfold::proxy {

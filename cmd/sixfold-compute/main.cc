@@ -5,16 +5,16 @@
 #include <cstdio>
 #include <string>
 
-#include "core/base/cluster_config.h"
-#include "core/base/crash_handler.h"
+#include "core/base/disk/open_files.h"
+#include "core/base/disk/private_files.h"
 #include "core/base/log.h"
-#include "core/base/open_files.h"
-#include "core/base/private_files.h"
+#include "core/base/os/crash_handler.h"
 #include "core/base/stack_guard.h"
 #include "core/base/version.h"
-#include "core/server/parameters.h"
+#include "core/config/cluster_config.h"
 #include "core/server/server.h"
-#include "storage/recent/map_guard.h"
+#include "core/server/variables/parameters.h"
+#include "storage/lmdb/map_guard.h"
 
 namespace {
 

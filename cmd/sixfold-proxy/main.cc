@@ -4,10 +4,10 @@
 #include <csignal>
 #include <cstdlib>
 
-#include "core/base/crash_handler.h"
+#include "core/base/disk/open_files.h"
+#include "core/base/disk/private_files.h"
 #include "core/base/log.h"
-#include "core/base/open_files.h"
-#include "core/base/private_files.h"
+#include "core/base/os/crash_handler.h"
 #include "core/base/version.h"
 #include "proxy/proxy_server.h"
 

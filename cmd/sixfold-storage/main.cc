@@ -10,17 +10,17 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "core/base/cluster_config.h"
-#include "core/base/crash_handler.h"
+#include "core/base/disk/open_files.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
-#include "core/base/open_files.h"
-#include "core/base/posix_disk.h"
-#include "core/base/posix_network.h"
-#include "core/base/private_files.h"
-#include "core/base/unique_fd.h"
+#include "core/base/net/posix_network.h"
+#include "core/base/os/crash_handler.h"
 #include "core/base/version.h"
+#include "core/config/cluster_config.h"
+#include "storage/lmdb/map_guard.h"
 #include "storage/node/storage_node.h"
-#include "storage/recent/map_guard.h"
 
 namespace sixfold {
 namespace {

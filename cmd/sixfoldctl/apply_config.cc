@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/outcome.h"
-#include "core/control/api_server.h"
+#include "core/control/api/api_server.h"
 
 namespace sixfold::control {
 namespace {

@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
-#include "core/base/cluster_config.h"
-#include "core/control/config_file.h"
+#include "core/config/cluster_config.h"
+#include "core/control/reconfigure/config_file.h"
 
 namespace sixfold::control {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
-#include "core/control/config_file.h"
+#include "core/config/cluster_config.h"
+#include "core/control/reconfigure/config_file.h"
 
 namespace sixfold::control {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -11,7 +11,7 @@
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/storage_call.h"
 #include "core/base/clock.h"
-#include "core/control/api_server.h"
+#include "core/control/api/api_server.h"
 
 namespace sixfold::control {
 namespace {

@@ -18,9 +18,9 @@
 #include "cmd/sixfoldctl/table.h"
 #include "cmd/sixfoldctl/upkeep.h"
 #include "cmd/sixfoldctl/usage.h"
-#include "core/base/cluster_config.h"
-#include "core/base/private_files.h"
+#include "core/base/disk/private_files.h"
 #include "core/base/version.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,7 +1,7 @@
 // `sixfoldctl os-metrics`: how busy the host is, as Aurora's Enhanced Monitoring tells it.
 #pragma once
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

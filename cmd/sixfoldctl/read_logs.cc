@@ -7,7 +7,7 @@
 #include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/table.h"
-#include "core/control/api_server.h"
+#include "core/control/api/api_server.h"
 
 namespace sixfold::control {
 namespace {

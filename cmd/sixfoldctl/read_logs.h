@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -1,6 +1,6 @@
 #include "cmd/sixfoldctl/storage_call.h"
 
-#include "core/control/api_server.h"
+#include "core/control/api/api_server.h"
 #include "core/topology/control_socket.h"
 
 namespace sixfold::control {

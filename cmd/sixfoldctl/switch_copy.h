@@ -2,8 +2,8 @@
 // unmounted or replaced, and back in.
 #pragma once
 
-#include "core/base/cluster_config.h"
 #include "core/base/status.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -4,7 +4,7 @@
 
 #include "cmd/sixfoldctl/apply_config.h"
 #include "cmd/sixfoldctl/outcome.h"
-#include "core/control/config_change.h"
+#include "core/control/reconfigure/config_change.h"
 
 namespace sixfold::control {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -10,15 +10,15 @@
 #include <filesystem>
 #include <functional>
 
-#include "core/base/crash_handler.h"
+#include "core/base/disk/open_files.h"
+#include "core/base/disk/private_files.h"
 #include "core/base/log.h"
-#include "core/base/open_files.h"
-#include "core/base/private_files.h"
+#include "core/base/os/crash_handler.h"
 #include "core/base/version.h"
 #include "core/control/cluster_control.h"
-#include "core/control/control_groups.h"
 #include "core/control/health/health.h"
 #include "core/control/service_manager.h"
+#include "core/control/supervisor/control_groups.h"
 
 namespace sixfold::control {
 namespace {

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/catalog/accounts.h"
-#include "core/types/json_print.h"
+#include "core/types/json/json_print.h"
 
 namespace sixfold::catalog {
 namespace {

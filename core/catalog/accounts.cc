@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/types/charset.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::catalog {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "core/base/ids.h"
 #include "core/types/data_type.h"
-#include "core/types/interval.h"
-#include "core/types/words.h"
+#include "core/types/temporal/interval.h"
+#include "core/types/text/words.h"
 
 namespace sixfold::catalog {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::catalog {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::catalog {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/types/collation.h"
 #include "core/types/key_codec.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::catalog {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "core/types/collation.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/labels.h"
-#include "core/types/sql_error.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::catalog {
 namespace {

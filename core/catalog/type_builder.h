@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "core/sql/ast_expression.h"
+#include "core/sql/ast/expression.h"
 #include "core/types/data_type.h"
 
 namespace sixfold::types {

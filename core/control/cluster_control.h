@@ -28,14 +28,14 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
-#include "core/control/api_server.h"
-#include "core/control/config_file.h"
+#include "core/config/cluster_config.h"
+#include "core/control/api/api_server.h"
 #include "core/control/data_dir_reserve.h"
-#include "core/control/election.h"
-#include "core/control/host_links.h"
-#include "core/control/instance_parameters.h"
-#include "core/control/storage_status.h"
+#include "core/control/failover/election.h"
+#include "core/control/hosts/host_links.h"
+#include "core/control/reconfigure/config_file.h"
+#include "core/control/reconfigure/instance_parameters.h"
+#include "core/control/supervisor/storage_status.h"
 
 namespace sixfold {
 class Clock;

@@ -8,16 +8,16 @@
 #include <fstream>
 #include <thread>
 
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 #include "core/base/version.h"
-#include "core/control/api_server.h"
+#include "core/control/api/api_server.h"
+#include "core/control/api/log_files.h"
 #include "core/control/control_state.h"
-#include "core/control/log_files.h"
+#include "core/control/failover/successor.h"
 #include "core/control/preflight.h"
-#include "core/control/process.h"
-#include "core/control/storage_status.h"
-#include "core/control/successor.h"
-#include "core/control/supervised.h"
+#include "core/control/supervisor/process.h"
+#include "core/control/supervisor/storage_status.h"
+#include "core/control/supervisor/supervised.h"
 #include "core/topology/instance_status.h"
 
 namespace sixfold::control {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "core/base/file_system.h"
+#include "core/base/disk/file_system.h"
 
 namespace sixfold::control {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <lmdb.h>
 
-#include "core/base/private_files.h"
+#include "core/base/disk/private_files.h"
 
 namespace sixfold::control {
 namespace {

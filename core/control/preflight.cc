@@ -12,10 +12,10 @@
 #include <fstream>
 #include <sstream>
 
-#include "core/base/directory_lock.h"
-#include "core/base/file_system.h"
-#include "core/base/private_files.h"
-#include "core/base/replace_file.h"
+#include "core/base/disk/directory_lock.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/disk/replace_file.h"
 #include "core/base/version.h"
 
 namespace sixfold::control {

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/cluster_config.h"
 #include "core/base/status.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/control/maintenance_turn.h"
-#include "core/control/scaled_readers.h"
-#include "core/control/scaling_policy.h"
+#include "core/control/reconfigure/maintenance_turn.h"
+#include "core/control/scaling/scaled_readers.h"
+#include "core/control/scaling/scaling_policy.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,5 +1,5 @@
 // Statements end to end: parser, binder, operators, transactions, over a volume in memory.
-#include "core/exec/exec_test_support.h"
+#include "test/lib/exec_test_support.h"
 
 namespace sixfold::exec {
 namespace {

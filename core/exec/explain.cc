@@ -7,10 +7,10 @@
 #include "core/plan/bind/block.h"
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast.h"
-#include "core/types/collation.h"
+#include "core/sql/ast/ast.h"
+#include "core/types/error/raise.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

@@ -1,7 +1,7 @@
 #include "core/exec/explain_json.h"
 
 #include "core/plan/bind/block.h"
-#include "core/types/json_print.h"
+#include "core/types/json/json_print.h"
 
 namespace sixfold::exec {
 

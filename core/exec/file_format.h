@@ -4,9 +4,9 @@
 
 #include <string_view>
 
-#include "core/sql/ast_select.h"
-#include "core/types/collation.h"
+#include "core/sql/ast/select.h"
 #include "core/types/metadata.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/exec/exec_test_support.h"
+#include "test/lib/exec_test_support.h"
 
 namespace sixfold::exec {
 namespace {

@@ -2,14 +2,14 @@
 
 #include <absl/cleanup/cleanup.h>
 
-#include "core/exec/operators/key_ranges.h"
+#include "core/exec/operators/scan/key_ranges.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/txn/catalog_view.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_classes.h"
-#include "core/types/sql_error.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_classes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

@@ -7,14 +7,14 @@
 #include "core/exec/statement.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast.h"
-#include "core/txn/catalog_view.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
-#include "core/types/charset.h"
-#include "core/types/collation.h"
-#include "core/types/diagnostics.h"
-#include "core/types/raise.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/raise.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

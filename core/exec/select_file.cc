@@ -6,11 +6,11 @@
 #include "core/exec/server_files.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
-#include "core/types/collation.h"
-#include "core/types/diagnostics.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/raise.h"
 #include "core/types/format.h"
-#include "core/types/raise.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

@@ -3,7 +3,7 @@
 
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
-#include "core/exec/operators/key_ranges.h"
+#include "core/exec/operators/scan/key_ranges.h"
 #include "core/exec/plan.h"
 #include "core/exec/select_file.h"
 #include "core/plan/bind/binder.h"
@@ -11,13 +11,13 @@
 #include "core/plan/physical/row_nodes.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast.h"
-#include "core/txn/table_reader.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/table/table_reader.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 

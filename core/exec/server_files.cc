@@ -8,8 +8,8 @@
 
 #include "core/base/arena.h"
 #include "core/plan/session_context.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 

@@ -4,7 +4,7 @@
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::exec {
 

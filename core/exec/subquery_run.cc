@@ -4,18 +4,18 @@
 #include <optional>
 
 #include "core/exec/operators/cursor.h"
-#include "core/exec/operators/hash_index.h"
+#include "core/exec/operators/rows/hash_index.h"
 #include "core/exec/subquery_lookups.h"
 #include "core/plan/bind/block.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/session_context.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/require_stack.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 

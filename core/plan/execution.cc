@@ -1,9 +1,9 @@
 #include "core/plan/execution.h"
 
 #include "core/plan/session_context.h"
-#include "core/types/locale.h"
-#include "core/types/sql_error.h"
-#include "core/types/time_zone.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/temporal/locale.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::plan {
 

@@ -17,7 +17,7 @@
 #include "core/base/arena.h"
 #include "core/plan/expression/expression.h"
 #include "core/types/convert.h"
-#include "core/types/locale.h"
+#include "core/types/temporal/locale.h"
 
 namespace sixfold::txn {
 struct StatementWork;

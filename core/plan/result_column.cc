@@ -1,7 +1,7 @@
 #include "core/plan/result_column.h"
 
-#include "core/types/collation.h"
 #include "core/types/metadata.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 namespace {

@@ -9,8 +9,8 @@
 #include <fstream>
 #include <memory>
 
+#include "core/base/disk/temporary_folder.h"
 #include "core/base/random.h"
-#include "core/base/temporary_folder.h"
 #include "core/protocol/handshake.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/output_buffer.h"

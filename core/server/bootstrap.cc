@@ -1,11 +1,11 @@
 #include "core/server/bootstrap.h"
 
 #include "core/base/log.h"
-#include "core/server/accounts.h"
+#include "core/server/auth/accounts.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
-#include "core/txn/bootstrap.h"
-#include "core/types/sql_error.h"
+#include "core/txn/catalog/bootstrap.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

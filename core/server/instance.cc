@@ -7,8 +7,8 @@
 #include "core/base/log.h"
 #include "core/topology/topology.h"
 #include "core/txn/transaction_manager.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
 #include "core/base/random.h"
 #include "core/base/status.h"
-#include "core/server/standing_reader.h"
+#include "core/config/cluster_config.h"
+#include "core/server/admin/standing_reader.h"
 #include "storage/client/volume.h"
 
 namespace sixfold {

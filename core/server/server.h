@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/cluster_config.h"
+#include "core/base/disk/unique_fd.h"
 #include "core/base/ids.h"
 #include "core/base/random.h"
 #include "core/base/status.h"
-#include "core/base/unique_fd.h"
+#include "core/config/cluster_config.h"
 #include "core/plan/temporary_space.h"
 #include "core/server/limits/session_limits.h"
 

@@ -6,9 +6,9 @@
 #include <thread>
 
 #include "core/base/check.h"
-#include "core/base/crash_handler.h"
-#include "core/base/event_loop.h"
 #include "core/base/memory_account.h"
+#include "core/base/os/crash_handler.h"
+#include "core/base/runtime/event_loop.h"
 
 namespace sixfold::server {
 namespace {

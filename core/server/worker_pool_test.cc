@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-#include "core/base/event_loop.h"
+#include "core/base/runtime/event_loop.h"
 
 namespace sixfold::server {
 namespace {

@@ -4,10 +4,10 @@
 #include <string>
 #include <utility>
 
-#include "core/sql/parser_impl.h"
-#include "core/types/deprecated_charset.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/sql/parse/grammar.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/deprecated_charset.h"
 
 namespace sixfold::sql {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "core/base/text.h"
 #include "core/sql/parser.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::sql {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "core/sql/ast_hints.h"
+#include "core/sql/ast/hints.h"
 
 namespace sixfold::sql {
 

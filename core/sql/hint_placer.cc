@@ -6,8 +6,8 @@
 #include "core/base/work_monitor.h"
 #include "core/sql/hint_parser.h"
 #include "core/sql/printer.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::sql {
 namespace {

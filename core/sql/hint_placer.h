@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/ast_hints.h"
-#include "core/sql/ast_statement.h"
+#include "core/sql/ast/hints.h"
+#include "core/sql/ast/statement.h"
 
 namespace sixfold::sql {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/sql/ast_node.h"
+#include "core/sql/ast/node.h"
 #include "core/sql/keyword.h"
 
 namespace sixfold::sql {

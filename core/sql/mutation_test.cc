@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "core/sql/ast.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/lexer.h"
 #include "core/sql/parameterize.h"
 #include "core/sql/parser.h"
 #include "core/sql/printer.h"
-#include "core/sql/test_corpus.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
+#include "test/lib/sql_corpus.h"
 
 namespace sixfold::sql {
 namespace {

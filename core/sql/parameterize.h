@@ -21,7 +21,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/ast_expression.h"
+#include "core/sql/ast/expression.h"
 
 namespace sixfold::sql {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/sql/ast.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/parser.h"
 
 namespace sixfold::sql {

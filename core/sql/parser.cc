@@ -7,9 +7,9 @@
 #include "core/base/text.h"
 #include "core/base/work_monitor.h"
 #include "core/sql/hint_placer.h"
-#include "core/sql/parser_impl.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/sql/parse/grammar.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 namespace {

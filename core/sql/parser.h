@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/sql/ast_node.h"
+#include "core/sql/ast/node.h"
 
 namespace sixfold::sql {
 

@@ -5,9 +5,9 @@
 
 #include <string>
 
-#include "core/sql/ast.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/sql/ast/ast.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 namespace {

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/sql/ast_select.h"
+#include "core/sql/ast/select.h"
 
 namespace sixfold::sql {
 

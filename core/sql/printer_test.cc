@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "core/sql/ast.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/parser.h"
-#include "core/sql/test_corpus.h"
+#include "test/lib/sql_corpus.h"
 
 namespace sixfold::sql {
 namespace {

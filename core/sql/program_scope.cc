@@ -1,8 +1,8 @@
 #include "core/sql/program_scope.h"
 
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::sql {
 

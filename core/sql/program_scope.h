@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/sql/ast_program.h"
+#include "core/sql/ast/program.h"
 
 namespace sixfold::sql {
 

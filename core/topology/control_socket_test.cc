@@ -4,8 +4,8 @@
 
 #include <thread>
 
-#include "core/base/event_loop.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
+#include "core/base/runtime/event_loop.h"
 
 namespace sixfold::topology {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
+#include "core/config/cluster_config.h"
 #include "core/topology/topology.h"
 
 namespace sixfold::topology {

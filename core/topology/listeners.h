@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
-#include "core/base/event_loop.h"
+#include "core/base/disk/unique_fd.h"
+#include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/base/unique_fd.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::topology {
 

@@ -6,7 +6,7 @@
 
 #include <thread>
 
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 
 namespace sixfold::topology {
 namespace {

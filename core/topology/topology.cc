@@ -8,7 +8,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
-#include "core/base/private_files.h"
+#include "core/base/disk/private_files.h"
 
 namespace sixfold::topology {
 namespace {

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "core/base/private_files.h"
+#include "core/base/disk/private_files.h"
 
 namespace sixfold::topology {
 namespace {

@@ -3,7 +3,7 @@
 #include <cerrno>
 #include <string>
 
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
 #include "storage/client/volume.h"
 
 namespace sixfold::txn {

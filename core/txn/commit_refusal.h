@@ -1,7 +1,7 @@
 // The error that a client gets when the volume refuses its commit.
 #pragma once
 
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::storage {
 class VolumeWriter;

@@ -3,10 +3,10 @@
 #include <thread>
 
 #include "core/base/random.h"
-#include "core/txn/txn_test_support.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "storage/client/in_process_volume.h"
+#include "test/lib/txn_test_support.h"
 
 namespace sixfold::txn {
 namespace {

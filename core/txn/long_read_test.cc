@@ -5,9 +5,9 @@
 #include <set>
 #include <thread>
 
-#include "core/txn/txn_test_support.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
 #include "storage/client/in_process_volume.h"
+#include "test/lib/txn_test_support.h"
 
 namespace sixfold::txn {
 namespace {

@@ -1,9 +1,9 @@
 #include "core/txn/merged_cursor.h"
 
 #include "core/base/check.h"
-#include "core/txn/keyspace.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 

@@ -36,14 +36,14 @@ class Value;
 
 namespace sixfold::txn {
 
-class CatalogView;    // core/txn/catalog_view.h: definitions as this statement sees them
-class CatalogWriter;  // core/txn/catalog_writer.h: DDL's way to change them
-class TableReader;    // core/txn/table_reader.h: scans and point reads as rows
-class TableWriter;    // core/txn/table_writer.h: insert, update, delete with all keys
+class CatalogView;    // core/txn/catalog/catalog_view.h: definitions as this statement sees them
+class CatalogWriter;  // core/txn/catalog/catalog_writer.h: DDL's way to change them
+class TableReader;    // core/txn/table/table_reader.h: scans and point reads as rows
+class TableWriter;    // core/txn/table/table_writer.h: insert, update, delete with all keys
 class LockTable;
-class DefinitionHold;  // core/txn/definition_hold.h: a definition kept beyond the transaction
+class DefinitionHold;  // core/txn/lock/definition_hold.h: a definition kept beyond the transaction
 class TableLocks;
-class TemporaryTables;  // core/txn/temporary_tables.h: the session's own
+class TemporaryTables;  // core/txn/table/temporary_tables.h: the session's own
 class WordIndex;
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };

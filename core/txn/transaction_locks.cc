@@ -4,12 +4,12 @@
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
-#include "core/txn/definition_hold.h"
-#include "core/txn/temporary_tables.h"
+#include "core/txn/lock/definition_hold.h"
+#include "core/txn/table/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 

@@ -5,14 +5,14 @@
 #include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/txn/change_log.h"
-#include "core/txn/keyspace.h"
+#include "core/txn/encoding/keyspace.h"
 #include "core/txn/merged_cursor.h"
-#include "core/txn/prepared_transactions.h"
-#include "core/txn/unfinished_keys.h"
+#include "core/txn/online_ddl/change_log.h"
+#include "core/txn/online_ddl/unfinished_keys.h"
 #include "core/txn/volume_transaction.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/txn/xa/prepared_transactions.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 namespace {

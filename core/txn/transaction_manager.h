@@ -20,12 +20,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/txn/catalog_cache.h"
-#include "core/txn/catalog_store.h"
+#include "core/txn/catalog/catalog_cache.h"
+#include "core/txn/catalog/catalog_store.h"
 #include "core/txn/freshness.h"
-#include "core/txn/index_statistics.h"
-#include "core/txn/lock_table.h"
-#include "core/txn/table_uses.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/stats/index_statistics.h"
+#include "core/txn/stats/table_uses.h"
 #include "core/txn/transaction.h"
 #include "core/txn/transaction_ids.h"
 
@@ -75,7 +75,7 @@ class TransactionManager {
   LockTable& locks() { return locks_; }
   PreparedTransactions& prepared() { return *prepared_; }
   ChangeLogs& change_logs() { return *change_logs_; }
-  /// Sessions that hold or await table locks (core/txn/table_locks.h).
+  /// Sessions that hold or await table locks (core/txn/lock/table_locks.h).
   std::atomic<uint32_t>& table_lockers() { return table_lockers_; }
   CatalogCache& catalog() { return catalog_; }
   Freshness& freshness() { return freshness_; }

@@ -1,11 +1,11 @@
-#include "core/txn/row_codec.h"
-#include "core/txn/table_locks.h"
-#include "core/txn/temporary_tables.h"
-#include "core/txn/txn_test_support.h"
+#include "core/txn/encoding/row_codec.h"
+#include "core/txn/lock/table_locks.h"
+#include "core/txn/table/temporary_tables.h"
 #include "core/txn/volume_transaction.h"
-#include "core/types/error_codes.h"
-#include "core/types/json_print.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json_print.h"
+#include "test/lib/txn_test_support.h"
 
 namespace sixfold::txn {
 namespace {

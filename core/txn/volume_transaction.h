@@ -20,10 +20,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/txn/catalog_store.h"
-#include "core/txn/lock_table.h"
-#include "core/txn/table_locks.h"
-#include "core/txn/table_uses.h"
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/lock/table_locks.h"
+#include "core/txn/stats/table_uses.h"
 #include "core/txn/transaction.h"
 #include "core/txn/write_set.h"
 

@@ -4,9 +4,9 @@
 
 #include "core/base/check.h"
 #include "core/base/work_monitor.h"
-#include "core/txn/keyspace.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 

@@ -1,13 +1,13 @@
 #include "core/types/compare.h"
 
 #include "core/base/arena.h"
-#include "core/types/collation.h"
-#include "core/types/decimal.h"
-#include "core/types/error_codes.h"
-#include "core/types/json_compare.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json_compare.h"
 #include "core/types/labels.h"
-#include "core/types/sql_error.h"
-#include "core/types/time_zone.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
-#include "core/types/collation.h"
 #include "core/types/compare.h"
-#include "core/types/decimal.h"
 #include "core/types/labels.h"
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 

@@ -8,16 +8,16 @@
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/types/collation.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/format.h"
-#include "core/types/json_print.h"
+#include "core/types/json/json_print.h"
 #include "core/types/labels.h"
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/types/data_type.h"
-#include "core/types/temporal.h"
+#include "core/types/temporal/temporal.h"
 #include "core/types/value.h"
 
 namespace sixfold::types {

@@ -8,7 +8,7 @@
 
 namespace sixfold::types {
 
-struct Collation;  // core/types/collation.h
+struct Collation;  // core/types/text/collation.h
 
 enum class TypeId : uint8_t {
   kNull,

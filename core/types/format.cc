@@ -3,11 +3,11 @@
 #include <charconv>
 #include <cmath>
 
-#include "core/types/decimal.h"
-#include "core/types/json_print.h"
+#include "core/types/json/json_print.h"
 #include "core/types/metadata.h"
-#include "core/types/temporal.h"
-#include "core/types/time_zone.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::types {
 namespace {

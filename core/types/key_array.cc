@@ -4,15 +4,15 @@
 
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
-#include "core/types/collation.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_classes.h"
-#include "core/types/error_codes.h"
-#include "core/types/json_print.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_classes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json_print.h"
 #include "core/types/key_codec.h"
-#include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
 #include "core/types/store.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

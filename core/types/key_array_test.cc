@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "core/base/arena.h"
-#include "core/types/collation.h"
-#include "core/types/json_view.h"
+#include "core/types/json/json_view.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

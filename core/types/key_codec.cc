@@ -6,12 +6,12 @@
 
 #include "core/base/arena.h"
 #include "core/base/check.h"
-#include "core/types/collation.h"
-#include "core/types/collation_ops.h"
-#include "core/types/decimal.h"
 #include "core/types/geometry/cells.h"
 #include "core/types/labels.h"
-#include "core/types/text_beginning.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/text/collation.h"
+#include "core/types/text/collation_ops.h"
+#include "core/types/text/text_beginning.h"
 
 namespace sixfold::types {
 namespace {

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "core/base/arena.h"
-#include "core/types/collation.h"
-#include "core/types/decimal.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
-#include "core/types/charset.h"
-#include "core/types/collation.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

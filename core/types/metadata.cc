@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "core/types/collation.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/labels.h"
 #include "core/types/names.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

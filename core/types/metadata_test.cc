@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "core/types/collation.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 namespace {

@@ -1,6 +1,6 @@
 #include "core/types/sql_mode.h"
 
-#include "core/types/charset.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::types {
 namespace {

@@ -2,7 +2,7 @@
 #include "core/types/value.h"
 
 #include "core/base/arena.h"
-#include "core/types/decimal.h"
+#include "core/types/numeric/decimal.h"
 
 namespace sixfold::types {
 

@@ -11,9 +11,9 @@
 //   collation;
 //                                                           aux: the index of an ENUM label (0:
 //                                                           none)
-//   kDate      packed days, kDatetime/kTimestamp packed microseconds: see core/types/temporal.h
-//   kTime      signed microseconds
-//   kJson      binary JSON bytes (core/types/json.h)
+//   kDate      packed days, kDatetime/kTimestamp packed microseconds: see
+//   core/types/temporal/temporal.h kTime      signed microseconds kJson      binary JSON bytes
+//   (core/types/json/json.h)
 #pragma once
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "storage/recent/lmdb_env.h"
+#include "storage/lmdb/lmdb_env.h"
 
 namespace sixfold::storage {
 namespace {

@@ -12,8 +12,8 @@
 #include <memory>
 #include <string>
 
-#include "core/base/network.h"
-#include "core/base/task_loop.h"
+#include "core/base/net/network.h"
+#include "core/base/runtime/task_loop.h"
 #include "storage/quorum/messages.h"
 
 namespace sixfold::storage {

@@ -12,7 +12,7 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/log/record.h"

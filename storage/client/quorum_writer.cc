@@ -5,16 +5,16 @@
 #include <chrono>
 #include <future>
 
-#include "core/base/background_thread.h"
 #include "core/base/check.h"
-#include "core/base/event_loop.h"
 #include "core/base/log.h"
 #include "core/base/memory_account.h"
-#include "core/base/posix_network.h"
+#include "core/base/net/posix_network.h"
+#include "core/base/runtime/background_thread.h"
+#include "core/base/runtime/event_loop.h"
 #include "core/base/sim_hooks.h"
 #include "storage/client/volume_fault.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/quorum/loss_declaration.h"
-#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 

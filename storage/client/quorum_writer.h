@@ -21,9 +21,9 @@
 #include <set>
 
 #include "core/base/clock.h"
-#include "core/base/network.h"
+#include "core/base/net/network.h"
 #include "core/base/random.h"
-#include "core/base/task_loop.h"
+#include "core/base/runtime/task_loop.h"
 #include "storage/client/batch_pace.h"
 #include "storage/client/commit_inbox.h"
 #include "storage/client/daemon_link.h"

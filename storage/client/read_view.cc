@@ -4,8 +4,8 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "storage/recent/lmdb_env.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/lmdb_env.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 

@@ -10,7 +10,7 @@
 #include "storage/client/volume.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_reader.h"
-#include "storage/recent/lmdb_env.h"
+#include "storage/lmdb/lmdb_env.h"
 #include "storage/recent/recent_cursor.h"
 
 namespace sixfold::storage {

@@ -1,6 +1,6 @@
 #include "storage/client/volume_damage.h"
 
-#include "core/base/shared_memory_directories.h"
+#include "core/base/disk/shared_memory_directories.h"
 #include "storage/recent/progress_page.h"
 
 namespace sixfold::storage {

@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/shared_memory_directories.h"
+#include "core/base/disk/shared_memory_directories.h"
 #include "storage/client/az_maps.h"
 #include "storage/client/volume.h"
 

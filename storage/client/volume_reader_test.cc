@@ -11,8 +11,8 @@
 
 #include "core/base/log.h"
 #include "storage/copy/base_store.h"
+#include "storage/lmdb/map_guard.h"
 #include "storage/log/record.h"
-#include "storage/recent/map_guard.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {

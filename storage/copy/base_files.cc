@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "core/base/file_system.h"
-#include "core/base/replace_file.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/replace_file.h"
 
 namespace sixfold::storage {
 namespace {

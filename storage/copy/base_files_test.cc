@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 
 namespace sixfold::storage {
 namespace {

@@ -8,10 +8,10 @@
 #include <map>
 
 #include "core/base/random.h"
-#include "storage/copy/base_compare.h"
-#include "storage/copy/base_fixture.h"
-#include "storage/recent/lmdb_tree.h"
-#include "storage/recent/map_guard.h"
+#include "storage/copy/transfer/base_compare.h"
+#include "storage/lmdb/lmdb_tree.h"
+#include "storage/lmdb/map_guard.h"
+#include "test/lib/base_fixture.h"
 
 namespace sixfold::storage {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "storage/recent/lmdb_val.h"
+#include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {

@@ -21,11 +21,11 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
-#include "storage/copy/base_group.h"
-#include "storage/copy/group_map.h"
+#include "storage/copy/group/base_group.h"
+#include "storage/copy/group/group_map.h"
 #include "storage/copy/row_value.h"
-#include "storage/recent/scan_ahead.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/scan_ahead.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 

@@ -9,15 +9,15 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/base/file_system.h"
+#include "core/base/disk/file_system.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/copy/base_compare.h"
 #include "storage/copy/base_files.h"
-#include "storage/copy/group_changes.h"
-#include "storage/copy/group_drain.h"
+#include "storage/copy/checkpoint/group_drain.h"
+#include "storage/copy/split/group_changes.h"
+#include "storage/copy/transfer/base_compare.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_layer.h"
-#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 namespace {

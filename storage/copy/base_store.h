@@ -12,14 +12,14 @@
 #include <string>
 #include <vector>
 
-#include "core/base/background_worker.h"
 #include "core/base/ids.h"
+#include "core/base/runtime/background_worker.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "storage/copy/base_group.h"
-#include "storage/copy/group_map.h"
-#include "storage/copy/regrouping.h"
-#include "storage/copy/stretch.h"
+#include "storage/copy/checkpoint/stretch.h"
+#include "storage/copy/group/base_group.h"
+#include "storage/copy/group/group_map.h"
+#include "storage/copy/split/regrouping.h"
 
 namespace sixfold::storage {
 

@@ -12,8 +12,8 @@
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "core/base/random.h"
-#include "storage/copy/base_fixture.h"
-#include "storage/recent/map_guard.h"
+#include "storage/lmdb/map_guard.h"
+#include "test/lib/base_fixture.h"
 
 namespace sixfold::storage {
 namespace {

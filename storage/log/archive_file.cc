@@ -8,7 +8,7 @@
 #include <filesystem>
 
 #include "core/base/check.h"
-#include "core/base/replace_file.h"
+#include "core/base/disk/replace_file.h"
 
 namespace sixfold::storage {
 namespace {

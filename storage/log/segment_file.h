@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/aligned_buffer.h"
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/log/batch.h"
 
 namespace sixfold::storage {

@@ -25,7 +25,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/log/batch.h"
 #include "storage/log/segment_file.h"
 

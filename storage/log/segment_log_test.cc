@@ -4,9 +4,9 @@
 
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
-#include "core/base/forwarding_disk.h"
-#include "core/base/posix_disk.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/forwarding_disk.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/temporary_folder.h"
 #include "core/base/version.h"
 #include "storage/log/record.h"
 #include "storage/log/superblock.h"

@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/log/segment_log.h"
 #include "storage/log/superblock.h"
 #include "storage/quorum/copy_state.h"

@@ -5,10 +5,10 @@
 
 #include <optional>
 
-#include "core/base/forwarding_disk.h"
-#include "core/base/posix_disk.h"
-#include "core/base/temporary_folder.h"
-#include "storage/node/test_uuids.h"
+#include "core/base/disk/forwarding_disk.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/temporary_folder.h"
+#include "test/lib/test_uuids.h"
 
 namespace sixfold::storage {
 namespace {

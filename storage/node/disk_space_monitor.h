@@ -17,7 +17,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/node/copy_slot.h"
 #include "storage/quorum/messages.h"
 

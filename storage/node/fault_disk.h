@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/forwarding_disk.h"
+#include "core/base/disk/forwarding_disk.h"
 #include "core/base/random.h"
-#include "core/base/task_loop.h"
+#include "core/base/runtime/task_loop.h"
 
 namespace sixfold::storage {
 

@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
-#include "core/base/posix_disk.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/temporary_folder.h"
 
 namespace sixfold::storage {
 namespace {

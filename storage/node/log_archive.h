@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/background_worker.h"
+#include "core/base/runtime/background_worker.h"
 #include "storage/node/copy_slot.h"
 
 namespace sixfold::storage {

@@ -22,7 +22,7 @@
 #include <set>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/node/copy_slot.h"
 #include "storage/node/peer_links.h"
 

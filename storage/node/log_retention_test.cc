@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "core/base/forwarding_disk.h"
-#include "core/base/posix_network.h"
-#include "storage/node/fed_layer_fixture.h"
+#include "core/base/disk/forwarding_disk.h"
+#include "core/base/net/posix_network.h"
+#include "test/lib/fed_layer_fixture.h"
 
 namespace sixfold::storage {
 namespace {

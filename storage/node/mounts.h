@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

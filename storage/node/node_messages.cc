@@ -5,7 +5,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/node_session.h"
-#include "storage/node/peer_catch_up.h"
+#include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

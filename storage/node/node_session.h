@@ -4,9 +4,9 @@
 #include <memory>
 #include <string>
 
-#include "core/base/network.h"
-#include "storage/copy/base_image.h"
-#include "storage/node/compared_bases.h"
+#include "core/base/net/network.h"
+#include "storage/copy/transfer/base_image.h"
+#include "storage/node/scrub/compared_bases.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

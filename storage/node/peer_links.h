@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/network.h"
+#include "core/base/net/network.h"
 #include "core/base/uuid.h"
 #include "storage/quorum/messages.h"
 

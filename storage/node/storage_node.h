@@ -19,16 +19,16 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/base/disk.h"
-#include "core/base/network.h"
-#include "core/base/task_loop.h"
-#include "storage/node/apply_monitor.h"
-#include "storage/node/drainer.h"
+#include "core/base/disk/disk.h"
+#include "core/base/net/network.h"
+#include "core/base/runtime/task_loop.h"
+#include "storage/node/apply/apply_monitor.h"
+#include "storage/node/apply/read_watch.h"
+#include "storage/node/apply/shared_memory.h"
+#include "storage/node/checkpoint/drainer.h"
 #include "storage/node/fault_disk.h"
 #include "storage/node/log_archive.h"
-#include "storage/node/read_watch.h"
-#include "storage/node/scrub_options.h"
-#include "storage/node/shared_memory.h"
+#include "storage/node/scrub/scrub_options.h"
 
 namespace sixfold {
 class BackgroundWorker;

@@ -7,15 +7,15 @@
 #include <fstream>
 #include <map>
 
-#include "core/base/posix_disk.h"
-#include "core/base/posix_network.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/temporary_folder.h"
+#include "core/base/net/posix_network.h"
 #include "storage/node/copy_switch.h"
-#include "storage/node/peer_catch_up.h"
-#include "storage/node/test_uuids.h"
+#include "storage/node/repair/peer_catch_up.h"
 #include "storage/quorum/messages.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/recent_layer.h"
+#include "test/lib/test_uuids.h"
 
 namespace sixfold::storage {
 namespace {

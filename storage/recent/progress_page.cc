@@ -16,7 +16,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/base/unique_fd.h"
+#include "core/base/disk/unique_fd.h"
 
 namespace sixfold::storage {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_entries.h"
 #include "storage/recent/recent_env.h"
-#include "storage/recent/version_key.h"
 
 namespace sixfold::storage {
 

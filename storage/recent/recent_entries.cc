@@ -2,8 +2,8 @@
 
 #include <lmdb.h>
 
-#include "storage/recent/lmdb_val.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 namespace {

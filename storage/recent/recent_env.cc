@@ -7,8 +7,8 @@
 #include <cstring>
 
 #include "core/base/checksum.h"
-#include "storage/recent/lmdb_val.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 namespace {

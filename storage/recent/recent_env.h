@@ -12,7 +12,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
-#include "storage/recent/lmdb_env.h"
+#include "storage/lmdb/lmdb_env.h"
 #include "storage/recent/value_file.h"
 
 namespace sixfold::storage {

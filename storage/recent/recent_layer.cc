@@ -4,10 +4,10 @@
 #include <filesystem>
 
 #include "core/base/check.h"
+#include "core/base/disk/shared_memory_directories.h"
 #include "core/base/log.h"
-#include "core/base/shared_memory_directories.h"
 #include "core/base/sim_hooks.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 namespace {

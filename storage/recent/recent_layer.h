@@ -1,6 +1,6 @@
 // The recent layer: the newest versions of rows, in shared memory, for one AZ.
 //
-// Its directory (core/base/shared_memory_directories.h) holds `progress` (progress_page.h),
+// Its directory (core/base/disk/shared_memory_directories.h) holds `progress` (progress_page.h),
 // `snapshots` (snapshot_table.h) and one environment `recent-<n>` (recent_env.h). The environment
 // moves to a directory on disk while it does not fit (recent_space.h).
 // The AZ's storage daemon alone writes it, from one thread; computes read it through RecentCursor.

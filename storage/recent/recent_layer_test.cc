@@ -7,8 +7,8 @@
 #include <map>
 #include <thread>
 
+#include "core/base/disk/temporary_folder.h"
 #include "core/base/random.h"
-#include "core/base/temporary_folder.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/value_heap.h"
 

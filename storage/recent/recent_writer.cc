@@ -6,8 +6,8 @@
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
-#include "storage/recent/lmdb_val.h"
-#include "storage/recent/version_key.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
 namespace {

@@ -14,9 +14,9 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
-#include "core/base/unique_fd.h"
-#include "storage/recent/map_guard.h"
+#include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage {
 

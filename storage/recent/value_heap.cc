@@ -4,7 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
-#include "storage/recent/lmdb_env.h"
+#include "storage/lmdb/lmdb_env.h"
 #include "storage/recent/value_file.h"
 
 namespace sixfold::storage {

@@ -1,6 +1,7 @@
 // What the recent layer must contain, kept in the daemon's private memory: for each commit, the sum
 // of the hashes of its row versions. A checkpoint compares the sum with what it reads from shared
-// memory (storage/copy/verified_stretch.h), which also reveals versions that are missing.
+// memory (storage/copy/checkpoint/verified_stretch.h), which also reveals versions that are
+// missing.
 //
 // The hash covers a version's meaning and not its encoding, and a sum does not depend on order. The
 // check therefore does not depend on the layer's data structure. Thread-safe.

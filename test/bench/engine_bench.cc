@@ -5,10 +5,10 @@
 #include <benchmark/benchmark.h>
 #include <lmdb.h>
 
-#include "core/base/event_loop.h"
 #include "core/base/log.h"
 #include "core/base/random.h"
-#include "core/base/worker_thread.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/base/runtime/worker_thread.h"
 #include "storage/copy/base_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/recent/recent_layer.h"

@@ -7,13 +7,13 @@
 #include <array>
 #include <cstring>
 
-#include "core/base/background_thread.h"
 #include "core/base/check.h"
-#include "core/base/posix_connection.h"
-#include "core/base/posix_disk.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/write_ring.h"
+#include "core/base/net/posix_connection.h"
 #include "core/base/random.h"
-#include "core/base/temporary_folder.h"
-#include "core/base/write_ring.h"
+#include "core/base/runtime/background_thread.h"
 
 namespace sixfold::storage {
 namespace {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "core/base/event_loop.h"
-#include "core/base/network.h"
+#include "core/base/net/network.h"
+#include "core/base/runtime/event_loop.h"
 #include "test/bench/pace.h"
 
 namespace sixfold::storage {

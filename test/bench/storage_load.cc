@@ -15,7 +15,7 @@
 #include "core/base/aligned_buffer.h"
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "storage/copy/free_pages.h"
+#include "storage/copy/group/free_pages.h"
 #include "test/bench/raw_writes.h"
 #include "test/integration/storage_cluster.h"
 

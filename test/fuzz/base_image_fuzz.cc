@@ -3,9 +3,9 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/base/temporary_folder.h"
-#include "storage/copy/base_image.h"
-#include "storage/copy/group_changes.h"
+#include "core/base/disk/temporary_folder.h"
+#include "storage/copy/split/group_changes.h"
+#include "storage/copy/transfer/base_image.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::storage {

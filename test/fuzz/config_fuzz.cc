@@ -1,7 +1,7 @@
 // The YAML, as people and the API write it, and changes of one place in it. Input: which change,
 // then the text.
-#include "core/base/cluster_config.h"
-#include "core/control/config_file.h"
+#include "core/config/cluster_config.h"
+#include "core/control/reconfigure/config_file.h"
 #include "test/fuzz/input.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

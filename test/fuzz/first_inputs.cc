@@ -4,16 +4,16 @@
 #include <fstream>
 
 #include "core/protocol/output_buffer.h"
-#include "core/sql/test_corpus.h"
 #include "core/topology/topology.h"
-#include "storage/copy/group_changes.h"
-#include "storage/copy/group_map.h"
-#include "storage/copy/moments.h"
+#include "storage/copy/group/group_map.h"
+#include "storage/copy/history/moments.h"
 #include "storage/copy/row_value.h"
+#include "storage/copy/split/group_changes.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"
 #include "storage/log/superblock.h"
 #include "storage/quorum/messages.h"
-#include "storage/recent/version_key.h"
+#include "test/lib/sql_corpus.h"
 
 namespace sixfold::storage {
 namespace {

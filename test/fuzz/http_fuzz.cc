@@ -3,10 +3,10 @@
 #include <sys/socket.h>
 
 #include "core/base/check.h"
-#include "core/base/cluster_config.h"
-#include "core/base/event_loop.h"
-#include "core/base/temporary_folder.h"
-#include "core/control/api_server.h"
+#include "core/base/disk/temporary_folder.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
+#include "core/control/api/api_server.h"
 #include "core/topology/unix_socket.h"
 
 namespace {

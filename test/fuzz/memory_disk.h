@@ -4,7 +4,7 @@
 #include <map>
 #include <memory>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 
 namespace sixfold::fuzz {
 

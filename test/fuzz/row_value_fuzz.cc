@@ -3,8 +3,8 @@
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "storage/copy/row_value.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_cursor.h"
-#include "storage/recent/version_key.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::storage {

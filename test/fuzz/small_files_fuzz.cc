@@ -1,10 +1,10 @@
 // The small files of a base: `groups`, `splits`, `moments`. Input: what one holds before its
 // checksum.
 #include "core/base/check.h"
-#include "storage/copy/group_changes.h"
-#include "storage/copy/group_map.h"
-#include "storage/copy/moments.h"
+#include "storage/copy/group/group_map.h"
+#include "storage/copy/history/moments.h"
 #include "storage/copy/small_file.h"
+#include "storage/copy/split/group_changes.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace sixfold::storage;

@@ -2,11 +2,11 @@
 // parses prints, and what is printed parses to the same.
 #include "core/base/arena.h"
 #include "core/base/check.h"
-#include "core/sql/ast.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/parameterize.h"
 #include "core/sql/parser.h"
 #include "core/sql/printer.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::sql {

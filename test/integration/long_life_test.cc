@@ -1,6 +1,6 @@
 // Stories of what a volume keeps of its past, over three real storage daemons: archived log, and
 // the history window.
-#include "storage/copy/past_view.h"
+#include "storage/copy/history/past_view.h"
 #include "storage/copy/small_file.h"
 #include "storage/log/archive_file.h"
 #include "test/integration/storage_cluster.h"

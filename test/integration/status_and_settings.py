@@ -70,7 +70,7 @@ class StatusAndSettings(Story):
 
     @check
     def test_the_manual_lists_exactly_the_constant_status_variables(self):
-        source = (ROOT / "core/server/information/status_information.cc").read_text()
+        source = (ROOT / "core/server/system_tables/performance_schema/status.cc").read_text()
         constant = set(re.findall(r'"(\w+)"', source.split("kZeroStatus[] = {")[1].split("};")[0]))
         rows = run(self.admin, "SHOW GLOBAL STATUS")
         status = dict(rows)

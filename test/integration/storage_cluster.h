@@ -17,9 +17,9 @@
 #include <set>
 #include <thread>
 
-#include "core/base/cluster_config.h"
-#include "core/base/shared_memory_directories.h"
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/shared_memory_directories.h"
+#include "core/base/disk/temporary_folder.h"
+#include "core/config/cluster_config.h"
 #include "core/topology/control_socket.h"
 #include "storage/client/volume.h"
 #include "storage/recent/recent_layer.h"

@@ -1,7 +1,7 @@
 // Stories of the volume over three real storage daemons: writes, a lost AZ, recovery, fencing,
 // catching up, rebuilding.
+#include "storage/lmdb/version_key.h"
 #include "storage/quorum/messages.h"
-#include "storage/recent/version_key.h"
 #include "test/integration/storage_cluster.h"
 
 namespace sixfold::storage {

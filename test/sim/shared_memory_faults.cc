@@ -5,9 +5,9 @@
 #include <filesystem>
 
 #include "core/base/check.h"
+#include "storage/lmdb/version_key.h"
 #include "storage/recent/progress_page.h"
 #include "storage/recent/recent_entries.h"
-#include "storage/recent/version_key.h"
 
 namespace sixfold::sim {
 namespace {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk.h"
+#include "core/base/disk/disk.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::sim {

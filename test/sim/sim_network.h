@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/network.h"
+#include "core/base/net/network.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::sim {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <utility>
 
-#include "core/base/background_worker.h"
+#include "core/base/runtime/background_worker.h"
 #include "test/sim/sim_world.h"
 
 namespace sixfold::sim {

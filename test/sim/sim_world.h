@@ -17,7 +17,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/random.h"
-#include "core/base/task_loop.h"
+#include "core/base/runtime/task_loop.h"
 
 namespace sixfold::sim {
 

@@ -10,7 +10,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
-#include "storage/copy/past_view.h"
+#include "storage/copy/history/past_view.h"
 #include "storage/copy/small_file.h"
 #include "storage/log/archive_file.h"
 

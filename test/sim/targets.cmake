@@ -1,7 +1,7 @@
 # The simulator: storage/* once more, with its canaries and marks (-DSIXFOLD_SIM), and the world around it.
 set(simulated)
-foreach(folder log quorum recent copy node client)
-  file(GLOB simulated_sources CONFIGURE_DEPENDS storage/${folder}/*.cc)
+foreach(folder log quorum lmdb recent copy node client)
+  file(GLOB_RECURSE simulated_sources CONFIGURE_DEPENDS storage/${folder}/*.cc)
   list(FILTER simulated_sources EXCLUDE REGEX "_test\\.cc$")
   add_library(simulated_${folder} STATIC ${simulated_sources})
   target_compile_definitions(simulated_${folder} PUBLIC SIXFOLD_SIM)

@@ -11,26 +11,28 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BASE = ["core/base"]
 PIPELINE = ["core/base", "core/protocol", "core/types", "core/sql", "core/catalog", "core/txn", "core/plan",
             "core/exec", "core/server"]
-STORAGE = ["storage/log", "storage/quorum", "storage/recent", "storage/copy", "storage/node", "storage/client"]
+STORAGE = ["storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy", "storage/node", "storage/client"]
 
 ALLOWED = {folder: PIPELINE[:PIPELINE.index(folder)] for folder in PIPELINE}
 ALLOWED["core/txn"] += ["storage/client"]
 ALLOWED["core/server"] += ["storage/client", "core/topology"]
-ALLOWED["core/topology"] = BASE
-ALLOWED["core/control"] = BASE + ["core/protocol", "core/topology"]
-ALLOWED["proxy"] = BASE + ["core/protocol", "core/topology"]
+ALLOWED["core/config"] = BASE
+ALLOWED["core/topology"] = BASE + ["core/config"]
+ALLOWED["core/server"] += ["core/config"]
+ALLOWED["core/control"] = BASE + ["core/config", "core/protocol", "core/topology"]
+ALLOWED["proxy"] = BASE + ["core/config", "core/protocol", "core/topology"]
 ALLOWED.update({folder: BASE + ["core/topology"] + [other for other in STORAGE if other != folder]
                 for folder in STORAGE})
-for lower in ("storage/log", "storage/quorum", "storage/recent", "storage/copy"):
+for lower in ("storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy"):
     ALLOWED[lower] = [folder for folder in ALLOWED[lower] if folder not in ("storage/node", "storage/client")]
 # The quorum's state machines are pure: no clock, disk, socket or loop.
-QUORUM_BANNED = ("core/base/clock.h", "core/base/disk.h", "core/base/network.h", "core/base/event_loop.h",
-                 "core/base/task_loop.h")
+QUORUM_BANNED = ("core/base/clock.h", "core/base/disk/disk.h", "core/base/net/network.h", "core/base/runtime/event_loop.h",
+                 "core/base/runtime/task_loop.h")
 
 HEADER_BANNED = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                            r"nlohmann/.*)>")
 # Headers for the sources of their own folder only, which may show what the library looks like.
-INNER_HEADERS = ("core/base/yaml_reader.h", "core/base/cluster_settings_parse.h")
+INNER_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 

@@ -29,7 +29,7 @@ def badly_formatted(names):
 
 
 def catch_all_handlers(name, text):
-    """Reports each handler of SqlError that neither rethrows nor says why it takes any error (core/types/error_classes.h)."""
+    """Reports each handler of SqlError that neither rethrows nor says why it takes any error (core/types/error/error_classes.h)."""
     for handler in SQL_ERROR_HANDLER.finditer(text):
         if not re.search(r"\bthrow;|// Any error ", handler["body"]):
             number = text.count("\n", 0, handler.start()) + 1

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/control/instance_list.h"
+#include "core/control/supervisor/instance_list.h"
 
 namespace sixfold::control {
 

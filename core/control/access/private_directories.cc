@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "core/base/private_files.h"
-#include "core/control/log_files.h"
+#include "core/base/disk/private_files.h"
+#include "core/control/api/log_files.h"
 
 namespace sixfold::control {
 namespace {

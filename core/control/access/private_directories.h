@@ -1,9 +1,9 @@
 // Makes the directories of a cluster private before sixfoldd uses them, including those that an
-// earlier release created with wider modes. The rules are in core/base/private_files.h.
+// earlier release created with wider modes. The rules are in core/base/disk/private_files.h.
 #pragma once
 
-#include "core/base/cluster_config.h"
 #include "core/base/status.h"
+#include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 

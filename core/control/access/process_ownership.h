@@ -17,8 +17,8 @@
 #include <map>
 #include <string>
 
-#include "core/base/cluster_config.h"
 #include "core/base/status.h"
+#include "core/config/cluster_config.h"
 #include "core/control/control_state.h"
 
 namespace sixfold::control {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/control/scaled_readers.h"
+#include "core/control/scaling/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

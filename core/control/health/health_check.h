@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
-#include "core/control/election.h"
+#include "core/config/cluster_config.h"
+#include "core/control/failover/election.h"
 #include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"
-#include "core/control/instance.h"
+#include "core/control/supervisor/instance.h"
 
 namespace sixfold::control {
 

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "core/base/cluster_config.h"
 #include "core/base/lag_tracker.h"
+#include "core/config/cluster_config.h"
 #include "core/control/health/health.h"
-#include "core/control/storage_status.h"
+#include "core/control/supervisor/storage_status.h"
 
 namespace sixfold::control {
 

@@ -8,8 +8,8 @@
 #include "core/catalog/definitions.h"
 #include "core/exec/plan_names.h"
 #include "core/exec/result_sink.h"
-#include "core/sql/ast_ddl.h"
-#include "core/sql/ast_trigger.h"
+#include "core/sql/ast/ddl.h"
+#include "core/sql/ast/trigger.h"
 
 namespace sixfold::sql {
 struct MaintainTableStatement;

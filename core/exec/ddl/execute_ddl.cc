@@ -1,12 +1,12 @@
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast_admin.h"
-#include "core/sql/ast_reference_system.h"
-#include "core/sql/ast_tablespace.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/sql/ast/admin.h"
+#include "core/sql/ast/reference_system.h"
+#include "core/sql/ast/tablespace.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

@@ -9,15 +9,15 @@
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
-#include "core/exec/operators/row_store.h"
+#include "core/exec/operators/rows/row_store.h"
 #include "core/exec/plan.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast.h"
-#include "core/txn/table_writer.h"
-#include "core/types/error_codes.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/table/table_writer.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 

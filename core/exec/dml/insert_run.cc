@@ -1,15 +1,15 @@
 #include "core/exec/dml/insert_run.h"
 
 #include "core/plan/session_context.h"
-#include "core/txn/table_reader.h"
-#include "core/txn/table_writer.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/table/table_writer.h"
 #include "core/types/compare_values.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
-#include "core/types/integer_range.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/numeric/integer_range.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::exec {

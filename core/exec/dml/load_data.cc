@@ -16,16 +16,16 @@
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast.h"
-#include "core/txn/catalog_view.h"
-#include "core/txn/missing_table.h"
-#include "core/types/collation.h"
-#include "core/types/diagnostics.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/missing_table.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/raise.h"
 #include "core/types/labels.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
 #include "core/types/sql_mode.h"
 #include "core/types/store.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

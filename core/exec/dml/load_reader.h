@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/sql/ast_select.h"
-#include "core/types/charset.h"
+#include "core/sql/ast/select.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 

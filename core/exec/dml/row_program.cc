@@ -4,17 +4,17 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/txn/duplicate_text.h"
+#include "core/txn/encoding/duplicate_text.h"
 #include "core/types/compare_values.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/labels.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
-#include "core/types/temporal.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::exec {
 

@@ -4,12 +4,12 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/txn/table_writer.h"
+#include "core/txn/table/table_writer.h"
 #include "core/types/compare_values.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/numeric/decimal.h"
 
 namespace sixfold::exec {
 

@@ -9,10 +9,10 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 

@@ -8,10 +8,10 @@
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 namespace {

@@ -2,18 +2,18 @@
 
 #include <cmath>
 
-#include "core/exec/functions/plain_documents.h"
+#include "core/exec/functions/json/plain_documents.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
 #include "core/types/convert.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/metadata.h"
-#include "core/types/sql_error.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/store.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 

@@ -10,8 +10,8 @@
 #include "core/base/arena.h"
 #include "core/exec/plan_names.h"
 #include "core/plan/expression/function.h"
-#include "core/types/collation.h"
 #include "core/types/data_type.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::types {
 class Decimal;

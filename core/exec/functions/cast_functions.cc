@@ -2,21 +2,21 @@
 // bound.
 #include <cmath>
 
-#include "core/exec/functions/number.h"
-#include "core/exec/functions/plain_documents.h"
+#include "core/exec/functions/json/plain_documents.h"
+#include "core/exec/functions/numeric/number.h"
 #include "core/exec/functions/spatial/spatial_cast.h"
+#include "core/exec/functions/string/text_of_bytes.h"
 #include "core/exec/functions/tables.h"
-#include "core/exec/functions/temporal_arguments.h"
-#include "core/exec/functions/text_of_bytes.h"
-#include "core/types/charset.h"
+#include "core/exec/functions/temporal/temporal_arguments.h"
 #include "core/types/convert.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
-#include "core/types/json.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json.h"
 #include "core/types/result_type.h"
-#include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 namespace {

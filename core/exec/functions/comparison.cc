@@ -4,9 +4,9 @@
 #include <cmath>
 
 #include "core/plan/expression/nodes.h"
-#include "core/types/collation.h"
 #include "core/types/convert.h"
 #include "core/types/metadata.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 

@@ -2,21 +2,21 @@
 #include <algorithm>
 
 #include "core/exec/functions/comparison.h"
-#include "core/exec/functions/like_beginning.h"
+#include "core/exec/functions/string/like_beginning.h"
 #include "core/exec/functions/tables.h"
-#include "core/exec/functions/temporal_arguments.h"
+#include "core/exec/functions/temporal/temporal_arguments.h"
 #include "core/plan/session_context.h"
-#include "core/types/collation.h"
 #include "core/types/convert.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/format.h"
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
-#include "core/types/sql_error.h"
 #include "core/types/sql_mode.h"
-#include "core/types/text_beginning.h"
+#include "core/types/text/collation.h"
+#include "core/types/text/text_beginning.h"
 
 namespace sixfold::exec {
 namespace {

@@ -5,9 +5,9 @@
 #include "core/plan/session_context.h"
 #include "core/sql/digest_text.h"
 #include "core/sql/parser.h"
-#include "core/types/error_classes.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_classes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

@@ -11,15 +11,15 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/collation.h"
-#include "core/types/decimal.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/format.h"
 #include "core/types/metadata.h"
-#include "core/types/sql_error.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 namespace {

@@ -7,9 +7,9 @@
 #include "core/base/uuid.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
-#include "core/types/without_blanks.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/without_blanks.h"
 
 namespace sixfold::exec {
 namespace {

@@ -11,11 +11,11 @@
 #include "core/exec/functions/tables.h"
 #include "core/exec/server_files.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_classes.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_classes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 namespace {

@@ -5,14 +5,14 @@
 #include "core/base/bytes.h"
 #include "core/base/random.h"
 #include "core/exec/functions/arguments.h"
-#include "core/exec/functions/number.h"
+#include "core/exec/functions/numeric/number.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
-#include "core/types/collation.h"
 #include "core/types/convert.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
-#include "core/types/temporal.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 namespace {

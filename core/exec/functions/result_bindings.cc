@@ -4,9 +4,9 @@
 
 #include "core/exec/functions/arguments.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
 #include "core/types/metadata.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec {
 

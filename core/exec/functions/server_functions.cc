@@ -3,15 +3,15 @@
 // these answer as MySQL does then.
 #include <map>
 
-#include "core/exec/ddl/account_work.h"
-#include "core/exec/ddl/password_strength.h"
+#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/password_strength.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

@@ -2,9 +2,9 @@
 // that are parted on disk, and each part is looked through by itself.
 #include <numeric>
 
-#include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
-#include "core/exec/operators/spill_file.h"
+#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/spill_file.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 

@@ -1,7 +1,7 @@
 #include "core/exec/operators/node_cursors.h"
 #include "core/types/compare_values.h"
-#include "core/types/decimal.h"
-#include "core/types/raise.h"
+#include "core/types/error/raise.h"
+#include "core/types/numeric/decimal.h"
 
 namespace sixfold::exec {
 

@@ -1,6 +1,6 @@
 #include "core/exec/operators/node_cursors.h"
 #include "core/plan/expression/nodes.h"
-#include "core/types/diagnostics.h"
+#include "core/types/error/diagnostics.h"
 
 namespace sixfold::exec {
 

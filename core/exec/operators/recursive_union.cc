@@ -3,14 +3,14 @@
 #include <numeric>
 #include <utility>
 
-#include "core/exec/operators/derived_rows.h"
-#include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/scan/derived_rows.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/result_type.h"
-#include "core/types/sql_error.h"
 #include "core/types/store.h"
 
 namespace sixfold::exec {

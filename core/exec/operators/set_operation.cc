@@ -1,9 +1,9 @@
 #include <numeric>
 #include <utility>
 
-#include "core/exec/operators/hash_index.h"
 #include "core/exec/operators/node_cursors.h"
-#include "core/exec/operators/spill_file.h"
+#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/spill_file.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 #include "core/types/result_type.h"

@@ -1,8 +1,8 @@
 // Sorting: in memory while the rows fit, else in runs on disk that are merged.
-#include "core/exec/operators/compare_rows.h"
 #include "core/exec/operators/node_cursors.h"
-#include "core/exec/operators/row_store.h"
-#include "core/exec/operators/run_merger.h"
+#include "core/exec/operators/rows/compare_rows.h"
+#include "core/exec/operators/rows/row_store.h"
+#include "core/exec/operators/rows/run_merger.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/plan/optimizer_switch.h"
-#include "core/sql/ast_hints.h"
+#include "core/sql/ast/hints.h"
 
 namespace sixfold::plan {
 namespace {

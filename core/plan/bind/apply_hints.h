@@ -1,4 +1,4 @@
-// What the optimizer hints of a query block (core/sql/ast_hints.h) mean to the planner: which
+// What the optimizer hints of a query block (core/sql/ast/hints.h) mean to the planner: which
 // indexes it may take, which table comes before which, what is not merged or made a join. The other
 // hints are about ways of MySQL's that do not exist here. No hint changes a result.
 #pragma once

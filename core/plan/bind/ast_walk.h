@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "core/sql/ast_select.h"
+#include "core/sql/ast/select.h"
 
 namespace sixfold::plan {
 

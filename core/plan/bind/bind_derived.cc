@@ -7,10 +7,10 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/sql/parser.h"
-#include "core/txn/missing_table.h"
+#include "core/txn/catalog/missing_table.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::plan {
 

@@ -6,10 +6,10 @@
 #include "core/plan/bind/resolved_names.h"
 #include "core/plan/session_context.h"
 #include "core/plan/virtual_table.h"
-#include "core/txn/catalog_view.h"
-#include "core/txn/missing_table.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/missing_table.h"
+#include "core/types/error/raise.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
 
 namespace sixfold::plan {
 

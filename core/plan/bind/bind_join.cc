@@ -2,8 +2,8 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
 #include "core/plan/expression/nodes.h"
+#include "core/types/error/raise.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
 
 namespace sixfold::plan {
 

@@ -4,12 +4,12 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/json_table_rows.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast_expression.h"
-#include "core/types/collation.h"
-#include "core/types/error_codes.h"
+#include "core/sql/ast/expression.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/require_stack.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
-#include "core/types/require_stack.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

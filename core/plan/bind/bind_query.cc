@@ -7,12 +7,12 @@
 #include "core/plan/physical/scans.h"
 #include "core/plan/physical/union_nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/collation.h"
 #include "core/types/compare_values.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
 #include "core/types/result_type.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

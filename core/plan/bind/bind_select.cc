@@ -7,11 +7,11 @@
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/push_down.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast_select.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/sql/ast/select.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
 #include "core/types/names.h"
-#include "core/types/raise.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::plan {

@@ -5,10 +5,10 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
-#include "core/types/collation.h"
-#include "core/types/error_codes.h"
-#include "core/types/raise.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

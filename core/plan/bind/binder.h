@@ -17,8 +17,8 @@
 #include "core/plan/bind/plan_memory.h"
 #include "core/plan/bind/scope.h"
 #include "core/plan/known_parameters.h"
-#include "core/sql/ast_select.h"
-#include "core/types/tree_depth.h"
+#include "core/sql/ast/select.h"
+#include "core/types/error/tree_depth.h"
 
 namespace sixfold::plan {
 

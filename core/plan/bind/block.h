@@ -23,7 +23,7 @@
 #include "core/plan/expression/expression.h"
 #include "core/plan/join_kind.h"
 #include "core/plan/result_column.h"
-#include "core/sql/ast_select.h"
+#include "core/sql/ast/select.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::plan {

@@ -3,8 +3,8 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
-#include "core/types/error_codes.h"
-#include "core/types/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
 
 namespace sixfold::plan {
 

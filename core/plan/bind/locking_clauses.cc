@@ -5,7 +5,7 @@
 
 #include "core/plan/bind/binder.h"
 #include "core/sql/printer.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
 
 namespace sixfold::plan {
 namespace {

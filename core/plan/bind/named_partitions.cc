@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 

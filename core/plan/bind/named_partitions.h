@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/catalog/definitions.h"
-#include "core/sql/ast_node.h"
+#include "core/sql/ast/node.h"
 
 namespace sixfold::plan {
 

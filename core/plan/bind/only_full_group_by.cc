@@ -8,7 +8,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/sargs.h"
-#include "core/types/raise.h"
+#include "core/types/error/raise.h"
 
 namespace sixfold::plan {
 

@@ -2,7 +2,7 @@
 
 #include "core/plan/session_context.h"
 #include "core/plan/stored_programs.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
 
 namespace sixfold::plan {
 

@@ -12,7 +12,7 @@
 
 #include "core/base/arena.h"
 #include "core/catalog/definitions.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::types {
 struct Charset;

@@ -1,7 +1,7 @@
 // What a statement needs to be allowed, gathered while its names are resolved.
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 
 namespace sixfold::plan {
 

@@ -10,9 +10,9 @@
 #include "core/plan/expression/subquery.h"
 #include "core/plan/expression/user_variable.h"
 #include "core/plan/optimize/has_node.h"
-#include "core/sql/ast_select.h"
-#include "core/types/collation.h"
+#include "core/sql/ast/select.h"
 #include "core/types/metadata.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

@@ -2,10 +2,10 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/collation.h"
 #include "core/types/compare_values.h"
-#include "core/types/raise.h"
+#include "core/types/error/raise.h"
 #include "core/types/result_type.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

@@ -5,7 +5,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/types/format.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::plan {
 

@@ -6,12 +6,12 @@
 #include "core/plan/expression/stored_call.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/session_context.h"
-#include "core/types/charset.h"
-#include "core/types/collation.h"
 #include "core/types/compare_values.h"
 #include "core/types/convert.h"
-#include "core/types/diagnostics.h"
+#include "core/types/error/diagnostics.h"
 #include "core/types/result_type.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

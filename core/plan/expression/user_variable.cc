@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "core/types/collation.h"
 #include "core/types/metadata.h"
 #include "core/types/result_type.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 namespace {

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "core/plan/optimize/cost.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 
 namespace sixfold::plan {
 

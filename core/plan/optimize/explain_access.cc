@@ -1,8 +1,8 @@
 // What EXPLAIN's columns type, possible_keys, key, key_len and ref say of an access path.
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
-#include "core/types/collation.h"
-#include "core/types/decimal.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 

@@ -8,9 +8,9 @@
 #include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/sargs.h"
 #include "core/plan/physical/plan_node.h"
-#include "core/types/collation.h"
 #include "core/types/compare_values.h"
 #include "core/types/geometry/column_type.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 namespace {

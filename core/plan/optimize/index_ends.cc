@@ -3,7 +3,7 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 
 namespace sixfold::plan {
 namespace {

@@ -8,7 +8,7 @@
 #include "core/plan/physical/scans.h"
 #include "core/plan/virtual_table.h"
 #include "core/types/compare_values.h"
-#include "core/types/raise.h"
+#include "core/types/error/raise.h"
 
 namespace sixfold::plan {
 

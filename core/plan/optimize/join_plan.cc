@@ -17,9 +17,9 @@
 #include "core/plan/physical/scans.h"
 #include "core/plan/session_context.h"
 #include "core/plan/virtual_table.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 #include "core/types/compare_values.h"
-#include "core/types/raise.h"
+#include "core/types/error/raise.h"
 
 namespace sixfold::plan {
 

@@ -4,7 +4,7 @@
 
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
-#include "core/sql/ast_expression.h"
+#include "core/sql/ast/expression.h"
 #include "core/types/convert.h"
 
 namespace sixfold::plan {

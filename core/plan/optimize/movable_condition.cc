@@ -6,7 +6,7 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/has_node.h"
-#include "core/types/collation.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 namespace {

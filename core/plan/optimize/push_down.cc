@@ -8,7 +8,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/movable_condition.h"
 #include "core/plan/physical/union_nodes.h"
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::plan {
 namespace {

@@ -6,10 +6,10 @@
 #include "core/plan/optimize/cost.h"
 #include "core/plan/optimize/sargs.h"
 #include "core/plan/session_context.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 #include "core/types/key_codec.h"
 #include "core/types/result_type.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::plan {
 

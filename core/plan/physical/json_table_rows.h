@@ -9,7 +9,7 @@
 
 #include "core/plan/physical/plan_node.h"
 #include "core/types/data_type.h"
-#include "core/types/json_path.h"
+#include "core/types/json/json_path.h"
 
 namespace sixfold::plan {
 

@@ -4,7 +4,7 @@
 // AccessPath: how the rows are found through the index. Each used key part has predicates that all
 // hold; a predicate is a list of intervals of which one holds (col IN (…), col < 3 OR col > 7).
 // Once the constants, or the outer row of a join, are known they become disjoint key ranges in key
-// order (core/exec/operators/key_ranges.h).
+// order (core/exec/operators/scan/key_ranges.h).
 #pragma once
 
 #include <cstdint>

@@ -4,8 +4,8 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "core/server/session_variables.h"
-#include "core/server/variable_ids.h"
+#include "core/server/variables/session_variables.h"
+#include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "core/server/session.h"
-#include "core/sql/ast.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/server/session/session.h"
+#include "core/sql/ast/ast.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/base/memory_account.h"
-#include "core/server/session.h"
+#include "core/server/session/session.h"
 #include "core/sql/digest_text.h"
 
 namespace sixfold::server {

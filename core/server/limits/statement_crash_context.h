@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/crash_handler.h"
+#include "core/base/os/crash_handler.h"
 
 namespace sixfold::server {
 

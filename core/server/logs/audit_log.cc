@@ -9,9 +9,9 @@
 #include "core/base/text.h"
 #include "core/server/logs/journal_log.h"
 #include "core/server/logs/log_file.h"
-#include "core/server/session.h"
-#include "core/server/session_variables.h"
-#include "core/server/variable_ids.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/session_variables.h"
+#include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
 namespace {

@@ -6,12 +6,12 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
-#include "core/server/connection.h"
-#include "core/server/monitor_text.h"
+#include "core/server/monitor/monitor_text.h"
+#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
-#include "core/server/session.h"
-#include "core/server/variable_ids.h"
-#include "core/txn/lock_table.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/txn/lock/lock_table.h"
 
 namespace sixfold::server {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/base/test_journal.h"
+#include "test/lib/test_journal.h"
 
 namespace sixfold::server {
 namespace {

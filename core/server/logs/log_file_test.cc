@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/base/temporary_folder.h"
+#include "core/base/disk/temporary_folder.h"
 
 namespace sixfold::server {
 namespace {

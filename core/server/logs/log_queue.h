@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/background_thread.h"
+#include "core/base/runtime/background_thread.h"
 
 namespace sixfold::server {
 

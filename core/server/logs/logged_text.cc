@@ -5,7 +5,7 @@
 #include "core/sql/lexer.h"
 #include "core/types/format.h"
 #include "core/types/names.h"
-#include "core/types/time_zone.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 namespace {

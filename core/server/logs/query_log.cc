@@ -10,11 +10,11 @@
 #include "core/base/text.h"
 #include "core/server/logs/journal_log.h"
 #include "core/server/logs/log_file.h"
-#include "core/server/session.h"
-#include "core/server/session_variables.h"
-#include "core/server/variable_ids.h"
-#include "core/types/error_codes.h"
-#include "core/types/sql_error.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/session_variables.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

@@ -1,18 +1,18 @@
 // CALL: arguments in, the procedure, OUT and INOUT parameters back into their variables.
 #include "core/protocol/constants.h"
-#include "core/server/constant_expression.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/dispatch/with_catalog.h"
 #include "core/server/programs/session_programs.h"
 #include "core/server/server.h"
-#include "core/server/session.h"
-#include "core/server/statement_runner.h"
-#include "core/server/statements.h"
-#include "core/server/with_catalog.h"
-#include "core/sql/ast.h"
-#include "core/txn/definition_hold.h"
+#include "core/server/session/session.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/lock/definition_hold.h"
 #include "core/txn/transaction.h"
-#include "core/types/error_codes.h"
-#include "core/types/require_stack.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 namespace {

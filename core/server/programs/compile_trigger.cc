@@ -1,9 +1,9 @@
 // Triggers and events as programs.
 #include "core/exec/ddl.h"
 #include "core/server/programs/program_code.h"
-#include "core/sql/ast.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/parser.h"
-#include "core/types/collation.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "core/base/arena.h"
 #include "core/catalog/definitions.h"
-#include "core/sql/ast_program.h"
+#include "core/sql/ast/program.h"
 #include "core/types/data_type.h"
 
 namespace sixfold::server {

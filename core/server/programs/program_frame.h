@@ -10,7 +10,7 @@
 
 #include "core/plan/execution.h"
 #include "core/types/data_type.h"
-#include "core/types/decimal.h"
+#include "core/types/numeric/decimal.h"
 
 namespace sixfold::server {
 

@@ -1,8 +1,8 @@
 // How a ProgramRun finds the handler of a condition and comes back from it.
+#include "core/server/dispatch/statement_runner.h"
 #include "core/server/programs/program_run.h"
-#include "core/server/session.h"
-#include "core/server/statement_runner.h"
-#include "core/types/error_codes.h"
+#include "core/server/session/session.h"
+#include "core/types/error/error_codes.h"
 
 namespace sixfold::server {
 namespace {

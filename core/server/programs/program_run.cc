@@ -1,12 +1,12 @@
 #include "core/server/programs/program_run.h"
 
-#include "core/server/accounts.h"
-#include "core/server/result_rows.h"
-#include "core/server/session.h"
-#include "core/server/statement_runner.h"
-#include "core/sql/ast.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/session/session.h"
+#include "core/sql/ast/ast.h"
 #include "core/types/convert.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/sql_mode.h"
 
 namespace sixfold::server {

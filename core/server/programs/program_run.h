@@ -28,8 +28,8 @@
 #include "core/exec/statement.h"
 #include "core/server/programs/program_code.h"
 #include "core/server/programs/program_frame.h"
-#include "core/types/diagnostics.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 

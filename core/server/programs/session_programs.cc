@@ -1,19 +1,19 @@
 #include "core/server/programs/session_programs.h"
 
 #include "core/plan/bind/plan_memory.h"
-#include "core/server/accounts.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/programs/builtin_routines.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/table_triggers.h"
 #include "core/server/server.h"
-#include "core/server/statement_runner.h"
-#include "core/txn/definition_hold.h"
+#include "core/txn/lock/definition_hold.h"
 #include "core/txn/transaction.h"
 #include "core/txn/transaction_manager.h"
-#include "core/types/collation.h"
-#include "core/types/error_codes.h"
-#include "core/types/require_stack.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "core/plan/stored_programs.h"
 #include "core/server/programs/program_run.h"
-#include "core/server/session.h"
+#include "core/server/session/session.h"
 
 namespace sixfold::txn {
 class DefinitionHold;

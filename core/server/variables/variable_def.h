@@ -1,5 +1,6 @@
 // System variables: their definitions, and values as plain data. What setting one does is
-// core/server/session_variables.h's; this knows names, types, scopes, limits and spellings only.
+// core/server/variables/session_variables.h's; this knows names, types, scopes, limits and
+// spellings only.
 #pragma once
 
 #include <cstdint>

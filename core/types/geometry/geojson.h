@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/types/geometry/geometry.h"
-#include "core/types/json.h"
+#include "core/types/json/json.h"
 
 namespace sixfold::geometry {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::geometry {
 

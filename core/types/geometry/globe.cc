@@ -5,7 +5,7 @@
 #include <limits>
 #include <numbers>
 
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::geometry {
 namespace {

@@ -1,5 +1,5 @@
 // Spatial reference systems: the common ones of the EPSG registry, fixed in a table, and what
-// CREATE SPATIAL REFERENCE SYSTEM adds (core/txn/catalog_view.h finds both).
+// CREATE SPATIAL REFERENCE SYSTEM adds (core/txn/catalog/catalog_view.h finds both).
 #pragma once
 
 #include <array>

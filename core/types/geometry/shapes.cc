@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::geometry {
 namespace {

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <cmath>
 
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/projections.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::geometry {
 namespace {

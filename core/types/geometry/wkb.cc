@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "core/base/bytes.h"
-#include "core/types/require_stack.h"
+#include "core/types/error/require_stack.h"
 
 namespace sixfold::geometry {
 namespace {

@@ -3,9 +3,9 @@
 #include <charconv>
 #include <cmath>
 
+#include "core/types/error/require_stack.h"
 #include "core/types/format.h"
 #include "core/types/geometry/wkb.h"
-#include "core/types/require_stack.h"
 
 namespace sixfold::geometry {
 namespace {

@@ -12,13 +12,13 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/physical/table_access.h"
 #include "core/plan/session_context.h"
-#include "core/sql/ast_expression.h"
-#include "core/txn/table_reader.h"
+#include "core/sql/ast/expression.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/table/word_index.h"
 #include "core/txn/transaction.h"
-#include "core/txn/word_index.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/row_batch.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

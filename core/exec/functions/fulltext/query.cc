@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "core/types/error_codes.h"
-#include "core/types/require_stack.h"
-#include "core/types/sql_error.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
 namespace {

@@ -20,7 +20,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/types/words.h"
+#include "core/types/text/words.h"
 
 namespace sixfold::exec {
 

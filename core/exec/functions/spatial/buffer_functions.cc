@@ -6,13 +6,13 @@
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
 #include "core/plan/session_context.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/buffer.h"
 #include "core/types/geometry/globe.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/set_operations.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/format.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 namespace {

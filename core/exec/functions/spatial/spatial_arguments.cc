@@ -1,11 +1,11 @@
 #include "core/exec/functions/spatial/spatial_arguments.h"
 
 #include "core/plan/session_context.h"
-#include "core/txn/catalog_view.h"
+#include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/wkb.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 

@@ -3,9 +3,9 @@
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/wkb.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 namespace {

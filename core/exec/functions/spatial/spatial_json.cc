@@ -2,17 +2,17 @@
 // whatever the reference system's own order.
 #include <cmath>
 
-#include "core/exec/functions/json_arguments.h"
+#include "core/exec/functions/json/json_arguments.h"
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/charset.h"
 #include "core/types/convert.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/geojson.h"
 #include "core/types/geometry/wkb.h"
-#include "core/types/json.h"
-#include "core/types/require_stack.h"
-#include "core/types/sql_error.h"
+#include "core/types/json/json.h"
+#include "core/types/text/charset.h"
 
 namespace sixfold::exec::spatial {
 namespace {

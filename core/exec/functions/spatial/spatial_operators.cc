@@ -4,15 +4,15 @@
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/globe.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/plane_measures.h"
 #include "core/types/geometry/set_operations.h"
 #include "core/types/geometry/transform.h"
 #include "core/types/geometry/validity.h"
-#include "core/types/require_stack.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 namespace {

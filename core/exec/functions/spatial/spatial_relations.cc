@@ -2,12 +2,12 @@
 // like, the same of the rectangles around them.
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/globe.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/relate.h"
 #include "core/types/geometry/set_operations.h"
-#include "core/types/sql_error.h"
 
 namespace sixfold::exec::spatial {
 namespace {

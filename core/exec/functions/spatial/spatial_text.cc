@@ -4,14 +4,14 @@
 // its definition unless the options say otherwise: 'axis-order=long-lat'.
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
-#include "core/types/charset.h"
-#include "core/types/diagnostics.h"
-#include "core/types/error_codes.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/geometry/wkb.h"
 #include "core/types/geometry/wkt.h"
 #include "core/types/names.h"
-#include "core/types/sql_error.h"
-#include "core/types/without_blanks.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/without_blanks.h"
 
 namespace sixfold::exec::spatial {
 namespace {

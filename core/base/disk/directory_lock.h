@@ -1,0 +1,29 @@
+// Exclusive use of a copy's directory by one storage daemon of one cluster.
+//
+// Two mechanisms work together:
+//  1. The daemon holds flock() on the directory itself. The kernel releases it when the daemon
+//     ends, and copying the directory does not copy it.
+//  2. The file `owner` in the directory names the data directory of the cluster that used it last.
+//     While that cluster's sixfoldd runs, no other cluster may lock the directory. This covers the
+//     time in which the daemon restarts or the copy is detached, without keeping the disk busy.
+//
+// `owner` has two lines: the device and inode numbers of the directory and of the data directory,
+// then the path of the data directory. It is ignored if the numbers no longer match, so a copy of
+// the directory is free, and so is the directory of a cluster whose data directory has moved.
+#pragma once
+
+#include <string>
+
+#include "core/base/disk/unique_fd.h"
+#include "core/base/status.h"
+
+namespace sixfold {
+
+/// Locks `directory` for the cluster in `data_dir` until the descriptor is closed, and records that
+/// cluster as its owner. Returns FailedPrecondition if another process or cluster uses it.
+StatusOr<UniqueFd> LockDirectory(const std::string& directory, const std::string& data_dir);
+
+/// Returns the error that LockDirectory() would return now. Changes nothing.
+Status CheckDirectoryIsFree(const std::string& directory, const std::string& data_dir);
+
+}  // namespace sixfold

@@ -1,0 +1,130 @@
+#include "core/base/disk/posix_disk.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/disk/temporary_folder.h"
+
+namespace sixfold {
+namespace {
+
+class PosixDiskTest : public testing::TestWithParam<bool> {
+ protected:
+  const TemporaryFolder folder_{"disk"};
+  EventLoop loop_;
+};
+
+TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
+  PosixDisk disk(loop_, GetParam());
+  auto file = disk.CreateZeroed(folder_ / "a", 64 << 10);
+  ASSERT_TRUE(file.ok()) << file.status();
+  AlignedBuffer one(4096), two(8192);
+  one.Append(std::string(4096, '1'));
+  two.Append(std::string(8192, '2'));
+  int done = 0;
+  auto count = [&](Status status) {
+    EXPECT_TRUE(status.ok()) << status;
+    if (++done == 2) loop_.Stop();
+  };
+  (*file)->SubmitWrite(4096, one.view(), count);
+  (*file)->SubmitWrite(16384, two.view(), count);
+  EXPECT_EQ(done, 0);
+  disk.Flush();
+  loop_.Run();
+  AlignedBuffer back(64 << 10);
+  ASSERT_TRUE((*file)->Read(0, 64 << 10, back.data()).ok());
+  EXPECT_EQ(back.data()[0], 0);
+  EXPECT_EQ(back.data()[4096], '1');
+  EXPECT_EQ(back.data()[16384 + 8191], '2');
+  EXPECT_EQ(back.data()[16384 + 8192], 0);
+  EXPECT_FALSE((*file)->Read(64 << 10, 4096, back.data()).ok());
+}
+
+/// Neighbours go to the disk as one write, and each is told of its own.
+TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
+  constexpr size_t kWrites = 700;  // more than the ring holds, and than one write does
+  PosixDisk disk(loop_, GetParam());
+  auto first = disk.CreateZeroed(folder_ / "a", kWrites * kBlockBytes);
+  auto second = disk.CreateZeroed(folder_ / "b", kWrites * kBlockBytes);
+  ASSERT_TRUE(first.ok() && second.ok());
+  std::vector<AlignedBuffer> blocks;
+  std::vector<int> told(kWrites);
+  size_t left = kWrites;
+  for (size_t i = 0; i < kWrites; ++i) {
+    blocks.emplace_back(kBlockBytes)
+        .Append(std::string(kBlockBytes, static_cast<char>('a' + i % 26)));
+    File& file = i % 100 == 99 ? **second : **first;
+    file.SubmitWrite(i * kBlockBytes, blocks.back().view(), [&, i](const Status& status) {
+      EXPECT_TRUE(status.ok()) << status;
+      ++told[i];
+      if (--left == 0) loop_.Stop();
+    });
+  }
+  disk.Flush();
+  loop_.Run();
+  EXPECT_EQ(told, std::vector<int>(kWrites, 1));
+  AlignedBuffer back(kBlockBytes);
+  for (size_t i = 0; i < kWrites; ++i) {
+    File& file = i % 100 == 99 ? **second : **first;
+    ASSERT_TRUE(file.Read(i * kBlockBytes, kBlockBytes, back.data()).ok());
+    EXPECT_EQ(std::string_view(back.data(), kBlockBytes), blocks[i].view()) << i;
+  }
+}
+
+/// Nothing but the writes themselves wakes the loop, and they finish while it looks at others.
+TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
+  PosixDisk disk(loop_, GetParam());
+  const auto file = *disk.CreateZeroed(folder_ / "a", 128 * kBlockBytes);
+  AlignedBuffer block;
+  block.Append(std::string(kBlockBytes, 'b'));
+  for (size_t round = 0; round < (GetParam() ? 400 : 8); ++round) {
+    const size_t writes = 1 + round % 64;
+    size_t done = 0;
+    for (size_t i = 0; i < writes; ++i)
+      file->SubmitWrite(2 * i * kBlockBytes, block.view(), [&](const Status&) { ++done; });
+    disk.Flush();
+    bool given_up = false;
+    const auto patience = loop_.After(30'000'000, [&] { given_up = true; });
+    while (done < writes && !given_up) loop_.RunOnce();
+    ASSERT_EQ(done, writes) << "round " << round;
+  }
+}
+
+TEST_P(PosixDiskTest, CreatesInBackground) {
+  PosixDisk disk(loop_, GetParam());
+  std::unique_ptr<File> file;
+  disk.CreateZeroedInBackground(folder_ / "b", 3 << 20, [&](StatusOr<std::unique_ptr<File>> made) {
+    ASSERT_TRUE(made.ok()) << made.status();
+    file = std::move(*made);
+    loop_.Stop();
+  });
+  loop_.Run();
+  EXPECT_EQ(file->size(), 3u << 20);
+  EXPECT_EQ(*disk.List(folder_.path()), std::vector<std::string>{"b"});
+}
+
+TEST_P(PosixDiskTest, RemovesInBackground) {
+  PosixDisk disk(loop_, GetParam());
+  ASSERT_TRUE(disk.CreateZeroed(folder_ / "a", 4096).ok());
+  ASSERT_TRUE(disk.CreateZeroed(folder_ / "b", 4096).ok());
+  disk.RemoveInBackground(folder_ / "missing");
+  disk.RemoveInBackground(folder_ / "a");
+  EXPECT_TRUE(disk.IsBeingRemoved(folder_ / "a"));
+  EXPECT_FALSE(disk.IsBeingRemoved(folder_ / "b"));
+  // In order, so that a file made after is the sign.
+  disk.CreateZeroedInBackground(folder_ / "c", 4096, [&](auto) { loop_.Stop(); });
+  loop_.Run();
+  EXPECT_EQ(*disk.List(folder_.path()), (std::vector<std::string>{"b", "c"}));
+  EXPECT_FALSE(disk.IsBeingRemoved(folder_ / "a"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Modes, PosixDiskTest, testing::Bool());
+
+TEST(LocalFolder, NamesWhatIsWrong) {
+  const Status missing = CheckLocalWritableFolder("/nonexistent/disk1");
+  EXPECT_FALSE(missing.ok());
+  EXPECT_NE(MessageOf(missing).find("/nonexistent/disk1"), std::string_view::npos);
+  EXPECT_TRUE(CheckLocalWritableFolder("/tmp").ok());
+}
+
+}  // namespace
+}  // namespace sixfold

@@ -1,0 +1,79 @@
+#include "core/base/disk/replace_file.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include "core/base/disk/unique_fd.h"
+
+namespace sixfold {
+namespace {
+
+bool WriteAll(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t put = ::write(fd, bytes.data(), bytes.size());
+    if (put < 0 && errno == EINTR) continue;
+    if (put <= 0) return false;
+    bytes.remove_prefix(static_cast<size_t>(put));
+  }
+  return true;
+}
+
+std::string ReadAll(const std::string& path) {
+  std::ifstream stream(path, std::ios::binary);
+  return {std::istreambuf_iterator<char>(stream), {}};
+}
+
+/// `expected` null: whatever is there.
+Status Replace(const std::string& path, const std::string_view* expected, std::string_view bytes,
+               unsigned new_mode) {
+  std::error_code error;
+  const auto target = std::filesystem::canonical(path, error);
+  const std::string file = error ? path : target.string();
+  const std::string partial = file + ".new";
+  struct stat before {};
+  const bool exists = ::stat(file.c_str(), &before) == 0;
+  const mode_t mode = exists ? before.st_mode & 07777 : new_mode;
+  {
+    const UniqueFd fd(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    if (!fd.valid()) return ErrnoStatus(errno, "write " + partial);
+    // Who may not give a file away writes his own.
+    if (exists) (void)!::fchown(fd.get(), before.st_uid, before.st_gid);
+    if (::fchmod(fd.get(), mode) != 0 || !WriteAll(fd.get(), bytes) || ::fsync(fd.get()) != 0) {
+      const int failure = errno;
+      ::unlink(partial.c_str());
+      return ErrnoStatus(failure, "write " + partial);
+    }
+  }
+  if (expected != nullptr && ReadAll(file) != *expected) {
+    ::unlink(partial.c_str());
+    return Aborted("somebody has changed {} in this very moment: try again", path);
+  }
+  if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
+  const std::string parent = std::filesystem::path(file).parent_path().string();
+  return SyncFolder(parent.empty() ? "." : parent);
+}
+
+}  // namespace
+
+Status ReplaceFile(const std::string& path, std::string_view bytes, unsigned new_mode) {
+  return Replace(path, nullptr, bytes, new_mode);
+}
+
+Status ReplaceFileIf(const std::string& path, std::string_view expected, std::string_view bytes) {
+  return Replace(path, &expected, bytes, 0600);
+}
+
+Status SyncFolder(const std::string& folder) {
+  const UniqueFd opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!opened.valid() || ::fsync(opened.get()) != 0)
+    return ErrnoStatus(errno, "sync folder " + folder);
+  return OkStatus();
+}
+
+}  // namespace sixfold

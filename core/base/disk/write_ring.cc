@@ -1,0 +1,163 @@
+#include "core/base/disk/write_ring.h"
+
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "core/base/check.h"
+
+namespace sixfold {
+
+namespace {
+
+constexpr unsigned kRingEntries = 256;
+constexpr size_t kJoinedBytesMax = 1 << 20;
+
+}  // namespace
+
+Status WriteFully(int fd, uint64_t offset, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t n = pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (n < 0 && errno == EINTR) continue;
+    if (n < 0) return ErrnoStatus(errno, "write");
+    bytes.remove_prefix(static_cast<size_t>(n));
+    offset += static_cast<uint64_t>(n);
+  }
+  return OkStatus();
+}
+
+bool WriteRing::Joined::Takes(const Write& next) const {
+  const Write& first = *writes.front();
+  return next.target == first.target && next.offset == first.offset + bytes &&
+         bytes + next.bytes.size() <= kJoinedBytesMax;
+}
+
+void WriteRing::Joined::Add(WritePtr write) {
+  pieces.push_back({const_cast<char*>(write->bytes.data()), write->bytes.size()});
+  bytes += write->bytes.size();
+  writes.push_back(std::move(write));
+}
+
+/// The loop watches the ring itself, which is readable for as long as it has completions. Not
+/// IORING_SETUP_DEFER_TASKRUN with an eventfd: that is told once, and some kernels then keep
+/// finished writes without telling it again, for ever.
+bool WriteRing::Start(io_uring* ring) {
+  return io_uring_queue_init(kRingEntries, ring, IORING_SETUP_COOP_TASKRUN) == 0 ||
+         io_uring_queue_init(kRingEntries, ring, 0) == 0;  // before Linux 5.19
+}
+
+WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
+    : loop_(loop),
+      has_ring_(use_io_uring && Start(&ring_)),
+      wakeup_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
+  CHECK(wakeup_.valid());
+  wakeup_watch_ = loop_.WatchFd(wakeup_.get(), EventLoop::kRead, [this](unsigned) {
+    uint64_t count;
+    (void)!read(wakeup_.get(), &count, sizeof(count));
+    TellFinished();
+  });
+  if (has_ring_)
+    ring_watch_ =
+        loop_.WatchFd(ring_.ring_fd, EventLoop::kRead, [this](unsigned) { TellFinished(); });
+}
+
+WriteRing::~WriteRing() {
+  ring_watch_.Cancel();
+  if (!has_ring_) return;
+  while (under_way_ > 0) {
+    io_uring_cqe* cqe = nullptr;
+    const int waited = io_uring_wait_cqe(&ring_, &cqe);
+    if (waited == -EINTR) continue;
+    CHECK_EQ(waited, 0);
+    delete static_cast<Joined*>(io_uring_cqe_get_data(cqe));
+    io_uring_cqe_seen(&ring_, cqe);
+    --under_way_;
+  }
+  io_uring_queue_exit(&ring_);
+}
+
+void WriteRing::Submit(std::shared_ptr<Target> target, uint64_t offset, std::string_view bytes,
+                       Done done) {
+  queued_.push_back(
+      std::make_unique<Write>(Write{std::move(target), offset, bytes, std::move(done)}));
+}
+
+void WriteRing::Flush() {
+  while (!queued_.empty()) {
+    if (!has_ring_ || queued_.front()->target->synchronous) {
+      WriteNow(TakeQueued());
+    } else if (!GiveToKernel()) {
+      break;  // the rest goes when completions make room
+    }
+  }
+  // Also what the kernel had no memory for the last time.
+  if (has_ring_ && io_uring_sq_ready(&ring_) > 0) io_uring_submit(&ring_);
+}
+
+WriteRing::WritePtr WriteRing::TakeQueued() {
+  WritePtr write = std::move(queued_.front());
+  queued_.pop_front();
+  return write;
+}
+
+/// The next write, with its neighbours that follow it.
+bool WriteRing::GiveToKernel() {
+  io_uring_sqe* sqe = under_way_ < kRingEntries ? io_uring_get_sqe(&ring_) : nullptr;
+  if (sqe == nullptr) return false;
+  auto joined = std::make_unique<Joined>();
+  joined->Add(TakeQueued());
+  while (!queued_.empty() && joined->Takes(*queued_.front())) joined->Add(TakeQueued());
+  const Write& first = *joined->writes.front();
+  io_uring_prep_writev(sqe, first.target->fd.get(), joined->pieces.data(),
+                       static_cast<unsigned>(joined->pieces.size()), first.offset);
+  io_uring_sqe_set_data(sqe, joined.release());
+  ++under_way_;
+  return true;
+}
+
+void WriteRing::TellFinished() {
+  std::vector<Finished> finished;
+  finished.swap(finished_);
+  io_uring_cqe* cqe = nullptr;
+  while (has_ring_ && io_uring_peek_cqe(&ring_, &cqe) == 0) {
+    const std::unique_ptr<Joined> joined(static_cast<Joined*>(io_uring_cqe_get_data(cqe)));
+    const int result = cqe->res;
+    io_uring_cqe_seen(&ring_, cqe);
+    --under_way_;
+    OnCompletion(*joined, result, &finished);
+  }
+  for (auto& [write, status] : finished) {
+    if (write->target->wanted) write->done(std::move(status));
+  }
+  if (after_ && !finished.empty()) after_();
+  Flush();
+}
+
+void WriteRing::OnCompletion(Joined& joined, int result, std::vector<Finished>* finished) {
+  const bool refused = result == -EINVAL || result == -EOPNOTSUPP;
+  if (refused) joined.writes.front()->target->synchronous = true;
+  // Short: once more, whole; the same bytes at the same place.
+  const bool again = refused || result == -EINTR || result == -EAGAIN ||
+                     (result >= 0 && result < static_cast<int>(joined.bytes));
+  for (WritePtr& write : joined.writes) {
+    if (again) {
+      queued_.push_back(std::move(write));
+      continue;
+    }
+    Status status = result >= 0
+                        ? OkStatus()
+                        : ErrnoStatus(-result, fmt::format("write {}", write->target->path));
+    finished->push_back({std::move(write), std::move(status)});
+  }
+}
+
+void WriteRing::WriteNow(WritePtr write) {
+  Status status = WriteFully(write->target->fd.get(), write->offset, write->bytes);
+  if (status.ok() && fdatasync(write->target->fd.get()) != 0)
+    status = ErrnoStatus(errno, "fdatasync");
+  if (!status.ok()) status = WithContext(status, write->target->path);
+  finished_.push_back({std::move(write), std::move(status)});
+  const uint64_t one = 1;
+  (void)!::write(wakeup_.get(), &one, sizeof(one));
+}
+
+}  // namespace sixfold

@@ -1,0 +1,225 @@
+#include "core/base/net/posix_connection.h"
+
+#include <sys/socket.h>
+#include <sys/uio.h>
+
+#include <cerrno>
+#include <vector>
+
+#include "core/base/bytes.h"
+#include "core/base/check.h"
+#include "core/base/net/posix_network.h"
+
+namespace sixfold {
+
+namespace {
+
+constexpr size_t kFrameHeaderBytes = 8;
+constexpr size_t kReadChunkBytes = 64 << 10;
+constexpr size_t kReadBudgetBytes = 4 << 20;  // then other sockets get their turn
+constexpr size_t kSealTogetherBytes = 16 << 10;
+
+class PosixConnection final : public Connection {
+ public:
+  PosixConnection(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStream> tls)
+      : loop_(loop), fd_(std::move(fd)), tls_(std::move(tls)) {
+    if (tls_ != nullptr) sealed_.resize(kReadChunkBytes);
+  }
+  ~PosixConnection() override {
+    if (alive_ != nullptr) *alive_ = false;
+  }
+
+  void Start(OnMessage on_message, OnClose on_close) override {
+    on_message_ = std::move(on_message);
+    on_close_ = std::move(on_close);
+    Watch();
+    // What came together with the end of the handshake makes the socket readable no more.
+    if (tls_ != nullptr) first_read_ = loop_.After(0, [this] { OnReady(EventLoop::kRead); });
+  }
+
+  void Send(uint16_t type, std::string_view head, std::string_view rest) override {
+    if (broken_) return;
+    const uint64_t length = head.size() + rest.size();
+    CHECK_LE(length, uint64_t{PosixNetwork::kMaxBodyBytes});
+    char frame[kFrameHeaderBytes] = {};
+    StoreFixed(frame, static_cast<uint32_t>(length));
+    StoreFixed(frame + 4, type);
+    std::string_view parts[3] = {{frame, sizeof(frame)}, head, rest};
+    const bool was_empty = unsent() == 0;
+    if (tls_ != nullptr) {
+      Seal(parts);
+      if (was_empty) WriteOut();
+    } else {
+      if (was_empty) WriteParts(parts);
+      for (const std::string_view part : parts) out_.append(part);
+    }
+    if (unsent() > 0 && was_empty && on_message_) Watch();
+  }
+
+  size_t queued_bytes() const override { return unsent(); }
+
+ private:
+  size_t unsent() const { return out_.size() - out_sent_; }
+
+  void Watch() {
+    if (broken_) return;
+    const unsigned interest = EventLoop::kRead | (unsent() > 0 ? EventLoop::kWrite : 0u);
+    watch_ = loop_.WatchFd(fd_.get(), interest, [this](unsigned ready) { OnReady(ready); });
+  }
+
+  /// Takes what the kernel accepts off the front of the parts.
+  void WriteParts(std::string_view (&parts)[3]) {
+    iovec vectors[3];
+    for (int i = 0; i < 3; ++i) vectors[i] = {const_cast<char*>(parts[i].data()), parts[i].size()};
+    msghdr message{};
+    message.msg_iov = vectors;
+    message.msg_iovlen = 3;
+    ssize_t sent = sendmsg(fd_.get(), &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (sent < 0) {
+      if (errno != EAGAIN && errno != EINTR) Break(ErrnoStatus(errno, "send"));
+      return;
+    }
+    for (std::string_view& part : parts) {
+      const size_t taken = std::min(part.size(), static_cast<size_t>(sent));
+      part.remove_prefix(taken);
+      sent -= static_cast<ssize_t>(taken);
+    }
+  }
+
+  /// Small messages become one record of TLS.
+  void Seal(const std::string_view (&parts)[3]) {
+    const std::string front = std::string(parts[0]).append(parts[1]);
+    const bool together = front.size() + parts[2].size() <= kSealTogetherBytes;
+    Status sealed = tls_->Write(together ? front + std::string(parts[2]) : front);
+    if (sealed.ok() && !together) sealed = tls_->Write(parts[2]);
+    tls_->TakeCipher(&out_);
+    if (!sealed.ok()) Break(std::move(sealed));
+  }
+
+  /// Sends what the kernel takes now. What was sent does not stay for as long as there is more.
+  void WriteOut() {
+    while (unsent() > 0 && !broken_) {
+      const ssize_t n =
+          send(fd_.get(), out_.data() + out_sent_, unsent(), MSG_NOSIGNAL | MSG_DONTWAIT);
+      if (n < 0 && errno != EAGAIN && errno != EINTR) Break(ErrnoStatus(errno, "send"));
+      if (n < 0) break;
+      out_sent_ += static_cast<size_t>(n);
+    }
+    if (out_sent_ <= out_.size() / 2) return;
+    out_.erase(0, std::exchange(out_sent_, 0));
+    if (out_.empty() && out_.capacity() > (1 << 20)) out_.shrink_to_fit();
+  }
+
+  void FlushOut() {
+    WriteOut();
+    if (unsent() == 0) Watch();
+  }
+
+  void OnReady(unsigned ready) {
+    auto alive = std::make_shared<bool>(true);
+    alive_ = alive;
+    if (ready & EventLoop::kWrite) FlushOut();
+    if (*alive && (ready & EventLoop::kRead)) ReadSome(*alive);
+    if (*alive) alive_ = nullptr;
+  }
+
+  void ReadSome(const bool& alive) {
+    size_t budget = kReadBudgetBytes;
+    while (alive && !broken_ && budget > 0) {
+      MakeRoom();
+      char* const to = tls_ != nullptr ? sealed_.data() : in_.data() + in_filled_;
+      const size_t room = tls_ != nullptr ? sealed_.size() : in_.size() - in_filled_;
+      const ssize_t n = recv(fd_.get(), to, room, MSG_DONTWAIT);
+      const bool nothing = n < 0 && (errno == EAGAIN || errno == EINTR);
+      if (nothing && (tls_ == nullptr || opened_)) return;
+      if (!nothing && n <= 0)
+        return Break(n == 0 ? Unavailable("closed by the other side")
+                            : ErrnoStatus(errno, "receive"));
+      const size_t count = nothing ? 0 : static_cast<size_t>(n);
+      if (tls_ == nullptr) {
+        in_filled_ += count;
+      } else if (Status opened = Open({to, count}); !opened.ok()) {
+        return Break(std::move(opened));
+      }
+      budget -= std::min(budget, count);
+      Deliver(alive);
+      if (count < room) return;  // drained
+    }
+  }
+
+  void MakeRoom() {
+    if (in_.size() - in_filled_ < kReadChunkBytes)
+      in_.resize(std::max(2 * in_.size(), in_filled_ + kReadChunkBytes));
+  }
+
+  /// Takes cipher text, adds its plain text to what came in.
+  Status Open(std::string_view sealed) {
+    opened_ = true;
+    tls_->Received(sealed);
+    for (size_t count = 1; count > 0;) {
+      MakeRoom();
+      ASSIGN_OR_RETURN(count, tls_->Read(in_.data() + in_filled_, in_.size() - in_filled_));
+      in_filled_ += count;
+    }
+    const bool was_empty = unsent() == 0;
+    tls_->TakeCipher(&out_);  // a new key of the other side wants an answer
+    if (unsent() > 0 && was_empty) Watch();
+    return OkStatus();
+  }
+
+  void Deliver(const bool& alive) {
+    size_t at = 0;
+    while (in_filled_ - at >= kFrameHeaderBytes) {
+      const auto length = LoadFixed<uint32_t>(in_.data() + at);
+      const auto type = LoadFixed<uint16_t>(in_.data() + at + 4);
+      if (length > PosixNetwork::kMaxBodyBytes)
+        return Break(Corrupt("message of {} bytes", length));
+      if (in_filled_ - at - kFrameHeaderBytes < length) break;
+      const std::string_view body(in_.data() + at + kFrameHeaderBytes, length);
+      at += kFrameHeaderBytes + length;
+      on_message_(type, body);
+      if (!alive) return;
+    }
+    in_filled_ -= at;
+    if (at > 0 && in_filled_ > 0) std::memmove(in_.data(), in_.data() + at, in_filled_);
+    if (in_filled_ == 0 && in_.size() > (8 << 20)) std::vector<char>().swap(in_);
+  }
+
+  /// Tells on_close from the loop, never from inside Send.
+  void Break(Status why) {
+    if (broken_) return;
+    broken_ = true;
+    first_read_.Cancel();
+    watch_ = loop_.After(0, [this, why = std::move(why)] {
+      watch_.Cancel();
+      fd_.Reset();
+      const OnClose on_close = std::move(on_close_);  // it may destroy this connection
+      if (on_close) on_close(why);
+    });
+  }
+
+  EventLoop& loop_;
+  UniqueFd fd_;
+  const std::unique_ptr<TlsStream> tls_;  // null: plain bytes
+  std::vector<char> sealed_;              // cipher text as it comes
+  bool opened_ = false;                   // what the handshake's end brought along was looked at
+  OnMessage on_message_;
+  OnClose on_close_;
+  bool broken_ = false;
+  std::vector<char> in_;
+  size_t in_filled_ = 0;
+  std::string out_;
+  size_t out_sent_ = 0;
+  std::shared_ptr<bool> alive_;
+  EventLoop::Watch watch_;
+  EventLoop::Watch first_read_;
+};
+
+}  // namespace
+
+std::unique_ptr<Connection> MakePosixConnection(EventLoop& loop, UniqueFd fd,
+                                                std::unique_ptr<TlsStream> tls) {
+  return std::make_unique<PosixConnection>(loop, std::move(fd), std::move(tls));
+}
+
+}  // namespace sixfold

@@ -1,0 +1,294 @@
+#include "core/base/net/posix_network.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include "core/base/check.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/disk/unique_fd.h"
+#include "core/base/log.h"
+#include "core/base/net/posix_connection.h"
+#include "core/base/net/tcp_options.h"
+#include "core/base/net/tls_handshake.h"
+#include "core/base/net/tls_identity.h"
+
+namespace sixfold {
+
+namespace {
+
+constexpr size_t kMaxHandshakes = 256;  // of peers not believed yet, on one listener
+constexpr uint64_t kConnectLimitUs = 2'000'000;
+constexpr uint64_t kRefusalEveryMs = 1'000;
+
+struct SocketAddress {
+  sockaddr_storage storage{};
+  socklen_t length = 0;
+  UniqueFd folder;  // a Unix path is reached through it, so that its length does not matter
+  bool tls = false;
+  std::string peer;  // TLS: the host it must be; empty where none is named
+  sockaddr* get() { return reinterpret_cast<sockaddr*>(&storage); }
+  int family() const { return storage.ss_family; }
+};
+
+Status ParseUnix(const std::string& path, SocketAddress* out) {
+  const size_t slash = path.rfind('/');
+  const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+  const std::string name = slash == std::string::npos ? path : path.substr(slash + 1);
+  auto* address = reinterpret_cast<sockaddr_un*>(&out->storage);
+  std::string reached = path;
+  if (path.size() >= sizeof(address->sun_path)) {
+    out->folder.Reset(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (!out->folder.valid()) return ErrnoStatus(errno, fmt::format("open folder {}", folder));
+    reached = fmt::format("/proc/self/fd/{}/{}", out->folder.get(), name);
+    if (reached.size() >= sizeof(address->sun_path))
+      return InvalidArgument("socket name {} is too long", name);
+  }
+  address->sun_family = AF_UNIX;
+  std::memcpy(address->sun_path, reached.c_str(), reached.size() + 1);
+  out->length = sizeof(*address);
+  return OkStatus();
+}
+
+Status ParseTcp(const std::string& rest, SocketAddress* out) {
+  const size_t colon = rest.rfind(':');
+  if (colon == std::string::npos) return InvalidArgument("address {} lacks a port", rest);
+  std::string host = rest.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const int error = getaddrinfo(host.c_str(), rest.substr(colon + 1).c_str(), &hints, &found);
+  if (error != 0) return Unavailable("resolve {}: {}", rest, gai_strerror(error));
+  std::memcpy(&out->storage, found->ai_addr, found->ai_addrlen);
+  out->length = found->ai_addrlen;
+  freeaddrinfo(found);
+  return OkStatus();
+}
+
+StatusOr<SocketAddress> ParseSocketAddress(const std::string& text) {
+  SocketAddress address;
+  if (text.starts_with("unix:")) {
+    RETURN_IF_ERROR(ParseUnix(text.substr(5), &address));
+  } else if (text.starts_with("tcp:")) {
+    RETURN_IF_ERROR(ParseTcp(text.substr(4), &address));
+  } else if (text.starts_with("tls:")) {
+    const size_t at = text.find('@');
+    const size_t from = at == std::string::npos ? 4 : at + 1;
+    address.tls = true;
+    if (at != std::string::npos) address.peer = text.substr(4, at - 4);
+    RETURN_IF_ERROR(ParseTcp(text.substr(from), &address));
+  } else {
+    return InvalidArgument("address {} is none of unix:…, tcp:… and tls:…", text);
+  }
+  return address;
+}
+
+void SetSocketOptions(int fd, int family) {
+  if (family != AF_UNIX) return SetTcpPeerOptions(fd);
+  const int buffer_bytes = 1 << 20;
+  setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof(buffer_bytes));
+}
+
+std::string NumericAddress(const sockaddr_storage& storage, socklen_t length) {
+  char host[INET6_ADDRSTRLEN] = {};
+  char port[8] = {};
+  getnameinfo(reinterpret_cast<const sockaddr*>(&storage), length, host, sizeof(host), port,
+              sizeof(port), NI_NUMERICHOST | NI_NUMERICSERV);
+  const bool colons = std::string_view(host).find(':') != std::string_view::npos;
+  return colons ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
+}
+
+std::string BoundAddress(int fd) {
+  sockaddr_storage storage{};
+  socklen_t length = sizeof(storage);
+  getsockname(fd, reinterpret_cast<sockaddr*>(&storage), &length);
+  return NumericAddress(storage, length);
+}
+
+class PosixListener final : public Listener {
+ public:
+  /// `tls` is null where plain bytes are accepted.
+  PosixListener(EventLoop& loop, UniqueFd fd, std::string address, const TlsIdentity* tls,
+                Network::OnAccept on_accept)
+      : loop_(loop),
+        fd_(std::move(fd)),
+        address_(std::move(address)),
+        tls_(tls),
+        on_accept_(std::move(on_accept)) {
+    watch_ = loop_.WatchFd(fd_.get(), EventLoop::kRead, [this](unsigned) { Accept(); });
+  }
+  std::string address() const override { return address_; }
+
+ private:
+  void Accept() {
+    for (;;) {
+      sockaddr_storage peer{};
+      socklen_t length = sizeof(peer);
+      UniqueFd client(accept4(fd_.get(), reinterpret_cast<sockaddr*>(&peer), &length,
+                              SOCK_NONBLOCK | SOCK_CLOEXEC));
+      if (!client.valid()) return;
+      SetSocketOptions(client.get(), address_.starts_with("unix:") ? AF_UNIX : AF_INET);
+      if (tls_ == nullptr) {
+        on_accept_(MakePosixConnection(loop_, std::move(client), nullptr));
+      } else {
+        // The oldest one makes room: who never says a word keeps no host out.
+        if (handshakes_.size() >= kMaxHandshakes) handshakes_.erase(handshakes_.begin());
+        Greet(std::move(client), NumericAddress(peer, length));
+      }
+    }
+  }
+
+  void Greet(UniqueFd client, std::string peer) {
+    const uint64_t id = next_handshake_++;
+    handshakes_[id] = std::make_unique<TlsHandshake>(
+        loop_, std::move(client), TlsStream::Accept(*tls_),
+        [this, id, peer = std::move(peer)](const Status& status) {
+          const auto handshake = std::move(handshakes_.extract(id).mapped());
+          if (!status.ok()) return refusals_.Note(peer, status);
+          on_accept_(MakePosixConnection(loop_, handshake->TakeFd(), handshake->TakeStream()));
+        });
+  }
+
+  EventLoop& loop_;
+  UniqueFd fd_;
+  std::string address_;
+  const TlsIdentity* const tls_;
+  Network::OnAccept on_accept_;
+  RefusalLog refusals_;
+  std::map<uint64_t, std::unique_ptr<TlsHandshake>> handshakes_;
+  uint64_t next_handshake_ = 1;
+  EventLoop::Watch watch_;
+};
+
+StatusOr<UniqueFd> BeginConnect(SocketAddress& address, const std::string& text) {
+  UniqueFd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
+  SetSocketOptions(fd.get(), address.family());
+  if (connect(fd.get(), address.get(), address.length) != 0 && errno != EINPROGRESS)
+    return ErrnoStatus(errno, fmt::format("connect to {}", text));
+  return fd;
+}
+
+}  // namespace
+
+void RefusalLog::Note(const std::string& peer, const Status& why) {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (logged_ms_ != 0 && now_ms - logged_ms_ < kRefusalEveryMs) {
+    ++left_out_;
+    return;
+  }
+  logged_ms_ = now_ms;
+  const uint64_t left_out = std::exchange(left_out_, 0);
+  log::Warning("refused {}: {}{}", peer, MessageOf(why),
+               left_out == 0 ? "" : fmt::format(" ({} more refused before)", left_out));
+}
+
+/// One connection on its way: connecting, then (TLS) the handshake.
+class PosixNetwork::Attempt {
+ public:
+  using Finished = std::function<void(StatusOr<std::unique_ptr<Connection>>)>;
+
+  Attempt(PosixNetwork& network, std::string text, Finished finished)
+      : network_(network), text_(std::move(text)), finished_(std::move(finished)) {
+    if (const Status begun = Begin(); !begun.ok()) {
+      watch_ = network_.loop_.After(0, [this, begun] { Finish(begun); });
+      return;
+    }
+    watch_ =
+        network_.loop_.WatchFd(fd_.get(), EventLoop::kWrite, [this](unsigned) { Connected(); });
+    limit_ = network_.loop_.After(kConnectLimitUs, [this] {
+      Finish(DeadlineExceeded("connect to {}: no answer within {} s", text_,
+                              kConnectLimitUs / 1'000'000));
+    });
+  }
+
+ private:
+  Status Begin() {
+    ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text_));
+    if (address.tls && network_.tls_ == nullptr)
+      return FailedPrecondition("connect to {}: there is no certificate", text_);
+    if (address.tls && address.peer.empty())
+      return InvalidArgument("address {} does not say which host it is", text_);
+    tls_ = address.tls;
+    peer_ = address.peer;
+    ASSIGN_OR_RETURN(fd_, BeginConnect(address, text_));
+    return OkStatus();
+  }
+
+  void Connected() {
+    const EventLoop::Watch watch = std::move(watch_);
+    limit_.Cancel();
+    int error = 0;
+    socklen_t length = sizeof(error);
+    getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &length);
+    if (error != 0) return Finish(ErrnoStatus(error, fmt::format("connect to {}", text_)));
+    if (!tls_) return Finish(MakePosixConnection(network_.loop_, std::move(fd_), nullptr));
+    handshake_ = std::make_unique<TlsHandshake>(network_.loop_, std::move(fd_),
+                                                TlsStream::Connect(*network_.tls_, peer_),
+                                                [this](const Status& status) { Greeted(status); });
+  }
+
+  void Greeted(const Status& status) {
+    const auto handshake = std::move(handshake_);
+    if (!status.ok()) {
+      network_.refusals_.Note(text_, status);
+      return Finish(WithContext(status, text_));
+    }
+    Finish(MakePosixConnection(network_.loop_, handshake->TakeFd(), handshake->TakeStream()));
+  }
+
+  void Finish(StatusOr<std::unique_ptr<Connection>> made) {
+    const Finished finished = std::move(finished_);  // it destroys this attempt
+    finished(std::move(made));
+  }
+
+  PosixNetwork& network_;
+  const std::string text_;
+  Finished finished_;
+  UniqueFd fd_;
+  bool tls_ = false;
+  std::string peer_;
+  std::unique_ptr<TlsHandshake> handshake_;
+  EventLoop::Watch watch_;
+  EventLoop::Watch limit_;
+};
+
+PosixNetwork::PosixNetwork(EventLoop& loop, const TlsIdentity* tls) : loop_(loop), tls_(tls) {}
+PosixNetwork::~PosixNetwork() = default;
+
+StatusOr<std::unique_ptr<Listener>> PosixNetwork::Listen(const std::string& text,
+                                                         OnAccept on_accept) {
+  ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text));
+  if (address.tls && tls_ == nullptr)
+    return FailedPrecondition("listen on {}: there is no certificate", text);
+  UniqueFd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
+  const int on = 1;
+  if (address.family() == AF_UNIX) {
+    RETURN_IF_ERROR(PrepareSocketFile(fd.get(), text.substr(5)));
+  } else {
+    setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+  }
+  if (bind(fd.get(), address.get(), address.length) != 0 || listen(fd.get(), 128) != 0) {
+    return ErrnoStatus(errno, fmt::format("listen on {}", text));
+  }
+  std::string bound = text;
+  if (address.family() != AF_UNIX) bound = text.substr(0, 4) + BoundAddress(fd.get());
+  return std::make_unique<PosixListener>(loop_, std::move(fd), std::move(bound),
+                                         address.tls ? tls_ : nullptr, std::move(on_accept));
+}
+
+void PosixNetwork::Connect(const std::string& text, OnConnect on_connect) {
+  const uint64_t id = next_attempt_++;
+  attempts_[id] = std::make_unique<Attempt>(
+      *this, text,
+      [this, id, on_connect = std::move(on_connect)](StatusOr<std::unique_ptr<Connection>> made) {
+        const auto attempt = std::move(attempts_.extract(id).mapped());
+        on_connect(std::move(made));
+      });
+}
+
+}  // namespace sixfold

@@ -1,0 +1,45 @@
+#include "core/base/net/tls_renewal.h"
+
+#include <sys/stat.h>
+
+#include "core/base/log.h"
+
+namespace sixfold {
+
+TlsRenewal::TlsRenewal(std::vector<std::string> files, std::string name, std::string viewers,
+                       Read read)
+    : files_(std::move(files)),
+      name_(std::move(name)),
+      viewers_(std::move(viewers)),
+      read_(std::move(read)),
+      seen_(Look()) {}
+
+/// Says which files those are.
+std::string TlsRenewal::Look() const {
+  std::string seen;
+  for (const std::string& file : files_) {
+    struct stat info {};
+    if (::stat(file.c_str(), &info) == 0)
+      seen += fmt::format("{} {} {}.{} ", info.st_ino, info.st_size, info.st_mtim.tv_sec,
+                          info.st_mtim.tv_nsec);
+  }
+  return seen;
+}
+
+TlsRenewal::Context TlsRenewal::Newest() {
+  const std::lock_guard lock(mutex_);
+  std::string now = Look();
+  if (now == seen_) return newest_;
+  seen_ = std::move(now);
+  auto read = read_();
+  if (read.ok()) {
+    newest_ = *std::move(read);
+    log::Info("{}: {} get a new certificate from now on", name_, viewers_);
+  } else {
+    log::Warning("{}: {}; {} get the certificate of before", name_, MessageOf(read.status()),
+                 viewers_);
+  }
+  return newest_;
+}
+
+}  // namespace sixfold

@@ -1,0 +1,125 @@
+#include "core/base/runtime/worker_thread.h"
+
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <thread>
+#include <vector>
+
+#include "core/base/os/crash_handler.h"
+
+namespace sixfold {
+
+namespace {
+
+constexpr size_t kThreadsForParts =
+    4;  // a disk that syncs for four does so for each nearly as fast
+
+constexpr int kThisThread = 0, kWhoProcess = 1;  // ioprio_set(2)
+
+void SetDiskPriority(int priority) {
+  (void)syscall(SYS_ioprio_set, kWhoProcess, kThisThread, priority);
+}
+
+/// Where the disk's scheduler knows priorities (mq-deadline, bfq), what the calling thread reads
+/// and writes waits for others: for up to ten seconds where they never pause.
+void ReadAndWriteLast() {
+  constexpr int kClassShift = 13, kIdleClass = 3;
+  SetDiskPriority(kIdleClass << kClassShift);
+}
+
+/// A tenth of a processor is left to the calling thread where others want all of it. It may hold a
+/// lock that they wait for: it is not to stand still.
+void ComputeLast() {
+  constexpr int kNice = 10;
+  (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
+}
+
+}  // namespace
+
+struct WorkerThread::Queue {
+  struct Job {
+    std::function<void()> run;
+    std::function<void()> done;
+  };
+
+  Queue(TaskLoop& loop, Priority priority)
+      : home(loop), thread([this, priority] {
+          const AlternateSignalStack signal_stack;
+          if (priority != Priority::kNormal) ReadAndWriteLast();
+          if (priority == Priority::kLast) ComputeLast();
+          Loop();
+        }) {}
+  ~Queue() {
+    {
+      std::lock_guard lock(mutex);
+      stop = true;
+    }
+    changed.notify_all();
+    thread.join();
+  }
+  void Loop() {
+    for (;;) {
+      Job job;
+      {
+        std::unique_lock lock(mutex);
+        changed.wait(lock, [this] { return stop || !jobs.empty(); });
+        if (stop) return;
+        job = std::move(jobs.front());
+        jobs.pop_front();
+      }
+      job.run();
+      home.Post(std::move(job.done));
+    }
+  }
+
+  TaskLoop& home;
+  std::mutex mutex;
+  std::condition_variable changed;
+  std::deque<Job> jobs;  // guarded by mutex
+  bool stop = false;     // guarded by mutex
+  std::thread thread;
+};
+
+WorkerThread::WorkerThread(TaskLoop& home, Priority priority)
+    : queue_(std::make_unique<Queue>(home, priority)) {}
+
+WorkerThread::~WorkerThread() = default;
+
+void WorkerThread::Run(std::function<void()> job, std::function<void()> done) {
+  {
+    std::lock_guard lock(queue_->mutex);
+    queue_->jobs.push_back({std::move(job), std::move(done)});
+  }
+  queue_->changed.notify_all();
+}
+
+/// The threads inherit the caller's priority.
+void WorkerThread::RunParts(size_t count, const std::function<void(size_t)>& part) {
+  std::atomic<size_t> next = 0;
+  const auto work = [&] {
+    for (size_t i = next++; i < count; i = next++) part(i);
+  };
+  std::vector<std::thread> others;
+  for (size_t i = 1; i < std::min(count, kThreadsForParts); ++i) others.emplace_back(work);
+  work();
+  for (std::thread& other : others) other.join();
+}
+
+InTurnAtDisk::InTurnAtDisk(bool wanted)
+    : before_(wanted ? static_cast<int>(syscall(SYS_ioprio_get, kWhoProcess, kThisThread)) : -1) {
+  constexpr int kAsOthers = 0;
+  if (before_ != -1) SetDiskPriority(kAsOthers);
+}
+
+InTurnAtDisk::~InTurnAtDisk() {
+  if (before_ != -1) SetDiskPriority(before_);
+}
+
+}  // namespace sixfold

@@ -1,0 +1,67 @@
+// `auto_scaling` of a cluster's YAML, and the size classes it shares with `instances`.
+#include "core/config/cluster_settings_parse.h"
+#include "core/config/size_class.h"
+
+namespace sixfold {
+namespace {
+
+constexpr uint64_t kMaxReaders = kMaxInstances - 1;
+constexpr uint64_t kMaxCooldownSeconds = 86'400;
+constexpr uint64_t kMaxPercent = 100;
+constexpr uint64_t kMaxConnections = 1'000'000;
+
+StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Place& parent) {
+  constexpr std::string_view kWhat = "cpu or connections";
+  ASSIGN_OR_RETURN(const std::string text, yaml.Text(parent, "metric", kWhat));
+  for (const auto metric : {ScalingMetric::kCpu, ScalingMetric::kConnections})
+    if (text == ToString(metric)) return metric;
+  return yaml.Expected(yaml.Key(parent, "metric"), kWhat);
+}
+
+}  // namespace
+
+StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Place& parent) {
+  const auto size = yaml.Key(parent, "class");
+  if (!size.node.IsDefined()) return std::string();
+  if (size.node.IsScalar() && FindSizeClass(size.node.Scalar()) != nullptr)
+    return size.node.Scalar();
+  std::vector<std::string_view> names;
+  for (const SizeClass& known : SizeClasses()) names.push_back(known.name);
+  return yaml.Expected(size, fmt::format("one of {}", fmt::join(names, ", ")));
+}
+
+StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
+                                             const YamlReader::Place& place) {
+  RETURN_IF_ERROR(yaml.CheckMap(place, {"min", "max", "metric", "target", "scale_out_cooldown_s",
+                                        "scale_in_cooldown_s", "class"}));
+  AutoScalingConfig scaling;
+  ASSIGN_OR_RETURN(scaling.metric, ParseMetric(yaml, place));
+  ASSIGN_OR_RETURN(scaling.size_class, ParseSizeClass(yaml, place));
+  for (const char* const key : {"max", "target"})
+    if (!yaml.Key(place, key).node.IsDefined()) return yaml.Missing(place, key, "a whole number");
+  struct Number {
+    const char* key;
+    uint64_t AutoScalingConfig::*member;
+    uint64_t least;
+    uint64_t most;
+  };
+  const uint64_t most = scaling.metric == ScalingMetric::kCpu ? kMaxPercent : kMaxConnections;
+  for (const Number& number :
+       {Number{"min", &AutoScalingConfig::min, 1, kMaxReaders},
+        Number{"max", &AutoScalingConfig::max, 1, kMaxReaders},
+        Number{"target", &AutoScalingConfig::target, 1, most},
+        Number{"scale_out_cooldown_s", &AutoScalingConfig::scale_out_cooldown_s, 0,
+               kMaxCooldownSeconds},
+        Number{"scale_in_cooldown_s", &AutoScalingConfig::scale_in_cooldown_s, 0,
+               kMaxCooldownSeconds}}) {
+    const auto at = yaml.Key(place, number.key);
+    if (!at.node.IsDefined()) continue;
+    ASSIGN_OR_RETURN(scaling.*number.member, yaml.Number(at, number.least, number.most));
+  }
+  if (scaling.max < scaling.min)
+    return yaml.Error(yaml.Key(place, "max"), "expected at least min, which is {}, found {}",
+                      scaling.min, scaling.max);
+  return scaling;
+}
+
+}  // namespace sixfold

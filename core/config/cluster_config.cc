@@ -1,0 +1,185 @@
+#include "core/config/cluster_config.h"
+
+#include <unistd.h>
+
+#include "core/base/check.h"
+#include "core/config/size_class.h"
+
+namespace sixfold {
+
+namespace {
+
+/// An IPv6 address stands in brackets before a port.
+std::string HostAndPort(const std::string& host, uint16_t port) {
+  return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
+                                             : fmt::format("[{}]:{}", host, port);
+}
+
+}  // namespace
+
+std::string HostAddress(const HostConfig& host) { return HostAndPort(host.address, host.port); }
+
+std::string_view ToString(EndpointType type) {
+  switch (type) {
+    case EndpointType::kCluster:
+      return "cluster";
+    case EndpointType::kReader:
+      return "reader";
+    case EndpointType::kCustom:
+      return "custom";
+    case EndpointType::kInstance:
+      return "instance";
+  }
+  return "unknown";
+}
+
+std::string_view ToString(EndpointRole role) {
+  return role == EndpointRole::kReader ? "reader" : "any";
+}
+
+std::string_view ToString(Balancing balancing) {
+  switch (balancing) {
+    case Balancing::kLeastConnections:
+      return "least_connections";
+    case Balancing::kRoundRobin:
+      return "round_robin";
+    case Balancing::kWeighted:
+      return "weighted";
+  }
+  return "unknown";
+}
+
+std::string_view ToString(ScalingMetric metric) {
+  return metric == ScalingMetric::kCpu ? "cpu" : "connections";
+}
+
+std::string ListenAddress::ToString() const {
+  if (!unix_path.empty()) return "unix:" + unix_path;
+  return HostAndPort(host, port);
+}
+
+const AzConfig* ClusterConfig::FindAz(std::string_view name) const {
+  for (const AzConfig& az : azs)
+    if (az.name == name) return &az;
+  return nullptr;
+}
+
+const InstanceConfig* ClusterConfig::FindInstance(std::string_view instance_id) const {
+  for (const InstanceConfig& instance : instances)
+    if (instance.id == instance_id) return &instance;
+  return nullptr;
+}
+
+const HostConfig* ClusterConfig::FindHost(std::string_view name) const {
+  for (const HostConfig& host : hosts)
+    if (host.name == name) return &host;
+  return nullptr;
+}
+
+const EndpointConfig* ClusterConfig::FindEndpoint(std::string_view name) const {
+  for (const EndpointConfig& endpoint : endpoints)
+    if (endpoint.name == name) return &endpoint;
+  return nullptr;
+}
+
+std::vector<std::string> ClusterConfig::HostNames() const {
+  std::vector<std::string> names;
+  for (const HostConfig& host : hosts) names.push_back(host.name);
+  return names;
+}
+
+Status ClusterConfig::SelectHost(const std::string& name) {
+  if (hosts.empty()) {
+    if (name.empty()) return OkStatus();
+    return InvalidArgument("--host {}: cluster {} is on one machine, it has no hosts", name, id);
+  }
+  std::string wanted = name;
+  if (wanted.empty()) {
+    char own[256] = {};
+    ::gethostname(own, sizeof(own) - 1);
+    wanted = own;
+  }
+  if (FindHost(wanted) == nullptr)
+    return InvalidArgument("{}: cluster {} has the hosts {}: name this one with --host",
+                           name.empty() ? "host name " + wanted : "--host " + name, id,
+                           fmt::join(HostNames(), ", "));
+  this_host = wanted;
+  return OkStatus();
+}
+
+std::string ClusterConfig::HostOf(const InstanceConfig& instance) const {
+  const AzConfig* az = FindAz(instance.az);
+  CHECK(az != nullptr);
+  return az->host;
+}
+
+ClusterSettings ClusterConfig::SettingsOf(const InstanceConfig& instance) const {
+  ClusterSettings own = settings;
+  if (const SizeClass* const size = FindSizeClass(instance.size_class); size != nullptr) {
+    own.workers = size->workers;
+    own.memory_bytes = size->memory_bytes;
+    own.max_connections = size->max_connections;
+  }
+  return own;
+}
+
+std::string ClusterConfig::StorageAddress(const AzConfig& az) const {
+  if (IsLocal(az)) return "unix:" + StorageSocket(az.name);
+  return fmt::format("tls:{}@{}", az.host, HostAndPort(FindHost(az.host)->address, az.port));
+}
+
+std::string ClusterConfig::StorageTlsAddress(const AzConfig& az) const {
+  if (hosts.empty()) return "";
+  return "tls:" + HostAndPort(FindHost(az.host)->address, az.port);
+}
+
+std::string ClusterConfig::RelayAddress(const InstanceConfig& instance) const {
+  return HostAndPort(FindHost(HostOf(instance))->address, instance.port);
+}
+
+std::string ClusterConfig::StorageSocket(std::string_view az) const {
+  return fmt::format("{}/storage-{}.sock", RunDir(), az);
+}
+std::string ClusterConfig::StorageControlSocket(std::string_view az) const {
+  return fmt::format("{}/storage-{}.control.sock", RunDir(), az);
+}
+std::string ClusterConfig::HandoffSocket(std::string_view instance) const {
+  return fmt::format("{}/{}.handoff.sock", RunDir(), instance);
+}
+std::string ClusterConfig::MysqlSocket(std::string_view instance) const {
+  return fmt::format("{}/{}.mysql.sock", RunDir(), instance);
+}
+std::string ClusterConfig::ControlSocket(std::string_view instance) const {
+  return fmt::format("{}/{}.control.sock", RunDir(), instance);
+}
+std::string ClusterConfig::StatusPage(std::string_view instance) const {
+  return fmt::format("{}/{}.status", RunDir(), instance);
+}
+std::string ClusterConfig::LogFile(std::string_view program, std::string_view name) const {
+  return name.empty() ? fmt::format("{}/{}.log", LogDir(), program)
+                      : fmt::format("{}/{}-{}.log", LogDir(), program, name);
+}
+std::string ClusterConfig::CopyDir(const AzConfig& az, uint32_t n) const {
+  return fmt::format("{}/sixfold-{}/copy-{}", az.mounts[n % az.mounts.size()], id, n);
+}
+
+StatusOr<std::unique_ptr<TlsIdentity>> LoadTlsIdentity(const ClusterConfig& cluster) {
+  if (!cluster.several_hosts()) return std::unique_ptr<TlsIdentity>();
+  ASSIGN_OR_RETURN(auto identity, TlsIdentity::Load(cluster.tls, cluster.HostNames()));
+  RETURN_IF_ERROR(identity->CheckOwn(cluster.this_host));
+  return identity;
+}
+
+StatusOr<ClusterConfig> Config::Cluster(std::string_view id) const {
+  if (id.empty() && clusters.size() == 1) return clusters.front();
+  std::string known;
+  for (const ClusterConfig& cluster : clusters) {
+    if (cluster.id == id) return cluster;
+    known += (known.empty() ? "" : ", ") + cluster.id;
+  }
+  if (id.empty())
+    return InvalidArgument("{}: several clusters ({}): name one with --cluster", path, known);
+  return NotFound("{}: no cluster \"{}\" (there is {})", path, id, known);
+}
+
+}  // namespace sixfold

@@ -1,0 +1,589 @@
+// Reads and checks the YAML (see cluster_config.h). Every Error() carries file, line and key.
+#include <yaml-cpp/yaml.h>
+
+#include <charconv>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "core/base/random.h"
+#include "core/config/cluster_config.h"
+#include "core/config/cluster_settings_parse.h"
+#include "core/config/password_file.h"
+#include "core/config/yaml_reader.h"
+
+namespace sixfold {
+namespace {
+
+constexpr size_t kMaxUnixPath = 107;
+// Of several hosts, where no `port` is given; one more for each AZ and instance.
+constexpr size_t kFirstStoragePort = 7401;
+constexpr size_t kFirstRelayPort = 7411;
+constexpr size_t kMaxParameterBytes = 4096;
+constexpr size_t kMaxTagBytes = 256;
+
+class ConfigParser : private YamlReader {
+ public:
+  ConfigParser(std::string file, std::string base_dir, MissingPassword missing)
+      : YamlReader(std::move(file)), base_dir_(std::move(base_dir)), missing_password_(missing) {}
+
+  StatusOr<Config> Parse(const YAML::Node& root);
+
+ private:
+  StatusOr<std::vector<std::string>> InstanceIds(const Place& parent, const char* key,
+                                                 const ClusterConfig& cluster);
+  std::string Absolute(const std::string& path) {
+    auto full = (std::filesystem::path(base_dir_) / path).lexically_normal().string();
+    while (full.size() > 1 && full.back() == '/') full.pop_back();
+    return full;
+  }
+
+  StatusOr<ClusterConfig> Cluster(const Place& place);
+  Status MasterPassword(const Place& place, ClusterConfig* cluster);
+  Status MasterAuthPlugin(const Place& place, ClusterConfig* cluster);
+  Status Hosts(const Place& place, ClusterConfig* cluster);
+  StatusOr<HostConfig> Host(const Place& place, const ClusterConfig& cluster);
+  Status Tls(const Place& place, ClusterConfig* cluster);
+  Status Etcd(const Place& place, ClusterConfig* cluster);
+  Status Ports(const Place& place, const ClusterConfig& cluster);
+  StatusOr<uint16_t> Port(const Place& place, const ClusterConfig& cluster, size_t otherwise);
+  Status Azs(const Place& place, ClusterConfig* cluster);
+  StatusOr<AzConfig> Az(const Place& place, const ClusterConfig& cluster);
+  StatusOr<TextMap> Texts(const Place& parent, const char* key, size_t most_bytes);
+  StatusOr<TextMap> Parameters(const Place& parent);
+  Status Instances(const Place& place, ClusterConfig* cluster);
+  StatusOr<InstanceConfig> Instance(const Place& place, const ClusterConfig& cluster);
+  Status Endpoints(const Place& place, ClusterConfig* cluster);
+  StatusOr<EndpointConfig> Endpoint(const Place& place, const ClusterConfig& cluster);
+  StatusOr<EndpointType> Type(const Place& parent);
+  StatusOr<EndpointRole> Role(const Place& place);
+  StatusOr<ListenAddress> Listen(const Place& parent, const char* key = "listen");
+  Status Rule(const Place& place, const ClusterConfig& cluster, EndpointConfig* endpoint);
+  Status BalancingRule(const Place& place, const ClusterConfig& cluster, EndpointConfig* endpoint);
+  Status Upkeep(const Place& place, ClusterConfig* cluster);
+  Status SocketPaths(const Place& place, const ClusterConfig& cluster);
+
+  std::string base_dir_;
+  MissingPassword missing_password_;
+  std::vector<std::string> warnings_;
+};
+
+StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Place& parent, const char* key,
+                                                             const ClusterConfig& cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(parent, key, "a list of instance ids"));
+  std::vector<std::string> ids;
+  for (const Place& entry : entries) {
+    if (!entry.node.IsScalar() || cluster.FindInstance(entry.node.Scalar()) == nullptr)
+      return Expected(entry, "the id of an instance of this cluster");
+    ids.push_back(entry.node.Scalar());
+  }
+  return ids;
+}
+
+StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
+  const Place top{root, ""};
+  if (!root.IsMap()) return Expected(Place{root, "document"}, "a mapping with the key clusters");
+  RETURN_IF_ERROR(CheckMap(top, {"clusters"}));
+  ASSIGN_OR_RETURN(const auto entries, List(top, "clusters", "a list of clusters"));
+  if (entries.empty()) return Expected(Key(top, "clusters"), "at least one cluster");
+  Config config;
+  config.path = file();
+  for (const Place& entry : entries) {
+    ASSIGN_OR_RETURN(ClusterConfig cluster, Cluster(entry));
+    for (const ClusterConfig& other : config.clusters) {
+      if (other.id == cluster.id) return Expected(Key(entry, "id"), "an id no other cluster has");
+      if (other.data_dir == cluster.data_dir)
+        return Expected(Key(entry, "data_dir"), "a folder no other cluster has");
+    }
+    config.clusters.push_back(std::move(cluster));
+  }
+  config.warnings = std::move(warnings_);
+  return config;
+}
+
+StatusOr<ClusterConfig> ConfigParser::Cluster(const Place& place) {
+  RETURN_IF_ERROR(CheckMap(
+      place, {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
+              "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "azs",
+              "instances", "endpoints", "parameters", "tags", "settings",
+              // What it does by itself.
+              "auto_scaling", "maintenance_window"}));
+  ClusterConfig cluster;
+  ASSIGN_OR_RETURN(cluster.id, Id(place, "id", "the cluster's id"));
+  ASSIGN_OR_RETURN(cluster.master_user, Text(place, "master_user", "the master user's name"));
+  if (cluster.master_user.size() > 32)
+    return Expected(Key(place, "master_user"), "a user name of at most 32 characters");
+  ASSIGN_OR_RETURN(const std::string data_dir,
+                   Text(place, "data_dir", "a folder for sockets, logs and control state"));
+  cluster.data_dir = Absolute(data_dir);
+  if (Key(place, "log_dir").node.IsDefined()) {
+    ASSIGN_OR_RETURN(const std::string log_dir, Text(place, "log_dir", "a folder for logs"));
+    cluster.log_dir = Absolute(log_dir);
+  }
+  if (Key(place, "metrics").node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster.metrics, Listen(place, "metrics"));
+  }
+  if (Key(place, "console").node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster.console, Listen(place, "console"));
+  }
+  RETURN_IF_ERROR(MasterPassword(place, &cluster));
+  RETURN_IF_ERROR(MasterAuthPlugin(place, &cluster));
+  RETURN_IF_ERROR(Hosts(place, &cluster));
+  RETURN_IF_ERROR(Azs(place, &cluster));
+  RETURN_IF_ERROR(Instances(place, &cluster));
+  RETURN_IF_ERROR(Ports(place, cluster));
+  RETURN_IF_ERROR(Endpoints(place, &cluster));
+  ASSIGN_OR_RETURN(cluster.parameters, Parameters(place));
+  ASSIGN_OR_RETURN(cluster.tags, Texts(place, "tags", kMaxTagBytes));
+  RETURN_IF_ERROR(Upkeep(place, &cluster));
+  if (const Place settings = Key(place, "settings"); settings.node.IsDefined())
+    RETURN_IF_ERROR(ParseSettings(*this, settings, &cluster.settings));
+  RETURN_IF_ERROR(CheckCustomEndpoints(*this, place, cluster));
+  RETURN_IF_ERROR(SocketPaths(place, cluster));
+  return cluster;
+}
+
+Status ConfigParser::MasterPassword(const Place& place, ClusterConfig* cluster) {
+  const Place in_file = Key(place, "master_password_file");
+  if (!in_file.node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster->master_password,
+                     Text(place, "master_password", "a password (or master_password_file)"));
+    return OkStatus();
+  }
+  if (Key(place, "master_password").node.IsDefined())
+    return Error(in_file, "expected either master_password or master_password_file, found both");
+  if (!in_file.node.IsScalar()) return Expected(in_file, "a file name");
+  const std::string name = Absolute(in_file.node.Scalar());
+  auto password = ReadPasswordFile(name);
+  if (password.status().code() == StatusCode::kNotFound &&
+      missing_password_ == MissingPassword::kCreate) {
+    SystemRandom random;
+    password = CreatePasswordFile(name, random);
+    if (password.ok())
+      warnings_.push_back(fmt::format("cluster {}: made up a password for {} and wrote it to {}",
+                                      cluster->id, cluster->master_user, name));
+  }
+  if (missing_password_ == MissingPassword::kIgnore && !password.ok()) return OkStatus();
+  if (!password.ok())
+    return Error(in_file, "expected a readable file with the password on its first line: {}",
+                 MessageOf(password.status()));
+  cluster->master_password = *std::move(password);
+  return OkStatus();
+}
+
+Status ConfigParser::MasterAuthPlugin(const Place& place, ClusterConfig* cluster) {
+  const Place plugin = Key(place, "master_auth_plugin");
+  if (!plugin.node.IsDefined()) return OkStatus();
+  if (plugin.node.IsScalar()) cluster->master_auth_plugin = plugin.node.Scalar();
+  if (cluster->master_auth_plugin != "mysql_native_password" &&
+      cluster->master_auth_plugin != "caching_sha2_password") {
+    return Expected(plugin, "mysql_native_password or caching_sha2_password");
+  }
+  return OkStatus();
+}
+
+Status ConfigParser::Hosts(const Place& place, ClusterConfig* cluster) {
+  if (!Key(place, "hosts").node.IsDefined()) {
+    for (const char* key : {"tls", "etcd"})
+      if (const Place at = Key(place, key); at.node.IsDefined())
+        return Error(at, "expected only where there are hosts");
+    return OkStatus();
+  }
+  ASSIGN_OR_RETURN(const auto entries, List(place, "hosts", "a list of hosts"));
+  if (entries.size() < 2)
+    return Error(Key(place, "hosts"), "expected two hosts or more (or none: one machine), found {}",
+                 entries.size());
+  for (const Place& entry : entries) {
+    ASSIGN_OR_RETURN(HostConfig host, Host(entry, *cluster));
+    cluster->hosts.push_back(std::move(host));
+  }
+  RETURN_IF_ERROR(Tls(place, cluster));
+  return Etcd(place, cluster);
+}
+
+StatusOr<HostConfig> ConfigParser::Host(const Place& place, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(place, {"name", "address", "port"}));
+  HostConfig host;
+  ASSIGN_OR_RETURN(host.name, Id(place, "name", "the host's name, as in its certificate"));
+  ASSIGN_OR_RETURN(host.address, Text(place, "address", "an address the other hosts reach"));
+  if (const Place port = Key(place, "port"); port.node.IsDefined()) {
+    ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
+    host.port = static_cast<uint16_t>(value);
+  }
+  if (cluster.FindHost(host.name) != nullptr)
+    return Expected(Key(place, "name"), "a name no other host has");
+  return host;
+}
+
+Status ConfigParser::Tls(const Place& place, ClusterConfig* cluster) {
+  const Place tls = Key(place, "tls");
+  if (!tls.node.IsDefined())
+    return Missing(place, "tls", "ca, cert and key: what hosts talk is protected by TLS");
+  RETURN_IF_ERROR(CheckMap(tls, {"ca", "cert", "key"}));
+  const std::pair<const char*, std::string*> files[] = {
+      {"ca", &cluster->tls.ca}, {"cert", &cluster->tls.cert}, {"key", &cluster->tls.key}};
+  for (const auto& [key, path] : files) {
+    ASSIGN_OR_RETURN(const std::string text, Text(tls, key, "a PEM file"));
+    *path = Absolute(text);
+  }
+  return OkStatus();
+}
+
+Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
+  const Place etcd = Key(place, "etcd");
+  if (!etcd.node.IsDefined()) return Missing(place, "etcd", "endpoints: several hosts agree by it");
+  RETURN_IF_ERROR(CheckMap(etcd, {"endpoints", "lease_s"}));
+  ASSIGN_OR_RETURN(const auto entries, List(etcd, "endpoints", "a list of http://host:port"));
+  if (entries.empty()) return Expected(Key(etcd, "endpoints"), "at least one http://host:port");
+  for (const Place& entry : entries) {
+    const std::string text = entry.node.IsScalar() ? entry.node.Scalar() : "";
+    const size_t colon = text.rfind(':');
+    uint16_t port = 0;
+    if (text.starts_with("http://") && colon > 7)
+      std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
+    if (port == 0)
+      return Expected(entry, "http://host:port (etcd on this host or in a network of trust)");
+    cluster->etcd.endpoints.push_back(text.substr(7));
+  }
+  if (const Place lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster->etcd.lease_s, Number(lease, 2, 60));
+  }
+  return OkStatus();
+}
+
+/// Each of a host's daemons needs a port of its own; endpoints are seen to when they are opened.
+Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
+  std::map<std::pair<std::string, uint16_t>, std::string> taken;
+  const auto take = [&](const char* list, size_t at, const std::string& host, uint16_t port,
+                        const std::string& who) -> Status {
+    const auto [entry, fresh] = taken.try_emplace({host, port}, who);
+    if (fresh) return OkStatus();
+    return Error(Place{place.node[list][at], fmt::format("{}.{}[{}]", place.path, list, at)},
+                 "expected a port of its own, found {}, which {} has on host {}", port,
+                 entry->second, host);
+  };
+  if (!cluster.several_hosts()) return OkStatus();
+  for (size_t i = 0; i < cluster.hosts.size(); ++i)
+    RETURN_IF_ERROR(take("hosts", i, cluster.hosts[i].name, cluster.hosts[i].port, "sixfoldd"));
+  for (size_t i = 0; i < cluster.azs.size(); ++i)
+    RETURN_IF_ERROR(take("azs", i, cluster.azs[i].host, cluster.azs[i].port, cluster.azs[i].name));
+  for (size_t i = 0; i < cluster.instances.size(); ++i)
+    RETURN_IF_ERROR(take("instances", i, cluster.HostOf(cluster.instances[i]),
+                         cluster.instances[i].port, cluster.instances[i].id));
+  return OkStatus();
+}
+
+/// `port` of an AZ or an instance, which only several hosts need.
+StatusOr<uint16_t> ConfigParser::Port(const Place& place, const ClusterConfig& cluster,
+                                      size_t otherwise) {
+  const Place port = Key(place, "port");
+  if (!port.node.IsDefined()) return static_cast<uint16_t>(cluster.several_hosts() ? otherwise : 0);
+  if (!cluster.several_hosts()) return Error(port, "expected only where there are hosts");
+  ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
+  return static_cast<uint16_t>(value);
+}
+
+Status ConfigParser::Azs(const Place& place, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(place, "azs", "a list of three AZs"));
+  if (entries.size() != 3)
+    return Error(Key(place, "azs"), "expected exactly 3 AZs (six copies, two in each), found {}",
+                 entries.size());
+  for (const Place& entry : entries) {
+    ASSIGN_OR_RETURN(AzConfig az, Az(entry, *cluster));
+    if (az.mounts.size() == 1)
+      warnings_.push_back(
+          fmt::format("{}:{}: {}: AZ {} has one mount: both of its copies live on {}, and one disk "
+                      "lost takes both",
+                      file(), entry.node.Mark().line + 1, entry.path, az.name, az.mounts[0]));
+    cluster->azs.push_back(std::move(az));
+  }
+  return OkStatus();
+}
+
+StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(place, {"name", "mounts", "host", "port"}));
+  AzConfig az;
+  ASSIGN_OR_RETURN(az.name, Id(place, "name", "the AZ's name"));
+  if (cluster.FindAz(az.name) != nullptr)
+    return Expected(Key(place, "name"), "a name no other AZ has");
+  if (cluster.several_hosts()) {
+    ASSIGN_OR_RETURN(az.host, Text(place, "host", "the name of one of the hosts"));
+    if (cluster.FindHost(az.host) == nullptr)
+      return Expected(Key(place, "host"), "the name of one of the hosts");
+  } else if (const Place host = Key(place, "host"); host.node.IsDefined()) {
+    return Error(host, "expected only where there are hosts");
+  }
+  ASSIGN_OR_RETURN(az.port, Port(place, cluster, kFirstStoragePort + cluster.azs.size()));
+  ASSIGN_OR_RETURN(const auto entries, List(place, "mounts", "a list of one or two folders"));
+  if (entries.empty() || entries.size() > 2)
+    return Error(Key(place, "mounts"), "expected one or two folders, found {}", entries.size());
+  for (const Place& entry : entries) {
+    if (!entry.node.IsScalar() || entry.node.Scalar().empty()) return Expected(entry, "a folder");
+    const std::string mount = Absolute(entry.node.Scalar());
+    bool taken = std::find(az.mounts.begin(), az.mounts.end(), mount) != az.mounts.end();
+    for (const AzConfig& other : cluster.azs)
+      taken |= other.host == az.host &&
+               std::find(other.mounts.begin(), other.mounts.end(), mount) != other.mounts.end();
+    if (taken) return Expected(entry, "a folder no other mount names");
+    az.mounts.push_back(mount);
+  }
+  return az;
+}
+
+StatusOr<TextMap> ConfigParser::Texts(const Place& parent, const char* key, size_t most_bytes) {
+  TextMap texts;
+  const Place map = Key(parent, key);
+  if (!map.node.IsDefined() || map.node.IsNull()) return texts;
+  if (!map.node.IsMap()) return Expected(map, "a mapping of names to values");
+  for (const auto& entry : map.node) {
+    const std::string name = entry.first.Scalar();
+    const Place at{entry.second, map.path + "." + name};
+    if (name.empty() || name.size() > most_bytes)
+      return Error(map, "expected names of 1 to {} characters, found {}", most_bytes, name.size());
+    if (!entry.second.IsScalar() || entry.second.Scalar().size() > most_bytes)
+      return Expected(at, fmt::format("a value of at most {} characters", most_bytes));
+    if (!texts.emplace(name, entry.second.Scalar()).second)
+      return Error(at, "given twice; expected once");
+  }
+  return texts;
+}
+
+/// Which system variables there are, and what they may be, is known to the instances alone.
+StatusOr<TextMap> ConfigParser::Parameters(const Place& parent) {
+  ASSIGN_OR_RETURN(TextMap parameters, Texts(parent, "parameters", kMaxParameterBytes));
+  const auto belongs = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+  };
+  for (const auto& [name, value] : parameters)
+    if (!std::all_of(name.begin(), name.end(), belongs))
+      return Error(Key(parent, "parameters"),
+                   "expected names of system variables (small letters, digits, _), found \"{}\"",
+                   name);
+  return parameters;
+}
+
+Status ConfigParser::Instances(const Place& place, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(place, "instances", "a list of 1 to 16 instances"));
+  if (entries.empty() || entries.size() > kMaxInstances)
+    return Error(Key(place, "instances"),
+                 "expected 1 to {} instances (a writer and up to 15 readers), found {}",
+                 kMaxInstances, entries.size());
+  for (const Place& entry : entries) {
+    ASSIGN_OR_RETURN(InstanceConfig instance, Instance(entry, *cluster));
+    cluster->instances.push_back(std::move(instance));
+  }
+  return OkStatus();
+}
+
+StatusOr<InstanceConfig> ConfigParser::Instance(const Place& place, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(place, {"id", "az", "tier", "port", "class", "parameters", "tags"}));
+  InstanceConfig instance;
+  ASSIGN_OR_RETURN(instance.id, Id(place, "id", "the instance's id"));
+  if (cluster.FindInstance(instance.id) != nullptr || instance.id == "proxy")
+    return Expected(Key(place, "id"), "an id no other instance has (and not \"proxy\")");
+  ASSIGN_OR_RETURN(instance.az, Text(place, "az", "the name of an AZ of this cluster"));
+  if (cluster.FindAz(instance.az) == nullptr)
+    return Expected(Key(place, "az"), "the name of an AZ of this cluster");
+  if (const Place tier = Key(place, "tier"); tier.node.IsDefined()) {
+    ASSIGN_OR_RETURN(const uint64_t value, Number(tier, 0, 15));
+    instance.tier = static_cast<uint32_t>(value);
+  }
+  ASSIGN_OR_RETURN(instance.port, Port(place, cluster, kFirstRelayPort + cluster.instances.size()));
+  ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, place));
+  ASSIGN_OR_RETURN(instance.parameters, Parameters(place));
+  ASSIGN_OR_RETURN(instance.tags, Texts(place, "tags", kMaxTagBytes));
+  return instance;
+}
+
+Status ConfigParser::Endpoints(const Place& place, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(place, "endpoints", "a list of endpoints"));
+  if (entries.size() > kMaxEndpoints)
+    return Error(Key(place, "endpoints"), "expected at most {} endpoints, found {}", kMaxEndpoints,
+                 entries.size());
+  for (const Place& entry : entries) {
+    ASSIGN_OR_RETURN(EndpointConfig endpoint, Endpoint(entry, *cluster));
+    for (const EndpointConfig& other : cluster->endpoints) {
+      if (other.name == endpoint.name)
+        return Expected(Key(entry, "name"), "a name no other endpoint has");
+      const bool picked = other.listen.unix_path.empty() && other.listen.port == 0;
+      if (other.listen == endpoint.listen && !picked)
+        return Error(Key(entry, "listen"),
+                     "expected an address of its own, found {}, which endpoint {} has",
+                     other.listen.ToString(), other.name);
+    }
+    cluster->endpoints.push_back(std::move(endpoint));
+  }
+  return OkStatus();
+}
+
+StatusOr<EndpointConfig> ConfigParser::Endpoint(const Place& place, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(
+      CheckMap(place, {"name", "type", "listen", "members", "exclude", "role", "instance",
+                       "balancing", "weights", "max_lag_ms", "handoff", "tags"}));
+  EndpointConfig endpoint;
+  ASSIGN_OR_RETURN(endpoint.name, Id(place, "name", "the endpoint's name"));
+  ASSIGN_OR_RETURN(endpoint.type, Type(place));
+  ASSIGN_OR_RETURN(endpoint.listen, Listen(place));
+  RETURN_IF_ERROR(Rule(place, cluster, &endpoint));
+  RETURN_IF_ERROR(BalancingRule(place, cluster, &endpoint));
+  if (const Place lag = Key(place, "max_lag_ms"); lag.node.IsDefined()) {
+    ASSIGN_OR_RETURN(endpoint.max_lag_ms, Number(lag, 1, 86'400'000));
+  }
+  if (const Place handoff = Key(place, "handoff"); handoff.node.IsDefined()) {
+    ASSIGN_OR_RETURN(endpoint.handoff, Bool(handoff));
+  }
+  ASSIGN_OR_RETURN(endpoint.tags, Texts(place, "tags", kMaxTagBytes));
+  return endpoint;
+}
+
+StatusOr<EndpointType> ConfigParser::Type(const Place& parent) {
+  const std::string_view what = "cluster, reader, custom or instance";
+  ASSIGN_OR_RETURN(const std::string text, Text(parent, "type", what));
+  for (const auto type : {EndpointType::kCluster, EndpointType::kReader, EndpointType::kCustom,
+                          EndpointType::kInstance})
+    if (text == ToString(type)) return type;
+  return Expected(Key(parent, "type"), what);
+}
+
+StatusOr<EndpointRole> ConfigParser::Role(const Place& place) {
+  if (!place.node.IsDefined()) return EndpointRole::kAny;
+  for (const auto role : {EndpointRole::kAny, EndpointRole::kReader})
+    if (place.node.IsScalar() && place.node.Scalar() == ToString(role)) return role;
+  return Expected(place, "reader or any");
+}
+
+StatusOr<ListenAddress> ConfigParser::Listen(const Place& parent, const char* key) {
+  const std::string_view what = "\"host:port\" (port 0: any free one) or \"unix:/path\"";
+  ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
+  ListenAddress address;
+  if (text.starts_with("unix:")) {
+    address.unix_path = Absolute(text.substr(5));
+    if (text.size() == 5 || address.unix_path.size() > kMaxUnixPath)
+      return Expected(Key(parent, key), what);
+    return address;
+  }
+  const size_t colon = text.rfind(':');
+  if (colon == std::string::npos || colon == 0) return Expected(Key(parent, key), what);
+  address.host = text.substr(0, colon);
+  if (address.host.starts_with('[') && address.host.ends_with(']'))
+    address.host = address.host.substr(1, address.host.size() - 2);
+  const auto [end, error] =
+      std::from_chars(text.data() + colon + 1, text.data() + text.size(), address.port);
+  if (error != std::errc() || end != text.data() + text.size() || colon + 1 == text.size())
+    return Expected(Key(parent, key), what);
+  return address;
+}
+
+Status ConfigParser::Rule(const Place& place, const ClusterConfig& cluster,
+                          EndpointConfig* endpoint) {
+  const Place members = Key(place, "members"), exclude = Key(place, "exclude"),
+              role = Key(place, "role"), instance = Key(place, "instance");
+  const bool custom = endpoint->type == EndpointType::kCustom;
+  for (const Place& key : {members, exclude, role})
+    if (key.node.IsDefined() && !custom) return Error(key, "expected only where type is custom");
+  if (instance.node.IsDefined() && endpoint->type != EndpointType::kInstance)
+    return Error(instance, "expected only where type is instance");
+  if (endpoint->type == EndpointType::kInstance) {
+    ASSIGN_OR_RETURN(endpoint->instance,
+                     Text(place, "instance", "the id of an instance of this cluster"));
+    if (cluster.FindInstance(endpoint->instance) == nullptr)
+      return Expected(instance, "the id of an instance of this cluster");
+  }
+  if (!custom) return OkStatus();
+  ASSIGN_OR_RETURN(endpoint->role, Role(role));
+  if (members.node.IsDefined() == exclude.node.IsDefined())
+    return Error(place, "expected either members or exclude, found {}",
+                 members.node.IsDefined() ? "both" : "neither");
+  if (exclude.node.IsDefined()) {
+    ASSIGN_OR_RETURN(endpoint->exclude, InstanceIds(place, "exclude", cluster));
+    return OkStatus();
+  }
+  ASSIGN_OR_RETURN(endpoint->members, InstanceIds(place, "members", cluster));
+  return endpoint->members.empty() ? Expected(members, "at least one instance id") : OkStatus();
+}
+
+Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& cluster,
+                                   EndpointConfig* endpoint) {
+  if (const Place rule = Key(place, "balancing"); rule.node.IsDefined()) {
+    bool known = false;
+    for (const auto balancing :
+         {Balancing::kLeastConnections, Balancing::kRoundRobin, Balancing::kWeighted}) {
+      if (!rule.node.IsScalar() || rule.node.Scalar() != ToString(balancing)) continue;
+      endpoint->balancing = balancing;
+      known = true;
+    }
+    if (!known) return Expected(rule, "least_connections, round_robin or weighted");
+  }
+  const Place weights = Key(place, "weights");
+  if (!weights.node.IsDefined()) return OkStatus();
+  if (endpoint->balancing != Balancing::kWeighted)
+    return Error(weights, "expected only where balancing is weighted");
+  if (!weights.node.IsMap()) return Expected(weights, "a mapping of instance id to weight");
+  for (const auto& entry : weights.node) {
+    const Place at{entry.second, weights.path + "." + entry.first.Scalar()};
+    if (cluster.FindInstance(entry.first.Scalar()) == nullptr)
+      return Error(at, "expected the id of an instance of this cluster as the key");
+    ASSIGN_OR_RETURN(const uint64_t weight, Number(at, 0, 1000));
+    endpoint->weights.emplace_back(entry.first.Scalar(), static_cast<uint32_t>(weight));
+  }
+  return OkStatus();
+}
+
+/// What sixfoldd changes by itself.
+Status ConfigParser::Upkeep(const Place& place, ClusterConfig* cluster) {
+  const Place scaling = Key(place, "auto_scaling"), window = Key(place, "maintenance_window");
+  if (scaling.node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster->auto_scaling, ParseAutoScaling(*this, scaling));
+  }
+  if (!window.node.IsDefined()) return OkStatus();
+  if (window.node.IsScalar())
+    cluster->maintenance_window = ParseMaintenanceWindow(window.node.Scalar());
+  if (cluster->maintenance_window) return OkStatus();
+  return Expected(window,
+                  "a weekly time of at least 30 minutes, in UTC, like \"sun:03:00-sun:04:00\"");
+}
+
+Status ConfigParser::SocketPaths(const Place& place, const ClusterConfig& cluster) {
+  std::string longest = cluster.ProxyControlSocket();
+  for (const AzConfig& az : cluster.azs) {
+    const std::string path = cluster.StorageControlSocket(az.name);
+    if (path.size() > longest.size()) longest = path;
+  }
+  for (const InstanceConfig& instance : cluster.instances) {
+    const std::string path = cluster.ControlSocket(instance.id);
+    if (path.size() > longest.size()) longest = path;
+  }
+  if (longest.size() <= kMaxUnixPath) return OkStatus();
+  return Error(Key(place, "data_dir"),
+               "expected a shorter path: the socket {} has {} characters and the system allows {}",
+               longest, longest.size(), kMaxUnixPath);
+}
+
+}  // namespace
+
+StatusOr<Config> ParseConfig(std::string_view text, const std::string& path,
+                             const std::string& base_dir, MissingPassword missing) {
+  try {
+    auto config = ConfigParser(path, base_dir, missing).Parse(YAML::Load(std::string(text)));
+    if (config.ok()) config->text = text;
+    return config;
+  } catch (const YAML::Exception& error) {
+    return InvalidArgument("{}:{}: expected YAML: {}", path, error.mark.line + 1, error.msg);
+  }
+}
+
+StatusOr<Config> LoadConfig(const std::string& path, MissingPassword missing) {
+  std::error_code error;
+  const std::string base_dir = std::filesystem::current_path(error).string();
+  const std::string absolute = (std::filesystem::path(base_dir) / path).lexically_normal().string();
+  std::ifstream stream(absolute);
+  std::ostringstream text;
+  if (stream) text << stream.rdbuf();
+  if (!stream) return NotFound("{}: cannot be read: {}", path, std::strerror(errno));
+  auto config = ParseConfig(text.view(), path, base_dir, missing);
+  if (!config.ok()) return config;
+  config->path = absolute;
+  return config;
+}
+
+}  // namespace sixfold

@@ -1,0 +1,152 @@
+#include "core/control/api/api_tokens.h"
+
+#include <openssl/crypto.h>
+#include <openssl/hmac.h>
+#include <openssl/rand.h>
+
+#include <algorithm>
+#include <charconv>
+#include <sstream>
+
+#include "core/base/bytes.h"
+#include "core/control/control_state.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr std::string_view kPrefix = "sixfold-";
+constexpr std::string_view kStateKey = "api/key";
+constexpr std::string_view kTokenListKey = "api/tokens";
+constexpr size_t kKeyBytes = 32;
+constexpr size_t kTokenIdBytes = 8;
+constexpr size_t kMaxValidTokens = 10'000;
+constexpr uint64_t kGuessWindowMs = 10'000;
+constexpr uint32_t kMostGuesses = 10;
+constexpr size_t kMostGuessers = 10'000;  // bounds the memory of the counts
+
+StatusOr<std::string> SecureRandomBytes(size_t count) {
+  std::string bytes(count, '\0');
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(count)) != 1)
+    return Internal("cannot generate an API token or key: the random number generator failed");
+  return bytes;
+}
+
+}  // namespace
+
+std::string_view NameOf(ApiRole role) {
+  constexpr std::string_view kNames[] = {"nobody", "viewer", "operator", "admin"};
+  return kNames[static_cast<size_t>(role)];
+}
+
+std::optional<ApiRole> ParseApiRole(std::string_view name) {
+  for (const ApiRole role : {ApiRole::kViewer, ApiRole::kOperator, ApiRole::kAdmin})
+    if (name == NameOf(role)) return role;
+  return std::nullopt;
+}
+
+StatusOr<std::unique_ptr<ApiTokens>> ApiTokens::Open(ControlState& state) {
+  std::unique_ptr<ApiTokens> tokens(new ApiTokens(state));
+  ASSIGN_OR_RETURN(const auto key, state.Get(kStateKey));
+  if (key) {
+    tokens->key_ = *key;
+  } else {
+    RETURN_IF_ERROR(tokens->ReplaceKey());
+  }
+  ASSIGN_OR_RETURN(const auto list, state.Get(kTokenListKey));
+  std::istringstream lines(list.value_or(""));
+  std::string role;
+  for (Entry entry; lines >> entry.id >> role >> entry.until_s;) {
+    entry.role = ParseApiRole(role).value_or(ApiRole::kNobody);
+    tokens->entries_.push_back(entry);
+  }
+  return tokens;
+}
+
+Status ApiTokens::ReplaceKey() {
+  ASSIGN_OR_RETURN(std::string key, SecureRandomBytes(kKeyBytes));
+  RETURN_IF_ERROR(state_.Put(kStateKey, key));
+  key_ = std::move(key);
+  return OkStatus();
+}
+
+Status ApiTokens::Store(std::vector<Entry> entries) {
+  std::string lines;
+  for (const Entry& entry : entries)
+    lines += fmt::format("{} {} {}\n", entry.id, NameOf(entry.role), entry.until_s);
+  RETURN_IF_ERROR(state_.Put(kTokenListKey, lines));
+  entries_ = std::move(entries);
+  return OkStatus();
+}
+
+std::string ApiTokens::Signature(std::string_view text) const {
+  unsigned char digest[EVP_MAX_MD_SIZE];
+  unsigned int size = 0;
+  HMAC(EVP_sha256(), key_.data(), static_cast<int>(key_.size()),
+       reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest, &size);
+  return ToHex({reinterpret_cast<const char*>(digest), size});
+}
+
+StatusOr<ApiTokens::Issued> ApiTokens::Issue(ApiRole role, int64_t until_s, int64_t now_s) {
+  std::vector<Entry> entries = List(now_s);
+  if (entries.size() >= kMaxValidTokens)
+    return FailedPrecondition(
+        "{} tokens are valid, which is the limit. Revoke some with `sixfoldctl token revoke`",
+        entries.size());
+  ASSIGN_OR_RETURN(const std::string random, SecureRandomBytes(kTokenIdBytes));
+  const std::string id = ToHex(random);
+  entries.push_back({id, role, until_s});
+  RETURN_IF_ERROR(Store(std::move(entries)));
+  const std::string text = fmt::format("{}{}-{}-{}-", kPrefix, NameOf(role), until_s, id);
+  return Issued{id, text + Signature(text)};
+}
+
+std::vector<ApiTokens::Entry> ApiTokens::List(int64_t now_s) const {
+  std::vector<Entry> valid = entries_;
+  std::erase_if(valid, [now_s](const Entry& entry) { return entry.until_s <= now_s; });
+  return valid;
+}
+
+Status ApiTokens::Revoke(std::string_view id, int64_t now_s) {
+  std::vector<Entry> entries = List(now_s);
+  if (std::erase_if(entries, [id](const Entry& entry) { return entry.id == id; }) == 0)
+    return NotFound("no valid token has that id; `sixfoldctl token list` shows the ids");
+  return Store(std::move(entries));
+}
+
+Status ApiTokens::RevokeAll() {
+  RETURN_IF_ERROR(ReplaceKey());
+  return Store({});
+}
+
+ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
+  const size_t end = token.rfind('-');
+  if (!token.starts_with(kPrefix) || end == std::string_view::npos || end < kPrefix.size())
+    return ApiRole::kNobody;
+  const std::string_view signed_text = token.substr(0, end + 1), signature = token.substr(end + 1);
+  const std::string expected = Signature(signed_text);
+  if (signature.size() != expected.size() ||
+      CRYPTO_memcmp(signature.data(), expected.data(), expected.size()) != 0)
+    return ApiRole::kNobody;
+  std::string_view rest = signed_text.substr(kPrefix.size());
+  const std::string_view role = rest.substr(0, rest.find('-'));
+  rest.remove_prefix(std::min(rest.size(), role.size() + 1));
+  int64_t until_s = 0;
+  std::from_chars(rest.data(), rest.data() + rest.size(), until_s);
+  rest.remove_prefix(rest.find('-') + 1);
+  const std::string_view id = rest.substr(0, rest.find('-'));
+  if (!id.empty() && std::ranges::find(entries_, id, &Entry::id) == entries_.end())
+    return ApiRole::kNobody;
+  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kNobody) : ApiRole::kNobody;
+}
+
+bool GuessLimit::Exceeded(const std::string& address, uint64_t now_ms) {
+  if (now_ms - since_ms_ >= kGuessWindowMs) {
+    guesses_.clear();
+    since_ms_ = now_ms;
+  }
+  const auto found = guesses_.find(address);
+  return guesses_.size() >= kMostGuessers ||
+         (found != guesses_.end() && found->second >= kMostGuesses);
+}
+
+}  // namespace sixfold::control

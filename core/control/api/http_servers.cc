@@ -1,0 +1,89 @@
+#include "core/control/api/http_servers.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/control/console/console_files.h"
+#include "core/protocol/key_pair.h"
+#include "core/topology/listeners.h"
+
+namespace sixfold::control {
+namespace {
+
+bool IsLoopback(const ListenAddress& listen) {
+  return !listen.unix_path.empty() || listen.host == "localhost" || listen.host == "::1" ||
+         listen.host.starts_with("127.");
+}
+
+}  // namespace
+
+HttpServers::HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                         ApiHandler api)
+    : loop_(loop), clock_(clock), config_(config), api_(std::move(api)) {}
+HttpServers::~HttpServers() = default;
+
+StatusOr<std::unique_ptr<HttpServers>> HttpServers::Open(EventLoop& loop, const Clock& clock,
+                                                         const ClusterConfig& config,
+                                                         ControlState& state, ApiHandler api) {
+  std::unique_ptr<HttpServers> servers(new HttpServers(loop, clock, config, std::move(api)));
+  ASSIGN_OR_RETURN(servers->tokens_, ApiTokens::Open(state));
+  ASSIGN_OR_RETURN(servers->socket_,
+                   ApiServer::Open(loop, config.settings, config.ApiSocket(), servers->api_));
+  RETURN_IF_ERROR(servers->ServeMetrics());
+  RETURN_IF_ERROR(servers->ServeConsole());
+  return servers;
+}
+
+StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& listen,
+                                                          const char* name, ApiHandler handler,
+                                                          ssl_ctx_st* tls, std::string* address) {
+  if (listen.host.empty() && listen.unix_path.empty()) return std::unique_ptr<ApiServer>();
+  const EndpointConfig endpoint{.name = name, .listen = listen};
+  ASSIGN_OR_RETURN(UniqueFd socket, topology::OpenListener(endpoint));
+  *address = topology::ListenerAddress(endpoint, socket.get());
+  return ApiServer::Open(loop_, config_.settings, std::move(socket), std::move(handler), tls);
+}
+
+/// Nothing else is answered there.
+Status HttpServers::ServeMetrics() {
+  const auto serve = [this](const ApiRequest& request, const ApiReply& reply) {
+    if (request.path == kMetricsPath) return api_(request, reply);
+    reply(404, R"({"error": "there is GET /metrics"})");
+  };
+  ASSIGN_OR_RETURN(metrics_,
+                   ServeAt(config_.metrics, "metrics", serve, nullptr, &metrics_address_));
+  return OkStatus();
+}
+
+/// What leaves the machine is encrypted, by the certificate that the instances show.
+Status HttpServers::ServeConsole() {
+  const bool tls = !IsLoopback(config_.console) && !config_.console.host.empty();
+  if (tls) {
+    ASSIGN_OR_RETURN(console_keys_, protocol::KeyPair::LoadOrCreate(config_.ControlDir() + "-tls"));
+  }
+  const auto serve = [this](const ApiRequest& request, const ApiReply& reply) {
+    OnConsole(request, reply);
+  };
+  ASSIGN_OR_RETURN(console_,
+                   ServeAt(config_.console, "console", serve,
+                           tls ? console_keys_->tls_context() : nullptr, &console_address_));
+  if (console_ != nullptr)
+    console_address_ = fmt::format("{}://{}", tls ? "https" : "http", console_address_);
+  return OkStatus();
+}
+
+void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
+  if (request.method == "GET")
+    if (const auto file = ConsoleFile(request.path)) return reply(200, std::string(*file));
+  const auto refuse = [&reply](int http_status, std::string_view text) {
+    reply(http_status, nlohmann::json{{"ok", false}, {"error", text}}.dump());
+  };
+  request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
+  if (request.role != ApiRole::kNobody) return api_(request, reply);
+  if (guesses_.Exceeded(request.address, clock_.MonotonicMillis()))
+    return refuse(429,
+                  "too many invalid tokens from this address; `sixfoldctl console` issues one");
+  if (!request.token.empty()) guesses_.Count(request.address);
+  refuse(401, "expected a valid token (Authorization: Bearer …): `sixfoldctl console` gives one");
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,48 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <yaml-cpp/yaml.h>
+
+#include <set>
+
+#include "core/config/size_class.h"
+#include "core/control/api/openapi_text.h"
+#include "core/control/cluster_control.h"
+
+namespace sixfold::control {
+namespace {
+
+/// "/v1/instances/{id}" as "/v1/instances/*".
+std::string WithStar(std::string path) {
+  const size_t begin = path.find('{');
+  return begin == path.npos ? path : path.replace(begin, path.find('}') - begin + 1, "*");
+}
+
+TEST(OpenApi, DescribesWhatIsServedAndNothingElse) {
+  std::set<std::string> served, described;
+  for (const auto& route : ClusterControl::ApiRoutes())
+    served.insert(fmt::format("{} {} for {}s", route.method, route.path, NameOf(route.least)));
+  const YAML::Node document = YAML::Load(std::string(OpenApiText()));
+  for (const auto& path : document["paths"])
+    for (const auto& operation : path.second) {
+      if (!operation.second.IsMap()) continue;  // "parameters" of all operations
+      std::string method = operation.first.Scalar();
+      for (char& c : method) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+      described.insert(fmt::format("{} {} for {}s", method, WithStar(path.first.Scalar()),
+                                   operation.second["x-role"].Scalar()));
+    }
+  EXPECT_THAT(described, testing::ContainerEq(served));
+  EXPECT_GT(served.size(), 20u);
+}
+
+TEST(OpenApi, KnowsTheSizeClasses) {
+  const YAML::Node document = YAML::Load(std::string(OpenApiText()));
+  std::set<std::string> known, described;
+  for (const SizeClass& size : SizeClasses()) known.emplace(size.name);
+  for (const auto& name :
+       document["components"]["schemas"]["Instance"]["properties"]["class"]["enum"])
+    if (!name.IsNull()) described.insert(name.Scalar());
+  EXPECT_THAT(described, testing::ContainerEq(known));
+}
+
+}  // namespace
+}  // namespace sixfold::control

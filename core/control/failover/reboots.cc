@@ -1,0 +1,82 @@
+#include "core/control/failover/reboots.h"
+
+#include "core/base/log.h"
+#include "core/control/failover/election.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kStartLimitMs = 60'000;
+
+}  // namespace
+
+void Reboots::Add(Instance& instance, uint64_t patience_ms, Answer answer) {
+  queue_.push_back(Reboot{&instance, patience_ms, std::move(answer)});
+}
+
+void Reboots::Forget(const Instance& instance) {
+  for (auto reboot = queue_.begin(); reboot != queue_.end();) {
+    if (reboot->instance != &instance) {
+      ++reboot;
+      continue;
+    }
+    const Answer answer = std::move(reboot->answer);
+    reboot = queue_.erase(reboot);
+    answer(Aborted("instance {} is being removed", instance.id()));
+  }
+}
+
+void Reboots::Begin(Reboot& reboot, uint64_t now_ms) {
+  Instance& instance = *reboot.instance;
+  log::Info("{}: reboot; transactions get {} s to end", instance.id(), reboot.patience_ms / 1000);
+  reboot.old_pid = instance.pid();
+  if (instance.id() == election_.topology().writer && election_.HasSuccessor()) {
+    reboot.phase = Phase::kStarting;
+    reboot.until_ms = now_ms + reboot.patience_ms + kStartLimitMs;
+    reboot.hands_over = true;
+    // Answered at once where it is refused, and that ends this one.
+    return failover_(reboot.patience_ms, [this, &instance](const StatusOr<std::string>& answer) {
+      if (queue_.empty() || queue_.front().instance != &instance) return;
+      queue_.front().hands_over = false;
+      if (!answer.ok()) Finish(answer.status());
+    });
+  }
+  reboot.phase = Phase::kDraining;
+  reboot.drain = instance.Drain(reboot.patience_ms, [](const auto&) {});
+}
+
+void Reboots::Poll(uint64_t now_ms) {
+  if (queue_.empty()) return;
+  Reboot& reboot = queue_.front();
+  Instance& instance = *reboot.instance;
+  switch (reboot.phase) {
+    case Phase::kWaiting:
+      return Begin(reboot, now_ms);
+    case Phase::kDraining:
+      if (reboot.drain.active()) return;
+      instance.Terminate();
+      reboot.phase = Phase::kStarting;
+      reboot.until_ms = now_ms + kStartLimitMs;
+      return;
+    case Phase::kStarting:
+      // Its next process may be ready before the new writer is: who asked may want to change the
+      // writer next.
+      if (!reboot.hands_over && instance.pid() != 0 && instance.pid() != reboot.old_pid &&
+          instance.ready())
+        return Finish(OkStatus());
+      // A writer that handed over and stays, as a reader, is one like any other.
+      if (instance.ready() && !instance.writer() && election_.CanDoWithout(instance.id()))
+        instance.Terminate();
+      if (now_ms >= reboot.until_ms)
+        Finish(DeadlineExceeded("instance {} is not ready after {} s; its log says why",
+                                instance.id(), kStartLimitMs / 1000));
+  }
+}
+
+void Reboots::Finish(const Status& status) {
+  const Answer answer = std::move(queue_.front().answer);
+  queue_.pop_front();
+  answer(status);
+}
+
+}  // namespace sixfold::control

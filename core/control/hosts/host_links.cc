@@ -1,0 +1,189 @@
+#include "core/control/hosts/host_links.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/base/net/posix_network.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint16_t kQuestion = 1, kReply = 2;
+constexpr uint64_t kKeepConnectedUs = 50'000;
+constexpr uint64_t kReconnectMs = 100;
+constexpr uint64_t kSilentMs = 2'000;
+
+}  // namespace
+
+struct HostLinks::Peer {
+  HostConfig host;
+  std::unique_ptr<Connection> connection;
+  bool connecting = false;
+  bool told_down = false;  // logged that it is not reached
+  uint64_t retry_ms = 0;
+  uint64_t asked_ms = 0;  // the first question since it was last heard; 0: none
+  Status why_down = Unavailable("not connected yet");
+  std::map<uint64_t, std::weak_ptr<Call::State>> asked;  // by tag
+};
+
+HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                     Handler handler)
+    : loop_(loop), clock_(clock), config_(config), handler_(std::move(handler)) {}
+
+HostLinks::~HostLinks() { *alive_ = false; }
+
+StatusOr<std::unique_ptr<HostLinks>> HostLinks::Open(EventLoop& loop, const Clock& clock,
+                                                     const ClusterConfig& config, Handler handler) {
+  std::unique_ptr<HostLinks> links(new HostLinks(loop, clock, config, std::move(handler)));
+  ASSIGN_OR_RETURN(links->tls_, LoadTlsIdentity(config));
+  links->network_ = std::make_unique<PosixNetwork>(loop, links->tls_.get());
+  RETURN_IF_ERROR(links->Listen());
+  for (const HostConfig& host : config.hosts) {
+    if (host.name == config.this_host) continue;
+    links->peers_.push_back(std::make_unique<Peer>());
+    links->peers_.back()->host = host;
+  }
+  links->tick_ = loop.Every(kKeepConnectedUs, [raw = links.get()] {
+    for (const auto& peer : raw->peers_) raw->KeepConnected(*peer);
+  });
+  return links;
+}
+
+Status HostLinks::Listen() {
+  const HostConfig* const self = config_.FindHost(config_.this_host);
+  CHECK(self != nullptr);
+  ASSIGN_OR_RETURN(listener_, network_->Listen("tls:" + HostAddress(*self),
+                                               [this](std::unique_ptr<Connection> connection) {
+                                                 Accept(std::move(connection));
+                                               }));
+  return OkStatus();
+}
+
+void HostLinks::KeepConnected(Peer& peer) {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (peer.connection != nullptr) {
+    if (peer.asked_ms != 0 && now_ms - peer.asked_ms > kSilentMs)
+      Drop(peer, DeadlineExceeded("silent for {} ms", now_ms - peer.asked_ms));
+    return;
+  }
+  if (peer.connecting || now_ms < peer.retry_ms) return;
+  peer.connecting = true;
+  network_->Connect(fmt::format("tls:{}@{}", peer.host.name, HostAddress(peer.host)),
+                    [this, &peer, alive = alive_](StatusOr<std::unique_ptr<Connection>> made) {
+                      if (*alive) OnConnected(peer, std::move(made));
+                    });
+}
+
+void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> made) {
+  peer.connecting = false;
+  if (!made.ok()) return Drop(peer, made.status());
+  peer.connection = std::move(*made);
+  if (std::exchange(peer.told_down, false)) log::Info("host {} is reached again", peer.host.name);
+  peer.connection->Start(
+      [this, &peer](uint16_t type, std::string_view body) {
+        if (type == kReply) OnReply(peer, body);
+      },
+      [this, &peer](const Status& why) { Drop(peer, why); });
+}
+
+void HostLinks::Drop(Peer& peer, const Status& why) {
+  if (!std::exchange(peer.told_down, true))
+    log::Info("host {} is not reached: {}", peer.host.name, MessageOf(why));
+  peer.connection.reset();
+  peer.why_down = why;
+  peer.retry_ms = clock_.MonotonicMillis() + kReconnectMs;
+  peer.asked_ms = 0;
+  for (const auto& [tag, asked] : std::exchange(peer.asked, {}))
+    if (const auto state = asked.lock())
+      state->Finish(Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
+}
+
+Call HostLinks::Ask(const std::string& host, const std::string& to, std::string_view request,
+                    uint64_t timeout_ms, Call::Done done) {
+  auto state = std::make_shared<Call::State>();
+  state->done = std::move(done);
+  const std::weak_ptr<Call::State> weak = state;
+  const auto found = std::find_if(peers_.begin(), peers_.end(),
+                                  [&](const auto& peer) { return peer->host.name == host; });
+  CHECK(found != peers_.end(), "no other host {}", host);
+  Peer& peer = **found;
+  if (peer.connection == nullptr) {
+    state->limit = loop_.After(0, [weak, host, why = peer.why_down] {
+      if (const auto self = weak.lock())
+        self->Finish(Unavailable("host {}: {}", host, MessageOf(why)));
+    });
+    return Call(std::move(state));
+  }
+  const uint64_t tag = next_++;
+  peer.asked[tag] = weak;
+  if (peer.asked_ms == 0) peer.asked_ms = clock_.MonotonicMillis();
+  const Json question{
+      {"cluster", config_.id}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
+  peer.connection->Send(kQuestion, question.dump());
+  state->limit = loop_.After(timeout_ms * 1000, [weak, host, to, timeout_ms] {
+    if (const auto self = weak.lock())
+      self->Finish(DeadlineExceeded("{} of host {}: no answer within {} ms", to, host, timeout_ms));
+  });
+  return Call(std::move(state));
+}
+
+void HostLinks::OnReply(Peer& peer, std::string_view body) {
+  peer.asked_ms = 0;
+  std::erase_if(peer.asked, [](const auto& entry) { return entry.second.expired(); });
+  const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object() || !json.contains("tag") || !json["tag"].is_number_unsigned()) return;
+  const auto found = peer.asked.find(json["tag"].get<uint64_t>());
+  if (found == peer.asked.end()) return;  // nobody waits for it any more
+  const auto state = found->second.lock();
+  peer.asked.erase(found);
+  if (!peer.asked.empty()) peer.asked_ms = clock_.MonotonicMillis();
+  if (state == nullptr) return;
+  if (json.contains("reply") && json["reply"].is_string())
+    return state->Finish(json["reply"].get<std::string>());
+  const bool told = json.contains("error") && json["error"].is_string();
+  state->Finish(Unavailable("host {}: {}", peer.host.name,
+                            told ? json["error"].get<std::string>() : "answered nonsense"));
+}
+
+void HostLinks::Accept(std::unique_ptr<Connection> connection) {
+  const uint64_t id = next_++;
+  Connection* const raw = connection.get();
+  incoming_[id] = std::move(connection);
+  raw->Start(
+      [this, id](uint16_t type, std::string_view body) {
+        if (type == kQuestion) OnQuestion(id, body);
+      },
+      [this, id](const Status&) { incoming_.erase(id); });
+}
+
+void HostLinks::OnQuestion(uint64_t incoming, std::string_view body) {
+  const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
+  const auto is_text = [&](const char* key) { return json.contains(key) && json[key].is_string(); };
+  if (!json.is_object() || !json.contains("tag") || !is_text("to") || !is_text("request") ||
+      !is_text("cluster") || !json["tag"].is_number_unsigned()) {
+    incoming_.erase(incoming);  // not one of us
+    return;
+  }
+  const Answer answer = [this, alive = alive_, incoming,
+                         tag = json["tag"].get<uint64_t>()](StatusOr<std::string> reply) {
+    if (!*alive) return;
+    const auto found = incoming_.find(incoming);
+    if (found == incoming_.end()) return;
+    Json told{{"tag", tag}};
+    if (reply.ok()) {
+      told["reply"] = *reply;
+    } else {
+      told["error"] = std::string(MessageOf(reply.status()));
+    }
+    found->second->Send(kReply, told.dump(-1, ' ', false, Json::error_handler_t::replace));
+  };
+  if (json["cluster"] != config_.id)
+    return answer(InvalidArgument("serves cluster {}, not this one", config_.id));
+  handler_(json["to"].get<std::string>(), json["request"].get<std::string>(), answer);
+}
+
+}  // namespace sixfold::control

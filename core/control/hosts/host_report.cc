@@ -1,0 +1,112 @@
+#include "core/control/hosts/host_report.h"
+
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+Json EncodeProcess(const ProcessReport& process) {
+  return Json{
+      {"pid", process.pid}, {"start_time", process.start_time}, {"restarts", process.restarts}};
+}
+
+ProcessReport ParseProcess(const Json& json) {
+  return {json.at("pid").get<uint64_t>(), json.at("start_time").get<uint64_t>(),
+          json.at("restarts").get<uint64_t>()};
+}
+
+Json EncodePage(const topology::InstanceStatus& page) {
+  Json endpoints = Json::object();
+  for (const auto& [name, count] : page.endpoints) endpoints[name] = count;
+  return Json{{"role", static_cast<uint32_t>(page.role)},
+              {"state", static_cast<uint32_t>(page.state)},
+              {"epoch", page.epoch},
+              {"sessions", page.sessions},
+              {"busy", page.busy},
+              {"replica_lag_us", page.replica_lag_us},
+              {"durable_lsn", page.durable_lsn},
+              {"applied_lsn", page.applied_lsn},
+              {"endpoints", std::move(endpoints)}};
+}
+
+topology::InstanceStatus ParsePage(const std::string& id, const Json& json) {
+  topology::InstanceStatus page;
+  page.instance = id;
+  page.role = json.at("role").get<uint32_t>() == 1 ? topology::InstanceRole::kWriter
+                                                   : topology::InstanceRole::kReader;
+  page.state =
+      static_cast<topology::InstanceState>(std::min<uint32_t>(json.at("state").get<uint32_t>(), 3));
+  page.epoch = json.at("epoch").get<uint64_t>();
+  page.sessions = json.at("sessions").get<uint32_t>();
+  page.busy = json.at("busy").get<uint32_t>();
+  page.replica_lag_us = json.at("replica_lag_us").get<uint64_t>();
+  page.durable_lsn = json.at("durable_lsn").get<uint64_t>();
+  page.applied_lsn = json.at("applied_lsn").get<uint64_t>();
+  for (const auto& [name, count] : json.at("endpoints").items())
+    page.endpoints.emplace_back(name, count.get<uint32_t>());
+  return page;
+}
+
+}  // namespace
+
+std::string EncodeHostReport(const HostReport& report) {
+  Json instances = Json::object(), storage = Json::object();
+  for (const auto& [id, instance] : report.instances) {
+    Json entry{{"process", EncodeProcess(instance.process)},
+               {"hung", instance.hung},
+               {"without_quorum_ms", instance.without_quorum_ms},
+               {"super_read_only", instance.super_read_only},
+               {"pending_reboot", instance.pending_reboot}};
+    if (instance.page) entry["page"] = EncodePage(*instance.page);
+    if (const auto& time = instance.processor_time)
+      entry["processor_time"] = Json{{"used_ms", time->used_ms}, {"processors", time->processors}};
+    instances[id] = std::move(entry);
+  }
+  for (const auto& [az, process] : report.storage) storage[az] = EncodeProcess(process);
+  return Json{{"host", report.host},
+              {"leads", report.leads},
+              {"instances", std::move(instances)},
+              {"storage", std::move(storage)},
+              {"proxy", EncodeProcess(report.proxy)}}
+      .dump();
+}
+
+StatusOr<HostReport> ParseHostReport(std::string_view text) {
+  const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return InvalidArgument("host report: not a JSON object");
+  try {
+    HostReport report;
+    report.host = json.at("host").get<std::string>();
+    report.leads = json.at("leads").get<bool>();
+    for (const auto& [id, entry] : json.at("instances").items()) {
+      InstanceReport instance;
+      instance.process = ParseProcess(entry.at("process"));
+      instance.hung = entry.at("hung").get<bool>();
+      instance.without_quorum_ms = entry.value("without_quorum_ms", uint64_t{0});
+      instance.super_read_only = entry.value("super_read_only", false);
+      instance.pending_reboot = entry.value("pending_reboot", std::vector<std::string>());
+      if (entry.contains("page")) {
+        instance.page = ParsePage(id, entry.at("page"));
+        instance.page->pid = instance.process.pid;
+        instance.page->start_time = instance.process.start_time;
+      }
+      if (entry.contains("processor_time")) {
+        const Json& time = entry.at("processor_time");
+        instance.processor_time = ProcessorTime{time.at("used_ms").get<uint64_t>(),
+                                                time.at("processors").get<uint64_t>()};
+      }
+      report.instances[id] = std::move(instance);
+    }
+    for (const auto& [az, entry] : json.at("storage").items())
+      report.storage[az] = ParseProcess(entry);
+    report.proxy = ParseProcess(json.at("proxy"));
+    return report;
+  } catch (const Json::exception& error) {
+    return InvalidArgument("host report: {}", error.what());
+  }
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,34 @@
+#include "core/control/monitor/process_usage.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <iterator>
+#include <sstream>
+#include <string>
+
+namespace sixfold::control {
+
+std::optional<ProcessUsage> UsageOf(uint64_t pid) {
+  std::ifstream stat(fmt::format("/proc/{}/stat", pid));
+  const std::string text((std::istreambuf_iterator<char>(stat)), {});
+  // "pid (name) state parent …": user and system time are fields 14 and 15, the size in bytes and
+  // the resident pages fields 23 and 24; the name may hold anything.
+  const size_t name_end = text.rfind(')');
+  if (name_end == std::string::npos) return std::nullopt;
+  std::istringstream fields(text.substr(name_end + 1));
+  std::string skipped;
+  ProcessUsage usage;
+  fields >> skipped >> usage.parent;
+  for (int field = 5; field < 14; ++field) fields >> skipped;
+  uint64_t user = 0, system = 0, pages = 0;
+  fields >> user >> system;
+  for (int field = 16; field < 23; ++field) fields >> skipped;
+  fields >> usage.virtual_bytes >> pages;
+  usage.cpu_ms = (user + system) * 1000 / static_cast<uint64_t>(::sysconf(_SC_CLK_TCK));
+  usage.resident_bytes = pages * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
+  return usage;
+}
+
+}  // namespace sixfold::control

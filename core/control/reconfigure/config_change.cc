@@ -1,0 +1,176 @@
+#include "core/control/reconfigure/config_change.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace sixfold::control {
+namespace {
+
+Status CheckWhatStays(const ClusterConfig& running, const ClusterConfig& wanted) {
+  std::vector<std::string_view> changed;
+  if (running.data_dir != wanted.data_dir) changed.push_back("data_dir");
+  if (running.log_dir != wanted.log_dir) changed.push_back("log_dir");
+  if (running.azs != wanted.azs) changed.push_back("azs");
+  if (running.hosts != wanted.hosts) changed.push_back("hosts");
+  if (running.tls != wanted.tls) changed.push_back("tls");
+  if (running.etcd != wanted.etcd) changed.push_back("etcd");
+  if (running.metrics != wanted.metrics) changed.push_back("metrics");
+  if (running.console != wanted.console) changed.push_back("console");
+  if (changed.empty()) return OkStatus();
+  return FailedPrecondition(
+      "cluster {}: {} cannot change while it runs: stop sixfoldd, change the YAML, start it again",
+      running.id, fmt::join(changed, ", "));
+}
+
+void CompareParameters(const std::string& instance, const TextMap& running, const TextMap& wanted,
+                       ConfigChange* change) {
+  for (const auto& [name, value] : running)
+    if (!wanted.contains(name)) change->parameters.push_back({instance, name, std::nullopt});
+  for (const auto& [name, value] : wanted) {
+    const auto now = running.find(name);
+    if (now == running.end() || now->second != value)
+      change->parameters.push_back({instance, name, value});
+  }
+}
+
+/// Of one that stays.
+void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted,
+                     ConfigChange* change) {
+  const auto tell = [&wanted](std::vector<std::string>* list, std::string_view what) {
+    list->push_back(fmt::format("instance {}: {}", wanted.id, what));
+  };
+  if (running.tier != wanted.tier) tell(&change->done, fmt::format("tier {}", wanted.tier));
+  if (running.tags != wanted.tags) tell(&change->done, "tags changed");
+  if (running.size_class != wanted.size_class)
+    tell(&change->later, fmt::format("class {}, from its next start",
+                                     wanted.size_class.empty() ? "none" : wanted.size_class));
+  if (running.az != wanted.az)
+    tell(&change->later, fmt::format("az {}, from its next start", wanted.az));
+  CompareParameters(wanted.id, running.parameters, wanted.parameters, change);
+}
+
+Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wanted,
+                        ConfigChange* change) {
+  for (const InstanceConfig& instance : running.instances) {
+    if (wanted.FindInstance(instance.id) != nullptr) continue;
+    change->gone_instances.push_back(instance.id);
+    change->done.push_back(fmt::format("instance {} removed", instance.id));
+  }
+  for (const InstanceConfig& instance : wanted.instances) {
+    const InstanceConfig* const now = running.FindInstance(instance.id);
+    if (now == nullptr) {
+      change->new_instances.push_back(instance);
+      change->done.push_back(
+          fmt::format("instance {} added in {}, tier {}", instance.id, instance.az, instance.tier));
+      CompareParameters(instance.id, {}, instance.parameters, change);
+      continue;
+    }
+    const bool moves = running.several_hosts() && now->az != instance.az;
+    if (moves || now->port != instance.port)
+      return FailedPrecondition(
+          "instance {}: its {} cannot change{}. Remove the instance, then add it again",
+          instance.id, moves ? "az" : "port", moves ? " where AZs have hosts of their own" : "");
+    CompareInstance(*now, instance, change);
+  }
+  return OkStatus();
+}
+
+void CompareEndpoints(const ClusterConfig& running, const ClusterConfig& wanted,
+                      ConfigChange* change) {
+  const size_t before = change->done.size();
+  for (const EndpointConfig& endpoint : running.endpoints)
+    if (wanted.FindEndpoint(endpoint.name) == nullptr)
+      change->done.push_back(fmt::format("endpoint {} removed", endpoint.name));
+  for (const EndpointConfig& endpoint : wanted.endpoints) {
+    const EndpointConfig* const now = running.FindEndpoint(endpoint.name);
+    if (now == nullptr)
+      change->done.push_back(fmt::format("endpoint {} added", endpoint.name));
+    else if (*now != endpoint)
+      change->done.push_back(fmt::format("endpoint {} changed", endpoint.name));
+  }
+  change->proxy |= change->done.size() != before;
+}
+
+void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
+                     ConfigChange* change) {
+  for (const SettingChange& setting : ChangedSettings(running.settings, wanted.settings)) {
+    if (setting.at_once) {
+      change->done.push_back(fmt::format("settings.{} changed", setting.name));
+      change->proxy = true;
+    } else {
+      change->later.push_back(
+          fmt::format("settings.{}: each process goes by it from its next start", setting.name));
+      change->instance_settings |= setting.instances;
+    }
+  }
+}
+
+void CompareUpkeep(const ClusterConfig& running, const ClusterConfig& wanted,
+                   ConfigChange* change) {
+  if (running.auto_scaling != wanted.auto_scaling) {
+    const auto& scaling = wanted.auto_scaling;
+    change->done.push_back(scaling ? fmt::format("auto scaling: {} to {} readers with {} {} each",
+                                                 scaling->min, scaling->max, scaling->target,
+                                                 UnitOf(ToString(scaling->metric)))
+                                   : "no auto scaling");
+  }
+  if (running.maintenance_window != wanted.maintenance_window)
+    change->done.push_back(
+        wanted.maintenance_window
+            ? fmt::format("maintenance window: {}, UTC", wanted.maintenance_window->ToString())
+            : "no maintenance window");
+}
+
+}  // namespace
+
+std::string_view UnitOf(std::string_view metric) {
+  return metric == ToString(ScalingMetric::kCpu) ? "percent CPU" : "connections";
+}
+
+void ConfigChange::TellParameters(const ParameterFindings& findings) {
+  warnings = findings.warnings;
+  const std::vector<std::string>& static_names = findings.static_names;
+  for (const ParameterChange& parameter : parameters) {
+    const bool waits =
+        std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();
+    const std::string whose =
+        parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
+    const std::string what = parameter.value ? *parameter.value : "not set any more";
+    (waits ? later : done)
+        .push_back(fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
+                               waits ? ", from an instance's next start" : ""));
+  }
+}
+
+Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted) {
+  const auto find = [](const ClusterConfig& config) {
+    return std::ranges::find(config.endpoints, EndpointType::kCluster, &EndpointConfig::type);
+  };
+  const auto last = find(running);
+  if (last == running.endpoints.end() || find(wanted) != wanted.endpoints.end()) return OkStatus();
+  return FailedPrecondition(
+      "endpoint {} is the last cluster endpoint: without it no address follows the writer. Add "
+      "another cluster endpoint first, or use --force (\"force\": true in the API)",
+      last->name);
+}
+
+StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted) {
+  RETURN_IF_ERROR(CheckWhatStays(running, wanted));
+  ConfigChange change;
+  RETURN_IF_ERROR(CompareInstances(running, wanted, &change));
+  CompareEndpoints(running, wanted, &change);
+  CompareSettings(running, wanted, &change);
+  CompareUpkeep(running, wanted, &change);
+  CompareParameters("", running.parameters, wanted.parameters, &change);
+  if (running.tags != wanted.tags) change.done.push_back("tags changed");
+  if (running.master_user != wanted.master_user ||
+      running.master_password != wanted.master_password ||
+      running.master_auth_plugin != wanted.master_auth_plugin)
+    change.later.push_back(
+        "the master user is made at a cluster's first start: change the account with ALTER USER or "
+        "`sixfoldctl reset-password`");
+  return change;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,520 @@
+#include "core/control/reconfigure/config_file.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <charconv>
+#include <filesystem>
+
+#include "core/base/disk/replace_file.h"
+#include "core/config/cluster_config.h"
+#include "core/control/scaling/scaled_readers.h"
+
+namespace sixfold::control {
+namespace {
+
+using Lines = std::vector<std::string>;
+using Fields = std::vector<std::pair<std::string, std::string>>;
+
+Lines SplitLines(std::string_view text) {
+  Lines lines;
+  for (size_t from = 0; from <= text.size();) {
+    const size_t end = std::min(text.find('\n', from), text.size());
+    lines.emplace_back(text.substr(from, end - from));
+    from = end + 1;
+  }
+  return lines;
+}
+
+std::string Joined(const Lines& lines) { return fmt::format("{}", fmt::join(lines, "\n")); }
+
+size_t IndentOf(const std::string& line) {
+  return std::min(line.find_first_not_of(" \t\r"), line.size());
+}
+
+/// Neither empty nor a comment alone.
+bool HasContent(const std::string& line) {
+  const size_t at = IndentOf(line);
+  return at < line.size() && line[at] != '#';
+}
+
+/// " # …" at the end of a line, not inside quotes.
+std::string CommentOf(const std::string& line) {
+  char quote = 0;
+  for (size_t i = 0; i < line.size(); ++i) {
+    const char c = line[i];
+    if (quote == '"' && c == '\\') {
+      ++i;
+    } else if (quote != 0) {
+      if (c == quote) quote = 0;
+    } else if (c == '"' || c == '\'') {
+      quote = c;
+    } else if (c == '#' && i > 0 && line[i - 1] == ' ') {
+      return line.substr(line.find_last_not_of(' ', i - 1) + 1);
+    }
+  }
+  return "";
+}
+
+std::string QuotedYaml(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (static_cast<unsigned char>(c) < ' ') {
+      quoted += fmt::format("\\x{:02x}", static_cast<int>(c));
+      continue;
+    }
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+/// Without quotes it would be a number or a truth value.
+bool NeedsQuotes(const std::string& text) {
+  constexpr std::string_view kWords[] = {"true", "false", "yes", "no", "on", "off", "null"};
+  return !std::isalpha(static_cast<unsigned char>(text[0])) ||
+         std::find(std::begin(kWords), std::end(kWords), text) != std::end(kWords);
+}
+
+std::string ScalarText(const YAML::Node& node) {
+  const std::string& text = node.Scalar();
+  const auto plain = [](unsigned char c) {
+    return std::isalnum(c) || c == '-' || c == '_' || c == '.';
+  };
+  const bool word = !text.empty() && std::all_of(text.begin(), text.end(), plain);
+  const bool was_quoted = node.Tag() == "!";
+  return word && !(was_quoted && NeedsQuotes(text)) ? text : QuotedYaml(text);
+}
+
+/// On one line.
+std::string FlowText(const YAML::Node& node) {
+  std::vector<std::string> parts;
+  if (node.IsSequence()) {
+    for (const YAML::Node& entry : node) parts.push_back(FlowText(entry));
+    return fmt::format("[{}]", fmt::join(parts, ", "));
+  }
+  if (node.IsMap()) {
+    for (const auto& entry : node)
+      parts.push_back(fmt::format("{}: {}", ScalarText(entry.first), FlowText(entry.second)));
+    return fmt::format("{{{}}}", fmt::join(parts, ", "));
+  }
+  return node.IsNull() ? "" : ScalarText(node);
+}
+
+std::string EntryText(const Fields& fields) {
+  std::vector<std::string> parts;
+  for (const auto& [key, value] : fields) parts.push_back(fmt::format("{}: {}", key, value));
+  return fmt::format("{{{}}}", fmt::join(parts, ", "));
+}
+
+/// The lines of one entry, and the column of its dash.
+struct Extent {
+  size_t first = 0;
+  size_t end = 0;  // behind its last line with content
+  size_t indent = 0;
+};
+
+/// All that is further in than `indent` belongs to the first line.
+Extent ExtentFrom(const Lines& lines, size_t first, size_t indent) {
+  Extent extent{first, first + 1, indent};
+  for (size_t i = extent.end; i < lines.size(); ++i) {
+    if (!HasContent(lines[i])) continue;
+    if (IndentOf(lines[i]) <= indent) break;
+    extent.end = i + 1;
+  }
+  return extent;
+}
+
+StatusOr<Extent> ExtentOf(const Lines& lines, const YAML::Node& entry, std::string_view list) {
+  const auto mark = entry.Mark();
+  const size_t first = mark.line < 0 ? lines.size() : static_cast<size_t>(mark.line);
+  const size_t indent = first < lines.size() ? IndentOf(lines[first]) : 0;
+  const bool own_line =
+      first < lines.size() && indent < lines[first].size() && lines[first][indent] == '-' &&
+      lines[first].find_first_not_of(' ', indent + 1) == static_cast<size_t>(mark.column);
+  if (!own_line)
+    return FailedPrecondition(
+        "line {}: {} is not written with one entry a line (\"- {{…}}\"): change it there by hand, "
+        "then apply it",
+        first + 1, list);
+  return ExtentFrom(lines, first, indent);
+}
+
+void SetFields(const Fields& values, Fields* fields) {
+  for (const auto& [key, value] : values) {
+    const auto found = std::find_if(fields->begin(), fields->end(),
+                                    [&key = key](const auto& field) { return field.first == key; });
+    if (value.empty()) {
+      if (found != fields->end()) fields->erase(found);
+      continue;
+    }
+    const std::string text = FlowText(YAML::Load(value));
+    if (found != fields->end())
+      found->second = text;
+    else
+      fields->emplace_back(key, text);
+  }
+}
+
+const char* NameKeyOf(std::string_view list) { return list == "endpoints" ? "name" : "id"; }
+
+/// Null: there is none of that name.
+YAML::Node FindEntry(const YAML::Node& list, const char* name_key, const std::string& name) {
+  YAML::Node found;
+  for (const YAML::Node& each : list)
+    if (each[name_key] && each[name_key].Scalar() == name) found.reset(each);
+  return found;
+}
+
+StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) {
+  const YAML::Node root = YAML::Load(std::string(text));
+  const YAML::Node cluster = FindEntry(root["clusters"], "id", edit.cluster);
+  const YAML::Node list = cluster[edit.list];
+  if (!list || !list.IsSequence() || list.size() == 0)
+    return NotFound("there is no list of {} for cluster {}", edit.list, edit.cluster);
+
+  const std::string name_key = NameKeyOf(edit.list);
+  const YAML::Node entry = FindEntry(list, NameKeyOf(edit.list), edit.name);
+  const bool there = !entry.IsNull();
+
+  Lines lines = SplitLines(text);
+  if (edit.action == ConfigEdit::Action::kRemove) {
+    if (!there) return std::string(text);
+    if (list.size() == 1) return FailedPrecondition("{} is the last of {}", edit.name, edit.list);
+    ASSIGN_OR_RETURN(const Extent extent, ExtentOf(lines, entry, edit.list));
+    lines.erase(lines.begin() + static_cast<ptrdiff_t>(extent.first),
+                lines.begin() + static_cast<ptrdiff_t>(extent.end));
+    return Joined(lines);
+  }
+
+  Fields fields = {{name_key, edit.name}};
+  if (edit.action == ConfigEdit::Action::kAdd) {
+    SetFields(edit.values, &fields);
+    if (there) {
+      Fields now;
+      for (const auto& field : entry)
+        now.emplace_back(field.first.Scalar(), FlowText(field.second));
+      if (std::is_permutation(now.begin(), now.end(), fields.begin(), fields.end()))
+        return std::string(text);
+      return AlreadyExists("there is {} in {} already", edit.name, edit.list);
+    }
+    ASSIGN_OR_RETURN(const Extent last, ExtentOf(lines, list[list.size() - 1], edit.list));
+    lines.insert(lines.begin() + static_cast<ptrdiff_t>(last.end),
+                 std::string(last.indent, ' ') + "- " + EntryText(fields));
+    return Joined(lines);
+  }
+
+  if (!there) return NotFound("there is no {} in {}", edit.name, edit.list);
+  fields.clear();
+  for (const auto& field : entry) fields.emplace_back(field.first.Scalar(), FlowText(field.second));
+  const Fields before = fields;
+  SetFields(edit.values, &fields);
+  if (fields == before) return std::string(text);
+  ASSIGN_OR_RETURN(const Extent extent, ExtentOf(lines, entry, edit.list));
+  const std::string comment =
+      extent.end == extent.first + 1 ? CommentOf(lines[extent.first]) : std::string();
+  lines.erase(lines.begin() + static_cast<ptrdiff_t>(extent.first) + 1,
+              lines.begin() + static_cast<ptrdiff_t>(extent.end));
+  lines[extent.first] = std::string(extent.indent, ' ') + "- " + EntryText(fields) + comment;
+  return Joined(lines);
+}
+
+struct Position {
+  size_t line = 0;
+  size_t column = 0;
+};
+
+/// Behind the "}" that closes the "{" at `from`.
+StatusOr<Position> EndOfFlow(const Lines& lines, Position from) {
+  int depth = 0;
+  char quote = 0, before = 0;  // the last character that is no blank
+  for (Position at = from; at.line < lines.size(); ++at.line, at.column = 0) {
+    const std::string& line = lines[at.line];
+    for (; at.column < line.size(); ++at.column) {
+      const char c = line[at.column];
+      if (quote != 0) {
+        const bool doubled = line.compare(at.column, 2, "''") == 0;
+        if (quote == '"' ? c == '\\' : doubled)
+          ++at.column;
+        else if (c == quote)
+          quote = 0;
+      } else if (c == '#' && at.column > 0 && line[at.column - 1] == ' ') {
+        break;
+      } else if (c == '{') {
+        ++depth;
+      } else if (c == '}') {
+        if (--depth == 0) return Position{at.line, at.column + 1};
+      } else if ((c == '"' || c == '\'') && std::string_view("{[,:").find(before) != line.npos) {
+        quote = c;  // elsewhere it is part of a word
+      }
+      if (c != ' ') before = c;
+    }
+  }
+  return FailedPrecondition("line {}: cannot tell where this {{ ends: change it there by hand",
+                            from.line + 1);
+}
+
+/// `value` is YAML; empty: the name goes.
+std::string FlowWith(const YAML::Node& mapping, const std::string& name, const std::string& value) {
+  Fields fields;
+  if (mapping && mapping.IsMap())
+    for (const auto& field : mapping)
+      fields.emplace_back(ScalarText(field.first), FlowText(field.second));
+  SetFields({{ScalarText(YAML::Node(name)), value}}, &fields);
+  return EntryText(fields);
+}
+
+/// A mapping that is written as {a: 1, b: 2}.
+Status SetInFlow(const YAML::Node& mapping, const std::string& name, const std::string& value,
+                 Lines* lines) {
+  const Position from{static_cast<size_t>(mapping.Mark().line),
+                      static_cast<size_t>(mapping.Mark().column)};
+  ASSIGN_OR_RETURN(const Position end, EndOfFlow(*lines, from));
+  const std::string rest = (*lines)[end.line].substr(end.column);
+  (*lines)[from.line] =
+      (*lines)[from.line].substr(0, from.column) + FlowWith(mapping, name, value) + rest;
+  lines->erase(lines->begin() + static_cast<ptrdiff_t>(from.line) + 1,
+               lines->begin() + static_cast<ptrdiff_t>(end.line) + 1);
+  return OkStatus();
+}
+
+/// A mapping that has a line for each name.
+void SetInBlock(const YAML::Node& mapping, const std::string& name, const std::string& value,
+                Lines* lines) {
+  const std::string entry = fmt::format("{}: {}", ScalarText(YAML::Node(name)),
+                                        value.empty() ? "" : FlowText(YAML::Load(value)));
+  Extent last;
+  for (const auto& field : mapping) {
+    const auto mark = field.first.Mark();
+    last = ExtentFrom(*lines, static_cast<size_t>(mark.line), static_cast<size_t>(mark.column));
+    if (field.first.Scalar() != name) continue;
+    std::string& line = (*lines)[last.first];
+    if (!value.empty()) line = line.substr(0, last.indent) + entry + CommentOf(line);
+    lines->erase(lines->begin() + static_cast<ptrdiff_t>(last.first) + (value.empty() ? 0 : 1),
+                 lines->begin() + static_cast<ptrdiff_t>(last.end));
+    return;
+  }
+  if (!value.empty())
+    lines->insert(lines->begin() + static_cast<ptrdiff_t>(last.end),
+                  std::string(last.indent, ' ') + entry);
+}
+
+/// The "- " of an entry stands before its first key; if that one goes, the next one gets it.
+void PassOnDash(const YAML::Node& entry, const std::string& leaving, Lines* lines) {
+  auto field = entry.begin();
+  if (entry.size() < 2 || field->first.Scalar() != leaving) return;
+  const auto from = field->first.Mark();
+  ++field;
+  const auto to = field->first.Mark();
+  const std::string dash =
+      (*lines)[static_cast<size_t>(from.line)].substr(0, static_cast<size_t>(from.column));
+  (*lines)[static_cast<size_t>(to.line)].replace(0, static_cast<size_t>(to.column), dash);
+}
+
+/// The line of a mapping that is empty now, unless it says something in a comment.
+void DropKey(const YAML::Node& owner, const std::string& key, Lines* lines) {
+  for (const auto& field : owner) {
+    const auto line = static_cast<size_t>(field.first.Mark().line);
+    if (field.first.Scalar() != key || !CommentOf((*lines)[line]).empty()) continue;
+    lines->erase(lines->begin() + static_cast<ptrdiff_t>(line));
+  }
+}
+
+/// The first name of a mapping that is not there yet, or empty.
+Status BeginBlock(const YAML::Node& owner, const ConfigEdit& edit, const std::string& name,
+                  const std::string& value, Lines* lines) {
+  const auto indent = static_cast<size_t>(owner.begin()->first.Mark().column);
+  ASSIGN_OR_RETURN(const Extent extent,
+                   ExtentOf(*lines, owner, edit.list.empty() ? "clusters" : edit.list));
+  size_t at = extent.end;
+  std::string comment;
+  for (const auto& field : owner) {
+    if (field.first.Scalar() != edit.mapping) continue;  // else "parameters:" with nothing behind
+    at = static_cast<size_t>(field.first.Mark().line);
+    comment = CommentOf((*lines)[at]);
+    lines->erase(lines->begin() + static_cast<ptrdiff_t>(at));
+  }
+  const Lines block = {std::string(indent, ' ') + edit.mapping + ":" + comment,
+                       fmt::format("{}{}: {}", std::string(indent + 2, ' '),
+                                   ScalarText(YAML::Node(name)), FlowText(YAML::Load(value)))};
+  lines->insert(lines->begin() + static_cast<ptrdiff_t>(at), block.begin(), block.end());
+  return OkStatus();
+}
+
+StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
+                               const std::string& name, const std::string& value) {
+  const YAML::Node root = YAML::Load(text);
+  const YAML::Node cluster = FindEntry(root["clusters"], "id", edit.cluster);
+  const YAML::Node owner = edit.list.empty() || cluster.IsNull()
+                               ? cluster
+                               : FindEntry(cluster[edit.list], NameKeyOf(edit.list), edit.name);
+  if (owner.IsNull())
+    return NotFound("there is no {} in {}", edit.list.empty() ? edit.cluster : edit.name,
+                    edit.list.empty() ? "clusters" : edit.list);
+  const YAML::Node mapping = owner[edit.mapping];
+  const bool there = mapping && mapping.IsMap();
+  const bool has = there && mapping[name];
+  if (value.empty() && !has) return text;
+  if (has && !value.empty() && FlowText(mapping[name]) == FlowText(YAML::Load(value))) return text;
+  const bool last = value.empty() && mapping.size() == 1;
+  const ConfigEdit anew{ConfigEdit::Action::kChange,
+                        edit.cluster,
+                        edit.list,
+                        edit.name,
+                        {{edit.mapping, last ? "" : FlowWith(mapping, name, value)}}};
+  const bool one_line = owner.Style() == YAML::EmitterStyle::Flow && !edit.list.empty();
+  if (one_line && (last || !there)) return EditedList(text, anew);
+  Lines lines = SplitLines(text);
+  if (there && mapping.Style() == YAML::EmitterStyle::Flow) {
+    RETURN_IF_ERROR(SetInFlow(mapping, name, value, &lines));
+  } else if (there) {
+    SetInBlock(mapping, name, value, &lines);
+    if (last) DropKey(owner, edit.mapping, &lines);
+  } else if (owner.Style() == YAML::EmitterStyle::Flow) {
+    return FailedPrecondition(
+        "cluster {} is written in one {{…}}: change its {} there by hand, then apply it",
+        edit.cluster, edit.mapping);
+  } else {
+    RETURN_IF_ERROR(BeginBlock(owner, edit, name, value, &lines));
+  }
+  return Joined(lines);
+}
+
+/// A key of the cluster itself. `value` is YAML; empty: the key goes.
+StatusOr<std::string> WithKey(const std::string& text, const ConfigEdit& edit,
+                              const std::string& key, const std::string& value) {
+  const YAML::Node root = YAML::Load(text);
+  const YAML::Node cluster = FindEntry(root["clusters"], "id", edit.cluster);
+  if (cluster.IsNull()) return NotFound("there is no {} in clusters", edit.cluster);
+  const YAML::Node now = cluster[key];
+  const bool has = now.IsDefined();
+  if (value.empty() ? !has : has && FlowText(now) == FlowText(YAML::Load(value))) return text;
+  if (cluster.Style() == YAML::EmitterStyle::Flow)
+    return FailedPrecondition(
+        "cluster {} is written in one {{…}}: change its {} there by hand, then apply it",
+        edit.cluster, key);
+  Lines lines = SplitLines(text);
+  if (has) {
+    if (value.empty()) PassOnDash(cluster, key, &lines);
+    SetInBlock(cluster, key, value, &lines);
+    return Joined(lines);
+  }
+  ASSIGN_OR_RETURN(const Extent extent, ExtentOf(lines, cluster, "clusters"));
+  const auto indent = static_cast<size_t>(cluster.begin()->first.Mark().column);
+  lines.insert(lines.begin() + static_cast<ptrdiff_t>(extent.end),
+               fmt::format("{}{}: {}", std::string(indent, ' '), key, FlowText(YAML::Load(value))));
+  return Joined(lines);
+}
+
+StatusOr<std::string> EditedMapping(std::string_view text, const ConfigEdit& edit) {
+  std::string edited(text);
+  for (const auto& [name, value] : edit.values) {
+    ASSIGN_OR_RETURN(edited, edit.mapping.empty() ? WithKey(edited, edit, name, value)
+                                                  : WithName(edited, edit, name, value));
+  }
+  return edited;
+}
+
+/// Takes `list[3]` off the front of a place in a YAML: 3.
+std::optional<size_t> TakeIndex(std::string_view list, std::string_view* place) {
+  const size_t end = place->find(']');
+  if (end == place->npos || !place->starts_with(std::string(list) + "[")) return std::nullopt;
+  size_t index = 0;
+  std::from_chars(place->data() + list.size() + 1, place->data() + end, index);
+  place->remove_prefix(end + 1);
+  return index;
+}
+
+/// The entries of `list` once it is edited, in their order.
+std::vector<std::string> EntriesAfter(const ClusterConfig& cluster, const ConfigEdit& edit,
+                                      std::string_view list) {
+  std::vector<std::string> names;
+  if (list == "instances")
+    for (const InstanceConfig& instance : cluster.instances) names.push_back(instance.id);
+  else
+    for (const EndpointConfig& endpoint : cluster.endpoints) names.push_back(endpoint.name);
+  if (list != edit.list) return names;
+  if (edit.action == ConfigEdit::Action::kRemove) std::erase(names, edit.name);
+  if (edit.action == ConfigEdit::Action::kAdd) names.push_back(edit.name);
+  return names;
+}
+
+/// "c.yaml:12: clusters[0].instances[1].az: missing" is of a YAML that nobody will see, for it is
+/// refused: "instance db-4: az: missing".
+Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const ConfigEdit& edit) {
+  const std::string text(MessageOf(refused));
+  std::string_view place = text;
+  const auto next = [&place] {
+    place.remove_prefix(std::min(place.find_first_not_of(".: "), place.size()));
+  };
+  place.remove_prefix(std::min(text.find("clusters["), text.size()));
+  if (!TakeIndex("clusters", &place)) return refused;
+  next();
+  for (const std::string_view list : {"instances", "endpoints"}) {
+    const auto index = TakeIndex(list, &place);
+    if (!index) continue;
+    next();
+    return InvalidArgument("{} {}: {}", list.substr(0, list.size() - 1),
+                           EntriesAfter(cluster, edit, list).at(*index), place);
+  }
+  return InvalidArgument("{}", place);
+}
+
+}  // namespace
+
+StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit) {
+  try {
+    return edit.action == ConfigEdit::Action::kSetNames ? EditedMapping(text, edit)
+                                                        : EditedList(text, edit);
+  } catch (const YAML::Exception& error) {
+    return InvalidArgument("line {}: expected YAML: {}", error.mark.line + 1, error.msg);
+  }
+}
+
+std::string KeptByHand(const Config& config) {
+  return fmt::format(
+      "{} is kept by hand (settings: api_writes_config: false): change it there, then `sixfoldctl "
+      "apply`",
+      config.path);
+}
+
+StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(edit.cluster));
+  if (edit.list == "instances" && IsScaledReader(cluster, edit.name))
+    return FailedPrecondition(
+        "instance {}: auto scaling makes and removes readers of such names by itself; its min and "
+        "max say how many there may be",
+        edit.name);
+  const auto text = EditedConfig(before.text, edit);
+  if (!text.ok()) return WithContext(text.status(), before.path);
+  if (*text != before.text && !cluster.settings.api_writes_config)
+    return FailedPrecondition("{}", KeptByHand(before));
+  std::error_code error;
+  const std::string folder = std::filesystem::current_path(error).string();
+  auto edited = ParseConfig(*text, before.path, folder, MissingPassword::kIgnore);
+  if (!edited.ok()) return RefusedEdit(edited.status(), cluster, edit);
+  return edited;
+}
+
+std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait) {
+  std::error_code error;
+  const auto folder = std::filesystem::canonical(path, error).parent_path();
+  UniqueFd turn(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!turn.valid() || ::flock(turn.get(), LOCK_EX | (wait ? 0 : LOCK_NB)) == 0) return turn;
+  if (errno == EWOULDBLOCK) return std::nullopt;
+  return UniqueFd();
+}
+
+Status ReplaceConfig(const Config& before, const std::string& text) {
+  if (text == before.text) return OkStatus();
+  Status written = ReplaceFileIf(before.path, before.text, text);
+  if (written.ok() || written.code() == StatusCode::kAborted) return written;
+  return FailedPrecondition("{} cannot be changed from here ({}): change it by hand, then apply it",
+                            before.path, MessageOf(written));
+}
+
+}  // namespace sixfold::control

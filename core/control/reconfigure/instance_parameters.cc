@@ -1,0 +1,91 @@
+#include "core/control/reconfigure/instance_parameters.h"
+
+#include "core/base/log.h"
+#include "core/control/reconfigure/parameter_requests.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kLookAgainMs = 1'000;
+
+}  // namespace
+
+/// The last one of `ids` first.
+void InstanceParameters::AskOneOf(std::vector<std::string> ids, const std::string& request,
+                                  const Call::Done& answer) const {
+  if (ids.empty())
+    return answer(Unavailable("no instance answers, and only they know what parameters may be"));
+  const std::string id = std::move(ids.back());
+  ids.pop_back();
+  instances_.Ask(id, request, [this, ids, request, answer](StatusOr<std::string> reply) {
+    if (reply.ok()) return answer(std::move(reply));
+    AskOneOf(ids, request, answer);
+  });
+}
+
+void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
+                               const Checked& done) const {
+  if (changes.empty()) return done(ParameterFindings());
+  std::vector<std::string> ids;
+  // The writer is asked first, because only it knows of every SET PERSIST.
+  for (const bool ready : {false, true})
+    for (const bool writer : {false, true})
+      for (const auto& instance : instances_)
+        if (instance->ready() == ready && instance->writer() == writer)
+          ids.push_back(instance->id());
+  AskOneOf(std::move(ids), CheckParametersRequest(changes),
+           [changes, done](const StatusOr<std::string>& reply) {
+             if (reply.ok()) return done(ParseParameterFindings(*reply));
+             // To take some out is always possible: they wait for whoever starts next.
+             std::vector<std::string> names;
+             for (const ParameterChange& change : changes) {
+               if (change.value) return done(reply.status());
+               names.push_back(change.name);
+             }
+             done(ParameterFindings{.static_names = std::move(names)});
+           });
+}
+
+void InstanceParameters::Tell(std::function<void()> done) {
+  auto left = std::make_shared<size_t>(1);
+  const auto one_less = [left, done = std::move(done)] {
+    if (--*left == 0) done();
+  };
+  for (LocalInstance* const instance : instances_.local()) {
+    const std::string configuration =
+        ConfigureRequest(config_, *config_.FindInstance(instance->id()));
+    if (!instance->ready() || instance->IsConfigured(configuration)) continue;
+    ++*left;
+    Configure(*instance, configuration, one_less);
+  }
+  one_less();
+}
+
+void InstanceParameters::Configure(const LocalInstance& instance, const std::string& configuration,
+                                   std::function<void()> done) {
+  const std::string& id = instance.id();
+  ++being_told_;
+  instances_.Ask(id, configuration,
+                 [this, id, pid = instance.pid(), configuration,
+                  done = std::move(done)](const StatusOr<std::string>& reply) {
+                   --being_told_;
+                   auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
+                   if (!pending.ok())
+                     log::Warning("{} did not take its parameters: {}", id,
+                                  MessageOf(pending.status()));
+                   // One that refused them is not asked again before something changes.
+                   for (LocalInstance* const each : instances_.local())
+                     if (reply.ok() && each->id() == id)
+                       each->NoteConfigured(pid, configuration,
+                                            pending.ok() ? *pending : std::vector<std::string>());
+                   done();
+                 });
+}
+
+void InstanceParameters::Poll(uint64_t now_ms) {
+  if (now_ms - told_ms_ < kLookAgainMs || being_told_ != 0) return;
+  told_ms_ = now_ms;
+  Tell([] {});
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,85 @@
+#include "core/control/reconfigure/maintenance.h"
+
+#include <fmt/ranges.h>
+
+#include "core/base/log.h"
+#include "core/control/failover/election.h"
+#include "core/control/reconfigure/maintenance_turn.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kMaintenanceDrainMs = 60'000;  // for transactions: nobody is in a hurry
+constexpr uint64_t kLookAtWindowMs = 1'000;
+
+/// What ControlState has of an instance.
+std::string OldSettingsKey(const std::string& id) { return "settings/" + id; }
+std::string LastTurnKey(const std::string& id) { return "maintenance/" + id; }
+
+}  // namespace
+
+Maintenance::Maintenance(const Clock& clock, const ClusterConfig& config, ControlState& state,
+                         const InstanceList& instances, const Election& election, Reboot reboot)
+    : clock_(clock),
+      config_(config),
+      state_(state),
+      instances_(instances),
+      election_(election),
+      reboot_(std::move(reboot)) {}
+
+void Maintenance::NoteOldSettings() {
+  for (const LocalInstance* const instance : instances_.local()) {
+    if (!instance->running()) continue;
+    const Status noted =
+        state_.Put(OldSettingsKey(instance->id()), std::to_string(instance->start_time()));
+    if (!noted.ok()) log::Error("{}", MessageOf(noted));
+  }
+}
+
+std::vector<std::string> Maintenance::WaitingFor(const Instance& instance) const {
+  std::vector<std::string> waiting = instance.pending_reboot();
+  const auto noted = state_.Get(OldSettingsKey(instance.id()));
+  if (noted.ok() && *noted == std::to_string(instance.start_time())) waiting.push_back("settings");
+  return waiting;
+}
+
+bool Maintenance::TakeTurn(const std::string& id, const std::string& turn) {
+  const auto last = state_.Get(LastTurnKey(id));
+  if (last.ok() && *last == turn) return false;
+  const Status noted = last.ok() ? state_.Put(LastTurnKey(id), turn) : last.status();
+  if (!noted.ok()) log::Error("{}", MessageOf(noted));
+  return noted.ok();
+}
+
+void Maintenance::Poll(uint64_t now_ms) {
+  if (!config_.maintenance_window || rebooting_ || !election_.steady() ||
+      now_ms - looked_ms_ < kLookAtWindowMs)
+    return;
+  looked_ms_ = now_ms;
+  const auto began_s = config_.maintenance_window->BeganAt(clock_.WallMicros() / 1'000'000);
+  if (!began_s) return;
+  const std::string turn = std::to_string(*began_s);
+  std::vector<MaintainedInstance> instances;
+  for (const auto& instance : instances_) {
+    const auto last = state_.Get(LastTurnKey(instance->id()));
+    instances.push_back({.id = instance->id(),
+                         .writer = instance->id() == election_.topology().writer,
+                         .ready = instance->ready(),
+                         .waits = !WaitingFor(*instance).empty(),
+                         .had_turn = !last.ok() || *last == turn});
+  }
+  const auto next = NextTurn(instances);
+  if (!next) return;
+  // Noted first: who does not come up again must not be tried for ever.
+  if (!TakeTurn(*next, turn)) return;
+  log::Info("maintenance: {} starts anew, for {}", *next,
+            fmt::join(WaitingFor(*instances_.Find(*next)), ", "));
+  rebooting_ = true;
+  reboot_(*next, kMaintenanceDrainMs, turn,
+          [this, id = *next](const StatusOr<std::string>& answer) {
+            rebooting_ = false;
+            if (!answer.ok()) log::Warning("maintenance of {}: {}", id, MessageOf(answer.status()));
+          });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,59 @@
+#include "core/control/reconfigure/parameter_requests.h"
+
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+/// The YAML may hold what is no UTF-8.
+std::string RequestOf(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+/// The list of that name in a reply; none is an empty one.
+StatusOr<std::vector<std::string>> NamesIn(std::string_view reply, const char* key) {
+  const auto json = Json::parse(reply, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return Unavailable("an instance answered \"{}\"", reply);
+  try {
+    if (!json.value("ok", false)) return InvalidArgument("{}", json.value("error", "refused"));
+    return json.value(key, std::vector<std::string>());
+  } catch (const Json::exception& error) {
+    return Unavailable("an instance answered \"{}\": {}", reply, error.what());
+  }
+}
+
+}  // namespace
+
+std::string CheckParametersRequest(const std::vector<ParameterChange>& changes) {
+  auto parameters = Json::array();
+  for (const ParameterChange& change : changes) {
+    Json parameter{{"name", change.name}};
+    if (change.value) parameter["value"] = *change.value;
+    parameters.push_back(std::move(parameter));
+  }
+  return RequestOf({{"cmd", "check_parameters"}, {"parameters", std::move(parameters)}});
+}
+
+StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply) {
+  ParameterFindings findings;
+  ASSIGN_OR_RETURN(findings.static_names, NamesIn(reply, "static"));
+  ASSIGN_OR_RETURN(findings.warnings, NamesIn(reply, "warnings"));
+  return findings;
+}
+
+std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance) {
+  return RequestOf({{"cmd", "configure"},
+                    {"class", instance.size_class},
+                    {"az", instance.az},
+                    {"cluster", cluster.parameters},
+                    {"instance", instance.parameters}});
+}
+
+StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply) {
+  return NamesIn(reply, "pending");
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,65 @@
+#include "core/control/scaling/auto_scaling.h"
+
+#include <algorithm>
+
+#include "core/control/scaling/scaled_readers.h"
+#include "core/control/supervisor/instance.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kLookAtLoadMs = 1'000;
+constexpr uint64_t kUsageMs = 10'000;
+
+/// How many of its host's processors an instance can keep busy.
+double ProcessorsOf(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
+  const uint64_t workers = cluster.SettingsOf(*cluster.FindInstance(id)).workers;
+  return static_cast<double>(workers == 0 ? all : std::min(all, workers));
+}
+
+}  // namespace
+
+int AutoScaling::Look(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
+                      const std::string& writer, uint64_t now_ms) {
+  if (now_ms < next_ms_) return 0;
+  next_ms_ = now_ms + kLookAtLoadMs;
+  ScalingPolicy::Seen seen;
+  seen.now_ms = now_ms;
+  for (const Instance* const instance : instances) {
+    if (instance->id() == writer) continue;
+    ++seen.readers;
+    if (IsScaledReader(cluster, instance->id())) ++seen.removable;
+    const auto load = LoadOf(cluster, *instance);
+    if (!load) continue;
+    ++seen.ready;
+    seen.load += *load;
+  }
+  average_ = seen.ready == 0 ? 0 : seen.load / static_cast<double>(seen.ready);
+  return static_cast<int>(policy_.Wanted(*cluster.auto_scaling, seen)) -
+         static_cast<int>(seen.readers);
+}
+
+std::optional<double> AutoScaling::LoadOf(const ClusterConfig& cluster, const Instance& instance) {
+  if (!instance.ready()) return std::nullopt;
+  if (cluster.auto_scaling->metric == ScalingMetric::kCpu) return CpuPercent(cluster, instance);
+  return instance.page()->sessions;
+}
+
+std::optional<double> AutoScaling::CpuPercent(const ClusterConfig& cluster,
+                                              const Instance& instance) {
+  const auto time = instance.processor_time();
+  if (!time) return std::nullopt;
+  const uint64_t at_ms = instance.seen_ms();
+  std::deque<Usage>& usages = usages_[instance.id()];
+  if (!usages.empty() && usages.back().pid != instance.pid()) usages.clear();
+  usages.push_back({at_ms, instance.pid(), time->used_ms});
+  while (at_ms - usages.front().at_ms > kUsageMs) usages.pop_front();
+  const Usage& first = usages.front();
+  if (first.at_ms == at_ms) return std::nullopt;
+  const auto used = static_cast<double>(time->used_ms - first.cpu_ms);
+  return 100 * used /
+         (static_cast<double>(at_ms - first.at_ms) *
+          ProcessorsOf(cluster, instance.id(), time->processors));
+}
+
+}  // namespace sixfold::control

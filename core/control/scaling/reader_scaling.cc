@@ -1,0 +1,81 @@
+#include "core/control/scaling/reader_scaling.h"
+
+#include "core/base/log.h"
+#include "core/control/failover/election.h"
+#include "core/control/reconfigure/config_change.h"
+#include "core/control/scaling/scaled_readers.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kScalingDrainMs = 60'000;  // for transactions: nobody is in a hurry
+constexpr uint64_t kAfterTroubleMs = 60'000;
+constexpr uint64_t kAfterChangeMs = 1'000;  // until all hosts know of it
+
+}  // namespace
+
+ReaderScaling::ReaderScaling(const Clock& clock, const ClusterConfig& config,
+                             const InstanceList& instances, const Election& election,
+                             OpenCalls& calls, DownAzs down_azs, SetReaders set_readers)
+    : clock_(clock),
+      config_(config),
+      instances_(instances),
+      election_(election),
+      calls_(calls),
+      down_azs_(std::move(down_azs)),
+      set_readers_(std::move(set_readers)) {}
+
+void ReaderScaling::Poll(uint64_t now_ms, bool decides) {
+  if (!config_.auto_scaling || !election_.steady()) return;
+  // Whoever decided before may have been about to end one.
+  if (decides && !decided_)
+    for (const InstanceConfig& reader : ScaledReaders(config_)) instances_.ServeOn(reader.id);
+  decided_ = decides;
+  const int more =
+      scaling_.Look(config_, instances_.Pointers(), election_.topology().writer, now_ms);
+  if (!decides) return;
+  if (more > 0) Add(more);
+  if (more < 0) RemoveOne();  // one at a time; the next look tells whether that was enough
+}
+
+void ReaderScaling::Settle(const Status& status) {
+  if (!status.ok()) log::Warning("auto scaling: {}", MessageOf(status));
+  scaling_.WaitUntil(clock_.MonotonicMillis() + (status.ok() ? kAfterChangeMs : kAfterTroubleMs));
+}
+
+void ReaderScaling::Add(int count) {
+  ClusterConfig wanted = config_;
+  for (; count > 0; --count)
+    wanted.instances.push_back(NextReader(wanted, instances_.Leaving(), down_azs_()));
+  log::Info("auto scaling: a reader has {:.1f} {} on average, the target is {}", average(),
+            UnitOf(ToString(config_.auto_scaling->metric)), config_.auto_scaling->target);
+  set_readers_(ScaledReaders(wanted),
+               [this](const StatusOr<std::string>& answer) { Settle(answer.status()); });
+}
+
+/// The last one made, after its transactions. Its idle clients go on at another reader.
+void ReaderScaling::RemoveOne() {
+  const std::string& writer = election_.topology().writer;
+  std::string id;
+  for (const InstanceConfig& reader : ScaledReaders(config_))
+    if (reader.id != writer) id = reader.id;
+  if (id.empty()) return;
+  log::Info("auto scaling: {} is not needed any more", id);
+  scaling_.WaitUntil(UINT64_MAX);
+  calls_.Keep(
+      [&](Call::Done done) { return instances_.Find(id)->Drain(kScalingDrainMs, std::move(done)); },
+      [this, id](const auto&) {
+        if (!IsScaledReader(config_, id)) {  // none is any more: the YAML may have it now
+          instances_.ServeOn(id);
+          return Settle(OkStatus());
+        }
+        std::vector<InstanceConfig> readers = ScaledReaders(config_);
+        std::erase_if(readers, [&id](const auto& reader) { return reader.id == id; });
+        set_readers_(readers, [this, id](const StatusOr<std::string>& answer) {
+          if (!answer.ok()) instances_.ServeOn(id);
+          Settle(answer.status());
+        });
+      });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,143 @@
+#include "core/control/scaling/scaled_readers.h"
+
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr std::string_view kScaledPrefix = "scaled-";
+constexpr uint32_t kLastTier = 15;
+constexpr uint16_t kRelayPortsFrom = 7430;  // above those that the YAML's instances get by default
+
+std::string YamlWithReaders(const std::string& text, const std::string& cluster_id,
+                            const std::vector<InstanceConfig>& readers) {
+  YAML::Node root = YAML::Load(text);
+  YAML::Node clusters = root["clusters"];
+  for (size_t i = 0; i < clusters.size(); ++i) {
+    YAML::Node cluster = clusters[i];
+    if (cluster["id"].Scalar() != cluster_id) continue;
+    const YAML::Node before = cluster["instances"];
+    YAML::Node instances(YAML::NodeType::Sequence);
+    for (size_t n = 0; n < before.size(); ++n)
+      if (!IsScaledName(before[n]["id"].Scalar())) instances.push_back(before[n]);
+    for (const InstanceConfig& reader : readers) {
+      YAML::Node entry(YAML::NodeType::Map);
+      entry["id"] = reader.id;
+      entry["az"] = reader.az;
+      entry["tier"] = reader.tier;
+      if (reader.port != 0) entry["port"] = reader.port;
+      if (!reader.size_class.empty()) entry["class"] = reader.size_class;
+      instances.push_back(entry);
+    }
+    cluster["instances"] = instances;
+  }
+  return YAML::Dump(root);
+}
+
+}  // namespace
+
+bool IsScaledName(std::string_view id) {
+  return id.starts_with(kScaledPrefix) && id.size() > kScaledPrefix.size() &&
+         id.find_first_not_of("0123456789", kScaledPrefix.size()) == id.npos;
+}
+
+bool IsScaledReader(const ClusterConfig& cluster, std::string_view id) {
+  return cluster.auto_scaling && IsScaledName(id);
+}
+
+std::vector<InstanceConfig> ScaledReaders(const ClusterConfig& cluster) {
+  std::vector<InstanceConfig> readers;
+  for (const InstanceConfig& instance : cluster.instances)
+    if (IsScaledReader(cluster, instance.id)) readers.push_back(instance);
+  return readers;
+}
+
+Status CheckOwnNames(const ClusterConfig& cluster) {
+  const auto scaled = ScaledReaders(cluster);
+  if (scaled.empty()) return OkStatus();
+  return InvalidArgument(
+      "cluster {}: instance {} has a name that auto_scaling gives to readers it makes: expected "
+      "another one",
+      cluster.id, scaled[0].id);
+}
+
+InstanceConfig NextReader(const ClusterConfig& cluster, const std::set<std::string>& taken,
+                          const std::set<std::string>& down) {
+  InstanceConfig reader;
+  for (uint16_t n = 1; reader.id.empty(); ++n) {
+    const std::string id = fmt::format("{}{}", kScaledPrefix, n);
+    if (cluster.FindInstance(id) != nullptr || taken.contains(id)) continue;
+    reader.id = id;
+    if (cluster.several_hosts()) reader.port = static_cast<uint16_t>(kRelayPortsFrom + n);
+  }
+  std::map<std::string, size_t> instances;
+  for (const InstanceConfig& instance : cluster.instances) ++instances[instance.az];
+  const auto rank = [&](const AzConfig& az) {
+    return std::pair(down.contains(az.name), instances[az.name]);
+  };
+  const auto fewest =
+      std::min_element(cluster.azs.begin(), cluster.azs.end(),
+                       [&](const AzConfig& a, const AzConfig& b) { return rank(a) < rank(b); });
+  reader.az = fewest->name;
+  reader.tier = kLastTier;
+  if (cluster.auto_scaling) reader.size_class = cluster.auto_scaling->size_class;
+  return reader;
+}
+
+StatusOr<Config> WithScaledReaders(const Config& config, const std::string& cluster_id,
+                                   const std::vector<InstanceConfig>& readers) {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, config.Cluster(cluster_id));
+  if (ScaledReaders(cluster) == readers) return config;
+  std::string text;
+  try {
+    text = YamlWithReaders(config.text, cluster_id, readers);
+  } catch (const YAML::Exception& error) {
+    return Internal("add readers to {}: {}", config.path, error.what());
+  }
+  std::error_code error;
+  auto changed = ParseConfig(text, config.path, std::filesystem::current_path(error).string(),
+                             MissingPassword::kIgnore);
+  if (!changed.ok()) return WithContext(changed.status(), "with the readers of auto_scaling");
+  return changed;
+}
+
+std::string EncodeReaders(const std::vector<InstanceConfig>& readers) {
+  if (readers.empty()) return "";
+  Json list = Json::array();
+  for (const InstanceConfig& reader : readers)
+    list.push_back(Json{{"id", reader.id},
+                        {"az", reader.az},
+                        {"tier", reader.tier},
+                        {"port", reader.port},
+                        {"class", reader.size_class}});
+  return list.dump();
+}
+
+StatusOr<std::vector<InstanceConfig>> ParseReaders(std::string_view text) {
+  std::vector<InstanceConfig> readers;
+  if (text.empty()) return readers;
+  try {
+    for (const Json& entry : Json::parse(text)) {
+      InstanceConfig reader;
+      reader.id = entry.at("id").get<std::string>();
+      reader.az = entry.at("az").get<std::string>();
+      reader.tier = entry.at("tier").get<uint32_t>();
+      reader.port = entry.at("port").get<uint16_t>();
+      reader.size_class = entry.at("class").get<std::string>();
+      readers.push_back(std::move(reader));
+    }
+  } catch (const Json::exception& error) {
+    return InvalidArgument("readers of auto scaling: {}", error.what());
+  }
+  return readers;
+}
+
+}  // namespace sixfold::control

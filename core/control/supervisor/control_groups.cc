@@ -1,0 +1,201 @@
+#include "core/control/supervisor/control_groups.h"
+
+#include <fcntl.h>
+#include <fmt/ranges.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
+#include <set>
+#include <sstream>
+#include <vector>
+
+#include "core/base/disk/unique_fd.h"
+#include "core/base/log.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kCpuPeriodUs = 100'000;
+/// memory.high is that part below memory.max: who comes so near is slowed down a little while the
+/// kernel drops cached pages. A wider band would slow down an instance that is merely large until
+/// it counts as hung.
+constexpr uint64_t kBrakePart = 64;
+/// Where systemd runs a service's other commands once the service has groups of its own.
+constexpr std::string_view kBesideService = "/.control";
+
+std::string FileText(const std::string& path) {
+  std::ifstream stream(path);
+  return {std::istreambuf_iterator<char>(stream), {}};
+}
+
+/// The kernel takes each write as one request.
+Status WriteRequest(const std::string& path, std::string_view text) {
+  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  if (file.valid() && ::write(file.get(), text.data(), text.size()) >= 0) return OkStatus();
+  return ErrnoStatus(errno, fmt::format("write \"{}\" to {}", text, path));
+}
+
+Status MakeGroup(const std::string& folder) {
+  if (::mkdir(folder.c_str(), 0755) == 0 || errno == EEXIST) return OkStatus();
+  return ErrnoStatus(errno, "make the control group " + folder);
+}
+
+std::string OwnFolder() {
+  return GroupFolder(FileText("/proc/self/cgroup"), FileText("/proc/self/mountinfo"));
+}
+
+/// A terminal's group, say, has other processes that nobody may move.
+Status CheckAlone(const std::string& folder) {
+  std::istringstream pids(FileText(folder + "/cgroup.procs"));
+  for (std::string pid, name; pids >> pid;) {
+    std::ifstream comm("/proc/" + pid + "/comm");
+    std::getline(comm, name);
+    if (!name.starts_with("sixfold"))
+      return FailedPrecondition("sixfoldd shares the control group {} with process {} ({})", folder,
+                                pid, name);
+  }
+  return OkStatus();
+}
+
+StatusOr<std::string> FindOwnGroup() {
+  const std::string folder = OwnFolder();
+  if (folder.empty()) return NotFound("this system has no control groups of version 2");
+  // Only the root of all groups has no type.
+  if (::access((folder + "/cgroup.type").c_str(), F_OK) != 0)
+    return FailedPrecondition("sixfoldd was started in no control group of its own");
+  if (::access(folder.c_str(), W_OK) != 0 ||
+      ::access((folder + "/cgroup.procs").c_str(), W_OK) != 0)
+    return FailedPrecondition(
+        "user {} may make no control groups in {} (a systemd service wants Delegate=cpu memory)",
+        ::geteuid(), folder);
+  RETURN_IF_ERROR(CheckAlone(folder));
+  return folder;
+}
+
+}  // namespace
+
+std::string GroupFolder(std::string_view cgroup, std::string_view mountinfo) {
+  std::string path;
+  std::istringstream groups{std::string(cgroup)};
+  for (std::string line; std::getline(groups, line);)
+    if (line.starts_with("0::/")) path = line.substr(3);
+  std::istringstream mounts{std::string(mountinfo)};
+  for (std::string line; !path.empty() && std::getline(mounts, line);) {
+    // id parent major:minor root mountpoint options [tags] - type source options
+    if (line.find(" - cgroup2 ") == std::string::npos) continue;
+    std::istringstream fields(line);
+    std::string skipped, root, mountpoint;
+    if (!(fields >> skipped >> skipped >> skipped >> root >> mountpoint)) continue;
+    if (root == "/") root.clear();
+    if (path == "/" || path == root) return mountpoint;
+    if (path.starts_with(root + "/")) return mountpoint + path.substr(root.size());
+  }
+  return "";
+}
+
+Status EnterGroup(const std::string& folder, uint64_t pid) {
+  return WriteRequest(folder + "/cgroup.procs", std::to_string(pid));
+}
+
+Status LiftLimits() {
+  const std::string own = OwnFolder();
+  if (!own.ends_with(kBesideService)) return OkStatus();
+  return LiftLimits(own.substr(0, own.size() - kBesideService.size()));
+}
+
+Status LiftLimits(const std::string& folder) {
+  const std::string path = folder + "/cgroup.subtree_control";
+  std::istringstream dealt_out(FileText(path));
+  std::string taken_back;
+  for (std::string controller; dealt_out >> controller;)
+    taken_back += fmt::format("{}-{}", taken_back.empty() ? "" : " ", controller);
+  return taken_back.empty() ? OkStatus() : WriteRequest(path, taken_back);
+}
+
+ControlGroups ControlGroups::OfThisProcess() {
+  const auto folder = FindOwnGroup();
+  ControlGroups groups = folder.ok() ? ControlGroups(*folder) : ControlGroups(folder.status());
+  if (groups.trouble_.empty())
+    log::Info("size classes: the kernel holds instances to their memory and processors");
+  else
+    log::Info("size classes: the kernel does not hold instances to all their limits: {}",
+              groups.trouble_);
+  return groups;
+}
+
+ControlGroups::ControlGroups(const std::string& folder)
+    : folder_(folder), control_(folder + "/control") {
+  if (const Status taken = TakeProcesses(); !taken.ok()) {
+    control_.clear();
+    trouble_ = MessageOf(taken);
+    return;
+  }
+  DealOut();
+}
+
+Status ControlGroups::TakeProcesses() {
+  RETURN_IF_ERROR(MakeGroup(control_));
+  std::istringstream pids(FileText(folder_ + "/cgroup.procs"));
+  for (uint64_t pid = 0; pids >> pid;) RETURN_IF_ERROR(EnterGroup(control_, pid));
+  return OkStatus();
+}
+
+void ControlGroups::DealOut() {
+  std::istringstream controllers(FileText(folder_ + "/cgroup.controllers"));
+  const std::set<std::string> there{std::istream_iterator<std::string>(controllers), {}};
+  std::vector<std::string> wanted, missing;
+  for (const char* controller : {"memory", "cpu"})
+    there.contains(controller) ? wanted.push_back(fmt::format("+{}", controller))
+                               : missing.push_back(controller);
+  if (!missing.empty())
+    trouble_ = fmt::format("{} has no controller for {}", folder_, fmt::join(missing, " and for "));
+  if (wanted.empty()) return;
+  const Status dealt =
+      WriteRequest(folder_ + "/cgroup.subtree_control", fmt::format("{}", fmt::join(wanted, " ")));
+  if (!dealt.ok()) {
+    trouble_ = MessageOf(dealt);
+    return;
+  }
+  limits_memory_ = there.contains("memory");
+  limits_cpu_ = there.contains("cpu");
+}
+
+std::string ControlGroups::Make(const std::string& name, const GroupLimits& limits) const {
+  if (control_.empty()) return "";
+  std::string group = folder_ + "/" + name;
+  (void)::rmdir(group.c_str());  // what its last process left is not counted any more
+  if (const Status made = MakeGroup(group); !made.ok()) {
+    log::Warning("{} runs without limits: {}", name, MessageOf(made));
+    return control_;
+  }
+  std::vector<std::pair<const char*, std::string>> values;
+  if (limits_memory_) {
+    const uint64_t high = limits.memory_bytes - limits.memory_bytes / kBrakePart;
+    values.emplace_back("/memory.high", std::to_string(high));
+    values.emplace_back("/memory.max", std::to_string(limits.memory_bytes));
+  }
+  if (limits_cpu_)
+    values.emplace_back("/cpu.max",
+                        fmt::format("{} {}", limits.cores * kCpuPeriodUs, kCpuPeriodUs));
+  for (const auto& [file, value] : values)
+    if (const Status written = WriteRequest(group + file, value); !written.ok())
+      log::Warning("{} runs without one of its limits: {}", name, MessageOf(written));
+  return group;
+}
+
+bool ControlGroups::Remove(const std::string& name) const {
+  if (control_.empty()) return false;
+  const std::string group = folder_ + "/" + name;
+  std::istringstream events(FileText(group + "/memory.events"));
+  uint64_t killed = 0, count = 0;
+  for (std::string event; events >> event >> count;)
+    if (event == "oom_kill") killed = count;
+  (void)::rmdir(group.c_str());
+  return killed != 0;
+}
+
+}  // namespace sixfold::control

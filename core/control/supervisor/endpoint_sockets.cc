@@ -1,0 +1,101 @@
+#include "core/control/supervisor/endpoint_sockets.h"
+
+#include <fcntl.h>
+
+#include <cstdlib>
+
+#include "core/control/control_state.h"
+#include "core/control/supervisor/process.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kFetchTimeoutMs = 1'000;
+
+}  // namespace
+
+Status EndpointSockets::Open(bool proxy_runs) {
+  topology::Listeners held;
+  if (proxy_runs) {
+    auto fetched = topology::FetchListeners(topology::ListenersSocket(config_), kFetchTimeoutMs);
+    if (fetched.ok()) held = std::move(*fetched);
+  }
+  for (const EndpointConfig& endpoint : config_.endpoints) {
+    if (const auto found = held.find(endpoint.name); found != held.end()) {
+      listeners_[endpoint.name] = std::move(found->second);
+    } else {
+      ASSIGN_OR_RETURN(listeners_[endpoint.name], OpenAsBefore(endpoint));
+    }
+  }
+  ASSIGN_OR_RETURN(server_, topology::ListenerServer::Open(
+                                loop_, topology::NewListenersSocket(config_), listeners_));
+  return OkStatus();
+}
+
+/// Port 0 picks a port once and then tries to keep it: clients of a cluster that was restarted, or
+/// died, find it where it was.
+StatusOr<UniqueFd> EndpointSockets::OpenAsBefore(const EndpointConfig& endpoint,
+                                                 const std::vector<int>& leaving) const {
+  if (!endpoint.listen.unix_path.empty() || endpoint.listen.port != 0)
+    return topology::OpenListener(endpoint, leaving);
+  const std::string key = "port/" + endpoint.name;
+  ASSIGN_OR_RETURN(const auto known, state_.Get(key));
+  EndpointConfig as_before = endpoint;
+  if (known)
+    as_before.listen.port = static_cast<uint16_t>(std::strtoul(known->c_str(), nullptr, 10));
+  auto listener = topology::OpenListener(as_before);
+  if (known && !listener.ok()) listener = topology::OpenListener(endpoint);
+  if (!listener.ok()) return listener.status();
+  const std::string address = topology::ListenerAddress(endpoint, listener->get());
+  const std::string port = address.substr(address.rfind(':') + 1);
+  if (!known || *known != port) RETURN_IF_ERROR(state_.Put(key, port));
+  return listener;
+}
+
+StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& wanted) const {
+  std::vector<int> leaving;
+  for (const EndpointConfig& endpoint : config_.endpoints) {
+    const EndpointConfig* const next = wanted.FindEndpoint(endpoint.name);
+    if (next == nullptr || next->listen != endpoint.listen)
+      leaving.push_back(listeners_.at(endpoint.name).get());
+  }
+  const auto socket_at = [this](const ListenAddress& address) {
+    for (const EndpointConfig& endpoint : config_.endpoints)
+      if (endpoint.listen == address && (address.port != 0 || !address.unix_path.empty()))
+        return listeners_.at(endpoint.name).get();
+    return -1;
+  };
+  topology::Listeners opened;
+  for (const EndpointConfig& endpoint : wanted.endpoints) {
+    const EndpointConfig* const now = config_.FindEndpoint(endpoint.name);
+    if (now != nullptr && now->listen == endpoint.listen) continue;
+    if (const int held = socket_at(endpoint.listen); held >= 0) {
+      opened[endpoint.name].Reset(::fcntl(held, F_DUPFD_CLOEXEC, 3));
+    } else {
+      ASSIGN_OR_RETURN(opened[endpoint.name], OpenAsBefore(endpoint, leaving));
+    }
+  }
+  return opened;
+}
+
+void EndpointSockets::Take(const ClusterConfig& wanted, topology::Listeners& opened) {
+  for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
+  std::erase_if(listeners_,
+                [&](const auto& entry) { return wanted.FindEndpoint(entry.first) == nullptr; });
+}
+
+std::string EndpointSockets::Address(const EndpointConfig& endpoint) const {
+  return topology::ListenerAddress(endpoint, listeners_.at(endpoint.name).get());
+}
+
+void EndpointSockets::PassTo(ProcessSpec* proxy) const {
+  std::string inherited;
+  for (const auto& [name, fd] : listeners_) {
+    inherited +=
+        fmt::format("{}{}={}", inherited.empty() ? "" : ",", name, 3 + proxy->inherited.size());
+    proxy->inherited.push_back(fd.get());
+  }
+  proxy->environment.push_back(std::string(topology::kListenFdsVariable) + "=" + inherited);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,54 @@
+#include "core/control/supervisor/instance_groups.h"
+
+#include "core/base/log.h"
+#include "core/config/size_class.h"
+#include "core/control/supervisor/control_groups.h"
+#include "core/topology/instance_status.h"
+
+namespace sixfold::control {
+
+/// Memory: beside the class's own, the recent layer of its AZ. Pages in shared memory are counted
+/// where they were touched first and cannot be dropped; those of the bases' maps can.
+/// Processors: one more than workers, for what answers clients and writes the log beside them, so
+/// that a busy instance is not stopped in the middle of a commit.
+std::string InstanceGroups::GroupOf(const std::string& id, const std::string& size_class) const {
+  const std::string name = id + "@" + config_.id;
+  if (const SizeClass* const size = FindSizeClass(size_class); size != nullptr)
+    return groups_.Make(name,
+                        {size->memory_bytes + config_.settings.recent_bytes, size->workers + 1});
+  groups_.Remove(name);  // it may have had a class before
+  return groups_.control();
+}
+
+std::string InstanceGroups::OfNew(const std::string& id) const {
+  const InstanceConfig* const instance = config_.FindInstance(id);
+  const std::string size_class = instance == nullptr ? "" : instance->size_class;
+  const std::string key = "class/" + id;
+  const auto known = state_.Get(key);
+  if (!known.ok() || *known != size_class)
+    if (const Status put = state_.Put(key, size_class); !put.ok())
+      log::Warning("remember the class of {}: {}", id, MessageOf(put));
+  return GroupOf(id, size_class);
+}
+
+void InstanceGroups::TakeIn(const std::map<std::string, ProcessIdentity>& recorded) const {
+  if (groups_.control().empty()) return;
+  for (const auto& [name, identity] : recorded) {
+    if (!topology::ProcessAlive(identity.pid, identity.start_time)) continue;
+    const InstanceConfig* const instance = config_.FindInstance(name);
+    std::string size_class = instance == nullptr ? "" : instance->size_class;
+    if (const auto known = state_.Get("class/" + name); known.ok() && *known) size_class = **known;
+    if (const Status entered = EnterGroup(GroupOf(name, size_class), identity.pid); !entered.ok())
+      log::Warning("{} stays in its control group: {}", name, MessageOf(entered));
+  }
+}
+
+void InstanceGroups::Leave(const std::string& id) const {
+  if (groups_.Remove(id + "@" + config_.id))
+    log::Warning(
+        "{}: the kernel ended it, because it took more memory than its size class allows. "
+        "`sixfoldctl instance change {} --class …` gives it a larger one",
+        id, id);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,151 @@
+#include "core/control/supervisor/local_instance.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
+#include "core/control/monitor/process_usage.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kAsleepMs = 150;  // a poll this late means sixfoldd or the host did not run
+constexpr uint64_t kProbeEveryMs = 250;
+constexpr uint64_t kWorkingShare = 20;  // one part in so many of a core
+
+}  // namespace
+
+LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& state,
+                             const ClusterConfig& config, const InstanceConfig& instance,
+                             std::function<ProcessSpec()> make_spec, std::function<void()> ended)
+    : Instance(instance),
+      loop_(loop),
+      config_(config),
+      process_(loop, clock, state, config.settings, instance.id, std::move(make_spec),
+               Supervised::Events{[](bool) {},
+                                  [this, ended = std::move(ended)](const ProcessEnd&) {
+                                    page_.reset();
+                                    hung_ = probe_failed_ = super_read_only_ = false;
+                                    NoteQuorum(/*without_quorum=*/false);
+                                    configuration_.clear();
+                                    pending_reboot_.clear();
+                                    if (const auto* now = config_.FindInstance(id()))
+                                      SetAz(now->az);
+                                    probe_ = {};
+                                    ended();
+                                  }}),
+      reader_(config.StatusPage(instance.id)) {}
+
+Call LocalInstance::Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) {
+  return Call::OnSocket(loop_, config_.ControlSocket(id()), request, timeout_ms, std::move(done));
+}
+
+void LocalInstance::NoteConfigured(uint64_t pid, std::string configuration,
+                                   std::vector<std::string> pending) {
+  if (pid != this->pid()) return;  // it ended meanwhile
+  configuration_ = std::move(configuration);
+  pending_reboot_ = std::move(pending);
+}
+
+void LocalInstance::Poll(uint64_t now_ms) {
+  const uint64_t gap_ms = polled_ms_ == 0 ? 0 : now_ms - polled_ms_;
+  polled_ms_ = now_ms;
+  page_.reset();
+  if (!process_.running()) return;
+  auto page = reader_.Read();
+  // The page of a predecessor says nothing about this process.
+  if (!page.ok() || page->pid != process_.identity().pid) return;
+  page_ = std::move(*page);
+  JudgeProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
+  Probe(now_ms);
+}
+
+/// A statement may compute for long between two signs of progress. Whoever used this share of a
+/// core works; the heartbeats of a process whose workers are stuck use far less.
+bool LocalInstance::UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
+  return CpuMillis() >= since_cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
+}
+
+bool LocalInstance::Runnable() const {
+  std::error_code error;
+  const std::string folder = fmt::format("/proc/{}/task", process_.identity().pid);
+  for (const auto& task : std::filesystem::directory_iterator(folder, error)) {
+    std::ifstream stat(task.path() / "stat");
+    std::string text;
+    std::getline(stat, text);
+    const size_t name_end = text.rfind(") ");
+    if (name_end != std::string::npos && text.compare(name_end + 2, 1, "R") == 0) return true;
+  }
+  return false;
+}
+
+std::optional<ProcessorTime> LocalInstance::processor_time() const {
+  const auto usage = UsageOf(process_.identity().pid);
+  if (!usage) return std::nullopt;
+  return ProcessorTime{usage->cpu_ms,
+                       static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
+}
+
+uint64_t LocalInstance::CpuMillis() const {
+  return UsageOf(process_.identity().pid).value_or(ProcessUsage()).cpu_ms;
+}
+
+void LocalInstance::JudgeProgress(uint64_t now_ms, uint64_t asleep_ms) {
+  bool progressed = page_->busy == 0 || page_->worker_progress != progress_ || progressed_ms_ == 0;
+  if (!progressed && !progressed_cpu_ms_) progressed_cpu_ms_ = CpuMillis();
+  if (!progressed && now_ms - progressed_ms_ >= config_.settings.hang_after_ms / 2)
+    progressed = UsedProcessor(*progressed_cpu_ms_, now_ms - progressed_ms_);
+  if (progressed) {
+    progressed_ms_ = now_ms;
+    progressed_cpu_ms_.reset();
+  }
+  progressed_ms_ = std::min(now_ms, progressed_ms_ + asleep_ms);
+  progress_ = page_->worker_progress;
+  const uint64_t still_ms = now_ms - progressed_ms_;
+  // The verdict waits while a thread is runnable; what hangs sleeps or is stopped. It is no
+  // progress though: a heartbeat caught running now must not start the count again.
+  const bool stalled = still_ms >= config_.settings.hang_after_ms;
+  const bool hung = probe_failed_ || (stalled && (hung_ || !Runnable()));
+  if (hung != hung_)
+    log::Warning("{}: {}", id(),
+                 !hung ? std::string("answers again")
+                 : probe_failed_
+                     ? fmt::format("hangs: its control socket gave no answer within {} ms",
+                                   config_.settings.hang_after_ms)
+                     : fmt::format("hangs: {} sessions busy and no progress for {} ms", page_->busy,
+                                   still_ms));
+  hung_ = hung;
+}
+
+void LocalInstance::Probe(uint64_t now_ms) {
+  if (probe_.active() || now_ms - probed_ms_ < kProbeEveryMs ||
+      page_->state == topology::InstanceState::kStarting)
+    return;
+  probed_ms_ = now_ms;
+  const uint64_t asked_ms = now_ms, asked_cpu_ms = CpuMillis();
+  probe_ = topology::ControlCallAsync(
+      loop_, config_.ControlSocket(id()), R"({"cmd":"status"})", config_.settings.hang_after_ms,
+      [this, asked_ms, asked_cpu_ms](StatusOr<std::string> reply) {
+        // A timeout while sixfoldd itself did not run proves nothing: the next probe will tell.
+        const bool slept = polled_ms_ - asked_ms > config_.settings.hang_after_ms + kAsleepMs;
+        probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
+                        !UsedProcessor(asked_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
+        if (!reply.ok()) return;
+        const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+        NoteQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
+        super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
+      });
+}
+
+void LocalInstance::NoteQuorum(bool without_quorum) {
+  // A writer whose commits become durable is slow, but it has a quorum.
+  const uint64_t durable_lsn = page_ ? page_->durable_lsn : 0;
+  if (!without_quorum || durable_lsn != quorum_lsn_) quorum_seen_ms_ = polled_ms_;
+  quorum_lsn_ = durable_lsn;
+  without_quorum_ms_ = polled_ms_ - quorum_seen_ms_;
+}
+
+}  // namespace sixfold::control

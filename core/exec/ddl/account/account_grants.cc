@@ -1,0 +1,440 @@
+// GRANT and REVOKE of privileges, at their four levels: everywhere, in a schema, on a table with
+// its columns, on a routine.
+#include <algorithm>
+
+#include "core/exec/ddl/account/account_work.h"
+#include "core/plan/session_context.h"
+#include "core/plan/virtual_table.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::Account;
+using catalog::Privilege;
+using catalog::PrivilegeSet;
+using catalog::RoutineName;
+using sql::GrantLevel;
+using sql::GrantObject;
+
+std::string UpperCase(std::string_view text) {
+  std::string upper(text);
+  for (char& c : upper) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  return upper;
+}
+
+std::string LowerCase(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+  return lower;
+}
+
+PrivilegeSet Only(Privilege privilege) {
+  PrivilegeSet one;
+  one.Add(privilege);
+  return one;
+}
+
+/// What the clause behind ON names.
+struct Place {
+  enum class Kind { kGlobal, kSchema, kTable, kRoutine };
+
+  Kind kind = Kind::kGlobal;
+  std::string schema;
+  std::string name;
+  bool is_function = false;
+
+  PrivilegeSet allowed() const {
+    switch (kind) {
+      case Kind::kGlobal:
+        return catalog::kGlobalPrivileges;
+      case Kind::kSchema:
+        return catalog::kDatabasePrivileges;
+      case Kind::kTable:
+        return catalog::kTablePrivileges;
+      case Kind::kRoutine:
+        return catalog::kRoutinePrivileges;
+    }
+    return {};
+  }
+  RoutineName routine() const { return {schema, is_function, LowerCase(name)}; }
+};
+
+template <typename Statement>
+Place PlaceOf(const SessionContext& session, const Statement& tree) {
+  Place place;
+  if (tree.level == GrantLevel::kGlobal) {
+    if (tree.object == GrantObject::kTable) return place;
+    throw MakeError(ErrorCode::kIllegalGrantForTable);
+  }
+  place.schema =
+      tree.name.schema.empty() ? std::string_view(session.current_schema()) : tree.name.schema;
+  if (place.schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+  if (types::EqualsIgnoreAsciiCase(place.schema, "information_schema")) {
+    throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), place.schema);
+  }
+  place.kind = Place::Kind::kSchema;
+  if (tree.level == GrantLevel::kDatabase) return place;
+  place.name = tree.name.table;
+  place.kind = tree.object == GrantObject::kTable ? Place::Kind::kTable : Place::Kind::kRoutine;
+  place.is_function = tree.object == GrantObject::kFunction;
+  return place;
+}
+
+/// The privileges a statement lists, sorted by where they are kept.
+struct Wanted {
+  PrivilegeSet whole;                                         // of the place
+  std::vector<std::pair<std::string, PrivilegeSet>> columns;  // of its columns
+  std::vector<std::string> dynamic;                           // upper case
+};
+
+void AddStatic(const Place& place, Privilege privilege, const sql::PrivilegeItem& item,
+               Wanted* wanted) {
+  if (!place.allowed().Has(privilege) && privilege != Privilege::kGrantOption) {
+    throw place.kind == Place::Kind::kSchema
+        ? MakeError(ErrorCode::kWrongUsage, "DB GRANT", "GLOBAL PRIVILEGES")
+        : MakeError(ErrorCode::kIllegalGrantForTable);
+  }
+  if (item.columns.empty()) return wanted->whole.Add(privilege);
+  if (place.kind != Place::Kind::kTable || !catalog::kColumnPrivileges.Has(privilege)) {
+    throw MakeError(ErrorCode::kWrongUsage, "COLUMN GRANT", "NON-COLUMN PRIVILEGES");
+  }
+  for (const std::string_view column : item.columns)
+    wanted->columns.emplace_back(column, Only(privilege));
+}
+
+template <typename Statement>
+Wanted WantedBy(const Place& place, const Statement& tree) {
+  Wanted wanted;
+  if (tree.all) {
+    wanted.whole = place.allowed();
+    if (place.kind == Place::Kind::kGlobal) {
+      const auto& all = catalog::DynamicPrivileges();
+      wanted.dynamic.assign(all.begin(), all.end());
+    }
+  }
+  for (const sql::PrivilegeItem& item : tree.privileges) {
+    if (item.name == "USAGE") continue;
+    const std::string name = UpperCase(item.name);
+    if (const auto privilege = catalog::FindPrivilege(name)) {
+      AddStatic(place, *privilege, item, &wanted);
+      continue;
+    }
+    if (!catalog::DynamicPrivileges().contains(name)) throw MakeError(ErrorCode::kSyntaxError);
+    if (place.kind != Place::Kind::kGlobal)
+      throw MakeError(ErrorCode::kIllegalPrivilegeLevelFor, name);
+    wanted.dynamic.push_back(name);
+  }
+  return wanted;
+}
+
+template <typename Statement>
+void WarnOfSuper(SessionContext& session, const Statement& tree) {
+  for (const sql::PrivilegeItem& item : tree.privileges) {
+    if (UpperCase(item.name) != "SUPER") continue;
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
+                              "The SUPER privilege identifier is deprecated");
+  }
+}
+
+void RequireOnRoutine(const Account& grantor, const Place& place, std::string_view name) {
+  const Privilege privilege = catalog::FindPrivilege(name).value_or(Privilege::kGrantOption);
+  if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, place.routine())) return;
+  throw MakeError(ErrorCode::kProcaccessDeniedError,
+                  privilege == Privilege::kGrantOption ? "grant" : LowerCase(name), grantor.user,
+                  grantor.host, place.schema + "." + place.name);
+}
+
+/// Nobody gives what he does not have, or may not pass on.
+void RequireMayGrant(SessionContext& session, const Account& grantor, const Place& place,
+                     const Wanted& wanted) {
+  const std::string table = place.kind == Place::Kind::kTable ? place.name : std::string();
+  const auto require = [&](std::string_view privilege) {
+    if (place.kind == Place::Kind::kSchema)
+      return session.RequireOnSchemas(privilege, place.schema);
+    if (place.kind == Place::Kind::kRoutine) return RequireOnRoutine(grantor, place, privilege);
+    session.RequirePrivilege(privilege, place.schema, table, "");
+  };
+  require("GRANT OPTION");
+  for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
+    const auto privilege = static_cast<Privilege>(i);
+    if (wanted.whole.Has(privilege)) require(catalog::PrivilegeName(privilege));
+  }
+  for (const std::string& name : wanted.dynamic) session.RequirePrivilege(name, "", "", "");
+  for (const auto& [column, set] : wanted.columns) {
+    for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
+      const auto privilege = static_cast<Privilege>(i);
+      if (set.Has(privilege))
+        session.RequirePrivilege(catalog::PrivilegeName(privilege), place.schema, table, column);
+    }
+  }
+}
+
+/// A table must be there, unless the grant is about making it.
+void RequireObject(SessionContext& session, const Place& place, const Wanted& wanted) {
+  txn::CatalogView& catalog = session.transaction().catalog();
+  if (place.kind == Place::Kind::kRoutine) {
+    const auto type =
+        place.is_function ? catalog::RoutineType::kFunction : catalog::RoutineType::kProcedure;
+    if (catalog.FindRoutine(place.schema, type, place.name) != nullptr) return;
+    throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type), place.name);
+  }
+  if (place.kind != Place::Kind::kTable) return;
+  const catalog::TablePtr table = catalog.FindTable(place.schema, place.name);
+  if (table != nullptr) {
+    for (const auto& [column, set] : wanted.columns) {
+      const std::string& name = column;
+      const bool known = std::any_of(
+          table->columns.begin(), table->columns.end(),
+          [&name](const auto& c) { return types::EqualsIgnoreAsciiCase(c.name, name); });
+      if (!known) throw MakeError(ErrorCode::kBadFieldError, column, place.name);
+    }
+    return;
+  }
+  const bool is_virtual = session.virtual_tables().Find(place.schema, place.name) != nullptr;
+  if (!wanted.whole.Has(Privilege::kCreate) && !is_virtual &&
+      catalog.FindView(place.schema, place.name) == nullptr) {
+    throw MakeError(ErrorCode::kNoSuchTable, place.schema, place.name);
+  }
+}
+
+void ChangeDynamic(const Wanted& wanted, bool grant, bool grant_option, Account* account) {
+  for (const std::string& name : wanted.dynamic) {
+    if (grant) {
+      account->dynamic.insert(name);
+      if (grant_option) account->dynamic_with_grant.insert(name);
+    } else {
+      account->dynamic.erase(name);
+      account->dynamic_with_grant.erase(name);
+    }
+  }
+}
+
+PrivilegeSet RestrictedIn(const Account& account, const std::string& schema) {
+  const auto found = account.restrictions.find(schema);
+  return found == account.restrictions.end() ? PrivilegeSet() : found->second;
+}
+
+/// Before `granted` is given globally. It is not given in the schemas where the grantor lacks it
+/// (partial_revokes), and in all others restrictions of it end.
+void PassOnRestrictions(const Account& grantor, PrivilegeSet granted, Account* account) {
+  for (auto& [schema, restricted] : account->restrictions)
+    restricted.RemoveAll(PrivilegeSet(granted.bits() & ~RestrictedIn(grantor, schema).bits()));
+  for (const auto& [schema, restricted] : grantor.restrictions) {
+    PrivilegeSet lacking(restricted.bits() & granted.bits() & ~account->global.bits());
+    if (const auto own = account->databases.find(schema); own != account->databases.end())
+      lacking.RemoveAll(own->second);
+    account->restrictions[schema].AddAll(lacking);
+  }
+  std::erase_if(account->restrictions, [](const auto& entry) { return entry.second.empty(); });
+}
+
+/// GRANT … AS may add restrictions to the session's own, never leave one out.
+void RequireAsRestricted(const Account& own, const Account& other, PrivilegeSet granted) {
+  for (const auto& [schema, restricted] : own.restrictions) {
+    if ((restricted.bits() & granted.bits() & ~RestrictedIn(other, schema).bits()) != 0)
+      throw MakeError(ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs);
+  }
+}
+
+void GrantAt(const Place& place, const Wanted& wanted, Account* account) {
+  switch (place.kind) {
+    case Place::Kind::kGlobal:
+      return account->global.AddAll(wanted.whole);
+    case Place::Kind::kSchema: {
+      // Where a restriction holds, lifting it is all there is to do.
+      PrivilegeSet rest = wanted.whole;
+      if (const auto held = account->restrictions.find(place.schema);
+          held != account->restrictions.end()) {
+        const PrivilegeSet lifted(held->second.bits() & wanted.whole.bits());
+        rest.RemoveAll(lifted);
+        held->second.RemoveAll(lifted);
+        if (held->second.empty()) account->restrictions.erase(held);
+      }
+      if (rest.empty()) return;  // USAGE
+      return account->databases[place.schema].AddAll(rest);
+    }
+    case Place::Kind::kTable: {
+      if (wanted.whole.empty() && wanted.columns.empty()) return;
+      catalog::TableGrant& on_table = account->tables[{place.schema, place.name}];
+      on_table.privileges.AddAll(wanted.whole);
+      for (const auto& [column, set] : wanted.columns) on_table.columns[column].AddAll(set);
+      return;
+    }
+    case Place::Kind::kRoutine:
+      if (!wanted.whole.empty()) account->routines[place.routine()].AddAll(wanted.whole);
+      return;
+  }
+}
+
+/// With partial_revokes, what is given globally is taken back in one schema.
+bool RestrictTo(const Place& place, PrivilegeSet taken, Account* account) {
+  PrivilegeSet restricted(taken.bits() & account->global.bits());
+  restricted.Remove(Privilege::kGrantOption);
+  if (restricted.empty()) return false;
+  account->restrictions[place.schema].AddAll(restricted);
+  return true;
+}
+
+void RevokeOnTable(const Place& place, const Wanted& wanted, bool all, Account* account) {
+  const auto held = account->tables.find({place.schema, place.name});
+  if (held == account->tables.end()) {
+    throw MakeError(ErrorCode::kNonexistingTableGrant, account->user, account->host, place.name);
+  }
+  catalog::TableGrant& on_table = held->second;
+  on_table.privileges.RemoveAll(wanted.whole);
+  for (auto& [column, set] : on_table.columns) set.RemoveAll(wanted.whole);
+  if (all) on_table.columns.clear();
+  for (const auto& [column, set] : wanted.columns) on_table.columns[column].RemoveAll(set);
+  std::erase_if(on_table.columns, [](const auto& entry) { return entry.second.empty(); });
+  if (on_table.privileges.empty() && on_table.columns.empty()) account->tables.erase(held);
+}
+
+void RevokeAt(const Place& place, const Wanted& wanted, bool all, bool partial, Account* account) {
+  switch (place.kind) {
+    case Place::Kind::kGlobal:
+      account->global.RemoveAll(wanted.whole);
+      for (auto& [schema, set] : account->restrictions)
+        set = PrivilegeSet(set.bits() & account->global.bits());
+      std::erase_if(account->restrictions, [](const auto& entry) { return entry.second.empty(); });
+      return;
+    case Place::Kind::kSchema: {
+      const auto held = account->databases.find(place.schema);
+      const bool restricted = partial && RestrictTo(place, wanted.whole, account);
+      if (held == account->databases.end()) {
+        if (restricted) return;
+        throw MakeError(ErrorCode::kNonexistingGrant, account->user, account->host);
+      }
+      held->second.RemoveAll(wanted.whole);
+      if (held->second.empty()) account->databases.erase(held);
+      return;
+    }
+    case Place::Kind::kTable:
+      return RevokeOnTable(place, wanted, all, account);
+    case Place::Kind::kRoutine: {
+      const auto held = account->routines.find(place.routine());
+      if (held == account->routines.end()) {
+        throw MakeError(ErrorCode::kNonexistingProcGrant, account->user, account->host, place.name);
+      }
+      held->second.RemoveAll(wanted.whole);
+      if (held->second.empty()) account->routines.erase(held);
+    }
+  }
+}
+
+void RevokeEverything(Account* account) {
+  account->global = PrivilegeSet();
+  account->dynamic.clear();
+  account->dynamic_with_grant.clear();
+  account->databases.clear();
+  account->tables.clear();
+  account->routines.clear();
+  account->restrictions.clear();
+}
+
+}  // namespace
+
+Account AccountWork::Grantor() const {
+  sql::AccountName current;
+  current.is_current = true;
+  const Account* own = Find(current);
+  return own == nullptr ? Account() : accounts_->WithRoles(*own, session_.active_roles());
+}
+
+Account AccountWork::GrantorNamed(const sql::GrantStatement& tree) const {
+  if (const Account* named = Find(tree.as_user)) {
+    if (const auto roles = ChosenRoles(*named, tree.as_choice, tree.as_roles))
+      return accounts_->WithRoles(*named, *roles);
+  }
+  throw MakeError(ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs);
+}
+
+void AccountWork::Grant(const sql::GrantStatement& tree) {
+  if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "GRANT PROXY");
+  if (tree.roles) return GrantRoles(tree);
+  WarnOfSuper(session_, tree);
+  const Place place = PlaceOf(session_, tree);
+  Wanted wanted = WantedBy(place, tree);
+  if (tree.with_grant_option) wanted.whole.Add(Privilege::kGrantOption);
+  const bool is_global = place.kind == Place::Kind::kGlobal;
+  if (tree.has_as && !is_global) throw MakeError(ErrorCode::kUnsupportedUseOfGrantAs);
+  const Account own = Grantor();
+  RequireMayGrant(session_, own, place, wanted);
+  RequireObject(session_, place, wanted);
+  const Account grantor = tree.has_as ? GrantorNamed(tree) : own;
+  RequireAsRestricted(own, grantor, wanted.whole);
+  auto auth = tree.grantee_auths.begin();
+  for (const sql::AccountName& grantee : tree.grantees) {
+    const sql::AuthOption* identified = auth == tree.grantee_auths.end() ? nullptr : *auth++;
+    const Account* found = Find(grantee);
+    // Scripts of MySQL 5.7 make their users by GRANT … IDENTIFIED BY.
+    if (found == nullptr && identified == nullptr)
+      throw MakeError(ErrorCode::kCantCreateUserWithGrant);
+    Account account;
+    if (found != nullptr) {
+      account = *found;
+    } else {
+      session_.RequirePrivilege("CREATE USER", "", "", "");
+      account.user = grantee.user;
+      account.host = grantee.host;
+    }
+    if (identified != nullptr) ApplyAuth(*identified, found == nullptr, &account);
+    if (is_global) PassOnRestrictions(grantor, wanted.whole, &account);
+    GrantAt(place, wanted, &account);
+    ChangeDynamic(wanted, true, tree.with_grant_option, &account);
+    Put(account);
+  }
+}
+
+void AccountWork::Revoke(const sql::RevokeStatement& tree) {
+  if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "REVOKE PROXY");
+  if (tree.roles) return RevokeRoles(tree);
+  WarnOfSuper(session_, tree);
+  Place place;
+  Wanted wanted;
+  if (tree.all_and_grant_option) {
+    session_.RequirePrivilege("CREATE USER", "", "", "");
+  } else {
+    place = PlaceOf(session_, tree);
+    wanted = WantedBy(place, tree);
+    RequireMayGrant(session_, Grantor(), place, wanted);
+  }
+  const bool partial = session_.UnsignedVariable("partial_revokes") != 0;
+  for (const sql::AccountName& grantee : tree.grantees) {
+    const Account* found = Find(grantee);
+    if (found == nullptr) {
+      const sql::AccountName name = Named(grantee);
+      if (tree.ignore_unknown_user) {
+        session_.diagnostics().Warn(ErrorCode::kUserDoesNotExist,
+                                    fmt::format("'{}'@'{}'", name.user, name.host));
+        continue;
+      }
+      if (tree.all_and_grant_option) throw MakeError(ErrorCode::kRevokeGrants);
+      throw MakeError(ErrorCode::kNonexistingGrant, name.user, name.host);
+    }
+    RequireMayChange(*found);
+    Account account = *found;
+    if (tree.all_and_grant_option) {
+      RevokeEverything(&account);
+    } else {
+      try {
+        RevokeAt(place, wanted, tree.all, partial, &account);
+      } catch (const SqlError& error) {
+        const bool missing = error.code() == ErrorCode::kNonexistingGrant ||
+                             error.code() == ErrorCode::kNonexistingTableGrant ||
+                             error.code() == ErrorCode::kNonexistingProcGrant;
+        if (!tree.if_exists || !missing) throw;
+        session_.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
+        continue;
+      }
+      ChangeDynamic(wanted, false, false, &account);
+    }
+    Put(account);
+  }
+}
+
+}  // namespace sixfold::exec

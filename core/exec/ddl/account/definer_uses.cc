@@ -1,0 +1,64 @@
+#include "core/exec/ddl/account/definer_uses.h"
+
+#include <array>
+#include <set>
+
+#include "core/exec/ddl/account/account_work.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::exec {
+namespace {
+
+// In the order in which they are told.
+enum DefinedThing : uint8_t { kEvent, kView, kRoutine, kTrigger, kThings };
+constexpr std::array<std::string_view, kThings> kThingNames = {"an event", "a view",
+                                                               "a stored routine", "a trigger"};
+
+/// The definers (user@host) of all there is, by thing.
+class Definers {
+ public:
+  explicit Definers(txn::CatalogView& catalog) {
+    for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
+      for (const auto& event : catalog.ListEvents(schema->name)) Add(kEvent, event->definer);
+      for (const auto& view : catalog.ListViews(schema->name)) Add(kView, view->definer);
+      for (const auto& routine : catalog.ListRoutines(schema->name))
+        Add(kRoutine, routine->definer);
+      for (const auto& table : catalog.ListTables(schema->name)) {
+        for (const catalog::TriggerDef& trigger : table->triggers) Add(kTrigger, trigger.definer);
+      }
+    }
+  }
+  bool Has(DefinedThing thing, const std::string& account) const {
+    return names_[thing].contains(account);
+  }
+
+ private:
+  void Add(DefinedThing thing, const std::string& definer) { names_[thing].insert(definer); }
+
+  std::array<std::set<std::string>, kThings> names_;
+};
+
+}  // namespace
+
+void CheckDefinerUses(SessionContext& session, std::string_view operation,
+                      std::span<const sql::AccountName> accounts) {
+  const Definers definers(session.transaction().catalog());
+  for (const sql::AccountName& account : accounts) {
+    const std::string name = fmt::format("{}@{}", account.user, account.host);
+    const std::string quoted = fmt::format("'{}'@'{}'", account.user, account.host);
+    for (uint8_t thing = 0; thing < kThings; ++thing) {
+      if (!definers.Has(static_cast<DefinedThing>(thing), name)) continue;
+      if (!HasPrivilege(session, "SET_USER_ID")) {
+        throw MakeError(ErrorCode::kCannotUserReferencedAsDefiner, operation, quoted,
+                        kThingNames[thing]);
+      }
+      session.diagnostics().Warn(ErrorCode::kUserReferencedAsDefiner, quoted, kThingNames[thing]);
+    }
+  }
+}
+
+}  // namespace sixfold::exec

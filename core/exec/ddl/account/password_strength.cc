@@ -1,0 +1,85 @@
+#include "core/exec/ddl/account/password_strength.h"
+
+#include <absl/strings/ascii.h>
+
+#include <algorithm>
+
+#include "core/plan/session_context.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::exec {
+namespace {
+
+using plan::SessionContext;
+
+constexpr int kUseless = 0, kTooShort = 25, kLongEnough = 50, kMixed = 100;
+constexpr uint64_t kLowPolicy = 0;
+constexpr uint64_t kLeastCharacters = 4;
+
+struct PasswordCounts {
+  uint64_t characters = 0, lower = 0, upper = 0, digits = 0, special = 0;
+};
+
+PasswordCounts CountsOf(std::string_view password) {
+  PasswordCounts counts;
+  for (const unsigned char c : password) {
+    if ((c & 0xC0) != 0x80) ++counts.characters;
+    if (absl::ascii_islower(c)) {
+      ++counts.lower;
+    } else if (absl::ascii_isupper(c)) {
+      ++counts.upper;
+    } else if (absl::ascii_isdigit(c)) {
+      ++counts.digits;
+    } else {
+      ++counts.special;
+    }
+  }
+  return counts;
+}
+
+PasswordCounts WantedCounts(SessionContext& session) {
+  PasswordCounts wanted;
+  wanted.lower = wanted.upper = session.UnsignedVariable("validate_password.mixed_case_count");
+  wanted.digits = session.UnsignedVariable("validate_password.number_count");
+  wanted.special = session.UnsignedVariable("validate_password.special_char_count");
+  wanted.characters = std::max(session.UnsignedVariable("validate_password.length"),
+                               wanted.lower + wanted.upper + wanted.digits + wanted.special);
+  return wanted;
+}
+
+/// That of who sets the password, forward or backward.
+bool IsUserName(SessionContext& session, std::string_view password) {
+  const std::string& user = session.user();
+  return session.UnsignedVariable("validate_password.check_user_name") != 0 && !user.empty() &&
+         (password == user || password == std::string(user.rbegin(), user.rend()));
+}
+
+bool JudgesPasswords(SessionContext& session) {
+  return session.UnsignedVariable("sixfold_validate_password") != 0;
+}
+
+int StrengthOf(SessionContext& session, std::string_view password) {
+  if (IsUserName(session, password)) return kUseless;
+  const PasswordCounts has = CountsOf(password), wanted = WantedCounts(session);
+  if (has.characters < wanted.characters) return kTooShort;
+  const bool mixed = has.lower >= wanted.lower && has.upper >= wanted.upper &&
+                     has.digits >= wanted.digits && has.special >= wanted.special;
+  return mixed ? kMixed : kLongEnough;
+}
+
+}  // namespace
+
+int PasswordStrength(SessionContext& session, std::string_view password) {
+  const bool judged = JudgesPasswords(session) && CountsOf(password).characters >= kLeastCharacters;
+  return judged ? StrengthOf(session, password) : kUseless;
+}
+
+void RequireStrongPassword(SessionContext& session, std::string_view password) {
+  if (!JudgesPasswords(session)) return;
+  const bool low = session.UnsignedVariable("validate_password.policy") == kLowPolicy;
+  if (StrengthOf(session, password) < (low ? kLongEnough : kMixed))
+    throw MakeError(ErrorCode::kNotValidPassword);
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,262 @@
+#include "core/exec/ddl/alter/alter_items.h"
+
+#include <algorithm>
+
+#include "core/catalog/type_builder.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/labels.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::ColumnDef;
+using sql::AlterAction;
+using types::TypeId;
+
+class ItemWork {
+ public:
+  ItemWork(SessionContext& session, const catalog::TablePtr& table)
+      : session_(session), table_(table), draft_(session, *table) {
+    change_.table = table;
+    change_.new_name = {table->schema, table->name};
+  }
+
+  Alteration ApplyAll(AlterItems items);
+
+ private:
+  void Apply(const sql::AlterItem& item);
+  int Position(const sql::AlterItem& item) const;
+  bool IsAdded(std::string_view column) const;
+  void RenameKeys(AlterItems items);
+  void ConvertCharset(const sql::AlterItem& item);
+  /// Columns that have an earlier form of their collation get today's.
+  void RenewCollations();
+  /// Throws 1054 for a second change of one column.
+  void ChangeOnce(std::string_view column);
+  /// False: not a change of a column that is there.
+  bool ChangeColumn(const sql::AlterItem& item);
+
+  SessionContext& session_;
+  const catalog::TablePtr table_;
+  TableDraft draft_;
+  Alteration change_;
+  std::vector<std::string_view> added_;  // names of the columns that the statement adds
+  std::vector<std::string_view> changed_;
+};
+
+int ItemWork::Position(const sql::AlterItem& item) const {
+  if (item.first) return 0;
+  if (item.after.empty()) return -1;
+  const int after = draft_.FindColumn(item.after);
+  if (after < 0) throw MakeError(ErrorCode::kBadFieldError, item.after, table_->name);
+  return after + 1;
+}
+
+/// They are called by the names they had: two keys may swap theirs.
+void ItemWork::RenameKeys(AlterItems items) {
+  std::vector<std::pair<DraftKey*, std::string_view>> renamed;
+  for (const sql::AlterItem* item : items) {
+    if (item->action != AlterAction::kRenameKey) continue;
+    if (SameName(item->old_name, "PRIMARY"))
+      throw MakeError(ErrorCode::kWrongNameForIndex, item->old_name);
+    auto& keys = draft_.keys();
+    const auto key = std::find_if(keys.begin(), keys.end(), [item](const DraftKey& k) {
+      return SameName(k.index.name, item->old_name);
+    });
+    const auto twice = [&](const auto& other) { return other.first == &*key; };
+    if (key == keys.end() || std::any_of(renamed.begin(), renamed.end(), twice))
+      throw MakeError(ErrorCode::kKeyDoesNotExist, item->old_name, table_->name);
+    renamed.emplace_back(&*key, item->new_name);
+  }
+  for (const auto& [key, name] : renamed) {
+    key->index.name = name;
+    key->index.for_foreign_key = false;  // who names it wants it
+  }
+}
+
+void ItemWork::ConvertCharset(const sql::AlterItem& item) {
+  const catalog::SchemaPtr schema = RequireSchema(session_, table_->schema);
+  const types::Collation* collation =
+      catalog::ResolveCollation(item.charset, item.collation, schema->collation);
+  const bool names_collation = !item.collation.empty() || item.charset.empty();
+  draft_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
+  for (ColumnDef& column : draft_.table().columns) {
+    const TypeId id = column.type.id;
+    const bool text = (id >= TypeId::kChar && id <= TypeId::kLongText) || id == TypeId::kEnum ||
+                      id == TypeId::kSet;
+    if (!text) continue;
+    std::vector<std::string> labels;
+    if (column.type.labels) labels = types::LabelTexts(column.type);
+    catalog::ConvertTextType(collation, &column.type);
+    if (column.type.labels) types::SetLabels(labels, &column.type);
+  }
+}
+
+void ItemWork::RenewCollations() {
+  const auto renew = [](const types::Collation*& collation) {
+    if (collation != nullptr) collation = types::FindCollation(collation->id);
+  };
+  renew(draft_.table().collation);
+  for (ColumnDef& column : draft_.table().columns) renew(column.type.collation);
+}
+
+bool ItemWork::IsAdded(std::string_view column) const {
+  return std::any_of(added_.begin(), added_.end(),
+                     [&](std::string_view name) { return SameName(name, column); });
+}
+
+Alteration ItemWork::ApplyAll(AlterItems items) {
+  const auto goes_first = [](const sql::AlterItem& item) {
+    return item.action == AlterAction::kDropColumn || item.action == AlterAction::kDropPrimaryKey ||
+           item.action == AlterAction::kDropCheck || item.action == AlterAction::kDropConstraint ||
+           item.action == AlterAction::kDropKey || item.action == AlterAction::kOption;
+  };
+  const auto drops_foreign_key = [](const sql::AlterItem& item) {
+    return item.action == AlterAction::kDropForeignKey;
+  };
+  for (const sql::AlterItem* item : items) {
+    if (item->column != nullptr && item->action == AlterAction::kAddColumn)
+      added_.push_back(item->column->name);
+    for (const sql::ColumnDefinition* column : item->columns) added_.push_back(column->name);
+  }
+  for (const sql::AlterItem* item : items) {
+    if (drops_foreign_key(*item)) Apply(*item);
+  }
+  for (const sql::AlterItem* item : items) {
+    if (goes_first(*item)) Apply(*item);
+  }
+  RenameKeys(items);
+  std::vector<const sql::AlterItem*> rest;
+  for (const sql::AlterItem* item : items) {
+    if (!goes_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
+      rest.push_back(item);
+  }
+  draft_.FinishRenames();
+  for (const sql::AlterItem* item : items) {
+    if (item->action != AlterAction::kChangeColumn && item->action != AlterAction::kModifyColumn)
+      continue;
+    draft_.MoveColumn(item->column->name, item->first, item->after);
+  }
+  for (const sql::AlterItem* item : rest) Apply(*item);
+  if (draft_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
+  change_.next = draft_.Finish();
+  return std::move(change_);
+}
+
+void ItemWork::ChangeOnce(std::string_view column) {
+  for (const std::string_view other : changed_) {
+    if (SameName(other, column)) throw MakeError(ErrorCode::kBadFieldError, column, table_->name);
+  }
+  changed_.push_back(column);
+}
+
+bool ItemWork::ChangeColumn(const sql::AlterItem& item) {
+  switch (item.action) {
+    case AlterAction::kChangeColumn:
+      ChangeOnce(item.old_name);
+      draft_.ChangeColumn(item.old_name, *item.column);
+      return true;
+    case AlterAction::kModifyColumn:
+      ChangeOnce(item.column->name);
+      draft_.ChangeColumn(item.column->name, *item.column);
+      return true;
+    case AlterAction::kAlterColumnDefault:
+      ChangeOnce(item.old_name);
+      if (item.default_value != nullptr && draft_.Original(item.old_name).generated)
+        throw MakeError(ErrorCode::kWrongUsage, "DEFAULT", "generated column");
+      SetColumnDefault(session_, item.default_value, item.default_is_expression,
+                       &draft_.Original(item.old_name));
+      return true;
+    case AlterAction::kAlterColumnVisibility:
+      ChangeOnce(item.old_name);
+      draft_.Original(item.old_name).invisible = !item.flag;
+      return true;
+    case AlterAction::kRenameColumn:
+      ChangeOnce(item.old_name);
+      if (types::CharLength(types::kUtf8mb4Charset, item.new_name) > kMaxNameChars)
+        throw MakeError(ErrorCode::kWrongColumnName, item.new_name);
+      draft_.RenameColumn(item.old_name, item.new_name);
+      return true;
+    default:
+      return false;
+  }
+}
+
+void ItemWork::Apply(const sql::AlterItem& item) {
+  switch (item.action) {
+    case AlterAction::kAddColumn:
+      return draft_.AddColumn(*item.column, Position(item));
+    case AlterAction::kAddColumns:
+      for (const auto* column : item.columns) draft_.AddColumn(*column, -1);
+      for (const auto* key : item.keys) draft_.AddKey(*key);
+      for (const auto* check : item.checks) draft_.AddCheck(*check);
+      return;
+    case AlterAction::kDropColumn:
+      return draft_.DropColumn(item.old_name, IsAdded(item.old_name));
+    case AlterAction::kAddKey:
+      return draft_.AddKey(*item.key);
+    case AlterAction::kAddCheck:
+      return draft_.AddCheck(*item.check);
+    case AlterAction::kDropPrimaryKey:
+      return draft_.DropKey("PRIMARY");
+    case AlterAction::kDropKey:
+      return draft_.DropKey(item.old_name);
+    case AlterAction::kDropForeignKey:
+      return draft_.DropForeignKey(item.old_name);
+    case AlterAction::kDropCheck:
+      return draft_.DropCheck(item.old_name);
+    case AlterAction::kDropConstraint:
+      return draft_.DropConstraint(item.old_name);
+    case AlterAction::kAlterCheck:
+      return draft_.EnforceCheck(item.old_name, item.flag);
+    case AlterAction::kAlterIndexVisibility:
+      for (DraftKey& key : draft_.keys()) {
+        if (!SameName(key.index.name, item.old_name)) continue;
+        if (key.index.kind == catalog::IndexKind::kPrimary && !item.flag)
+          throw MakeError(ErrorCode::kIndexWrongPkVisibility);
+        key.index.visible = item.flag;
+        return;
+      }
+      throw MakeError(ErrorCode::kKeyDoesNotExist, item.old_name, table_->name);
+    case AlterAction::kRenameKey:
+      return;  // done before keys were added
+    case AlterAction::kRenameTable:
+      change_.new_name = ResolveDdlName(session_, item.table);
+      return;
+    case AlterAction::kOption:
+      if (item.option.kind == sql::TableOptionKind::kAutoIncrement) change_.sets_counter = true;
+      return draft_.ApplyOption(item.option);
+    case AlterAction::kConvertCharset:
+      return ConvertCharset(item);
+    case AlterAction::kForce:
+      change_.force = true;
+      return RenewCollations();
+    case AlterAction::kEnableKeys:
+    case AlterAction::kDisableKeys:  // keys are always kept up
+      if (table_->engine == "InnoDB")
+        session_.diagnostics().Note(ErrorCode::kIllegalHa, table_->name);
+      return;
+    case AlterAction::kOrderBy:  // rows are kept in key order
+    case AlterAction::kWithValidation:
+      return;
+    default:
+      if (ChangesPartitions(item.action))
+        return AlterPartitions(session_, *table_, item, &draft_.partitions(), &change_.partitions);
+      throw MakeError(ErrorCode::kNotSupportedYet, "this form of ALTER TABLE");
+  }
+}
+
+}  // namespace
+
+Alteration ApplyAlterItems(SessionContext& session, const catalog::TablePtr& table,
+                           AlterItems items) {
+  return ItemWork(session, table).ApplyAll(items);
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,278 @@
+// ALTER TABLE, CREATE INDEX and DROP INDEX. The items make the next definition (alter_items.h), a
+// way to it is chosen (alter_way.h), and here it is gone.
+#include <algorithm>
+
+#include "core/base/arena.h"
+#include "core/catalog/histogram.h"
+#include "core/exec/ddl/alter/added_columns.h"
+#include "core/exec/ddl/alter/alter_items.h"
+#include "core/exec/ddl/alter/alter_way.h"
+#include "core/exec/ddl/alter/row_converter.h"
+#include "core/exec/ddl/alter/table_changes.h"
+#include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/table/check_names.h"
+#include "core/exec/ddl/table/default_value.h"
+#include "core/exec/ddl/table/stopword_tables.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/encoding/row_codec.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::ColumnDef;
+using catalog::TableDef;
+using catalog::TablePtr;
+using sql::AlterAction;
+
+class AlterWork {
+ public:
+  AlterWork(SessionContext& session, const Alteration& change, AlterPlan plan)
+      : session_(session), change_(change), table_(change.table), plan_(std::move(plan)) {}
+
+  StatementResult Run();
+
+ private:
+  void SetInstantDefaults(TableDef* next);
+  /// Where `work` fails, the transaction takes the change back, but not one of a temporary table.
+  template <typename Work, typename Undo>
+  void Guarded(const Work& work, const Undo& undo) {
+    try {
+      work();
+    } catch (const SqlError& error) {
+      if (table_->temporary && error.code() != ErrorCode::kLockDeadlock) undo();
+      throw;
+    }
+  }
+  /// Both give the number of rows that the client is told of.
+  uint64_t Move(const TableDef& next);
+  uint64_t Replace(const TableDef& next);
+  /// How many rows the new table got.
+  uint64_t Fill(const TablePtr& made);
+  uint64_t Copy(const TablePtr& to, const CopyOptions& options);
+  /// Of what is being filled: no statement can reach it.
+  std::string HiddenName() const {
+    return fmt::format("#sql-{}", session_.connection_id().value());
+  }
+  void KeepHistograms(const TableDef& made);
+  void Redefine(TableDef next);
+
+  SessionContext& session_;
+  const Alteration& change_;
+  const TablePtr table_;
+  const AlterPlan plan_;
+};
+
+/// What rows that are there hold in a column added without touching them.
+void AlterWork::SetInstantDefaults(TableDef* next) {
+  Arena arena;
+  for (ColumnDef& column : next->columns) {
+    if (ColumnWithStorage(*table_, column.storage_id) != nullptr) continue;
+    const types::Value value = ValueForExistingRows(session_, column, &arena);
+    if (value.is_null()) continue;
+    column.instant_default.emplace();
+    txn::AppendCell(&*column.instant_default, value, column.type);
+  }
+}
+
+uint64_t AlterWork::Copy(const TablePtr& to, const CopyOptions& options) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  writer.LetOthersIn(*table_, plan_.beside.lock);
+  const uint64_t rows = CopyRows(session_, table_, to, options);
+  writer.ShutOthersOut(*table_);
+  return rows;
+}
+
+uint64_t AlterWork::Fill(const TablePtr& made) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  if (plan_.way == AlterWay::kRebuild) {
+    RowConverter converter(session_, table_, made, /*by_name=*/false);
+    return writer.Rebuild(table_, made, converter, plan_.beside);
+  }
+  if (made->merge.active) return 0;  // it has no rows of its own to begin with
+  uint64_t copied = 0;
+  Guarded([&] { copied = Copy(made, {}); }, [&] { writer.DropTable(*made); });
+  return copied;
+}
+
+/// Of the columns whose values stay what they were.
+void AlterWork::KeepHistograms(const TableDef& made) {
+  txn::Transaction& transaction = session_.transaction();
+  for (const ColumnDef& column : made.columns) {
+    const ColumnDef* old = ColumnWithStorage(*table_, column.storage_id);
+    if (old == nullptr || !SameStoredValues(old->type, column.type) ||
+        old->generated != column.generated)
+      continue;
+    if (const auto histogram = transaction.catalog().Histogram(*table_, *old))
+      transaction.catalog_writer().PutHistogram(made, column, catalog::EncodeHistogram(*histogram));
+  }
+}
+
+uint64_t AlterWork::Replace(const TableDef& next) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  TableDef copy = next;
+  ResetIds(&copy);
+  ReadStopwords(session_, &copy);
+  copy.name = HiddenName();
+  for (ColumnDef& column : copy.columns) column.instant_default.reset();
+  copy.foreign_keys = plan_.checked_keys;
+  const TablePtr made = writer.CreateTable(std::move(copy));
+  const uint64_t copied = Fill(made);
+  const uint64_t next_value = writer.PeekAutoIncrement(*table_);  // others may have taken some
+  KeepHistograms(*made);
+  writer.DropTable(*table_);
+  TableDef named = *made;
+  named.name = next.name;
+  named.foreign_keys = next.foreign_keys;
+  const TablePtr final_table = writer.ReplaceTable(*made, std::move(named));
+  if (next_value > 1 && final_table->AutoIncrementColumn() >= 0) {
+    const uint64_t wanted = next.initial_auto_increment;
+    writer.SetAutoIncrement(*final_table,
+                            change_.sets_counter ? wanted : std::max(next_value, wanted));
+  }
+  return plan_.tells_rows ? copied : 0;
+}
+
+uint64_t AlterWork::Move(const TableDef& next) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  TableDef filled = next;
+  filled.name = HiddenName();  // writing under the table's own name would keep its readers out
+  const TablePtr prepared = writer.PrepareStores(std::move(filled));
+  const uint64_t rows = Copy(prepared, {.from_stores = change_.partitions.moved});
+  TableDef named = *prepared;
+  named.name = next.name;
+  writer.ReplaceTable(*table_, std::move(named));
+  return rows;
+}
+
+void AlterWork::Redefine(TableDef next) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  const std::vector<uint32_t> to_build = IndexesToBuild(next);
+  SetInstantDefaults(&next);
+  const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
+  if (!to_build.empty()) {
+    Guarded([&] { writer.BuildIndexes(replaced, to_build, plan_.beside); },
+            [&] { writer.ReplaceTable(*replaced, *table_); });
+  }
+  if (change_.sets_counter) writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
+}
+
+bool Renames(const Alteration& change) {
+  return change.new_name.schema != change.table->schema ||
+         change.new_name.table != change.table->name;
+}
+
+/// Before any rows are worked on; nobody takes the name meanwhile.
+void ReserveNewName(SessionContext& session, const Alteration& change) {
+  const DdlName& name = change.new_name;
+  txn::Transaction& transaction = session.transaction();
+  if (change.table->temporary) {
+    session.RequirePrivilege("CREATE TEMPORARY TABLES", name.schema, "", "");
+  } else {
+    RequireToRename(session, {change.table->schema, change.table->name}, name);
+  }
+  CheckTableName(name.table);
+  RequireSchema(session, name.schema);
+  if (!change.table->temporary) transaction.catalog_writer().LockTable(name.schema, name.table);
+  if (IsNameTaken(session, name, change.table->temporary))
+    throw MakeError(ErrorCode::kTableExistsError, name.table);
+}
+
+StatementResult AlterWork::Run() {
+  uint64_t rows = 0;
+  if (plan_.way == AlterWay::kRebuild || plan_.way == AlterWay::kCopy) {
+    rows = Replace(change_.next);
+  } else if (plan_.way == AlterWay::kMove) {
+    rows = Move(change_.next);
+  } else {
+    Redefine(change_.next);
+  }
+  if (Renames(change_)) {
+    txn::CatalogView& catalog = session_.transaction().catalog();
+    RenameDefinition(session_, catalog.FindTable(table_->schema, table_->name), change_.new_name);
+  }
+  return {.affected_rows = rows,
+          .info = FormatError(ErrorCode::kInsertInfo, rows, 0, session_.diagnostics().total())};
+}
+
+StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterItems items,
+                        sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
+  Alteration change = ApplyAlterItems(session, table, items);
+  change.algorithm = algorithm;
+  change.lock = lock;
+  RebuildKeysOfNullables(*table, &change.next);
+  if (Renames(change)) ReserveNewName(session, change);
+  RequireFreeCheckNames(session, table.get(), change.next);
+  RequireKeptForChildren(session, *table, change.next);
+  LinkForeignKeys(session, table.get(), change.next);
+  RequireKeptKeyValues(session, *table, change.next);
+  FollowRenamedColumns(session, *table, change.next);
+  AlterPlan plan = PlanAlteration(session, change);
+  RequireValuesForRows(session, change);
+  return AlterWork(session, change, std::move(plan)).Run();
+}
+
+/// Beyond ALTER: rows that go take DROP, rows that come CREATE and INSERT.
+void RequireForItem(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
+  if (item.action == AlterAction::kDropPartition || item.action == AlterAction::kTruncatePartition)
+    RequireTablePrivilege(session, "DROP", name);
+  if (item.action != AlterAction::kExchangePartition) return;
+  for (const DdlName& table : {name, ResolveDdlName(session, item.table)}) {
+    for (const std::string_view privilege : {"ALTER", "INSERT", "CREATE", "DROP"})
+      RequireTablePrivilege(session, privilege, table);
+  }
+}
+
+StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
+                           const sql::AlterItem* item, sql::DdlAlgorithm algorithm,
+                           sql::DdlLock lock) {
+  const DdlName name = ResolveDdlName(session, table);
+  RequireTablePrivilege(session, "INDEX", name);
+  LockToChange(session, name);
+  return AlterBy(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
+}
+
+}  // namespace
+
+StatementResult AlterTable(SessionContext& session, const sql::AlterTableStatement& tree,
+                           std::string_view, ResultSink& sink) {
+  const DdlName name = ResolveDdlName(session, tree.name);
+  RequireTablePrivilege(session, "ALTER", name);
+  for (const sql::AlterItem* item : tree.items) RequireForItem(session, name, *item);
+  LockToChange(session, name);
+  const TablePtr table = RequireTable(session, name);
+  for (const sql::AlterItem* item : tree.items) {
+    if (item->action == AlterAction::kMaintainPartition)
+      return MaintainPartitions(*table, *item, sink);
+    if (item->action == AlterAction::kExchangePartition) {
+      RequireClausesOfExchange(tree.algorithm, tree.lock);
+      return ExchangePartition(session, table, *item);
+    }
+  }
+  const std::vector<const sql::AlterItem*> items(tree.items.begin(), tree.items.end());
+  return AlterBy(session, table, items, tree.algorithm, tree.lock);
+}
+
+StatementResult CreateIndex(SessionContext& session, const sql::CreateIndexStatement& tree,
+                            std::string_view) {
+  sql::AlterItem item;
+  item.action = AlterAction::kAddKey;
+  item.key = tree.key;
+  return AlterIndex(session, tree.table, &item, tree.algorithm, tree.lock);
+}
+
+StatementResult DropIndex(SessionContext& session, const sql::DropIndexStatement& tree,
+                          std::string_view) {
+  sql::AlterItem item;
+  item.action = AlterAction::kDropKey;
+  item.old_name = tree.name;
+  return AlterIndex(session, tree.table, &item, tree.algorithm, tree.lock);
+}
+
+}  // namespace sixfold::exec

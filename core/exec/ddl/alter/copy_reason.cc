@@ -1,0 +1,142 @@
+#include "core/exec/ddl/alter/copy_reason.h"
+
+#include <algorithm>
+
+#include "core/exec/ddl/alter/complete_row.h"
+#include "core/exec/ddl/alter/table_changes.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/types/geometry/column_type.h"
+#include "core/types/metadata.h"
+#include "core/types/sql_mode.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::ColumnDef;
+using catalog::TableDef;
+using types::DataType;
+using types::TypeId;
+
+/// Rows and keys have the numbers of the labels.
+bool IsLabelled(const DataType& type) {
+  return type.id == TypeId::kEnum || type.id == TypeId::kSet;
+}
+
+/// Text that becomes bytes, with room for all of them.
+bool BecomesItsBytes(const DataType& from, const DataType& to) {
+  if (types::IsLargeObject(from) && types::IsLargeObject(to))
+    return types::LargeObjectBytes(from.id) == types::LargeObjectBytes(to.id);
+  const uint64_t bytes = uint64_t{from.length} * from.collation->charset->mbmaxlen;
+  if (from.id == TypeId::kChar) return to.id == TypeId::kBinary && to.length == bytes;
+  return from.id == TypeId::kVarchar && to.id == TypeId::kVarbinary && to.length >= bytes;
+}
+
+/// Another collation, a character set that the old one is part of, or bytes.
+bool WidensText(const DataType& from, DataType to) {
+  if (from.collation == nullptr || to.collation == nullptr) return false;
+  if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {  // a BLOB's bytes may be none
+    return from.id == to.id && geometry::Takes(geometry::KindOf(to), geometry::KindOf(from));
+  }
+  if (to.collation->IsBinary() && !IsLabelled(from)) return BecomesItsBytes(from, to);
+  const std::string_view old_set = from.collation->charset->name,
+                         new_set = to.collation->charset->name;
+  const bool contained = old_set == new_set || to.collation->IsBinary() ||
+                         (old_set == "utf8mb3" && new_set == "utf8mb4");
+  if (!contained) return false;
+  to.collation = from.collation;
+  return SameStoredValues(from, to);
+}
+
+/// By a key that is there already, and would have another order.
+bool IsIndexed(const TableDef& table, const ColumnDef& column) {
+  return std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
+    return index.id != IndexId() && std::ranges::any_of(index.parts, [&](const auto& part) {
+             return &table.columns[part.column] == &column;
+           });
+  });
+}
+
+bool KeepsType(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
+  if (SameStoredValues(old.type, column.type)) return KeepsValues(old, column);
+  const bool reordered = old.type.collation != column.type.collation && !IsLabelled(old.type) &&
+                         IsIndexed(next, column);
+  return !reordered && WidensText(old.type, column.type);
+}
+
+CopyReason WhyCopyColumn(const Alteration& change, const ColumnDef& column, bool strict) {
+  const ColumnDef* old = ColumnWithStorage(*change.table, column.storage_id);
+  if (old == nullptr) {
+    const bool computed = column.generated_stored || HasComputedDefault(column);
+    return computed ? CopyReason::kComputedValues : CopyReason::kNone;
+  }
+  if (old->generated != column.generated) return CopyReason::kComputedValues;
+  if (!KeepsType(change.next, *old, column))
+    return column.generated ? CopyReason::kComputedValues : CopyReason::kColumnType;
+  if (!old->type.nullable || column.type.nullable) return CopyReason::kNone;
+  // A NULL becomes the next number, or outside of strict mode a zero.
+  return strict && !column.auto_increment ? CopyReason::kNone : CopyReason::kSilentNulls;
+}
+
+bool CopiesWholeTable(const Alteration& change) {
+  const TableDef &from = *change.table, &to = change.next;
+  return change.algorithm == sql::DdlAlgorithm::kCopy || from.temporary ||
+         from.engine != "InnoDB" || to.engine != "InnoDB" || change.partitions.redefined ||
+         HasNewChecks(from, to);
+}
+
+}  // namespace
+
+CopyReason WhyCopy(SessionContext& session, const Alteration& change) {
+  const TableDef &from = *change.table, &to = change.next;
+  if (CopiesWholeTable(change)) return CopyReason::kWholeTable;
+  const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
+  for (const ColumnDef& column : to.columns) {
+    const CopyReason reason = WhyCopyColumn(change, column, strict);
+    if (reason != CopyReason::kNone) return reason;
+  }
+  if (to.implicit_row_id && !from.implicit_row_id) return CopyReason::kNoPrimaryKey;
+  if (session.UnsignedVariable("foreign_key_checks") != 0 && !NewForeignKeys(from, to).empty())
+    return CopyReason::kForeignKeys;
+  return CopyReason::kNone;
+}
+
+std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds) {
+  const TableDef& table = change.next;
+  if (AddsNumbers(table)) return "Adding an auto-increment column requires a lock";
+  if (change.partitions.rebuild || !change.partitions.moved.empty()) return "";
+  for (const catalog::IndexDef& index : table.indexes) {
+    const bool is_new = index.id == IndexId();
+    if (!is_new && !rebuilds) continue;
+    if (index.is_spatial()) return "Do not support online operation on table with GIS index";
+    if (index.is_fulltext()) {
+      return is_new ? "Fulltext index creation requires a lock"
+                    : "InnoDB presently supports one FULLTEXT index creation at a time";
+    }
+    const auto is_virtual = [&](const auto& part) {
+      return IsNewVirtual(table.columns[part.column]);
+    };
+    if (std::ranges::any_of(index.parts, is_virtual))
+      return "ADD COLUMN col...VIRTUAL, ADD INDEX(col)";
+  }
+  return std::nullopt;
+}
+
+std::string_view ReasonText(CopyReason reason) {
+  switch (reason) {
+    case CopyReason::kColumnType:
+      return "Cannot change column type INPLACE";
+    case CopyReason::kNoPrimaryKey:
+      return "Dropping a primary key is not allowed without also adding a new primary key";
+    case CopyReason::kSilentNulls:
+      return "cannot silently convert NULL values, as required in this SQL_MODE";
+    case CopyReason::kForeignKeys:
+      return "Adding foreign keys needs foreign_key_checks=OFF";
+    default:
+      return "";
+  }
+}
+
+}  // namespace sixfold::exec

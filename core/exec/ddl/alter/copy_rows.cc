@@ -1,0 +1,42 @@
+#include "core/exec/ddl/alter/row_converter.h"
+#include "core/exec/ddl/ddl_internal.h"
+#include "core/plan/session_context.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/table/table_writer.h"
+#include "core/txn/transaction.h"
+
+namespace sixfold::exec {
+
+uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
+                  const catalog::TablePtr& to, const CopyOptions& options) {
+  RowConverter converter(session, from, to, options.by_name);
+  txn::Transaction& transaction = session.transaction();
+  const auto reader = transaction.NewReader(from);
+  const auto writer = transaction.NewWriter(to);
+  if (!options.from_stores.empty()) reader->SelectStores(options.from_stores);
+  if (!options.to_stores.empty()) writer->SelectStores(options.to_stores);
+  writer->set_foreign_key_checks(session.UnsignedVariable("foreign_key_checks") != 0);
+
+  std::vector<uint32_t> columns;
+  for (uint32_t i = 0; i < from->columns.size(); ++i) columns.push_back(i);
+  txn::ScanRequest request;
+  request.columns = columns;
+  request.lock = txn::LockMode::kShared;
+  reader->Open(request);
+
+  types::RowBatch batch(static_cast<uint32_t>(columns.size()), types::kMaxBatchRows);
+  std::vector<types::Value> row(columns.size());
+  uint64_t copied = 0;
+  for (batch.Reset(); reader->Next(&batch); batch.Reset()) {
+    session.CheckInterrupted();
+    for (uint32_t r = 0; r < batch.rows(); ++r, ++copied) {
+      for (const uint32_t c : columns) row[c] = batch.at(c, r);
+      const txn::WriteResult written =
+          writer->Insert(converter.Convert(row, batch.arena()), batch.arena());
+      if (!written.ok) converter.RefuseDuplicate(written.duplicate_index);
+    }
+  }
+  return copied;
+}
+
+}  // namespace sixfold::exec

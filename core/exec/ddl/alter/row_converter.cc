@@ -1,0 +1,124 @@
+#include "core/exec/ddl/alter/row_converter.h"
+
+#include <algorithm>
+
+#include "core/exec/ddl/table/default_value.h"
+#include "core/plan/session_context.h"
+#include "core/txn/encoding/duplicate_text.h"
+#include "core/txn/transaction.h"
+#include "core/types/compare_values.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/sql_mode.h"
+#include "core/types/temporal/time_zone.h"
+
+namespace sixfold::exec {
+
+using catalog::ColumnDef;
+using types::Value;
+
+namespace {
+
+bool SameType(const types::DataType& a, const types::DataType& b) {
+  return a.id == b.id && a.is_unsigned == b.is_unsigned && a.precision == b.precision &&
+         a.scale == b.scale && a.length == b.length && a.collation == b.collation &&
+         a.labels == b.labels;
+}
+
+}  // namespace
+
+RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to,
+                           bool by_name)
+    : session_(session),
+      from_(std::move(from)),
+      to_(std::move(to)),
+      completion_(session, to_),
+      increment_(std::max<uint64_t>(1, session.UnsignedVariable("auto_increment_increment"))),
+      offset_(std::max<uint64_t>(1, session.UnsignedVariable("auto_increment_offset"))),
+      row_(to_->columns.size()) {
+  for (const ColumnDef& column : to_->columns) {
+    sources_.push_back(SourceOf(column, by_name));
+    computed_.push_back(sources_.back().old_ordinal < 0 && HasComputedDefault(column));
+  }
+  const types::TimeZone* zone = types::TimeZone::Find(session.time_zone());
+  store_.conversion.sql_mode = session.sql_mode();
+  store_.conversion.time_zone = zone != nullptr ? zone : &types::TimeZone::System();
+  store_.conversion.statement_time_us = session.statement_time_us();
+  store_.conversion.diagnostics = &session.diagnostics();
+}
+
+RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_name) {
+  Source source;
+  const auto old = std::ranges::find_if(from_->columns, [&](const ColumnDef& other) {
+    return by_name ? catalog::SameName(other.name, column.name)
+                   : other.storage_id == column.storage_id;
+  });
+  if (old != from_->columns.end()) {
+    source.old_ordinal = static_cast<int>(old - from_->columns.begin());
+    source.same_type = SameType(old->type, column.type);
+  } else if (!column.auto_increment && !HasComputedDefault(column) && !column.generated) {
+    source.constant = ValueForExistingRows(session_, column, &constants_);
+  }
+  return source;
+}
+
+/// A column that becomes AUTO_INCREMENT numbers what would be numbered in an INSERT.
+bool RowConverter::TakesNumber(const Source& source, const ColumnDef& column,
+                               const Value& value) const {
+  if (!column.auto_increment) return false;
+  if (source.old_ordinal < 0) return true;
+  if (value.is_null()) return !column.type.nullable;
+  if (from_->columns[source.old_ordinal].auto_increment) return false;
+  const bool zero =
+      (value.kind() == types::ValueKind::kInt || value.kind() == types::ValueKind::kUint) &&
+      value.int_value() == 0;
+  return zero && (session_.sql_mode() & types::kSqlModeNoAutoValueOnZero) == 0;
+}
+
+Value RowConverter::NextNumber(const ColumnDef& column) {
+  const types::DataType number_type{.id = types::TypeId::kBigInt, .is_unsigned = true};
+  const uint64_t number = session_.transaction().ReserveAutoIncrement(*to_, 1, increment_, offset_);
+  return types::StoreValue(Value::Uint(number), number_type, column.type, column.name, store_);
+}
+
+Value RowConverter::InsteadOfNull(const ColumnDef& column) {
+  if (column.type.nullable) return Value::Null();
+  if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
+    throw MakeError(ErrorCode::kInvalidUseOfNull);
+  session_.diagnostics().Warn(ErrorCode::kWarnDataTruncated, column.name, rows_);
+  return types::ImplicitDefault(column.type, store_.conversion.arena);
+}
+
+Value RowConverter::ValueOf(size_t ordinal, std::span<const Value> old_row) {
+  const Source& source = sources_[ordinal];
+  const ColumnDef& column = to_->columns[ordinal];
+  Value value = source.old_ordinal < 0 ? source.constant : old_row[source.old_ordinal];
+  if (TakesNumber(source, column, value)) return NextNumber(column);
+  if (column.generated || computed_[ordinal]) return value;
+  if (value.is_null()) return InsteadOfNull(column);
+  if (source.old_ordinal >= 0 && !source.same_type) {
+    value = types::StoreValue(value, from_->columns[source.old_ordinal].type, column.type,
+                              column.name, store_);
+  }
+  if (column.auto_increment && !value.is_null())
+    session_.transaction().NoteAutoIncrement(*to_, types::ToCount(value));
+  return value;
+}
+
+std::span<const Value> RowConverter::Convert(std::span<const Value> old_row, Arena* arena) {
+  session_.diagnostics().set_row(++rows_);
+  store_.conversion.arena = arena;
+  for (size_t c = 0; c < row_.size(); ++c) row_[c] = ValueOf(c, old_row);
+  if (completion_.needed()) completion_.Complete(row_, computed_);
+  return row_;
+}
+
+void RowConverter::RefuseDuplicate(int index) {
+  const catalog::IndexDef& key = to_->indexes[index];
+  throw MakeError(ErrorCode::kDupEntry,
+                  txn::DuplicateText(*to_, key, row_, types::TimeZone::Find(session_.time_zone())),
+                  from_->name + "." + key.name);
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,101 @@
+#include "core/exec/ddl/alter/table_changes.h"
+
+#include <algorithm>
+
+namespace sixfold::exec {
+
+using catalog::ColumnDef;
+using catalog::IndexDef;
+using catalog::TableDef;
+using types::DataType;
+using types::TypeId;
+
+namespace {
+
+/// Same columns (by storage id), prefixes and directions.
+bool SameParts(const TableDef& a, const IndexDef& in_a, const TableDef& b, const IndexDef& in_b) {
+  if (in_a.parts.size() != in_b.parts.size() || in_a.kind != in_b.kind) return false;
+  for (size_t i = 0; i < in_a.parts.size(); ++i) {
+    const catalog::KeyPart &p = in_a.parts[i], &q = in_b.parts[i];
+    if (a.columns[p.column].storage_id != b.columns[q.column].storage_id ||
+        a.columns[p.column].storage_id == 0)
+      return false;
+    if (p.prefix_length != q.prefix_length || p.descending != q.descending) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+bool SameStoredValues(const DataType& from, const DataType& to) {
+  if (from.id != to.id || from.is_unsigned != to.is_unsigned || from.scale != to.scale)
+    return false;
+  if (from.collation != to.collation) return false;
+  switch (from.id) {
+    case TypeId::kDecimal:
+      return from.precision == to.precision;
+    case TypeId::kVarchar:
+    case TypeId::kVarbinary:
+      return from.length <= to.length;
+    case TypeId::kChar:
+    case TypeId::kBinary:
+    case TypeId::kBit:
+      return from.length == to.length;
+    case TypeId::kEnum:
+    case TypeId::kSet:
+      // Labels may be added at the end.
+      return from.labels->size() <= to.labels->size() &&
+             std::equal(from.labels->begin(), from.labels->end(), to.labels->begin());
+    case TypeId::kGeometry:
+      return from.length == to.length && from.precision == to.precision;
+    default:
+      return true;
+  }
+}
+
+bool KeepsValues(const ColumnDef& old, const ColumnDef& column) {
+  return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
+}
+
+bool IsNewVirtual(const ColumnDef& column) {
+  return column.storage_id == 0 && column.generated && !column.generated_stored;
+}
+
+bool AddsNumbers(const TableDef& table) {
+  return std::ranges::any_of(table.columns, [](const ColumnDef& column) {
+    return column.auto_increment && column.storage_id == 0;
+  });
+}
+
+const ColumnDef* ColumnWithStorage(const TableDef& table, uint32_t storage_id) {
+  for (const ColumnDef& column : table.columns) {
+    if (storage_id != 0 && column.storage_id == storage_id) return &column;
+  }
+  return nullptr;
+}
+
+bool SameClusteredIndex(const TableDef& from, const TableDef& to) {
+  if (from.implicit_row_id != to.implicit_row_id) return false;
+  return from.implicit_row_id || SameParts(from, from.indexes[0], to, to.indexes[0]);
+}
+
+void RebuildKeysOfNullables(const TableDef& from, TableDef* to) {
+  const auto gets_marker = [&](const catalog::KeyPart& part) {
+    const ColumnDef& column = to->columns[part.column];
+    const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
+    return old != nullptr && column.type.nullable && !old->type.nullable;
+  };
+  for (IndexDef& index : to->indexes) {
+    if (std::any_of(index.parts.begin(), index.parts.end(), gets_marker)) index.id = IndexId();
+  }
+}
+
+std::vector<uint32_t> IndexesToBuild(const TableDef& table) {
+  std::vector<uint32_t> ordinals;
+  for (uint32_t i = 0; i < table.indexes.size(); ++i) {
+    if (table.indexes[i].id == IndexId() && table.indexes[i].has_entries()) ordinals.push_back(i);
+  }
+  return ordinals;
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,144 @@
+#include "core/base/arena.h"
+#include "core/catalog/type_builder.h"
+#include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+namespace {
+
+bool IsSystemSchema(std::string_view name) {
+  return SameName(name, "information_schema") || SameName(name, "performance_schema") ||
+         name == "mysql" || name == "sys";
+}
+
+/// The database of the accounts is nobody's to make, change or drop.
+void RequireNotSystem(std::string_view name) {
+  if (name == "mysql") throw MakeError(ErrorCode::kNoSystemSchemaAccess, name);
+}
+
+void CheckDatabaseName(std::string_view name) {
+  CheckNameLength(name);
+  if (name.empty() || name.back() == ' ') throw MakeError(ErrorCode::kWrongDbName, name);
+}
+
+// What a database without a character set of its own gets.
+const types::Collation* ServerCollation(SessionContext& session) {
+  Arena arena;
+  types::DataType type;
+  const types::Value name =
+      session.SystemVariable("collation_server", plan::VariableScope::kSession, &type, &arena);
+  const types::Collation* collation =
+      name.is_string() ? types::FindCollation(name.bytes()) : nullptr;
+  return collation != nullptr ? collation : &types::kUtf8mb4Collation;
+}
+
+/// One that is read only takes no other change, unless the same statement ends that.
+void ChangeReadOnly(SessionContext& session, const sql::DatabaseOptions& options,
+                    catalog::SchemaDef* schema) {
+  const bool was = schema->read_only;
+  if (options.read_only != sql::YesNo::kNotWritten)
+    schema->read_only = options.read_only == sql::YesNo::kYes;
+  if (!schema->read_only) return;
+  if (was) {
+    if (options.charset.empty() && options.collation.empty() && options.encryption.empty()) return;
+    throw MakeError(ErrorCode::kSchemaReadOnly, schema->name);
+  }
+  // Waits for the transactions that have changed rows already.
+  txn::Transaction& transaction = session.transaction();
+  for (const catalog::TablePtr& table : transaction.catalog().ListTables(schema->name))
+    transaction.catalog_writer().LockTable(schema->name, table->name);
+}
+
+}  // namespace
+
+StatementResult CreateDatabase(SessionContext& session, const sql::CreateDatabaseStatement& tree) {
+  session.RequirePrivilege("CREATE", tree.name, "", "");
+  CheckDatabaseName(tree.name);
+  txn::Transaction& transaction = session.transaction();
+  transaction.catalog_writer().LockTable(tree.name, "");
+  const bool reserved =
+      SameName(tree.name, "information_schema") || SameName(tree.name, "performance_schema");
+  if (reserved || transaction.catalog().FindSchema(tree.name) != nullptr) {
+    if (!tree.if_not_exists) RequireNotSystem(tree.name);
+    if (!tree.if_not_exists) throw MakeError(ErrorCode::kDbCreateExists, tree.name);
+    session.diagnostics().Note(ErrorCode::kDbCreateExists, tree.name);
+    return {.affected_rows = 1};
+  }
+  catalog::SchemaDef schema;
+  schema.name = tree.name;
+  schema.collation = catalog::ResolveCollation(tree.options.charset, tree.options.collation,
+                                               ServerCollation(session));
+  transaction.catalog_writer().CreateSchema(std::move(schema));
+  return {.affected_rows = 1};
+}
+
+StatementResult AlterDatabase(SessionContext& session, const sql::AlterDatabaseStatement& tree) {
+  const std::string name(tree.name.empty() ? std::string_view(session.current_schema())
+                                           : tree.name);
+  if (name.empty()) throw MakeError(ErrorCode::kNoDbError);
+  session.RequirePrivilege("ALTER", name, "", "");
+  RequireNotSystem(name);
+  session.transaction().catalog_writer().LockTable(name, "");
+  const catalog::SchemaPtr found = session.transaction().catalog().FindSchema(name);
+  if (found == nullptr) throw MakeError(ErrorCode::kSchemaNotExist, name);
+  catalog::SchemaDef schema = *found;
+  ChangeReadOnly(session, tree.options, &schema);
+  schema.collation =
+      catalog::ResolveCollation(tree.options.charset, tree.options.collation, schema.collation);
+  session.transaction().catalog_writer().AlterSchema(schema);
+  return {.affected_rows = 1};
+}
+
+StatementResult DropDatabase(SessionContext& session, const sql::DropDatabaseStatement& tree) {
+  session.RequirePrivilege("DROP", tree.name, "", "");
+  RequireNotSystem(tree.name);
+  txn::Transaction& transaction = session.transaction();
+  if (IsSystemSchema(tree.name)) {
+    throw SqlError(ErrorCode::kDbaccessDeniedError, "42000",
+                   fmt::format("Access denied for user '{}'@'{}' to database '{}'", session.user(),
+                               session.host(), tree.name));
+  }
+  transaction.catalog_writer().LockTable(tree.name, "");
+  const catalog::SchemaPtr schema = transaction.catalog().FindSchema(tree.name);
+  if (schema == nullptr) {
+    if (!tree.if_exists) throw MakeError(ErrorCode::kDbDropExists, tree.name);
+    session.diagnostics().Note(ErrorCode::kDbDropExists, tree.name);
+    return {};
+  }
+  if (schema->read_only) throw MakeError(ErrorCode::kSchemaReadOnly, tree.name);
+  const std::vector<catalog::TablePtr> tables = transaction.catalog().ListTables(tree.name);
+  std::vector<DdlName> names;
+  for (const catalog::TablePtr& table : tables) names.push_back({table->schema, table->name});
+  for (const catalog::TablePtr& table : tables) RequireUnreferenced(session, *table, names);
+  for (const DdlName& name : names) {
+    transaction.catalog_writer().LockTable(name.schema, name.table);
+    // Read again: dropping one table may have changed the definition of its parents.
+    const catalog::TablePtr table =
+        transaction.catalog().FindPermanentTable(name.schema, name.table);
+    catalog::TableDef without_keys = *table;
+    without_keys.foreign_keys.clear();
+    LinkForeignKeys(session, table.get(), without_keys);
+    transaction.catalog_writer().DropTable(*table);
+  }
+  const auto views = transaction.catalog().ListViews(tree.name);
+  for (const catalog::ViewPtr& view : views) transaction.catalog_writer().DropView(*view);
+  for (const catalog::EventPtr& event : transaction.catalog().ListEvents(tree.name)) {
+    transaction.catalog_writer().DropEvent(*event);
+  }
+  for (const catalog::RoutinePtr& routine : transaction.catalog().ListRoutines(tree.name)) {
+    transaction.catalog_writer().DropRoutine(*routine);
+    ForgetGrants(session, *routine);
+  }
+  transaction.catalog_writer().DropSchema(*schema);
+  return {.affected_rows = names.size() + views.size()};
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,311 @@
+#include "core/exec/ddl/partition/alter_partitions.h"
+
+#include <algorithm>
+
+#include "core/exec/ddl/partition/partition_rules.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/bind/named_partitions.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+
+using catalog::PartitionDef;
+using catalog::Partitioning;
+using catalog::PartitionMethod;
+using catalog::TableDef;
+using sql::AlterAction;
+
+namespace {
+
+bool IsCounted(const Partitioning& partitioning) {
+  return partitioning.by.method == PartitionMethod::kHash ||
+         partitioning.by.method == PartitionMethod::kKey;
+}
+
+/// Ordinals of the partitions named, ascending; 1507 where one does not exist or comes twice.
+std::vector<uint32_t> FindPartitions(const Partitioning& partitioning, const sql::AlterItem& item,
+                                     std::string_view action) {
+  std::vector<uint32_t> found;
+  for (uint32_t p = 0; p < partitioning.partitions.size(); ++p) {
+    const bool named = std::any_of(
+        item.partitions.begin(), item.partitions.end(),
+        [&](std::string_view name) { return SameName(partitioning.partitions[p].name, name); });
+    if (named || item.all_partitions) found.push_back(p);
+  }
+  if (!item.all_partitions && found.size() != item.partitions.size())
+    throw MakeError(ErrorCode::kDropPartitionNonExistent, std::string(action));
+  return found;
+}
+
+void AddPartitions(SessionContext& session, const sql::AlterItem& item, PartitionDraft* draft,
+                   PartitionChange* change) {
+  Partitioning& partitioning = draft->partitioning();
+  if (IsCounted(partitioning)) {
+    const uint64_t count =
+        std::max<uint64_t>(item.partition_count, item.partition_definitions.size());
+    if (count == 0) throw MakeError(ErrorCode::kAddPartitionNoNewPartition);
+    change->rebuild = true;
+    if (item.partition_count != 0) return draft->AddCounted(count);
+  } else if (item.partition_definitions.empty()) {
+    throw MakeError(ErrorCode::kPartitionsMustBeDefinedError,
+                    std::string(PartitionMethodName(partitioning.by.method)));
+  }
+  for (PartitionDef& partition : draft->Build(session, item.partition_definitions)) {
+    if (partition.stores.size() != partitioning.stores_each())
+      throw MakeError(ErrorCode::kAddPartitionSubpartError);
+    partitioning.partitions.push_back(std::move(partition));
+  }
+}
+
+void DropPartitions(const sql::AlterItem& item, Partitioning* partitioning) {
+  if (IsCounted(*partitioning)) throw MakeError(ErrorCode::kOnlyOnRangeListPartition, "DROP");
+  const std::vector<uint32_t> dropped = FindPartitions(*partitioning, item, "DROP");
+  if (dropped.size() == partitioning->partitions.size())
+    throw MakeError(ErrorCode::kDropLastPartition);
+  for (auto p = dropped.rbegin(); p != dropped.rend(); ++p)
+    partitioning->partitions.erase(partitioning->partitions.begin() + *p);
+}
+
+/// Fresh stores take the place of those that go with their rows.
+void TruncatePartitions(const TableDef& table, const sql::AlterItem& item,
+                        Partitioning* partitioning) {
+  std::vector<uint32_t> stores;
+  if (!item.all_partitions) stores = plan::StoresOf(table, item.partitions);
+  for (uint32_t i = 0; i < partitioning->store_count(); ++i) {
+    if (!item.all_partitions && !std::binary_search(stores.begin(), stores.end(), i)) continue;
+    const uint32_t each = partitioning->stores_each();
+    partitioning->partitions[i / each].stores[i % each].id = TableId();
+  }
+}
+
+void CoalescePartitions(const sql::AlterItem& item, Partitioning* partitioning,
+                        PartitionChange* change) {
+  if (!IsCounted(*partitioning)) throw MakeError(ErrorCode::kCoalesceOnlyOnHashPartition);
+  if (item.partition_count == 0) throw MakeError(ErrorCode::kCoalescePartitionNoPartition);
+  if (item.partition_count >= partitioning->partitions.size())
+    throw MakeError(ErrorCode::kDropLastPartition);
+  partitioning->partitions.resize(partitioning->partitions.size() - item.partition_count);
+  change->rebuild = true;
+}
+
+void ReorganizePartitions(SessionContext& session, const TableDef& table,
+                          const sql::AlterItem& item, PartitionDraft* draft,
+                          PartitionChange* change) {
+  Partitioning& partitioning = draft->partitioning();
+  if (item.partitions.empty()) {
+    if (!IsCounted(partitioning)) throw MakeError(ErrorCode::kReorgNoParamError);
+    return;
+  }
+  if (item.partitions.size() > partitioning.partitions.size())
+    throw MakeError(ErrorCode::kReorgPartitionNotExist);
+  const std::vector<uint32_t> old = FindPartitions(partitioning, item, "REORGANIZE");
+  if (IsCounted(partitioning) && old.size() != item.partition_definitions.size())
+    throw MakeError(ErrorCode::kReorgHashOnlyOnSameNo);
+  const bool range = partitioning.by.method == PartitionMethod::kRange;
+  if (range && old.back() - old.front() + 1 != old.size())
+    throw MakeError(ErrorCode::kConsecutiveReorgPartitions);
+  std::vector<PartitionDef> made = draft->Build(session, item.partition_definitions);
+  const bool last = old.back() + 1 == partitioning.partitions.size();
+  const auto& old_bound = partitioning.partitions[old.back()].values;
+  if (range && last) draft->KeepEnd(old_bound[0]);
+  if (range && !last && made.back().values[0].texts != old_bound[0].texts) draft->MoveEnd();
+  for (const uint32_t p : old) {
+    for (uint32_t i = 0; i < partitioning.stores_each(); ++i)
+      change->moved.push_back(p * table.partitioning.stores_each() + i);
+  }
+  const auto at = old.front();
+  for (auto p = old.rbegin(); p != old.rend(); ++p)
+    partitioning.partitions.erase(partitioning.partitions.begin() + *p);
+  partitioning.partitions.insert(partitioning.partitions.begin() + at,
+                                 std::make_move_iterator(made.begin()),
+                                 std::make_move_iterator(made.end()));
+}
+
+void AddMessage(types::RowBatch* batch, std::initializer_list<std::string_view> cells) {
+  const uint32_t row = batch->AddRow();
+  uint32_t column = 0;
+  for (const std::string_view cell : cells)
+    batch->at(column++, row) = types::Value::String(batch->arena()->Copy(cell));
+}
+
+/// The definition without what names and numbers it: what two tables must share to swap rows.
+bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
+  const auto visible = [](const TableDef& table) {
+    std::vector<const catalog::ColumnDef*> columns;
+    for (const auto& column : table.columns) {
+      if (!column.hidden) columns.push_back(&column);
+    }
+    return columns;
+  };
+  const auto columns_a = visible(a), columns_b = visible(b);
+  if (columns_a.size() != columns_b.size() || a.indexes.size() != b.indexes.size()) return false;
+  for (size_t i = 0; i < columns_a.size(); ++i) {
+    const catalog::ColumnDef &x = *columns_a[i], &y = *columns_b[i];
+    if (!SameName(x.name, y.name) || x.type.id != y.type.id || x.type.length != y.type.length ||
+        x.type.is_unsigned != y.type.is_unsigned || x.type.nullable != y.type.nullable ||
+        x.type.collation != y.type.collation || x.generated != y.generated) {
+      return false;
+    }
+  }
+  for (size_t i = 0; i < a.indexes.size(); ++i) {
+    const catalog::IndexDef &x = a.indexes[i], &y = b.indexes[i];
+    if (x.kind != y.kind || !SameName(x.name, y.name) || x.parts.size() != y.parts.size())
+      return false;
+    for (size_t p = 0; p < x.parts.size(); ++p) {
+      if (!SameName(a.columns[x.parts[p].column].name, b.columns[y.parts[p].column].name) ||
+          x.parts[p].prefix_length != y.parts[p].prefix_length) {
+        return false;
+      }
+    }
+  }
+  return true;
+}
+
+void CheckExchange(const TableDef& table, const TableDef& other) {
+  if (other.partitioning.active())
+    throw MakeError(ErrorCode::kPartitionExchangePartTable, other.name);
+  if (other.engine != table.engine) throw MakeError(ErrorCode::kMixHandlerError);
+  if (other.temporary) throw MakeError(ErrorCode::kPartitionExchangeTempTable, other.name);
+  if (!other.foreign_keys.empty() || !other.referenced_by.empty())
+    throw MakeError(ErrorCode::kPartitionExchangeForeignKey, other.name);
+  const auto format = [](const TableDef& of) {
+    return of.row_format.empty() ? "DYNAMIC" : of.row_format;
+  };
+  if (format(table) != format(other))
+    throw MakeError(ErrorCode::kPartitionExchangeDifferentOption, "ROW_FORMAT");
+  if (!SameColumnsAndKeys(table, other)) throw MakeError(ErrorCode::kTablesDifferentMetadata);
+}
+
+/// WITH VALIDATION: 1737 for a row that belongs elsewhere.
+void CopyMatchingRows(SessionContext& session, const catalog::TablePtr& from,
+                      const catalog::TablePtr& to, std::span<const uint32_t> stores) {
+  try {
+    CopyRows(session, from, to, {.to_stores = stores, .by_name = true});
+  } catch (const SqlError& error) {
+    const bool elsewhere = error.code() == ErrorCode::kNoPartitionForGivenValue ||
+                           error.code() == ErrorCode::kRowDoesNotMatchGivenPartitionSet;
+    if (elsewhere) throw MakeError(ErrorCode::kRowDoesNotMatchPartition);
+    throw;
+  }
+}
+
+}  // namespace
+
+bool ChangesPartitions(AlterAction action) {
+  return action >= AlterAction::kPartitionBy && action <= AlterAction::kReorganizePartition;
+}
+
+void AlterPartitions(SessionContext& session, const TableDef& table, const sql::AlterItem& item,
+                     PartitionDraft* draft, PartitionChange* change) {
+  if (item.action == AlterAction::kPartitionBy) {
+    change->rebuild = change->redefined = true;
+    return draft->Define(session, *item.partitioning);
+  }
+  Partitioning& partitioning = draft->partitioning();
+  if (!partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
+  switch (item.action) {
+    case AlterAction::kRemovePartitioning:
+      change->rebuild = change->redefined = true;
+      return draft->Remove();
+    case AlterAction::kAddPartition:
+      return AddPartitions(session, item, draft, change);
+    case AlterAction::kDropPartition:
+      change->drops_rows = true;
+      return DropPartitions(item, &partitioning);
+    case AlterAction::kTruncatePartition:
+      change->drops_rows = true;
+      return TruncatePartitions(table, item, &partitioning);
+    case AlterAction::kCoalescePartition:
+      return CoalescePartitions(item, &partitioning, change);
+    default:
+      return ReorganizePartitions(session, table, item, draft, change);
+  }
+}
+
+StatementResult MaintainPartitions(const TableDef& table, const sql::AlterItem& item,
+                                   ResultSink& sink) {
+  if (!table.partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
+  std::string op(item.new_name);
+  std::transform(op.begin(), op.end(), op.begin(),
+                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const bool answers = op == "analyze" || op == "check" || op == "optimize" || op == "repair";
+  if (!answers) {
+    if (!item.all_partitions) FindPartitions(table.partitioning, item, item.new_name);
+    return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
+  }
+  std::vector<ResultColumn> columns;
+  for (const char* name : {"Table", "Op", "Msg_type", "Msg_text"}) {
+    ResultColumn& column = columns.emplace_back();
+    column.name = name;
+    column.type.id = types::TypeId::kVarchar;
+    column.type.length = 1024;
+    column.type.collation = &types::kUtf8mb4Collation;
+  }
+  const std::string full = table.schema + "." + table.name;
+  types::RowBatch batch(4, 8);
+  const bool known =
+      item.all_partitions ||
+      std::all_of(item.partitions.begin(), item.partitions.end(), [&](auto name) {
+        const Partitioning& partitioning = table.partitioning;
+        for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
+          if (SameName(partitioning.store(i).name, name)) return true;
+        }
+        return std::any_of(partitioning.partitions.begin(), partitioning.partitions.end(),
+                           [&](const PartitionDef& p) { return SameName(p.name, name); });
+      });
+  if (!known) {
+    AddMessage(&batch,
+               {full, op, "Error", FormatError(ErrorCode::kDropPartitionNonExistent, full)});
+    AddMessage(&batch, {full, op, "status", "Operation failed"});
+  } else if (op == "optimize") {
+    AddMessage(&batch, {full, op, "note",
+                        "Table does not support optimize on partitions. All partitions will be "
+                        "rebuilt and analyzed."});
+  }
+  if (known) AddMessage(&batch, {full, op, "status", "OK"});
+  sink.BeginRows(columns);
+  sink.AddRows(batch);
+  sink.EndRows();
+  return {.has_rows = true};
+}
+
+StatementResult ExchangePartition(SessionContext& session, const catalog::TablePtr& table,
+                                  const sql::AlterItem& item) {
+  const DdlName other_name = ResolveDdlName(session, item.table);
+  txn::CatalogWriter& writer = session.transaction().catalog_writer();
+  if (!table->partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
+  writer.LockTable(other_name.schema, other_name.table);
+  const catalog::TablePtr other = RequireTable(session, other_name);
+  CheckExchange(*table, *other);
+  const std::vector<uint32_t> stores = plan::StoresOf(*table, item.partitions);
+  if (stores.size() != 1) throw MakeError(ErrorCode::kPartitionInsteadOfSubpartition);
+
+  // Both get fresh places for their rows; the old ones go when the new definitions are written.
+  TableDef changed = *table;
+  const uint32_t each = changed.partitioning.stores_each();
+  changed.partitioning.partitions[stores[0] / each].stores[stores[0] % each].id = TableId();
+  const catalog::TablePtr partitioned = writer.PrepareStores(std::move(changed));
+  if (item.flag) {
+    CopyMatchingRows(session, other, partitioned, stores);
+  } else {
+    CopyRows(session, other, partitioned->stores[stores[0]], {.by_name = true});
+  }
+  TableDef swapped = *other;
+  ResetIds(&swapped);
+  swapped.name = fmt::format("#sql-{}", session.connection_id().value());
+  const catalog::TablePtr made = writer.CreateTable(std::move(swapped));
+  CopyRows(session, table, made, {.from_stores = stores, .by_name = true});
+  writer.ReplaceTable(*table, *partitioned);
+  writer.DropTable(*other);
+  TableDef named = *made;
+  named.name = other->name;
+  writer.ReplaceTable(*made, std::move(named));
+  return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,288 @@
+// Column definitions, names and table options from their syntax.
+#include <algorithm>
+#include <utility>
+
+#include "core/base/arena.h"
+#include "core/catalog/storage_engines.h"
+#include "core/catalog/type_builder.h"
+#include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/table/default_value.h"
+#include "core/exec/ddl/table/kept_options.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/timestamp_defaults.h"
+#include "core/plan/session_context.h"
+#include "core/sql/printer.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/geometry/column_type.h"
+#include "core/types/geometry/reference_systems.h"
+#include "core/types/metadata.h"
+#include "core/types/sql_mode.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+
+using catalog::ColumnDef;
+using types::TypeId;
+
+namespace {
+
+bool IsNow(const sql::Expression* expression) {
+  const auto* call = sql::TryAs<sql::FunctionCall>(expression);
+  return call != nullptr && call->name == "now";
+}
+
+/// Of a call of NOW(), whose digits have to be the column's.
+std::string NowText(const sql::Expression& expression, const ColumnDef& column,
+                    ErrorCode mismatch) {
+  const auto& call = sql::As<sql::FunctionCall>(expression);
+  uint64_t digits = 0;
+  if (!call.arguments.empty()) digits = sql::As<sql::Literal>(*call.arguments[0]).integer;
+  const bool timestamp =
+      column.type.id == TypeId::kTimestamp || column.type.id == TypeId::kDatetime;
+  if (!timestamp || digits != column.type.scale) throw MakeError(mismatch, column.name);
+  return CurrentTimestampText(digits);
+}
+
+bool IsNullLiteral(const sql::Expression* expression) {
+  const auto* literal = sql::TryAs<sql::Literal>(expression);
+  return literal != nullptr && literal->type == sql::LiteralType::kNull;
+}
+
+void SetColumnSrid(SessionContext& session, uint32_t srid, ColumnDef* column) {
+  if (column->type.id != TypeId::kGeometry)
+    throw MakeError(ErrorCode::kWrongUsage, "SRID", "non-geometry column");
+  txn::Transaction& transaction = session.transaction();
+  // Nobody drops it while the table is made.
+  if (geometry::FindBuiltinSystem(srid) == nullptr)
+    transaction.catalog_writer().LockReferenceSystems();
+  if (transaction.catalog().FindReferenceSystem(srid) == nullptr)
+    throw MakeError(ErrorCode::kSrsNotFound, srid);
+  geometry::SetSrid(srid, &column->type);
+}
+
+/// Without a written default, the first-listed ENUM value or zero is not it: MySQL leaves none.
+void CheckAutoIncrementColumn(const ColumnDef& column, const sql::ColumnDefinition& syntax) {
+  const bool numeric = column.type.IsInteger() || column.type.id == TypeId::kFloat ||
+                       column.type.id == TypeId::kDouble;
+  if (!numeric) throw MakeError(ErrorCode::kWrongFieldSpec, column.name);
+  if (syntax.default_value != nullptr && !IsNullLiteral(syntax.default_value))
+    throw MakeError(ErrorCode::kInvalidDefault, column.name);
+}
+
+/// What gives a value to a column that computes it.
+void RefuseBesideGenerated(const sql::ColumnDefinition& syntax) {
+  const auto refuse = [](std::string_view what) {
+    throw MakeError(ErrorCode::kWrongUsage, what, "generated column");
+  };
+  if (syntax.type.keyword == sql::TypeKeyword::kSerial) refuse("SERIAL");
+  if (syntax.default_value != nullptr) refuse("DEFAULT");
+  if (syntax.on_update != nullptr) refuse("ON UPDATE");
+  if (syntax.auto_increment) refuse("AUTO_INCREMENT");
+}
+
+}  // namespace
+
+void CheckNameLength(std::string_view name) {
+  if (types::CharLength(types::kUtf8mb4Charset, name) > kMaxNameChars)
+    throw MakeError(ErrorCode::kTooLongIdent, name);
+}
+
+std::string FittingComment(SessionContext& session, std::string_view comment, CommentOf of,
+                           std::string_view name) {
+  constexpr std::pair<ErrorCode, size_t> kLimits[] = {{ErrorCode::kTooLongTableComment, 2048},
+                                                      {ErrorCode::kTooLongFieldComment, 1024},
+                                                      {ErrorCode::kTooLongIndexComment, 1024}};
+  const auto& [code, most] = kLimits[static_cast<size_t>(of)];
+  if (types::CharLength(types::kUtf8mb4Charset, comment) <= most) return std::string(comment);
+  if ((session.sql_mode() & types::kSqlModeStrict) != 0) throw MakeError(code, name, most);
+  session.diagnostics().Warn(code, name, most);
+  return std::string(comment.substr(0, types::PrefixBytes(types::kUtf8mb4Charset, comment, most)));
+}
+
+void CheckColumnName(std::string_view name) {
+  if (name.empty() || name.back() == ' ') throw MakeError(ErrorCode::kWrongColumnName, name);
+  CheckNameLength(name);
+}
+
+void CheckTableName(std::string_view name) {
+  CheckNameLength(name);
+  if (name.empty() || name.back() == ' ' || name.find('\0') != std::string_view::npos) {
+    throw MakeError(ErrorCode::kWrongTableName, name);
+  }
+}
+
+std::string StoredText(SessionContext& session, const sql::Expression& expression) {
+  const std::string_view charset = session.connection_collation()->charset->name;
+  return sql::PrintExpression(expression, {.string_introducer = charset, .cast_charset = charset});
+}
+
+void SetColumnDefault(SessionContext& session, const sql::Expression* value, bool is_expression,
+                      ColumnDef* column) {
+  column->default_literal.reset();
+  column->default_expression.reset();
+  column->default_dropped = value == nullptr;
+  if (value == nullptr) return;
+  if (IsNow(value) && !is_expression) {
+    column->default_expression = NowText(*value, *column, ErrorCode::kInvalidDefault);
+    return;
+  }
+  const bool large = types::IsLargeObject(column->type) || column->type.id == TypeId::kJson;
+  if (is_expression) {
+    column->default_expression = StoredText(session, *value);
+    return;
+  }
+  if (IsNullLiteral(value)) {
+    if (!column->type.nullable) throw MakeError(ErrorCode::kInvalidDefault, column->name);
+    return;
+  }
+  if (large) throw MakeError(ErrorCode::kBlobCantHaveDefault, column->name);
+  column->default_literal = CanonicalDefault(session, *value, *column);
+}
+
+ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& syntax,
+                      const types::Collation* table_collation) {
+  CheckColumnName(syntax.name);
+  if (syntax.engine_attribute.data() != nullptr)
+    throw MakeError(ErrorCode::kEngineAttributeNotSupported);
+  // InnoDB's own: no table that has them could move to a MySQL.
+  for (const std::string_view reserved : {"DB_ROW_ID", "DB_TRX_ID", "DB_ROLL_PTR"})
+    if (SameName(syntax.name, reserved)) throw MakeError(ErrorCode::kWrongColumnName, syntax.name);
+  ColumnDef column;
+  column.name = syntax.name;
+  const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
+  column.type = catalog::BuildType(
+      syntax.type, {syntax.name, table_collation, strict ? nullptr : &session.diagnostics()});
+  column.comment = FittingComment(session, syntax.comment, CommentOf::kColumn, syntax.name);
+  column.invisible = syntax.invisible;
+  column.column_format = KeptChoice(syntax.column_format);
+  column.storage = KeptChoice(syntax.storage);
+  column.secondary_engine_attribute = KeptAttribute(syntax.secondary_engine_attribute);
+  column.collation_written = !syntax.type.charset.empty() || !syntax.type.collation.empty();
+  if (syntax.has_srid) SetColumnSrid(session, syntax.srid, &column);
+  const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
+  const bool primary = syntax.key == sql::ColumnKey::kPrimary || syntax.key == sql::ColumnKey::kKey;
+  const bool takes_nulls = syntax.auto_increment || HasImplicitAttributes(session, column)
+                               ? syntax.nullable == sql::YesNo::kYes
+                               : syntax.nullable != sql::YesNo::kNo;
+  column.type.nullable = takes_nulls && !primary;
+  column.auto_increment = syntax.auto_increment || serial;
+  if (column.auto_increment && syntax.generated == sql::GeneratedKind::kNone)
+    CheckAutoIncrementColumn(column, syntax);
+  if (syntax.generated != sql::GeneratedKind::kNone) {
+    RefuseBesideGenerated(syntax);
+    column.generated = StoredText(session, *syntax.generated_as);
+    column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
+  }
+  if (syntax.default_value != nullptr && !column.auto_increment)  // whose is NULL, and no value
+    SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
+  if (syntax.on_update != nullptr)
+    column.on_update = NowText(*syntax.on_update, column, ErrorCode::kInvalidOnUpdate);
+  return column;
+}
+
+bool AsksForNulls(const sql::ColumnDefinition& syntax) {
+  return syntax.nullable == sql::YesNo::kYes ||
+         (!syntax.default_is_expression && IsNullLiteral(syntax.default_value));
+}
+
+void TableDraft::UseDefaultEngine() {
+  Arena arena;
+  types::DataType type;
+  const types::Value name = session_.SystemVariable(
+      table_.temporary ? "default_tmp_storage_engine" : "default_storage_engine",
+      plan::VariableScope::kSession, &type, &arena);
+  if (name.is_string()) table_.engine = name.bytes();
+}
+
+void TableDraft::SetEngine(std::string_view written) {
+  const catalog::StorageEngine* known = catalog::FindStorageEngine(written);
+  if (known == nullptr) {
+    if ((session_.sql_mode() & types::kSqlModeNoEngineSubstitution) != 0)
+      throw MakeError(ErrorCode::kUnknownStorageEngine, written);
+    session_.diagnostics().Warn(ErrorCode::kUnknownStorageEngine, written);
+    if (table_.id == TableId())
+      session_.diagnostics().Warn(ErrorCode::kWarnUsingOtherHandler, table_.engine, table_.name);
+    return;
+  }
+  table_.engine = known->in_table;
+  table_.merge.active = table_.engine == "MRG_MyISAM";
+  // Every table is kept in the volume; another engine's name is taken as a wish.
+  if (!HasForeignKeys() && !table_.merge.active)
+    session_.diagnostics().Warn(ErrorCode::kWarnUsingOtherHandler, "InnoDB", table_.name);
+}
+
+void TableDraft::SetCollation(std::string_view charset, std::string_view collation) {
+  const types::Collation* named = catalog::ResolveCollation(charset, collation, table_.collation);
+  if (!std::exchange(collation_set_, true)) {
+    table_.collation = named;
+    return;
+  }
+  const types::Charset& before = *table_.collation->charset;
+  if (!charset.empty() && named->charset != &before) {
+    throw MakeError(ErrorCode::kConflictingDeclarations, "CHARACTER SET ", before.name,
+                    "CHARACTER SET ", named->charset->name);
+  }
+  table_.collation =
+      catalog::ResolveCollation(collation.empty() ? "" : before.name, collation, table_.collation);
+}
+
+void TableDraft::ApplyOption(const sql::TableOption& option) {
+  using Kind = sql::TableOptionKind;
+  switch (option.kind) {
+    case Kind::kEngine:
+      return SetEngine(option.text);
+    case Kind::kAutoIncrement:
+      table_.initial_auto_increment = std::max<uint64_t>(option.integer, 1);
+      return;
+    case Kind::kComment:
+      table_.comment = FittingComment(session_, option.text, CommentOf::kTable, table_.name);
+      return;
+    case Kind::kRowFormat:
+      table_.row_format = option.text;
+      std::transform(table_.row_format.begin(), table_.row_format.end(), table_.row_format.begin(),
+                     [](unsigned char c) { return std::toupper(c); });
+      if (table_.row_format == "DEFAULT") table_.row_format.clear();
+      return;
+    case Kind::kCharset:
+      if (!option.is_default) SetCollation(option.text, "");
+      return;
+    case Kind::kCollation:
+      return SetCollation("", option.text);
+    case Kind::kTablespace:
+      table_.tablespace = option.text;
+      return;
+    case Kind::kUnionTables:
+      table_.merge.tables.clear();
+      for (const sql::TableName& name : option.tables)
+        table_.merge.tables.emplace_back(name.schema.empty() ? table_.schema : name.schema,
+                                         name.table);
+      return RequireToMerge(session_, table_);
+    case Kind::kInsertMethod:
+      table_.merge.insert = SameName(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
+                            : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast
+                                                            : catalog::MergeInsert::kRefused;
+      return;
+    case Kind::kStorage:
+      table_.storage = KeptChoice(option.text);
+      return;
+    case Kind::kSecondaryEngineAttribute:
+      table_.secondary_engine_attribute = KeptAttribute(option.text);
+      return;
+    case Kind::kEncryption:
+      return RequireUnencrypted(option.text);
+    case Kind::kEngineAttribute:
+      throw MakeError(ErrorCode::kEngineAttributeNotSupported);
+    case Kind::kStartTransaction:  // the table would stay after a ROLLBACK
+      throw MakeError(ErrorCode::kNotSupportedYet, "CREATE TABLE ... START TRANSACTION");
+    default:  // placement and CONNECTION are ignored as InnoDB ignores them
+      return KeepOption(option, &table_.create_options);
+  }
+}
+
+}  // namespace sixfold::exec

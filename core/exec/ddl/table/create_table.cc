@@ -1,0 +1,120 @@
+#include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/ddl/objects/tablespaces.h"
+#include "core/exec/ddl/table/check_names.h"
+#include "core/exec/ddl/table/fulltext_keys.h"
+#include "core/exec/ddl/table/like_system_table.h"
+#include "core/exec/ddl/table/stopword_tables.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/geometry/column_type.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::TableDef;
+
+TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tree,
+                   const DdlName& name) {
+  const DdlName source = ResolveDdlName(session, tree.like);
+  if (auto system = LikeSystemTable(session, source, name, tree.temporary)) return *system;
+  TableDef table = *RequireTable(session, source);
+  table.schema = name.schema;
+  table.name = name.table;
+  table.temporary = tree.temporary;
+  ResetIds(&table);
+  RequireToMerge(session, table);
+  if (table.temporary && table.partitioning.active())
+    throw MakeError(ErrorCode::kPartitionNoTemporary);
+  table.foreign_keys.clear();
+  table.referenced_by.clear();
+  table.triggers.clear();
+  NameChecksAnew(&table);
+  table.initial_auto_increment = 1;
+  for (catalog::ColumnDef& column : table.columns) column.instant_default.reset();
+  CheckTablespace(session, table);
+  CheckFulltextTable(table);
+  ReadStopwords(session, &table);
+  return table;
+}
+
+TableDef BuildTable(SessionContext& session, const sql::CreateTableStatement& tree,
+                    const DdlName& name, const catalog::SchemaDef& schema) {
+  TableDraft draft(session, name.schema, name.table);
+  draft.table().collation = schema.collation;
+  draft.table().temporary = tree.temporary;
+  draft.UseDefaultEngine();
+  for (const sql::TableOption& option : tree.options) draft.ApplyOption(option);
+  draft.AddColumnsAndChecks(tree);
+  for (const sql::KeyDefinition* key : tree.keys) draft.AddKey(*key);
+  draft.GeneratePrimaryKey();
+  if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
+  return draft.Finish();
+}
+
+void WarnAboutUnusedKeys(SessionContext& session, const TableDef& table) {
+  for (const catalog::IndexDef& index : table.indexes) {
+    if (index.kind != catalog::IndexKind::kSpatial) continue;
+    const catalog::ColumnDef& column = table.columns[index.parts[0].column];
+    if (geometry::SridOf(column.type)) continue;
+    session.diagnostics().Warn(ErrorCode::kWarnUselessSpatialIndex, column.name);
+  }
+}
+
+/// A session that has locked tables copies only definitions of these: 1100.
+void AskForSource(txn::Transaction& transaction, const DdlName& source) {
+  const catalog::TablePtr table = transaction.catalog().FindTable(source.schema, source.table);
+  if (table == nullptr || table->temporary || !transaction.AsksForTables()) return;
+  const txn::Transaction::NamedTable used{source.schema, source.table, source.table};
+  transaction.AskForTables(std::span(&used, 1));
+}
+
+}  // namespace
+
+StatementResult CreateTable(SessionContext& session, const sql::CreateTableStatement& tree,
+                            std::string_view text, std::span<const Parameter> parameters) {
+  const DdlName name = ResolveDdlName(session, tree.name);
+  if (tree.temporary) {
+    session.RequirePrivilege("CREATE TEMPORARY TABLES", name.schema, "", "");
+  } else {
+    session.RequirePrivilege("CREATE", name.schema, name.table, "");
+  }
+  CheckTableName(name.table);
+  txn::Transaction& transaction = session.transaction();
+  if (tree.is_like) {
+    const DdlName source = ResolveDdlName(session, tree.like);
+    if (source.schema == name.schema && source.table == name.table)
+      throw MakeError(ErrorCode::kNonuniqTable, name.table);
+    RequireTablePrivilege(session, "SELECT", source);
+    AskForSource(transaction, source);
+  }
+  // Who creates tables only where they are missing waits for no one who uses them.
+  bool taken = IsNameTaken(session, name, tree.temporary);
+  if (!taken && !tree.temporary) {
+    transaction.catalog_writer().LockTable(name.schema, name.table);
+    taken = IsNameTaken(session, name, false);
+  }
+  const catalog::SchemaPtr schema = RequireSchema(session, name.schema);
+  if (taken) {
+    if (!tree.if_not_exists) throw MakeError(ErrorCode::kTableExistsError, name.table);
+    session.diagnostics().Note(ErrorCode::kTableExistsError, name.table);
+    return {};
+  }
+  if (tree.query != nullptr) return CreateTableFromQuery(session, tree, text, name, parameters);
+  TableDef table =
+      tree.is_like ? LikeTable(session, tree, name) : BuildTable(session, tree, name, *schema);
+  table.create_time_s = session.statement_time_us() / 1'000'000;
+  WarnAboutUnusedKeys(session, table);
+  RequireFreeCheckNames(session, nullptr, table);
+  LinkForeignKeys(session, nullptr, table);
+  RequireFitForNewChildren(session, nullptr,
+                           *transaction.catalog_writer().CreateTable(std::move(table)));
+  return {};
+}
+
+}  // namespace sixfold::exec

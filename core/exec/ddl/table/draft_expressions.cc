@@ -1,0 +1,121 @@
+// TableDraft::Finish(): the expressions of a definition (generated columns, defaults, checks,
+// functional key parts, partitioning functions), their types and what depends on which column.
+#include <algorithm>
+
+#include "core/exec/ddl/table/definition_scope.h"
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/key_array.h"
+#include "core/types/metadata.h"
+
+namespace sixfold::exec {
+
+using catalog::ColumnDef;
+using types::TypeId;
+
+/// Hidden columns go with the last key or partitioning that reads them.
+void TableDraft::DropUnusedHidden() {
+  std::erase_if(table_.columns, [this](const ColumnDef& column) {
+    if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
+    return std::none_of(keys_.begin(), keys_.end(), [&](const DraftKey& key) {
+      return std::any_of(key.parts.begin(), key.parts.end(), [&](const DraftKeyPart& part) {
+        return SameName(part.column, column.name);
+      });
+    });
+  });
+}
+
+/// The name of the first key over the column; "": it has none yet.
+std::string_view TableDraft::KeyWith(std::string_view column) const {
+  for (const DraftKey& key : keys_) {
+    for (const DraftKeyPart& part : key.parts)
+      if (SameName(part.column, column)) return key.index.name;
+  }
+  return "";
+}
+
+void TableDraft::ResolveHidden() {
+  const auto hidden = [](const ColumnDef& column) { return column.hidden; };
+  if (std::none_of(table_.columns.begin(), table_.columns.end(), hidden)) return;
+  // Statements and clients count columns: what is hidden stands behind all others.
+  std::stable_partition(table_.columns.begin(), table_.columns.end(), std::not_fn(hidden));
+  DefinitionScope scope(session_, table_);
+  for (ColumnDef& column : table_.columns) {
+    if (!column.hidden) continue;
+    const bool partitions = partitions_.UsesHidden(column.name);
+    if (!partitions) scope.CheckKeyPart(*column.generated, KeyWith(column.name));
+    const int numbered = table_.AutoIncrementColumn();
+    if (!partitions && numbered >= 0 && Reads(*column.generated, table_.columns[numbered].name))
+      throw MakeError(ErrorCode::kFunctionalIndexRefAutoIncrement, KeyWith(column.name));
+    column.elements = partitions ? std::nullopt : scope.ElementsOf(*column.generated);
+    if (column.elements) {
+      column.type = types::KeyArrayType();
+      continue;
+    }
+    types::DataType type =
+        scope.TypeOf(*column.generated, partitions ? "partition function" : "functional index");
+    type.nullable = true;
+    if (partitions) {
+      if (!type.IsInteger() && type.id != TypeId::kYear)
+        throw MakeError(ErrorCode::kPartitionFuncNotAllowedError, "PARTITION");
+      type.id = TypeId::kBigInt;
+      type.length = 20;
+    } else if (type.id == TypeId::kJson || type.id == TypeId::kGeometry) {
+      throw MakeError(ErrorCode::kFunctionalIndexOnJsonOrGeometryFunction);
+    } else if (types::IsLargeObject(type)) {
+      throw MakeError(ErrorCode::kFunctionalIndexOnLob);
+    }
+    column.type = type;
+  }
+}
+
+/// What was dropped or renamed must not be read by an expression, which keeps the old name.
+void TableDraft::CheckGoneColumns() {
+  for (const GoneColumn& gone : gone_) {
+    // A check of nothing but the dropped column goes with it.
+    std::erase_if(table_.checks, [&gone](const catalog::CheckDef& check) {
+      const std::vector<std::string> names = ColumnsIn(check.expression);
+      return gone.dropped && names.size() == 1 && SameName(names[0], gone.name);
+    });
+    for (const catalog::CheckDef& check : table_.checks) {
+      if (Reads(check.expression, gone.name))
+        throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, gone.name);
+    }
+    for (const ColumnDef& column : table_.columns) {
+      if (column.default_expression && Reads(*column.default_expression, gone.name))
+        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, gone.name, table_.name);
+      if (!column.generated || !Reads(*column.generated, gone.name)) continue;
+      if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, gone.name);
+      if (!partitions_.UsesHidden(column.name))
+        throw MakeError(ErrorCode::kDependentByFunctionalIndex, gone.name);
+    }
+    if (partitions_.ExpressionReads(gone.name))
+      throw MakeError(ErrorCode::kDependentByPartitionFunc, gone.name);
+  }
+}
+
+void TableDraft::CheckConditions() {
+  if (table_.checks.empty()) return;
+  DefinitionScope scope(session_, table_);
+  for (const catalog::CheckDef& check : table_.checks) scope.CheckConstraint(table_, check);
+}
+
+void TableDraft::CheckExpressions() {
+  const auto computed = [](const ColumnDef& column) {
+    return column.generated.has_value() ||
+           (column.default_expression && !column.default_expression->starts_with("CURRENT_TIME"));
+  };
+  if (std::none_of(table_.columns.begin(), table_.columns.end(), computed)) return;
+  DefinitionScope scope(session_, table_);
+  for (const ColumnDef& column : table_.columns) {
+    if (column.hidden || !computed(column)) continue;
+    if (column.generated) {
+      scope.CheckGenerated(table_, column);
+    } else {
+      scope.CheckDefault(table_, column);
+    }
+  }
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,109 @@
+// A TableDraft's foreign keys, and the keys that are made for them. Such a key stays, also when its
+// foreign key is dropped, until another one begins with its columns.
+#include <algorithm>
+
+#include "core/exec/ddl/table/table_draft.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::ReferentialAction;
+
+ReferentialAction DraftAction(sql::ReferenceAction action) {
+  switch (action) {
+    case sql::ReferenceAction::kCascade:
+      return ReferentialAction::kCascade;
+    case sql::ReferenceAction::kSetNull:
+      return ReferentialAction::kSetNull;
+    case sql::ReferenceAction::kSetDefault:
+      return ReferentialAction::kSetDefault;
+    case sql::ReferenceAction::kRestrict:
+      return ReferentialAction::kRestrict;
+    default:
+      return ReferentialAction::kNoAction;
+  }
+}
+
+}  // namespace
+
+void TableDraft::AddForeignKey(const sql::KeyDefinition& syntax) {
+  DraftForeignKey draft;
+  const sql::ForeignKeyReference& reference = *syntax.references;
+  draft.definition.name = syntax.constraint_name;
+  const std::string_view written =
+      syntax.constraint_name.empty() ? syntax.name : syntax.constraint_name;
+  CheckNameLength(written);
+  draft.key_name = written;
+  // Even of one that the statement drops: rows are checked against the keys whose names are new.
+  const auto same = [&](const auto& old) { return SameName(old.name, draft.definition.name); };
+  if (session_.UnsignedVariable("foreign_key_checks") != 0 &&
+      std::ranges::any_of(table_.foreign_keys, same))
+    throw MakeError(ErrorCode::kFkDupName, draft.definition.name);
+  draft.definition.parent_schema =
+      reference.table.schema.empty() ? table_.schema : std::string(reference.table.schema);
+  draft.definition.parent_table = reference.table.table;
+  draft.definition.on_delete = DraftAction(reference.on_delete);
+  draft.definition.on_update = DraftAction(reference.on_update);
+  for (const sql::KeyPart& part : syntax.parts) draft.columns.emplace_back(part.column);
+  for (const std::string_view name : reference.columns)
+    draft.definition.parent_columns.emplace_back(name);
+  if (draft.columns.size() != draft.definition.parent_columns.size()) {
+    throw MakeError(ErrorCode::kWrongFkDef, written.empty() ? "foreign key without name" : written,
+                    "Key reference and table reference don't match");
+  }
+  foreign_keys_.push_back(std::move(draft));
+}
+
+void TableDraft::DropForeignKey(std::string_view name) {
+  const size_t dropped = std::erase_if(
+      foreign_keys_, [&](const DraftForeignKey& k) { return SameName(k.definition.name, name); });
+  if (dropped == 0) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
+}
+
+bool TableDraft::Covers(const DraftKey& key, const std::vector<std::string>& columns) const {
+  if (!key.index.stored() || key.parts.size() < columns.size()) return false;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    if (!SameName(key.parts[i].column, columns[i]) || key.parts[i].prefix_length != 0) return false;
+  }
+  // Multi-valued keys have a row more than once.
+  return std::none_of(key.parts.begin(), key.parts.end(), [this](const DraftKeyPart& part) {
+    const int ordinal = FindColumn(part.column);  // -1: dropped, and not yet added again
+    return ordinal >= 0 && table_.columns[ordinal].elements.has_value();
+  });
+}
+
+void TableDraft::AddForeignKeyIndexes() {
+  for (const DraftForeignKey& foreign_key : foreign_keys_) {
+    for (const std::string& name : foreign_key.columns) {
+      if (FindColumn(name) < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
+    }
+    // A new one always gets its key, which takes the place of one that was made before.
+    const auto serves = [&](const DraftKey& key) { return Covers(key, foreign_key.columns); };
+    if (!foreign_key.key_name && std::ranges::any_of(keys_, serves)) continue;
+    if (!foreign_key.dropped_key.empty())
+      throw MakeError(ErrorCode::kDropIndexFk, foreign_key.dropped_key);
+    DraftKey& key = keys_.emplace_back();
+    key.index.name = foreign_key.key_name.value_or(foreign_key.definition.name);
+    key.index.for_foreign_key = true;
+    for (const std::string& name : foreign_key.columns) key.parts.push_back({name, 0, false});
+  }
+}
+
+/// Of two that were made for the same columns the later one stays.
+void TableDraft::DropReplacedIndexes() {
+  const auto is_replaced = [this](const DraftKey& key) {
+    if (!key.index.for_foreign_key) return false;
+    std::vector<std::string> columns;
+    columns.reserve(key.parts.size());
+    for (const DraftKeyPart& part : key.parts) columns.push_back(part.column);
+    return std::ranges::any_of(
+        keys_, [&](const DraftKey& other) { return &other != &key && Covers(other, columns); });
+  };
+  for (auto key = keys_.begin(); key != keys_.end();)
+    key = is_replaced(*key) ? keys_.erase(key) : key + 1;
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,86 @@
+#include "core/exec/ddl/table/stopword_tables.h"
+
+#include <algorithm>
+
+#include "core/base/arena.h"
+#include "core/plan/session_context.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/table/word_index.h"
+#include "core/txn/transaction.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::exec {
+namespace {
+
+/// The session's own before the server's; null: the default words. So also for a table that is
+/// gone.
+catalog::TablePtr ChosenStopwordTable(SessionContext& session) {
+  const auto find = [&session](std::string_view schema, std::string_view table) {
+    return session.transaction().catalog().FindPermanentTable(schema, table);
+  };
+  constexpr std::string_view kOwn = "innodb_ft_user_stopword_table";
+  for (const std::string_view variable :
+       {kOwn, std::string_view("innodb_ft_server_stopword_table")}) {
+    Arena arena;
+    types::DataType type;
+    const types::Value name =
+        session.SystemVariable(variable, plan::VariableScope::kDefault, &type, &arena);
+    if (!name.is_string()) continue;
+    catalog::TablePtr table = FindStopwordTable(name.bytes(), find);
+    // Searches would tell which words it has.
+    if (table != nullptr && variable == kOwn)
+      session.RequirePrivilege("SELECT", table->schema, table->name, "value");
+    return table;
+  }
+  return nullptr;
+}
+
+/// In order. A locking read: a definition statement takes no snapshot.
+std::vector<std::string> StopwordKeys(SessionContext& session, const catalog::TablePtr& table,
+                                      const types::WordRules& rules) {
+  const uint32_t first_column = 0;
+  txn::ScanRequest request;
+  request.columns = std::span(&first_column, 1);
+  request.lock = txn::LockMode::kShared;
+  const auto reader = session.transaction().NewReader(table);
+  reader->Open(request);
+  const types::Charset& stored = *table->columns[0].type.collation->charset;
+  std::vector<std::string> keys;
+  types::RowBatch batch(1, types::kMaxBatchRows);
+  for (batch.Reset(); reader->Next(&batch); batch.Reset()) {
+    for (uint32_t r = 0; r < batch.rows(); ++r) {
+      if (batch.at(0, r).is_null()) continue;
+      std::string word;
+      types::ConvertCharset(batch.at(0, r).bytes(), stored, *rules.collation->charset, &word);
+      keys.push_back(rules.KeyOf(word));
+    }
+  }
+  std::ranges::sort(keys);
+  return keys;
+}
+
+}  // namespace
+
+catalog::TablePtr FindStopwordTable(std::string_view name, const TableFinder& find) {
+  const size_t slash = name.find('/');
+  if (slash == std::string_view::npos) return nullptr;
+  catalog::TablePtr table = find(name.substr(0, slash), name.substr(slash + 1));
+  if (table == nullptr || table->engine != "InnoDB") return nullptr;
+  const catalog::ColumnDef& first = table->columns[0];
+  return first.name == "value" && first.type.id == types::TypeId::kVarchar ? table : nullptr;
+}
+
+void ReadStopwords(SessionContext& session, catalog::TableDef* table) {
+  for (catalog::IndexDef& index : table->indexes) {
+    if (index.kind != catalog::IndexKind::kFulltext || index.id != IndexId()) continue;
+    index.words.own_stopwords = nullptr;
+    const catalog::TablePtr source = ChosenStopwordTable(session);
+    if (source == nullptr || !index.words.stopwords || table->engine != "InnoDB") continue;
+    index.words.own_stopwords = std::make_shared<const std::vector<std::string>>(
+        StopwordKeys(session, source, txn::WordRulesOf(*table, index)));
+  }
+}
+
+}  // namespace sixfold::exec

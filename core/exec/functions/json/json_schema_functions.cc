@@ -1,0 +1,67 @@
+// JSON_SCHEMA_VALID and its report.
+#include "core/exec/functions/json/json_arguments.h"
+#include "core/exec/functions/tables.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json_print.h"
+#include "core/types/json/json_schema.h"
+
+namespace sixfold::exec {
+namespace {
+
+using types::Json;
+using types::Value;
+
+// With strings for dates and bytes: a schema knows JSON's own types alone.
+bool PlainTreeArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
+  const std::optional<types::JsonView> document = DocumentArg(call, i, context);
+  if (document) *out = types::JsonOfPrinted(types::PrintJson(*document));
+  return document.has_value();
+}
+
+// (schema, document); false: NULL.
+bool Validate(const FunctionCall& call, EvalContext& context,
+              std::optional<types::SchemaFailure>* failure) {
+  Json schema, document;
+  if (!PlainTreeArg(call, 0, context, &schema)) return false;
+  if (schema.type != Json::Type::kObject)
+    throw MakeError(ErrorCode::kInvalidJsonType, 1, call.def().name, "object");
+  if (!PlainTreeArg(call, 1, context, &document)) return false;
+  *failure = types::ValidateJson(schema, document);
+  return true;
+}
+
+void BindValid(FunctionCall& call, BindContext&) { BindBool(call); }
+
+Value EvalValid(const FunctionCall& call, EvalContext& context) {
+  std::optional<types::SchemaFailure> failure;
+  return Validate(call, context, &failure) ? Value::Bool(!failure) : Value::Null();
+}
+
+Value EvalReport(const FunctionCall& call, EvalContext& context) {
+  std::optional<types::SchemaFailure> failure;
+  if (!Validate(call, context, &failure)) return Value::Null();
+  Json report = Json::Object();
+  report.SetMember("valid", Json::Bool(!failure));
+  if (!failure) return JsonResult(context, report);
+  report.SetMember(
+      "reason", Json::String(fmt::format("The JSON document location '{}' failed requirement '{}' "
+                                         "at JSON Schema location '{}'",
+                                         failure->document_location, failure->keyword,
+                                         failure->schema_location)));
+  report.SetMember("schema-location", Json::String(failure->schema_location));
+  report.SetMember("document-location", Json::String(failure->document_location));
+  report.SetMember("schema-failed-keyword", Json::String(failure->keyword));
+  return JsonResult(context, report);
+}
+
+constexpr FunctionDef kJsonSchemaTable[] = {
+    {"json_schema_valid", 2, 2, BindValid, EvalValid},
+    {"json_schema_validation_report", 2, 2, BindJson, EvalReport},
+};
+
+}  // namespace
+
+FunctionTable JsonSchemaFunctions() { return kJsonSchemaTable; }
+
+}  // namespace sixfold::exec

@@ -1,0 +1,239 @@
+// The collation that texts of different collations have together: the rules of the manual's
+// "Collation Coercibility in Expressions". Each operand has a strength (0: an explicit COLLATE, 6:
+// NULL) and may hold ASCII alone, which every set can take. Between equal strengths Unicode takes
+// what is not, bytes take text, and a _bin collation takes the others of its set.
+#include <algorithm>
+#include <array>
+
+#include "core/exec/functions/arguments.h"
+#include "core/plan/bind/plan_memory.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/charset.h"
+
+namespace sixfold::exec {
+namespace {
+
+using types::Collation;
+using types::TypeId;
+
+constexpr uint8_t kExplicit = 0;
+constexpr uint8_t kNone = 1;
+constexpr uint8_t kImplicit = 2;
+constexpr uint8_t kSystemConstant = 3;
+constexpr uint8_t kCoercible = 4;
+constexpr uint8_t kNumeric = 5;
+constexpr uint8_t kIgnorable = 6;
+
+constexpr std::array<const char*, 7> kStrengthNames = {
+    "EXPLICIT", "NONE", "IMPLICIT", "SYSCONST", "COERCIBLE", "NUMERIC", "IGNORABLE"};
+
+struct Operand {
+  const Collation* collation = nullptr;
+  uint8_t strength = kIgnorable;
+  bool ascii = true;  // holds ASCII alone
+};
+
+bool IsUnicode(const Collation& collation) {
+  return collation.charset->kind >= types::CharsetKind::kUtf8mb3;
+}
+
+bool HoldsSupplementary(const Collation& collation) {
+  return IsUnicode(collation) && collation.charset->kind != types::CharsetKind::kUtf8mb3 &&
+         collation.charset->kind != types::CharsetKind::kUcs2;
+}
+
+// What is known at binding: literals, numbers, columns of the ASCII set, and calls of those.
+bool HoldsAscii(const Expression& expression) {
+  const types::DataType& type = expression.type();
+  if (type.collation == nullptr) return type.id != TypeId::kJson;
+  if (type.collation->charset->kind == types::CharsetKind::kAscii) return true;
+  if (const auto* literal = dynamic_cast<const LiteralExpr*>(&expression)) {
+    const types::Value& value = literal->value();
+    if (!value.is_string()) return true;
+    if (type.collation->charset->IsAsciiBased()) return types::IsAscii(value.bytes());
+    std::string text;
+    types::ConvertCharset(value.bytes(), *type.collation->charset, types::kUtf8mb4Charset, &text);
+    return types::IsAscii(text);
+  }
+  if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
+    return HoldsAscii(*constant->inner());
+  if (dynamic_cast<const plan::ParameterExpr*>(&expression) != nullptr) return true;
+  const auto* call = dynamic_cast<const FunctionCall*>(&expression);
+  if (call == nullptr || call->def().name == "char") return false;
+  return std::all_of(call->args().begin(), call->args().end(),
+                     [](const Expression* arg) { return HoldsAscii(*arg); });
+}
+
+// A literal with characters that the set lacks would be compared, or joined, as what it is not.
+bool IsLiteralBeyond(const Expression& expression, const types::Charset& charset) {
+  if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
+    return IsLiteralBeyond(*constant->inner(), charset);
+  const auto* literal = dynamic_cast<const LiteralExpr*>(&expression);
+  if (literal == nullptr || !literal->value().is_string()) return false;
+  const Collation* own = literal->type().collation;
+  if (own == nullptr || own->charset == &charset || own->IsBinary()) return false;
+  std::string converted;
+  return types::ConvertCharset(literal->value().bytes(), *own->charset, charset, &converted) > 0;
+}
+
+const plan::ParameterExpr* ParameterIn(const Expression& expression) {
+  if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
+    return ParameterIn(*constant->inner());
+  return dynamic_cast<const plan::ParameterExpr*>(&expression);
+}
+
+Operand OperandOf(const Expression& expression, BindContext& context) {
+  const types::DataType& type = expression.type();
+  if (type.id == TypeId::kNull) return {};
+  if (type.id == TypeId::kJson) return {&types::kUtf8mb4Bin, kImplicit, false};
+  if (type.id == TypeId::kBit) return {&types::kBinaryCollation, kImplicit, false};
+  // Numbers and dates are ASCII text of the connection: they bend to anything.
+  if (type.collation == nullptr) return {ConnectionCollation(context), kNumeric, true};
+  // By id: a column may have an earlier form of its collation.
+  return {types::FindCollation(type.collation->id), std::min(expression.coercibility(), kIgnorable),
+          HoldsAscii(expression)};
+}
+
+// Whether all of b can be had in a's set.
+bool Covers(const Operand& a, const Operand& b) {
+  if (a.strength > b.strength) return false;
+  const bool stronger = a.strength < b.strength;
+  const bool wider = !IsUnicode(*b.collation) ||
+                     (HoldsSupplementary(*a.collation) && !HoldsSupplementary(*b.collation) &&
+                      a.collation->charset->mbmaxlen > b.collation->charset->mbmaxlen &&
+                      a.collation->charset->mbminlen == b.collation->charset->mbminlen);
+  if (IsUnicode(*a.collation) && (stronger || wider)) return true;
+  return b.ascii && (stronger || !a.ascii);
+}
+
+// Joins two of different sets; false: neither can take the other.
+bool JoinSets(const Operand& next, Operand* all) {
+  if (all->collation->IsBinary()) {
+    if (next.strength < all->strength) *all = next;
+  } else if (next.collation->IsBinary()) {
+    if (next.strength <= all->strength) *all = next;
+  } else if (Covers(*all, next)) {
+    return true;
+  } else if (Covers(next, *all)) {
+    *all = next;
+  } else if (all->strength < next.strength && next.strength >= kSystemConstant) {
+    return true;
+  } else if (next.strength < all->strength && all->strength >= kSystemConstant) {
+    *all = next;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+// Joins two of one set; false: explicit collations clash.
+bool JoinCollations(const Operand& next, Operand* all) {
+  if (all->strength < next.strength) return true;
+  if (next.strength < all->strength) {
+    *all = next;
+    return true;
+  }
+  if (all->collation == next.collation) return true;
+  if (all->strength == kExplicit) return false;
+  if (all->collation->ComparesBytes()) return true;
+  if (!next.collation->ComparesBytes()) {
+    all->strength = kNone;
+    all->collation = &types::BinCollation(*all->collation->charset);
+  } else {
+    *all = next;
+  }
+  return true;
+}
+
+bool Join(const Operand& next, Operand* all) {
+  const bool ascii = all->ascii && next.ascii;
+  const bool agree = all->collation->charset == next.collation->charset ? JoinCollations(next, all)
+                                                                        : JoinSets(next, all);
+  all->ascii = ascii;
+  return agree;
+}
+
+SqlError IllegalMix(const std::vector<Operand>& operands, std::string_view name) {
+  if (name == "in") name = " IN ";  // so MySQL says it
+  auto collation = [&](size_t i) {  // NULL has none
+    const Collation* own = operands[i].collation;
+    return own != nullptr ? own->name : types::kBinaryCollation.name;
+  };
+  auto strength = [&](size_t i) { return kStrengthNames[operands[i].strength]; };
+  if (operands.size() == 2) {
+    return MakeError(ErrorCode::kCantAggregate2collations, collation(0), strength(0), collation(1),
+                     strength(1), name);
+  }
+  if (operands.size() == 3) {
+    return MakeError(ErrorCode::kCantAggregate3collations, collation(0), strength(0), collation(1),
+                     strength(1), collation(2), strength(2), name);
+  }
+  return MakeError(ErrorCode::kCantAggregateNcollations, name);
+}
+
+}  // namespace
+
+const Collation* ConnectionCollation(BindContext& context) {
+  const Collation* collation =
+      context.session != nullptr ? context.session->connection_collation() : nullptr;
+  return collation != nullptr ? collation : &types::kUtf8mb4Collation;
+}
+
+const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t to,
+                                  BindContext& context, uint8_t* coercibility, CollationUse use) {
+  Operand all;
+  std::vector<Operand> operands;
+  bool agree = true;
+  bool sets_clash = false;  // which an explicit collation may still settle
+  for (size_t i = from; i < std::min(to, call.args().size()); ++i) {
+    const Operand next = OperandOf(call.arg(i), context);
+    operands.push_back(next);
+    if (next.collation == nullptr) continue;
+    if (all.collation == nullptr) {
+      all = next;
+    } else if (!Join(next, &all)) {
+      agree = agree && all.collation->charset != next.collation->charset;
+      sets_clash = true;
+      all.collation = &types::kBinaryCollation;
+      all.strength = kNone;
+    }
+  }
+  agree = agree && (!sets_clash || all.strength == kExplicit);
+  if (agree && all.collation != nullptr && !all.collation->IsBinary()) {
+    const types::Charset& charset = *all.collation->charset;
+    for (size_t i = 0; i < operands.size(); ++i) {
+      const Expression& arg = call.arg(from + i);
+      agree = agree && (operands[i].ascii || !IsLiteralBeyond(arg, charset));
+      const auto* parameter = ParameterIn(arg);
+      const bool other = parameter != nullptr && operands[i].collation != nullptr &&
+                         operands[i].collation->charset != &charset;
+      if (other && context.memory != nullptr) {
+        context.memory->narrow_parameters.push_back(
+            {parameter->ordinal(), &charset,
+             MakeError(ErrorCode::kImpossibleStringConversion, operands[i].collation->name,
+                       all.collation->name, "parameter")});
+      }
+    }
+  }
+  if (!agree || (use == CollationUse::kComparison && all.strength == kNone))
+    throw IllegalMix(operands, call.def().name);
+  if (all.collation == nullptr) {
+    *coercibility = kIgnorable;
+    return use == CollationUse::kResult ? &types::kBinaryCollation : ConnectionCollation(context);
+  }
+  // Numbers alone make text of the connection.
+  *coercibility = all.strength == kNumeric ? kCoercible : all.strength;
+  // A column is compared as its indexes are ordered, be it by an earlier form of its collation.
+  for (size_t i = 0; i < operands.size(); ++i) {
+    const Collation* own = call.arg(from + i).type().collation;
+    if (own != nullptr && own->id == all.collation->id && operands[i].strength == all.strength &&
+        own != all.collation)
+      return own;
+  }
+  return all.collation;
+}
+
+}  // namespace sixfold::exec

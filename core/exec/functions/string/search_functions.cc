@@ -1,0 +1,173 @@
+// Functions that look for a text in another: LOCATE, INSTR, FIND_IN_SET, STRCMP in the collation
+// the two agree on; REPLACE and SUBSTRING_INDEX by bytes.
+#include "core/exec/functions/arguments.h"
+#include "core/exec/functions/string/find_text.h"
+#include "core/exec/functions/string/text_types.h"
+#include "core/exec/functions/tables.h"
+#include "core/types/convert.h"
+#include "core/types/text/charset.h"
+
+namespace sixfold::exec {
+namespace {
+
+using std::string_view;
+using types::Charset;
+using types::Value;
+
+/// The collation to compare in stands in the state, since the result is a number.
+struct SearchState : CallState {
+  const types::Collation* collation;
+};
+
+void BindSearch(FunctionCall& call, BindContext& context) {
+  uint8_t coercibility;
+  auto state = std::make_unique<SearchState>();
+  state->collation =
+      AgreeOnCollation(call, 0, 2, context, &coercibility, CollationUse::kComparison);
+  call.set_state(std::move(state));
+  BindInt(call, 11);
+}
+
+const types::Collation& SearchCollation(const FunctionCall& call) {
+  return *static_cast<const SearchState*>(call.state())->collation;
+}
+
+/// The argument in the set of the collation it is searched with.
+bool SearchArg(const FunctionCall& call, size_t i, EvalContext& context, string_view* out) {
+  const Value value = call.EvalArg(i, context);
+  if (value.is_null()) return false;
+  *out = types::ToTextIn(value, call.arg(i).type(), *SearchCollation(call).charset,
+                         ConversionOf(context));
+  return true;
+}
+
+Value Locate(const types::Collation& collation, string_view text, string_view needle,
+             int64_t from) {
+  const Charset& charset = *collation.charset;
+  const auto length = static_cast<int64_t>(types::CharLength(charset, text));
+  if (from < 1 || from > length + 1) return Value::Int(0);
+  if (needle.empty()) return Value::Int(from);
+  size_t found_length, at = types::PrefixBytes(charset, text, static_cast<size_t>(from - 1));
+  // MySQL only compares as many bytes as are looked for: 'é' is not found in 'hello'.
+  while ((at = collation.Find(text, needle, at, &found_length)) != string_view::npos &&
+         found_length != needle.size())
+    at += types::PrefixBytes(charset, text.substr(at), 1);
+  if (at == string_view::npos) return Value::Int(0);
+  return Value::Int(static_cast<int64_t>(types::CharLength(charset, text.substr(0, at))) + 1);
+}
+
+Value EvalLocate(const FunctionCall& call, EvalContext& context) {
+  string_view needle, text;
+  int64_t from = 1;
+  if (!SearchArg(call, 0, context, &needle) || !SearchArg(call, 1, context, &text))
+    return Value::Null();
+  if (call.args().size() > 2 && !IntArg(call, 2, context, &from)) return Value::Null();
+  return Locate(SearchCollation(call), text, needle, from);
+}
+
+Value EvalInstr(const FunctionCall& call, EvalContext& context) {
+  string_view text, needle;
+  if (!SearchArg(call, 0, context, &text) || !SearchArg(call, 1, context, &needle))
+    return Value::Null();
+  return Locate(SearchCollation(call), text, needle, 1);
+}
+
+void BindStrcmp(FunctionCall& call, BindContext& context) {
+  BindSearch(call, context);
+  BindInt(call, 2);
+}
+
+void BindFindInSet(FunctionCall& call, BindContext& context) {
+  BindSearch(call, context);
+  BindInt(call, 3);
+}
+
+Value EvalFindInSet(const FunctionCall& call, EvalContext& context) {
+  string_view needle, list;
+  if (!SearchArg(call, 0, context, &needle) || !SearchArg(call, 1, context, &list))
+    return Value::Null();
+  const types::Collation& collation = SearchCollation(call);
+  const Charset& charset = *collation.charset;
+  const string_view separator = AsciiIn(charset, ",", context);
+  if (list.empty() || FindText(charset, needle, separator, 0) != string_view::npos)
+    return Value::Int(0);
+  for (int64_t index = 1;; ++index) {
+    const size_t comma = FindText(charset, list, separator, 0);
+    if (collation.Equal(list.substr(0, comma), needle)) return Value::Int(index);
+    if (comma == string_view::npos) return Value::Int(0);
+    list.remove_prefix(comma + separator.size());
+  }
+}
+
+Value EvalStrcmp(const FunctionCall& call, EvalContext& context) {
+  string_view a, b;
+  if (!SearchArg(call, 0, context, &a) || !SearchArg(call, 1, context, &b)) return Value::Null();
+  const int order = SearchCollation(call).Compare(a, b);
+  return Value::Int(order < 0 ? -1 : order > 0 ? 1 : 0);
+}
+
+/// REPLACE compares bytes, whatever the collation.
+Value EvalReplace(const FunctionCall& call, EvalContext& context) {
+  string_view text, from, to;
+  if (!TextArg(call, 0, context, &text) || !TextArg(call, 1, context, &from) ||
+      !TextArg(call, 2, context, &to)) {
+    return Value::Null();
+  }
+  if (from.empty()) return TextResult(context, text);
+  std::string replaced;
+  size_t at = 0;
+  const Charset& charset = CharsetOf(call);
+  for (size_t found; (found = FindText(charset, text, from, at)) != string_view::npos;
+       at = found + from.size()) {
+    replaced += text.substr(at, found - at);
+    replaced += to;
+  }
+  replaced += text.substr(at);
+  if (TooLong(call, context, replaced.size())) return Value::Null();
+  return TextResult(context, replaced);
+}
+
+void BindSubstringIndex(FunctionCall& call, BindContext& context) {
+  BindPartOf(call, context, 0, ArgLength(call, 0));
+}
+
+Value EvalSubstringIndex(const FunctionCall& call, EvalContext& context) {
+  string_view text, delimiter;
+  int64_t count;
+  if (!TextArg(call, 0, context, &text) || !TextArg(call, 1, context, &delimiter) ||
+      !CountArg(call, 2, context, &count)) {
+    return Value::Null();
+  }
+  if (delimiter.empty() || count == 0) return Value::String("");
+  const Charset& charset = CharsetOf(call);
+  if (count > 0) {
+    size_t at = 0;
+    for (;; at += delimiter.size()) {
+      at = FindText(charset, text, delimiter, at);
+      if (at == string_view::npos) return TextResult(context, text);
+      if (--count == 0) return TextResult(context, text.substr(0, at));
+    }
+  }
+  size_t end = text.size();
+  while (true) {
+    const size_t at = FindLastText(charset, text, delimiter, end);
+    if (at == string_view::npos) return TextResult(context, text);
+    if (++count == 0) return TextResult(context, text.substr(at + delimiter.size()));
+    end = at;
+  }
+}
+
+constexpr FunctionDef kSearchTable[] = {
+    {"find_in_set", 2, 2, BindFindInSet, EvalFindInSet},
+    {"instr", 2, 2, BindSearch, EvalInstr},
+    {"locate", 2, 3, BindSearch, EvalLocate},
+    {"replace", 3, 3, BindReplace, EvalReplace},
+    {"strcmp", 2, 2, BindStrcmp, EvalStrcmp},
+    {"substring_index", 3, 3, BindSubstringIndex, EvalSubstringIndex},
+};
+
+}  // namespace
+
+FunctionTable SearchFunctions() { return kSearchTable; }
+
+}  // namespace sixfold::exec

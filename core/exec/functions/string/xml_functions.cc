@@ -1,0 +1,140 @@
+// ExtractValue and UpdateXML. They work in utf8mb4, whatever the arguments' character set.
+//
+// In a stored program a path may name its variables: `$name`. The parser then calls the functions
+// "… with variables", whose last arguments are, in pairs, the names and the values.
+#include "core/exec/functions/arguments.h"
+#include "core/exec/functions/tables.h"
+#include "core/plan/session_context.h"
+#include "core/types/convert.h"
+#include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/names.h"
+#include "core/types/text/charset.h"
+#include "core/types/xml/xpath.h"
+
+namespace sixfold::exec {
+namespace {
+
+using types::Value;
+
+types::DataType TextType() {
+  return {.id = types::TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
+}
+
+/// What a path may name, and where its value stands.
+struct Variables {
+  explicit Variables(const FunctionCall& call, size_t begin) {
+    Arena arena;
+    for (size_t i = begin; i + 1 < call.args().size(); i += 2) {
+      texts.emplace_back(KnownValue(call.arg(i), &arena).bytes());
+      values.push_back(i + 1);
+    }
+    names.assign(texts.begin(), texts.end());
+  }
+
+  std::vector<std::string> texts;
+  std::vector<std::string_view> names;
+  std::vector<size_t> values;
+};
+
+constexpr size_t kExtractArgs = 2;
+constexpr size_t kUpdateArgs = 3;
+
+// A literal path is checked before there are rows.
+template <size_t args>
+void BindXml(FunctionCall& call, BindContext& context) {
+  BindText(
+      call, context, [](const FunctionCall&, ArgMeasure) { return kAnyTextLength; }, 0, args);
+  SetNullable(call);
+  Arena arena;
+  const Value path = KnownValue(call.arg(1), &arena);
+  if (path.is_string() && types::IsAscii(path.bytes()))
+    types::ParseXPath(path.bytes(), Variables(call, args).names);
+}
+
+const types::Collation& ComparedIn(const FunctionCall& call) {
+  const types::Collation& own = *call.type().collation;
+  if (own.ComparesBytes()) return types::kUtf8mb4Bin;
+  return own.charset->kind == types::CharsetKind::kUtf8mb4 ? own : types::kUtf8mb4Collation;
+}
+
+types::XPathContext ContextOf(const FunctionCall& call, const std::vector<types::XmlNode>& nodes,
+                              const Variables& variables, EvalContext& context) {
+  const auto variable = [&](std::string_view name) {
+    types::DataType type;
+    Value value;
+    if (name.starts_with('@')) {
+      value = context.session->UserVariable(name.substr(1), &type);
+    } else {
+      size_t i = 0;
+      while (!EqualNames(variables.names[i], name)) i++;  // the path was parsed with them
+      type = call.arg(variables.values[i]).type();
+      value = call.EvalArg(variables.values[i], context);
+    }
+    if (value.is_null()) return std::string();
+    return std::string(types::ToTextIn(value, type, types::kUtf8mb4Charset, ConversionOf(context)));
+  };
+  const auto to_number = [&context](std::string_view text, bool whole) {
+    const Value value = Value::String(text);
+    return whole ? types::ToInteger(value, TextType(), ConversionOf(context)).ToDouble()
+                 : types::ToDouble(value, TextType(), ConversionOf(context));
+  };
+  return {&nodes, &ComparedIn(call), variable, to_number};
+}
+
+bool XmlArg(const FunctionCall& call, EvalContext& context, std::string_view* xml,
+            std::vector<types::XmlNode>* nodes) {
+  if (!AsciiArg(call, 0, context, xml)) return false;
+  std::string error;
+  if (types::ParseXml(*xml, nodes, &error)) return true;
+  context.diagnostics->Warn(ErrorCode::kWrongValue, "XML", error);
+  return false;
+}
+
+Value InOwnCharset(const FunctionCall& call, EvalContext& context, std::string_view text) {
+  return Value::String(types::ToTextIn(Value::String(context.arena->Copy(text)), TextType(),
+                                       CharsetOf(call), ConversionOf(context)));
+}
+
+Value EvalExtractValue(const FunctionCall& call, EvalContext& context) {
+  std::string_view xml, path;
+  std::vector<types::XmlNode> nodes;
+  if (!AsciiArg(call, 1, context, &path)) return Value::Null();
+  const Variables variables(call, kExtractArgs);
+  const auto expression = types::ParseXPath(path, variables.names);
+  if (!XmlArg(call, context, &xml, &nodes)) return Value::Null();
+  return InOwnCharset(call, context,
+                      XPathText(*expression, ContextOf(call, nodes, variables, context)));
+}
+
+Value EvalUpdateXml(const FunctionCall& call, EvalContext& context) {
+  std::string_view xml, path, replacement;
+  std::vector<types::XmlNode> nodes;
+  if (!AsciiArg(call, 1, context, &path)) return Value::Null();
+  const Variables variables(call, kUpdateArgs);
+  const auto expression = types::ParseXPath(path, variables.names);
+  if (!XmlArg(call, context, &xml, &nodes) || !AsciiArg(call, 2, context, &replacement) ||
+      !expression->IsNodes())
+    return Value::Null();
+  const std::vector<uint32_t> found =
+      FindXPath(*expression, ContextOf(call, nodes, variables, context));
+  if (found.size() != 1) return InOwnCharset(call, context, xml);
+  if (found[0] == 0) return InOwnCharset(call, context, replacement);
+  std::string text(xml.substr(0, nodes[found[0]].begin));
+  text += replacement;
+  text += xml.substr(nodes[found[0]].end);
+  return InOwnCharset(call, context, text);
+}
+
+constexpr FunctionDef kXmlTable[] = {
+    {"extractvalue", 2, 2, BindXml<kExtractArgs>, EvalExtractValue},
+    {"extractvalue with variables", 4, -1, BindXml<kExtractArgs>, EvalExtractValue},
+    {"updatexml", 3, 3, BindXml<kUpdateArgs>, EvalUpdateXml},
+    {"updatexml with variables", 5, -1, BindXml<kUpdateArgs>, EvalUpdateXml},
+};
+
+}  // namespace
+
+FunctionTable XmlFunctions() { return kXmlTable; }
+
+}  // namespace sixfold::exec

@@ -1,0 +1,341 @@
+// Grouping by hashing: all groups in one table while it fits into memory. Rows of groups that come
+// after that are parted on disk, and each part is grouped by itself once the table was given out.
+// Where groups come in order (ROLLUP), each part becomes a sorted run, and the runs are merged.
+#include <numeric>
+
+#include "core/exec/operators/aggregate/accumulator.h"
+#include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/run_merger.h"
+#include "core/exec/operators/rows/spill_file.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/txn/transaction.h"
+
+namespace sixfold::exec {
+
+class HashAggregateCursor final : public Cursor {
+ public:
+  HashAggregateCursor(const plan::Aggregation& op, Execution& execution)
+      : op_(op),
+        block_(*op.block),
+        execution_(execution),
+        child_(NewCursor(*op.child, execution)),
+        keys_(static_cast<uint32_t>(block_.group_by.size()) + 1),
+        index_(&keys_, Ordinals(), KeyTypes()),
+        key_(keys_.width()),
+        merger_(OutputWidth() + KeyCount(), run_order_),
+        batch_(OutputWidth()) {
+    size_t inputs = 0;
+    for (const Aggregate& aggregate : block_.aggregates) inputs += AccumulatorInputs(aggregate);
+    inputs_.resize(inputs + 1);
+    row_.resize(key_.size() + inputs_.size() + block_.first_values.size());
+  }
+
+  void Open(const EvalContext* outer) override {
+    outer_ = outer;
+    loaded_ = false;
+    depth_ = 0;
+    spilled_ = nullptr;
+    pending_.clear();
+    merger_.Clear();
+    Forget();
+    child_->Open(outer);
+  }
+
+  RowBatch* Next() override {
+    if (!loaded_) Load();
+    if (!merger_.empty()) return NextMerged();
+    while (next_ >= groups_.size()) {
+      if (pending_.empty()) return nullptr;
+      LoadPart();
+    }
+    batch_.Reset();
+    if (next_ > 0) GrowBatch(&batch_);
+    uint32_t rows = 0;
+    while (rows < batch_.capacity() && next_ < groups_.size())
+      Emit(order_.empty() ? next_ : order_[next_], rows++), next_++;
+    batch_.set_rows(rows);
+    return &batch_;
+  }
+
+ private:
+  struct Group {
+    Accumulator** accumulators;
+    Value* first_values;
+  };
+
+  void Forget() {
+    next_ = 0;
+    keys_.Clear();
+    index_.Clear();
+    groups_.clear();
+    order_.clear();
+    charged_ = 0;
+    arena_ = std::make_unique<Arena>();
+  }
+
+  uint32_t KeyCount() const { return static_cast<uint32_t>(block_.group_by.size()); }
+  uint32_t OutputWidth() const {
+    return KeyCount() +
+           static_cast<uint32_t>(block_.aggregates.size() + block_.first_values.size());
+  }
+  std::vector<uint32_t> Ordinals() const {
+    std::vector<uint32_t> ordinals(block_.group_by.size() + 1);
+    std::iota(ordinals.begin(), ordinals.end(), 0);
+    return ordinals;
+  }
+  std::vector<types::DataType> KeyTypes() const {
+    std::vector<types::DataType> list;
+    for (const Expression* key : block_.group_by) list.push_back(key->type());
+    types::DataType level;
+    level.id = types::TypeId::kBigInt;
+    list.push_back(level);
+    return list;
+  }
+
+  void Load() {
+    loaded_ = true;
+    if (KeyCount() > 0) ++execution_.work().internal_tables;
+    while (RowBatch* batch = child_->Next()) {
+      execution_.session().CheckInterrupted();
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      context.batch = batch;
+      for (uint32_t row = 0; row < batch->rows(); row++) {
+        context.row = row;
+        AddRow(context);
+      }
+    }
+    if (op_.single && groups_.empty()) {
+      for (Value& v : key_) v = Value::Null();
+      key_.back() = Value::Int(KeyCount());
+      NewGroup(nullptr, nullptr);
+    }
+    Finish();
+    if (IsOrdered() && !pending_.empty()) MergeParts();
+  }
+
+  bool IsOrdered() const { return (block_.rollup || block_.sorted_groups) && KeyCount() > 0; }
+
+  /// A row of a run is a row of the result, then for each key whether it is summed over.
+  void MergeParts() {
+    run_order_.clear();
+    for (uint32_t k = 0; k < KeyCount(); k++) {
+      run_order_.push_back({OutputWidth() + k, false, {.id = types::TypeId::kBigInt}});
+      run_order_.push_back({k, block_.group_descending[k], block_.group_by[k]->type()});
+    }
+    for (WriteRun(); !pending_.empty(); WriteRun()) LoadPart();
+    Forget();
+    merger_.Start();
+  }
+
+  void WriteRun() {
+    std::vector<Value> row(OutputWidth() + KeyCount());
+    auto run = std::make_unique<SpillFile>(execution_, static_cast<uint32_t>(row.size()));
+    for (const size_t group : order_) {
+      batch_.Reset();
+      Emit(group, 0);
+      for (uint32_t c = 0; c < OutputWidth(); c++) row[c] = batch_.at(c, 0);
+      const int64_t level = keys_.row(group)[KeyCount()].int_value();
+      for (uint32_t k = 0; k < KeyCount(); k++)
+        row[OutputWidth() + k] = Value::Int(k >= level ? 1 : 0);
+      run->Append(row.data());
+    }
+    merger_.AddRun(std::move(run));
+  }
+
+  RowBatch* NextMerged() {
+    batch_.Reset();
+    GrowBatch(&batch_);
+    uint32_t rows = 0;
+    while (rows < batch_.capacity() && merger_.Next(&batch_, rows, OutputWidth())) rows++;
+    batch_.set_rows(rows);
+    return rows == 0 ? nullptr : &batch_;
+  }
+
+  /// The next part of what did not fit.
+  void LoadPart() {
+    const PendingPart source = pending_.back();
+    pending_.pop_back();
+    Forget();
+    depth_ = source.of->depth() + 1;
+    SpillFile& part = source.of->part(source.part);
+    part.Rewind();
+    std::vector<Value> row(row_.size());
+    scratch_.Reset();
+    for (uint64_t rows = 1; part.Next(row.data(), &scratch_); rows++) {
+      std::copy_n(row.begin(), key_.size(), key_.begin());
+      std::copy_n(row.begin() + static_cast<ptrdiff_t>(key_.size()), inputs_.size(),
+                  inputs_.begin());
+      AddTo(nullptr, &row[key_.size() + inputs_.size()]);
+      if (rows % types::kMaxBatchRows != 0) continue;
+      scratch_.Reset();
+      execution_.session().CheckInterrupted();
+    }
+    Finish();
+  }
+
+  void Finish() {
+    if (spilled_ != nullptr) AddPending(spilled_, &pending_);
+    spilled_ = nullptr;
+    if (IsOrdered()) SortGroups();
+  }
+
+  void AddRow(EvalContext& context) {
+    const uint32_t keys = KeyCount();
+    for (uint32_t k = 0; k < keys; k++)
+      key_[k] = AsKey(block_.group_by[k]->Eval(context), block_.group_by[k]->type(), context.arena);
+    EvaluateInputs(context);
+    key_[keys] = Value::Int(keys);
+    AddTo(&context, nullptr);
+    if (!block_.rollup) return;
+    for (uint32_t level = keys; level-- > 0;) {
+      key_[level] = Value::Null();
+      key_[keys] = Value::Int(level);
+      AddTo(&context, nullptr);
+    }
+  }
+
+  void EvaluateInputs(EvalContext& context) {
+    size_t at = 0;
+    for (const Aggregate& aggregate : block_.aggregates) {
+      if (aggregate.kind != plan::AggregateKind::kGrouping)
+        EvaluateAccumulatorInputs(aggregate, context, &inputs_[at]);
+      at += AccumulatorInputs(aggregate);
+    }
+  }
+
+  /// The row's group, by key_, takes inputs_. First values are those of the context's row, or are
+  /// known already.
+  void AddTo(EvalContext* context, const Value* firsts) {
+    uint32_t group = 0;
+    if (KeyCount() > 0 || groups_.empty()) {
+      const uint64_t hash = index_.Hash(key_.data());
+      group = index_.Find(key_.data(), hash);
+      if (group == HashIndex::kNone) {
+        if (IsFull()) return Spill(hash, context, firsts);
+        group = NewGroup(context, firsts);
+        index_.Add(key_.data(), hash);
+      }
+    }
+    size_t at = 0;
+    for (size_t a = 0; a < block_.aggregates.size(); a++) {
+      groups_[group].accumulators[a]->Add(&inputs_[at]);
+      at += AccumulatorInputs(block_.aggregates[a]);
+    }
+  }
+
+  bool IsFull() {
+    return spilled_ != nullptr || keys_.bytes() + charged_ > execution_.SpillBytes();
+  }
+
+  void Spill(uint64_t hash, EvalContext* context, const Value* firsts) {
+    if (spilled_ == nullptr) {
+      ++execution_.work().internal_tables_on_disk;
+      spilled_ =
+          std::make_shared<SpillPartitions>(execution_, static_cast<uint32_t>(row_.size()), depth_);
+    }
+    auto at = std::copy(key_.begin(), key_.end(), row_.begin());
+    at = std::copy(inputs_.begin(), inputs_.end(), at);
+    for (size_t i = 0; i < block_.first_values.size(); i++)
+      *at++ = context == nullptr ? firsts[i] : block_.first_values[i]->Eval(*context);
+    spilled_->Append(hash, row_.data());
+  }
+
+  uint32_t NewGroup(EvalContext* context, const Value* firsts) {
+    keys_.Append(key_.data());
+    const uint64_t bytes = 128 * (1 + block_.aggregates.size());
+    charged_ += bytes;
+    Group group;
+    group.accumulators = static_cast<Accumulator**>(arena_->Allocate(
+        sizeof(Accumulator*) * (block_.aggregates.size() + 1), alignof(Accumulator*)));
+    for (size_t a = 0; a < block_.aggregates.size(); a++) {
+      group.accumulators[a] = NewAccumulator(block_.aggregates[a], execution_, arena_.get());
+    }
+    group.first_values = static_cast<Value*>(
+        arena_->Allocate(sizeof(Value) * (block_.first_values.size() + 1), alignof(Value)));
+    for (size_t i = 0; i < block_.first_values.size(); i++) {
+      const Value first = context != nullptr  ? block_.first_values[i]->Eval(*context)
+                          : firsts != nullptr ? firsts[i]
+                                              : Value::Null();
+      group.first_values[i] = Keep(first, arena_.get());
+    }
+    groups_.push_back(group);
+    return static_cast<uint32_t>(groups_.size() - 1);
+  }
+
+  void Emit(size_t g, uint32_t row) {
+    const uint32_t keys = KeyCount();
+    const Value* key = keys_.row(g);
+    uint32_t slot = 0;
+    for (; slot < keys; slot++) batch_.at(slot, row) = key[slot];
+    for (size_t a = 0; a < block_.aggregates.size(); a++) {
+      batch_.at(slot++, row) = block_.aggregates[a].kind == plan::AggregateKind::kGrouping
+                                   ? Grouping(block_.aggregates[a], key[keys].int_value())
+                                   : groups_[g].accumulators[a]->Result(batch_.arena());
+    }
+    for (size_t i = 0; i < block_.first_values.size(); i++)
+      batch_.at(slot++, row) = groups_[g].first_values[i];
+  }
+
+  Value Grouping(const Aggregate& aggregate, int64_t level) const {
+    int64_t bits = 0;
+    for (const Expression* arg : aggregate.args) {
+      bits <<= 1;
+      for (uint32_t k = 0; k < KeyCount(); k++) {
+        if (plan::SameExpression(arg, block_.group_by[k]) && k >= level) bits |= 1;
+      }
+    }
+    return Value::Int(bits);
+  }
+
+  /// By their keys; totals stand after the groups they sum up.
+  void SortGroups() {
+    const uint32_t keys = KeyCount();
+    order_.resize(groups_.size());
+    std::iota(order_.begin(), order_.end(), 0);
+    std::stable_sort(order_.begin(), order_.end(), [&](size_t x, size_t y) {
+      const Value* a = keys_.row(x);
+      const Value* b = keys_.row(y);
+      for (uint32_t k = 0; k < keys; k++) {
+        const bool a_total = k >= a[keys].int_value(), b_total = k >= b[keys].int_value();
+        if (a_total || b_total) return !a_total && b_total;
+        const int c = CompareValues(a[k], b[k], block_.group_by[k]->type());
+        if (c != 0) return block_.group_descending[k] ? c > 0 : c < 0;
+      }
+      return false;
+    });
+  }
+
+  const plan::Aggregation& op_;
+  const QueryBlock& block_;
+  Execution& execution_;
+  std::unique_ptr<Cursor> child_;
+  std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
+  RowStore keys_;
+  HashIndex index_;
+  std::vector<Value> key_;
+  std::vector<Value> inputs_;
+  std::vector<Value> row_;  // what goes to disk: key, inputs, first values
+  std::shared_ptr<SpillPartitions> spilled_;
+  std::vector<PendingPart> pending_;
+  uint32_t depth_ = 0;
+  uint64_t charged_ = 0;  // for the groups, beside their keys
+  std::vector<Group> groups_;
+  std::vector<size_t> order_;
+  std::vector<SortColumn> run_order_;
+  RunMerger merger_;
+  RowBatch batch_;
+  const EvalContext* outer_ = nullptr;
+  Arena scratch_;
+  bool loaded_ = false;
+  size_t next_ = 0;
+};
+
+std::unique_ptr<Cursor> MakeCursor(const plan::Aggregation& node, Execution& execution) {
+  if (node.in_order) return MakeOrderedAggregate(node, execution);
+  return std::make_unique<HashAggregateCursor>(node, execution);
+}
+
+}  // namespace sixfold::exec

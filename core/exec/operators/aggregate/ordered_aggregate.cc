@@ -1,0 +1,127 @@
+// Grouping of rows that come group by group: each is given out when the next begins, and only one
+// is held.
+#include "core/exec/operators/aggregate/accumulator.h"
+#include "core/exec/operators/node_cursors.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/types/compare_values.h"
+
+namespace sixfold::exec {
+namespace {
+
+class OrderedAggregateCursor final : public Cursor {
+ public:
+  OrderedAggregateCursor(const plan::Aggregation& op, Execution& execution)
+      : block_(*op.block),
+        execution_(execution),
+        child_(NewCursor(*op.child, execution)),
+        key_(block_.group_by.size()),
+        first_values_(block_.first_values.size()),
+        batch_(
+            static_cast<uint32_t>(key_.size() + block_.aggregates.size() + first_values_.size())) {
+    for (const Aggregate& aggregate : block_.aggregates) {
+      accumulators_.push_back(NewAccumulator(aggregate, execution, &arena_));
+      inputs_.resize(std::max(inputs_.size(), AccumulatorInputs(aggregate)));
+    }
+  }
+
+  void Open(const EvalContext* outer) override {
+    outer_ = outer;
+    input_ = nullptr;
+    in_group_ = ended_ = false;
+    child_->Open(outer);
+  }
+
+  RowBatch* Next() override {
+    const bool was_full = batch_.full();
+    batch_.Reset();
+    if (was_full) GrowBatch(&batch_);
+    while (!batch_.full() && HasInput()) {
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      context.batch = input_;
+      for (; next_ < input_->rows() && !batch_.full(); ++next_) {
+        context.row = next_;
+        AddRow(context);
+      }
+    }
+    if (ended_ && in_group_) EndGroup();
+    return batch_.rows() > 0 ? &batch_ : nullptr;
+  }
+
+ private:
+  bool HasInput() {
+    if (!ended_ && (input_ == nullptr || next_ == input_->rows())) {
+      execution_.session().CheckInterrupted();
+      input_ = child_->Next();
+      next_ = 0;
+      ended_ = input_ == nullptr;
+    }
+    return !ended_;
+  }
+
+  void AddRow(EvalContext& context) {
+    if (in_group_ && !IsOfGroup(context)) EndGroup();
+    if (!in_group_) BeginGroup(context);
+    for (size_t a = 0; a < accumulators_.size(); ++a) {
+      EvaluateAccumulatorInputs(block_.aggregates[a], context, inputs_.data());
+      accumulators_[a]->Add(inputs_.data());
+    }
+  }
+
+  bool IsOfGroup(EvalContext& context) const {
+    for (size_t k = 0; k < key_.size(); ++k) {
+      const Expression& key = *block_.group_by[k];
+      if (CompareValues(key.Eval(context), key_[k], key.type()) != 0) return false;
+    }
+    return true;
+  }
+
+  void BeginGroup(EvalContext& context) {
+    in_group_ = true;
+    group_arena_.Reset();
+    for (size_t k = 0; k < key_.size(); ++k)
+      key_[k] = Keep(block_.group_by[k]->Eval(context), &group_arena_);
+    for (size_t i = 0; i < first_values_.size(); ++i)
+      first_values_[i] = Keep(block_.first_values[i]->Eval(context), &group_arena_);
+    for (Accumulator* accumulator : accumulators_) accumulator->Reset();
+  }
+
+  void EndGroup() {
+    in_group_ = false;
+    const uint32_t row = batch_.AddRow();
+    uint32_t slot = 0;
+    const auto put = [&](const Value& value) {
+      batch_.at(slot++, row) = Keep(value, batch_.arena());
+    };
+    for (const Value& value : key_) put(value);
+    for (Accumulator* accumulator : accumulators_) put(accumulator->Result(&scratch_));
+    for (const Value& value : first_values_) put(value);
+  }
+
+  const QueryBlock& block_;
+  Execution& execution_;
+  std::unique_ptr<Cursor> child_;
+  const EvalContext* outer_ = nullptr;
+  RowBatch* input_ = nullptr;
+  uint32_t next_ = 0;  // of input_'s rows
+  bool ended_ = false;
+
+  Arena arena_;
+  std::vector<Accumulator*> accumulators_;
+  std::vector<Value> inputs_;
+  bool in_group_ = false;
+  Arena group_arena_;
+  std::vector<Value> key_, first_values_;
+
+  RowBatch batch_;
+  Arena scratch_;
+};
+
+}  // namespace
+
+std::unique_ptr<Cursor> MakeOrderedAggregate(const plan::Aggregation& node, Execution& execution) {
+  return std::make_unique<OrderedAggregateCursor>(node, execution);
+}
+
+}  // namespace sixfold::exec

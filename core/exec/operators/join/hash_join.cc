@@ -1,0 +1,398 @@
+// Hash joins, in one of three ways, decided when the first rows are wanted:
+//
+//   short left   all left rows are kept and hashed, the right ones pass by
+//   right kept   the right rows are kept and hashed, the left ones pass by; of an outer join whose
+//                left rows are few only those right rows that match one
+//   parted       the right rows do not fit into memory: both sides are parted on disk by the hash
+//                of their keys, and joined part by part
+//
+// A kept row is [keys…, slots of its side…].
+#include <numeric>
+
+#include "core/exec/operators/join/join_cursor.h"
+#include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/spill_file.h"
+#include "core/plan/expression/nodes.h"
+#include "core/txn/transaction.h"
+#include "core/types/result_type.h"
+
+namespace sixfold::exec {
+
+class HashJoinCursor final : public JoinCursor {
+ public:
+  HashJoinCursor(const plan::HashJoin& op, Execution& execution)
+      : JoinCursor(*op.left, op.layout, op.join, op.conditions, execution),
+        op_(op),
+        right_(NewCursor(*op.right, execution)),
+        left_store_(KeyCount() + LeftWidth()),
+        left_index_(&left_store_, Ordinals(), KeyTypes()),
+        right_store_(KeyCount() + RightWidth()),
+        right_index_(&right_store_, Ordinals(), KeyTypes()),
+        row_(KeyCount() + std::max(LeftWidth(), RightWidth()) + 1),
+        stored_batch_(op.layout.width) {}
+
+  void Open(const EvalContext* outer) override {
+    JoinCursor::Open(outer);
+    way_ = Way::kUndecided;
+    left_store_.Clear();
+    left_index_.Clear();
+    right_store_.Clear();
+    right_index_.Clear();
+    left_parts_.reset();
+    right_parts_.reset();
+    left_whole_ = false;
+    built_ = false;
+    replay_next_ = 0;
+  }
+
+  RowBatch* Next() override {
+    if (way_ == Way::kUndecided) Decide();
+    return way_ == Way::kShortLeft ? NextByRight() : JoinCursor::Next();
+  }
+
+ private:
+  enum class Way : uint8_t { kUndecided, kShortLeft, kRightKept, kParted };
+  static constexpr double kShortLeftRows = 4096;
+
+  uint32_t KeyCount() const { return static_cast<uint32_t>(op_.keys.size()); }
+  uint32_t LeftWidth() const { return op_.layout.left_end - op_.layout.left_begin; }
+  uint32_t RightWidth() const { return op_.layout.right_end - op_.layout.right_begin; }
+  std::vector<uint32_t> Ordinals() const {
+    std::vector<uint32_t> ordinals(op_.keys.size());
+    std::iota(ordinals.begin(), ordinals.end(), 0);
+    return ordinals;
+  }
+  std::vector<types::DataType> KeyTypes() const {
+    std::vector<types::DataType> list;
+    for (const plan::HashJoin::Key& key : op_.keys) list.push_back(key.type);
+    return list;
+  }
+
+  /// The keys of a row; false when one is NULL and so matches nothing.
+  bool EvaluateKeys(EvalContext& context, bool left) {
+    for (uint32_t k = 0; k < KeyCount(); k++) {
+      const plan::HashJoin::Key& key = op_.keys[k];
+      Expression* side = left ? key.left : key.right;
+      const Value value = side->Eval(context);
+      if (value.is_null() && !key.null_safe) return false;
+      row_[k] = ConvertToType(value, side->type(), key.type, execution_.Conversion(context.arena));
+    }
+    return true;
+  }
+
+  void SetSlots(const RowBatch& batch, uint32_t row, uint32_t begin, uint32_t end) {
+    for (uint32_t s = begin; s < end; s++) row_[KeyCount() + s - begin] = batch.at(s, row);
+  }
+
+  // ---- Which way.
+
+  void Decide() {
+    way_ = Way::kRightKept;
+    if (op_.keeps_left_order || !KeepLeft()) return;
+    left_whole_ = GivesLeftOrder();
+    if (left_whole_) return;
+    way_ = Way::kShortLeft;
+    hits_.assign(left_store_.size(), false);
+    right_batch_ = nullptr;
+    right_done_ = false;
+    next_unpaired_ = 0;
+    if (!left_store_.empty()) right_->Open(outer_);
+  }
+
+  /// Without ORDER BY people still count on an outer join's rows to come as its left table has
+  /// them.
+  bool GivesLeftOrder() const {
+    return kind_ == plan::JoinKind::kLeft &&
+           (KeyCount() > 0 || op_.right->estimated_rows <= kShortLeftRows);
+  }
+
+  /// Keeps the left rows, as long as they are few or fewer than the right ones; false: there are
+  /// more to come. Rows whose keys match nothing are kept without them.
+  bool KeepLeft() {
+    const double most = std::max(kShortLeftRows, op_.right->estimated_rows);
+    while (RowBatch* batch = left_->Next()) {
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      context.batch = batch;
+      for (uint32_t row = 0; row < batch->rows(); row++) {
+        context.row = row;
+        const bool matches = EvaluateKeys(context, true);
+        for (uint32_t k = 0; k < KeyCount() && !matches; k++) row_[k] = Value::Null();
+        SetSlots(*batch, row, layout_.left_begin, layout_.left_end);
+        left_store_.Append(row_.data());
+        if (KeyCount() > 0) left_index_.Add(row_.data(), left_index_.Hash(row_.data()));
+      }
+      const bool too_many = static_cast<double>(left_store_.size()) > most;
+      if (too_many || left_store_.bytes() > execution_.SpillBytes()) return false;
+    }
+    return true;
+  }
+
+  // ---- Short left: the right rows pass by.
+
+  RowBatch* NextByRight() {
+    output_.Clear(right_batch_ != nullptr);
+    while (!right_done_ && !left_store_.empty()) {
+      if (right_batch_ == nullptr || right_row_ >= right_batch_->rows()) {
+        if (!output_.empty()) return &output_.batch();  // its values are the right batch's
+        execution_.session().CheckInterrupted();
+        right_batch_ = right_->Next();
+        right_row_ = 0;
+        right_done_ = right_batch_ == nullptr;
+        if (!right_done_) match_ = FirstLeftMatch();
+        continue;
+      }
+      PairRightRow();
+      if (output_.full()) return &output_.batch();
+    }
+    AddLeftAlone();
+    return output_.empty() ? nullptr : &output_.batch();
+  }
+
+  uint32_t FirstLeftMatch() {
+    if (KeyCount() == 0) return 0;
+    EvalContext context = output_.ContextOf(*right_batch_, right_row_);
+    if (!EvaluateKeys(context, false)) return HashIndex::kNone;
+    return left_index_.Find(row_.data(), left_index_.Hash(row_.data()));
+  }
+
+  void PairRightRow() {
+    while (match_ != HashIndex::kNone) {
+      if (output_.full()) return;
+      const uint32_t left = match_;
+      match_ = MatchAfter(left_index_, left_store_, left);
+      const bool once = kind_ == plan::JoinKind::kSemi || kind_ == plan::JoinKind::kAnti;
+      if (once && hits_[left]) continue;
+      PutLeft(left);
+      const uint32_t at = output_.batch().rows();
+      CopySlots(*right_batch_, right_row_, &output_.batch(), at, layout_.right_begin,
+                layout_.right_end);
+      if (!output_.Accept()) continue;
+      hits_[left] = true;
+      if (once) output_.Drop();
+    }
+    if (++right_row_ < right_batch_->rows()) match_ = FirstLeftMatch();
+  }
+
+  void PutLeft(uint32_t left) {
+    const Value* values = left_store_.row(left) + KeyCount();
+    const uint32_t at = output_.batch().rows();
+    for (uint32_t s = layout_.left_begin; s < layout_.left_end; s++)
+      output_.batch().at(s, at) = values[s - layout_.left_begin];
+  }
+
+  /// When the right rows are through: left rows without a match, or those with one of a semi-join.
+  void AddLeftAlone() {
+    if (kind_ == plan::JoinKind::kInner) return;
+    const bool wanted = kind_ == plan::JoinKind::kSemi;
+    for (; next_unpaired_ < left_store_.size() && !output_.full(); next_unpaired_++) {
+      if (hits_[next_unpaired_] != wanted) continue;
+      PutLeft(next_unpaired_);
+      const uint32_t at = output_.batch().rows();
+      for (uint32_t s = layout_.right_begin; s < layout_.right_end; s++)
+        output_.batch().at(s, at) = Value::Null();
+      output_.batch().AddRow();
+    }
+  }
+
+  // ---- Right kept, or parted: the left rows pass by.
+
+  /// The rows that were kept in vain come first.
+  RowBatch* NextLeftBatch() override {
+    if (way_ == Way::kParted) return NextOfParts();
+    RowBatch* batch = ReplayLeft();
+    if (batch == nullptr || built_) return batch;
+    built_ = true;
+    if (Build()) return batch;
+    way_ = Way::kParted;
+    PartLeft(batch);
+    return NextOfParts();
+  }
+
+  RowBatch* ReplayLeft() {
+    if (left_store_.empty()) return left_whole_ ? nullptr : left_->Next();
+    if (replay_next_ >= left_store_.size()) {
+      left_store_.Clear();
+      left_index_.Clear();
+      replay_next_ = 0;
+      return left_whole_ ? nullptr : left_->Next();
+    }
+    EmptyStoredBatch();
+    uint32_t rows = 0;
+    for (; rows < stored_batch_.capacity() && replay_next_ < left_store_.size(); replay_next_++) {
+      const Value* values = left_store_.row(replay_next_) + KeyCount();
+      for (uint32_t s = layout_.left_begin; s < layout_.left_end; s++)
+        stored_batch_.at(s, rows) = values[s - layout_.left_begin];
+      rows++;
+    }
+    stored_batch_.set_rows(rows);
+    return &stored_batch_;
+  }
+
+  void EmptyStoredBatch() {
+    stored_batch_.Reset();
+    if (stored_batch_.capacity() < types::kMaxBatchRows)
+      stored_batch_.Reserve(types::kMaxBatchRows);
+  }
+
+  /// False: there are too many, and all are in right_parts_ now.
+  bool Build() {
+    right_->Open(outer_);
+    while (RowBatch* batch = right_->Next()) {
+      execution_.session().CheckInterrupted();
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      context.batch = batch;
+      for (uint32_t row = 0; row < batch->rows(); row++) {
+        context.row = row;
+        if (!EvaluateKeys(context, false) || MatchesNoLeft()) continue;
+        SetSlots(*batch, row, layout_.right_begin, layout_.right_end);
+        if (right_parts_ != nullptr) {
+          right_parts_->Append(right_index_.Hash(row_.data()), row_.data());
+        } else {
+          AddRight();
+        }
+      }
+      if (right_parts_ == nullptr && KeyCount() > 0 && !op_.keeps_left_order &&
+          right_store_.bytes() > execution_.SpillBytes()) {
+        PartRight();
+      }
+    }
+    return right_parts_ == nullptr;
+  }
+
+  /// Of the right row whose keys are in row_, as far as that is known already.
+  bool MatchesNoLeft() const {
+    return left_whole_ && KeyCount() > 0 &&
+           left_index_.Find(row_.data(), left_index_.Hash(row_.data())) == HashIndex::kNone;
+  }
+
+  void AddRight() {
+    right_store_.Append(row_.data());
+    if (KeyCount() > 0) right_index_.Add(row_.data(), right_index_.Hash(row_.data()));
+  }
+
+  void PartRight() {
+    right_parts_ = std::make_unique<SpillPartitions>(execution_, right_store_.width(), 0);
+    for (const Value* row : right_store_.rows()) right_parts_->Append(right_index_.Hash(row), row);
+    right_store_.Clear();
+    right_index_.Clear();
+  }
+
+  /// Left rows whose keys match nothing go to the first part, where they match nothing.
+  void PartLeft(RowBatch* batch) {
+    left_parts_ = std::make_unique<SpillPartitions>(execution_, LeftWidth(), 0);
+    for (; batch != nullptr; batch = ReplayLeft()) {
+      execution_.session().CheckInterrupted();
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      context.batch = batch;
+      for (uint32_t row = 0; row < batch->rows(); row++) {
+        context.row = row;
+        const bool matches = EvaluateKeys(context, true);
+        if (!matches && !complements_nulls()) continue;
+        const uint32_t part = matches ? left_parts_->PartOf(right_index_.Hash(row_.data())) : 0;
+        SetSlots(*batch, row, layout_.left_begin, layout_.left_end);
+        left_parts_->part(part).Append(&row_[KeyCount()]);
+      }
+    }
+    part_ = 0;
+    part_open_ = false;
+  }
+
+  RowBatch* NextOfParts() {
+    for (; part_ < SpillPartitions::kCount; part_++, part_open_ = false) {
+      if (!part_open_) OpenPart();
+      EmptyStoredBatch();
+      uint32_t rows = 0;
+      while (rows < stored_batch_.capacity() &&
+             left_parts_->part(part_).Next(row_.data(), stored_batch_.arena())) {
+        for (uint32_t s = layout_.left_begin; s < layout_.left_end; s++)
+          stored_batch_.at(s, rows) = row_[s - layout_.left_begin];
+        rows++;
+      }
+      stored_batch_.set_rows(rows);
+      if (rows > 0) return &stored_batch_;
+    }
+    return nullptr;
+  }
+
+  void OpenPart() {
+    part_open_ = true;
+    right_store_.Clear();
+    right_index_.Clear();
+    left_parts_->part(part_).Rewind();
+    SpillFile& right = right_parts_->part(part_);
+    right.Rewind();
+    if (left_parts_->part(part_).rows() == 0) return;
+    Arena arena;
+    while (right.Next(row_.data(), &arena)) {
+      AddRight();
+      arena.Reset();
+    }
+  }
+
+  uint32_t MatchAfter(const HashIndex& index, const RowStore& store, uint32_t row) const {
+    if (KeyCount() > 0) return index.NextEqual(row);
+    return row + 1 < store.size() ? row + 1 : HashIndex::kNone;
+  }
+
+  void StartRow() override {
+    match_ = HashIndex::kNone;
+    if (KeyCount() == 0) {
+      if (!right_store_.empty()) match_ = 0;
+      return;
+    }
+    EvalContext context = output_.ContextOf(left_batch(), left_row());
+    if (EvaluateKeys(context, true))
+      match_ = right_index_.Find(row_.data(), right_index_.Hash(row_.data()));
+  }
+
+  void JoinRow() override {
+    while (match_ != HashIndex::kNone) {
+      if (output_.full()) return;
+      const uint32_t at = output_.Begin(left_batch(), left_row());
+      const Value* values = right_store_.row(match_) + KeyCount();
+      for (uint32_t s = layout_.right_begin; s < layout_.right_end; s++)
+        output_.batch().at(s, at) = values[s - layout_.right_begin];
+      match_ = MatchAfter(right_index_, right_store_, match_);
+      if (AcceptPair()) return NextLeft();
+    }
+    if (matched() || !complements_nulls() || !output_.full()) FinishRow();
+  }
+
+  const plan::HashJoin& op_;
+  std::unique_ptr<Cursor> right_;
+  Way way_ = Way::kUndecided;
+  RowStore left_store_;
+  HashIndex left_index_;
+  RowStore right_store_;
+  HashIndex right_index_;
+  std::vector<Value> row_;
+  Arena scratch_;
+  uint32_t match_ = HashIndex::kNone;
+
+  // Short left.
+  std::vector<bool> hits_;  // left rows that have met a match
+  RowBatch* right_batch_ = nullptr;
+  uint32_t right_row_ = 0;
+  uint32_t next_unpaired_ = 0;
+  bool right_done_ = false;
+
+  // Otherwise.
+  RowBatch stored_batch_;
+  bool left_whole_ = false;  // left_store_ has all left rows until they are replayed
+  bool built_ = false;
+  size_t replay_next_ = 0;
+  std::unique_ptr<SpillPartitions> left_parts_, right_parts_;
+  uint32_t part_ = 0;
+  bool part_open_ = false;
+};
+
+std::unique_ptr<Cursor> MakeCursor(const plan::HashJoin& node, Execution& execution) {
+  ++execution.work().full_joins;
+  return std::make_unique<HashJoinCursor>(node, execution);
+}
+
+}  // namespace sixfold::exec

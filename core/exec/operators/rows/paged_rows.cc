@@ -1,0 +1,71 @@
+#include "core/exec/operators/rows/paged_rows.h"
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "core/plan/session_context.h"
+
+namespace sixfold::exec {
+
+namespace {
+/// A page ends with the row that reaches this: most are one read of the file.
+constexpr uint64_t kRowPageBytes = uint64_t{60} << 10;
+/// However small tmp_table_size is: a page read anew for each row would take forever.
+constexpr uint64_t kKeptPageBytesMin = uint64_t{4} << 20;
+}  // namespace
+
+PagedRows::PagedRows(Execution& execution, uint32_t width)
+    : execution_(execution), width_(width), file_(execution, width) {}
+
+void PagedRows::Append(const types::Value* row) {
+  DCHECK(current_ == nullptr);
+  if (pages_.empty() || file_.bytes() - pages_.back().position >= kRowPageBytes)
+    pages_.push_back({size(), file_.bytes(), 0, nullptr});
+  file_.Append(row);
+}
+
+const types::Value* PagedRows::row(size_t i) {
+  const bool is_here = current_ != nullptr && i >= current_->first_row &&
+                       i < current_->first_row + current_->rows->size();
+  if (!is_here) TurnTo(i);
+  return current_->rows->row(i - current_->first_row);
+}
+
+void PagedRows::TurnTo(size_t row) {
+  CHECK(row < size(), "row {} of {}", row, size());
+  const auto page = std::ranges::upper_bound(pages_, row, {}, &Page::first_row) - 1;
+  if (page->rows == nullptr) Read(static_cast<size_t>(page - pages_.begin()));
+  page->used_at = ++turns_;
+  current_ = &*page;
+}
+
+void PagedRows::Read(size_t number) {
+  execution_.session().CheckInterrupted();
+  MakeRoom();
+  Page& page = pages_[number];
+  const size_t end = number + 1 < pages_.size() ? pages_[number + 1].first_row : size();
+  auto rows = std::make_unique<RowStore>(width_);
+  SpillFile::Reader reader(file_, page.position);
+  std::vector<types::Value> values(width_);
+  Arena arena;
+  for (size_t i = page.first_row; i < end; i++) {
+    const bool is_there = reader.Next(values.data(), &arena);
+    CHECK(is_there, "row {} of {}", i, size());
+    rows->Append(values.data());
+  }
+  kept_bytes_ += rows->bytes();
+  page.rows = std::move(rows);
+  kept_.push_back(&page);
+}
+
+void PagedRows::MakeRoom() {
+  const uint64_t bytes_max = std::max(kKeptPageBytesMin, execution_.SpillBytes() / 4);
+  while (kept_.size() >= kPagesKeptMin && kept_bytes_ > bytes_max) {
+    const auto oldest = std::ranges::min_element(kept_, {}, &Page::used_at);
+    kept_bytes_ -= (*oldest)->rows->bytes();
+    (*oldest)->rows.reset();
+    kept_.erase(oldest);
+  }
+}
+
+}  // namespace sixfold::exec

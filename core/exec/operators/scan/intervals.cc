@@ -1,0 +1,93 @@
+#include "core/exec/operators/scan/intervals.h"
+
+#include <algorithm>
+
+#include "core/txn/encoding/keyspace.h"
+#include "core/types/compare_values.h"
+#include "core/types/key_codec.h"
+
+namespace sixfold::exec {
+namespace {
+
+/// A place between two values: just before or just behind a bound's.
+struct Cut {
+  const Interval::Bound& bound;
+  bool behind;
+  int infinity;  // where the bound is absent: -1 or 1
+};
+
+Cut LowerCut(const Interval& i) { return {i.lower, !i.lower.inclusive, i.lower.present ? 0 : -1}; }
+Cut UpperCut(const Interval& i) { return {i.upper, i.upper.inclusive, i.upper.present ? 0 : 1}; }
+
+/// The first key behind it. No value stands for where the texts with some beginning end.
+std::string KeyAtCut(const Cut& cut, const types::DataType& type) {
+  std::string key(1, '\0');  // so that something lies behind all keys
+  if (cut.bound.begins_texts) {
+    types::AppendKeyPartBeginning(cut.bound.value.bytes(), type, {}, &key);
+  } else {
+    types::AppendKeyPart(cut.bound.value, type, {}, &key);
+  }
+  if (cut.behind) txn::MakePrefixEnd(&key);
+  return key;
+}
+
+int CompareCuts(const Cut& a, const Cut& b, const types::DataType& type) {
+  if (a.infinity != 0 || b.infinity != 0) return a.infinity - b.infinity;
+  const bool has_null = a.bound.value.is_null() || b.bound.value.is_null();
+  if (!has_null && (a.bound.begins_texts || b.bound.begins_texts))
+    return KeyAtCut(a, type).compare(KeyAtCut(b, type));
+  const int order = CompareValues(a.bound.value, b.bound.value, type);
+  return order != 0 ? order : int{a.behind} - int{b.behind};
+}
+
+bool IsEmpty(const Interval& i, const types::DataType& type) {
+  return CompareCuts(LowerCut(i), UpperCut(i), type) >= 0;
+}
+
+}  // namespace
+
+bool Interval::IsPoint(const types::DataType& type) const {
+  const auto is_value = [](const Bound& b) { return b.present && b.inclusive && !b.begins_texts; };
+  return is_value(lower) && is_value(upper) && CompareValues(lower.value, upper.value, type) == 0;
+}
+
+void Normalize(Intervals* list, const types::DataType& type) {
+  std::erase_if(*list, [&](const Interval& i) { return IsEmpty(i, type); });
+  if (list->size() < 2) return;
+  std::ranges::sort(*list, [&](const Interval& a, const Interval& b) {
+    return CompareCuts(LowerCut(a), LowerCut(b), type) < 0;
+  });
+  auto last = list->begin();
+  for (auto next = last + 1; next != list->end(); ++next) {
+    if (CompareCuts(UpperCut(*last), LowerCut(*next), type) < 0) {
+      *++last = *next;
+    } else if (CompareCuts(UpperCut(*last), UpperCut(*next), type) < 0) {
+      last->upper = next->upper;
+    }
+  }
+  list->erase(last + 1, list->end());
+}
+
+Intervals Intersect(const Intervals& a, const Intervals& b, const types::DataType& type) {
+  Intervals result;
+  for (auto x = a.begin(), y = b.begin(); x != a.end() && y != b.end();) {
+    const bool x_begins_last = CompareCuts(LowerCut(*x), LowerCut(*y), type) >= 0;
+    const bool x_ends_first = CompareCuts(UpperCut(*x), UpperCut(*y), type) <= 0;
+    const Interval both{(x_begins_last ? x : y)->lower, (x_ends_first ? x : y)->upper};
+    if (!IsEmpty(both, type)) result.push_back(both);
+    ++(x_ends_first ? x : y);
+  }
+  return result;
+}
+
+Intervals AllBut(const Intervals& points) {
+  Intervals result{Interval::NotNull()};
+  for (const Interval& point : points) {
+    const Interval::Bound open{.present = true, .inclusive = false, .value = point.lower.value};
+    result.back().upper = open;
+    result.push_back({open, {}});
+  }
+  return result;
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,106 @@
+#include "core/exec/operators/scan/partition_pruning.h"
+
+#include <algorithm>
+
+#include "core/catalog/partitioning.h"
+#include "core/exec/operators/scan/key_ranges.h"
+
+namespace sixfold::exec {
+namespace {
+
+using catalog::PartitionMethod;
+using catalog::TableDef;
+using types::Value;
+
+class Pruning {
+ public:
+  explicit Pruning(const TableDef& table)
+      : table_(table), kept_(table.partitioning.partitions.size()) {}
+
+  void Add(const KeyRange& range) {
+    const catalog::PartitionFunction& by = table_.partitioning.by;
+    if (by.method == PartitionMethod::kRange) return AddOfRange(range);
+    if (by.method == PartitionMethod::kList) return AddOfList(range);
+    AddHashed(range);
+  }
+  bool kept(uint32_t partition) const { return kept_[partition]; }
+
+ private:
+  std::string KeyOf(const std::vector<Value>& values) const {
+    return catalog::PartitionKey(table_, table_.partitioning.by, values);
+  }
+
+  /// A bound of fewer values than columns takes in all that begin with them.
+  void AddOfRange(const KeyRange& range) {
+    const catalog::Partitioning& partitioning = table_.partitioning;
+    const auto count = static_cast<uint32_t>(kept_.size());
+    uint32_t first = 0, last = count - 1;
+    if (!range.lower.empty()) first = catalog::RangePartitionOf(partitioning, KeyOf(range.lower));
+    if (!range.upper.empty()) {
+      const std::string key = KeyOf(range.upper);
+      const bool below = !range.upper_inclusive;
+      const bool whole = below || !partitioning.by.by_columns;  // nothing begins with it but itself
+      last = catalog::RangePartitionOf(partitioning, whole ? key : key + '\xFF');
+      if (below && last > 0 && partitioning.partitions[last - 1].values[0].key == key) last--;
+    }
+    for (uint32_t p = first; p <= last && p < count; ++p) kept_[p] = true;
+  }
+
+  void AddOfList(const KeyRange& range) {
+    const std::string lower = range.lower.empty() ? "" : KeyOf(range.lower);
+    const std::string upper = range.upper.empty() ? "" : KeyOf(range.upper);
+    for (size_t p = 0; p < kept_.size(); ++p) {
+      for (const catalog::PartitionValue& value : table_.partitioning.partitions[p].values) {
+        if (value.key < lower) continue;
+        if (!range.upper.empty() && value.key.substr(0, upper.size()) > upper) continue;
+        kept_[p] = true;
+      }
+    }
+  }
+
+  void AddHashed(const KeyRange& range) {
+    const auto& columns = table_.partitioning.by.columns;
+    const bool point = range.lower.size() == columns.size() && range.lower_inclusive &&
+                       range.upper_inclusive && range.upper.size() == columns.size() &&
+                       KeyIsSame(range);
+    if (!point) {
+      std::fill(kept_.begin(), kept_.end(), true);
+      return;
+    }
+    std::vector<Value> row(table_.columns.size());
+    for (size_t i = 0; i < columns.size(); ++i) row[columns[i]] = range.lower[i];
+    const auto store = static_cast<uint32_t>(catalog::StoreOf(table_, row));
+    kept_[store / table_.partitioning.stores_each()] = true;
+  }
+  bool KeyIsSame(const KeyRange& range) const {
+    catalog::PartitionFunction function = table_.partitioning.by;
+    function.by_columns = true;
+    return catalog::PartitionKey(table_, function, range.lower) ==
+           catalog::PartitionKey(table_, function, range.upper);
+  }
+
+  const TableDef& table_;
+  std::vector<bool> kept_;
+};
+
+}  // namespace
+
+std::vector<uint32_t> StoresToRead(const plan::TableAccess& access, plan::EvalContext& context,
+                                   Arena* arena) {
+  const TableDef& table = *access.table;
+  plan::AccessPath conditions;
+  conditions.parts = access.path.partition_parts;
+  std::vector<KeyRange> ranges;
+  EvaluateRanges(conditions, context, arena, &ranges);
+  Pruning pruning(table);
+  for (const KeyRange& range : ranges) pruning.Add(range);
+  std::vector<uint32_t> stores;
+  for (uint32_t i = 0; i < table.partitioning.store_count(); ++i) {
+    const bool selected =
+        access.stores.empty() || std::binary_search(access.stores.begin(), access.stores.end(), i);
+    if (selected && pruning.kept(i / table.partitioning.stores_each())) stores.push_back(i);
+  }
+  return stores;
+}
+
+}  // namespace sixfold::exec

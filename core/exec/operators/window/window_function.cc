@@ -1,0 +1,139 @@
+#include "core/exec/operators/window/window_function.h"
+
+#include "core/plan/session_context.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/result_type.h"
+
+namespace sixfold::exec {
+
+WindowFunction::WindowFunction(const WindowSlots& slots, const WindowPass& pass, WindowRows rows,
+                               Execution& execution, const EvalContext* outer)
+    : call_(*slots.call),
+      args_(slots.args),
+      rows_(rows),
+      execution_(execution),
+      frame_(call_, pass, rows, execution, outer) {
+  if (!call_.is_aggregate) return;
+  aggregate_.kind = call_.aggregate;
+  aggregate_.args = call_.args;
+  aggregate_.type = call_.type;
+  accumulator_ = NewAccumulator(aggregate_, execution, &accumulator_arena_);
+}
+
+void WindowFunction::Begin(RowRange partition) {
+  partition_ = partition;
+  frame_.Begin(partition);
+  dense_rank_ = 0;
+}
+
+Value WindowFunction::At(size_t row) {
+  using F = sql::AggregateFunction;
+  if (call_.is_aggregate) return Aggregated(row);
+  switch (call_.function) {
+    case F::kRowNumber:
+      return Value::Int(static_cast<int64_t>(row - partition_.begin + 1));
+    case F::kRank:
+    case F::kDenseRank:
+    case F::kCumeDist:
+    case F::kPercentRank:
+      return Ranking(row);
+    case F::kNtile:
+      return Tile(row);
+    case F::kLead:
+    case F::kLag:
+      return Shifted(row);
+    default:
+      return FromFrame(row);
+  }
+}
+
+Arena* WindowFunction::ResultArena() {
+  if (Arena* lasting = rows_.arena()) return lasting;
+  result_arena_.Reset();
+  return &result_arena_;
+}
+
+Value WindowFunction::Ranking(size_t row) {
+  using F = sql::AggregateFunction;
+  const RowRange peers = frame_.PeersOf(row);
+  const size_t before = peers.begin - partition_.begin;
+  const auto count = static_cast<double>(partition_.size());
+  switch (call_.function) {
+    case F::kRank:
+      return Value::Int(static_cast<int64_t>(before + 1));
+    case F::kDenseRank:
+      if (row == peers.begin) dense_rank_++;
+      return Value::Int(dense_rank_);
+    case F::kCumeDist:
+      return Value::Double(static_cast<double>(before + peers.size()) / count);
+    default:
+      return Value::Double(count > 1 ? static_cast<double>(before) / (count - 1) : 0);
+  }
+}
+
+// The first tiles have one row more than the others.
+Value WindowFunction::Tile(size_t row) const {
+  const size_t tiles = ToDistance(Arguments(row)[0]);
+  if (tiles == 0) throw MakeError(ErrorCode::kWrongArguments, "ntile");
+  const size_t size = partition_.size() / tiles, larger = partition_.size() % tiles;
+  const size_t in_larger = larger * (size + 1), at = row - partition_.begin;
+  const size_t tile = at < in_larger ? at / (size + 1) : larger + (at - in_larger) / size;
+  return Value::Int(static_cast<int64_t>(tile + 1));
+}
+
+Value WindowFunction::Shifted(size_t row) {
+  const Value offset = call_.args.size() > 1 ? Arguments(row)[1] : Value::Int(1);
+  const bool leads = call_.function == sql::AggregateFunction::kLead;
+  if (offset.is_null() || IsBelowZero(offset))
+    throw MakeError(ErrorCode::kWrongArguments, leads ? "lead" : "lag");
+  const auto converted = [this](size_t of_row, size_t argument) {
+    return ConvertToType(Arguments(of_row)[argument], call_.args[argument]->type(), call_.type,
+                         execution_.Conversion(ResultArena()));
+  };
+  const size_t distance = ToDistance(offset);
+  const size_t distance_max = leads ? partition_.end - 1 - row : row - partition_.begin;
+  if (distance <= distance_max) return converted(leads ? row + distance : row - distance, 0);
+  return call_.args.size() < 3 ? Value::Null() : converted(row, 2);
+}
+
+Value WindowFunction::FromFrame(size_t row) {
+  using F = sql::AggregateFunction;
+  const RowRange frame = frame_.Of(row);
+  if (frame.empty()) return Value::Null();
+  if (call_.function == F::kFirstValue) return Arguments(frame.begin)[0];
+  if (call_.function == F::kLastValue) return Arguments(frame.end - 1)[0];
+  const Value& place = Arguments(row)[1];
+  if (place.is_null()) return Value::Null();
+  const size_t n = ToDistance(place);
+  if (n == 0) throw MakeError(ErrorCode::kWrongArguments, "nth_value");
+  return n > frame.size() ? Value::Null() : Arguments(frame.begin + n - 1)[0];
+}
+
+Value WindowFunction::Aggregated(size_t row) {
+  const RowRange frame = frame_.Of(row);
+  if (frame.empty() || frame != accumulated_) {
+    Accumulate(frame);
+    result_ = accumulator_->Result(ResultArena());
+  }
+  return result_;
+}
+
+void WindowFunction::Accumulate(RowRange frame) {
+  constexpr size_t kRowsBetweenChecks = 4096;
+  RowRange& have = accumulated_;
+  bool goes_on = !frame.empty() && have.begin <= frame.begin && frame.begin < have.end &&
+                 have.end <= frame.end;
+  while (goes_on && have.begin < frame.begin)
+    goes_on = accumulator_->Remove(Arguments(have.begin++));
+  if (!goes_on) {
+    accumulator_->Reset();
+    have = {frame.begin, frame.begin};
+  }
+  for (; have.end < frame.end; have.end++) {
+    accumulator_->Add(Arguments(have.end));
+    if (have.end % kRowsBetweenChecks == 0) execution_.session().CheckInterrupted();
+  }
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,256 @@
+// Aggregates, and which query they belong to: the innermost one whose columns their arguments read.
+// Where that is an enclosing query, the subquery sees a result of that query's group.
+//
+// Only binding tells what the arguments read. They are bound where they stand first, and once more
+// in the enclosing query if they are its: the depths of all columns in them, also within their own
+// subqueries, count from there.
+#include <algorithm>
+#include <optional>
+
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/aggregate_types.h"
+#include "core/plan/expression/function.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/raise.h"
+#include "core/types/result_type.h"
+#include "core/types/sql_mode.h"
+
+namespace sixfold::plan {
+namespace {
+
+/// Of the queries whose columns it reads, those of its own subqueries apart; none: it reads none.
+std::optional<uint32_t> InnermostLevelRead(const Aggregate& aggregate) {
+  std::optional<uint32_t> innermost;
+  const auto look = [&](Expression* node) {
+    if (const auto* column = dynamic_cast<ColumnExpr*>(node);
+        column != nullptr && column->table() != nullptr)
+      innermost = std::max(innermost.value_or(0), column->table()->block->level);
+  };
+  for (Expression* arg : aggregate.args) WalkExpression(arg, look);
+  for (const SortKey& key : aggregate.order_by) WalkExpression(key.expression, look);
+  return innermost;
+}
+
+/// The nearest one around `scope` that passes the test; null: none does.
+Scope* EnclosingScope(const Scope& scope, const auto& test) {
+  Scope* outer = scope.parent;
+  while (outer != nullptr &&
+         (outer->block == nullptr || outer->block == scope.block || !test(*outer->block)))
+    outer = outer->parent;
+  return outer;
+}
+
+}  // namespace
+
+AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star) {
+  using F = sql::AggregateFunction;
+  switch (function) {
+    case F::kCount:
+      return star ? AggregateKind::kCountStar : AggregateKind::kCount;
+    case F::kSum:
+      return AggregateKind::kSum;
+    case F::kAvg:
+      return AggregateKind::kAvg;
+    case F::kMin:
+      return AggregateKind::kMin;
+    case F::kMax:
+      return AggregateKind::kMax;
+    case F::kBitAnd:
+      return AggregateKind::kBitAnd;
+    case F::kBitOr:
+      return AggregateKind::kBitOr;
+    case F::kBitXor:
+      return AggregateKind::kBitXor;
+    case F::kStdPop:
+      return AggregateKind::kStdPop;
+    case F::kStdSamp:
+      return AggregateKind::kStdSamp;
+    case F::kVarPop:
+      return AggregateKind::kVarPop;
+    case F::kVarSamp:
+      return AggregateKind::kVarSamp;
+    case F::kGroupConcat:
+      return AggregateKind::kGroupConcat;
+    case F::kJsonArrayAgg:
+      return AggregateKind::kJsonArrayAgg;
+    case F::kJsonObjectAgg:
+      return AggregateKind::kJsonObjectAgg;
+    case F::kStCollect:
+      return AggregateKind::kCollect;
+    case F::kAnyValue:
+      return AggregateKind::kFirst;
+    case F::kGrouping:
+      return AggregateKind::kGrouping;
+    default:
+      Raise(kErNotSupported, "this window function");
+  }
+}
+
+Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
+  Aggregate aggregate;
+  aggregate.kind = AggregateKindOf(call.function, call.star);
+  aggregate.distinct = call.distinct;
+  aggregate.separator = std::string(call.separator);
+  const bool was_inside = std::exchange(inside_aggregate_, true);
+  const bool was_allowed = std::exchange(scope_->block->aggregates_allowed, false);
+  for (const sql::Expression* argument : call.arguments)
+    aggregate.args.push_back(BindScalar(*argument));
+  for (const sql::OrderItem& item : call.order_by) {
+    const sql::Expression* key = item.expression;
+    if (const auto* literal = sql::TryAs<sql::Literal>(key);
+        literal != nullptr && literal->type == sql::LiteralType::kInteger) {
+      if (literal->integer == 0 || literal->integer > call.arguments.size())
+        Raise(kErBadField, std::to_string(literal->integer), "order clause");
+      key = call.arguments[literal->integer - 1];
+    }
+    aggregate.order_by.push_back({BindScalar(*key), item.descending});
+  }
+  scope_->block->aggregates_allowed = was_allowed;
+  inside_aggregate_ = was_inside;
+  PrepareArguments(&aggregate);
+  return aggregate;
+}
+
+Scope* Binder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
+  const std::optional<uint32_t> read = InnermostLevelRead(aggregate);
+  if (!read) {  // COUNT(*) in a WHERE is of the nearest query that can have it
+    const auto can_have_it = [this](const QueryBlock& block) {
+      return block.level < level_ && block.aggregates_allowed;
+    };
+    return may_stay ? nullptr : EnclosingScope(*scope_, can_have_it);
+  }
+  if (*read == level_) return nullptr;
+  Scope* owner =
+      EnclosingScope(*scope_, [&](const QueryBlock& block) { return block.level == *read; });
+  if (owner != nullptr && owner->block->aggregates_allowed) return owner;
+  if ((session_.sql_mode() & types::kSqlModeAnsi) != 0) Raise(kErInvalidGroupFunc);
+  return nullptr;
+}
+
+SlotExpr* Binder::BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner) {
+  if (!owner->block->aggregates_allowed) Raise(kErInvalidGroupFunc);
+  const uint32_t level = owner->block->level;
+  std::vector<OpenQuery> between;
+  for (; !open_queries_.empty() && open_queries_.back().level > level; open_queries_.pop_back())
+    between.push_back(open_queries_.back());
+  Scope* const scope = std::exchange(scope_, owner);
+  const uint32_t inner_level = std::exchange(level_, level);
+  Aggregate aggregate = BindArgumentsOf(call);
+  level_ = inner_level;
+  scope_ = scope;
+  open_queries_.insert(open_queries_.end(), between.rbegin(), between.rend());
+
+  SlotExpr* slot = AddAggregate(std::move(aggregate), owner->block);
+  for (const OpenQuery& open : between)
+    open.query->outer_references.push_back({nullptr, slot, level});
+  outer_results_++;
+  return slot;
+}
+
+SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
+  aggregate.type = AggregateType(aggregate.kind, aggregate.args, session_);
+  uint32_t index = 0;
+  while (index < block->aggregates.size() && !SameAggregate(block->aggregates[index], aggregate))
+    index++;
+  if (index == block->aggregates.size()) block->aggregates.push_back(std::move(aggregate));
+  Aggregate& kept = block->aggregates[index];
+  auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, kept.type);
+  slot->set_coercibility(kept.type.collation != nullptr ? 2 : 5);
+  kept.references.push_back(slot);
+  return slot;
+}
+
+Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
+  if (call.over != nullptr) return BindWindow(call);
+  if (call.function == sql::AggregateFunction::kAnyValue) return BindAnyValue(call);
+  if (scope_ == nullptr || scope_->block == nullptr) Raise(kErInvalidGroupFunc);
+  const bool is_grouping = call.function == sql::AggregateFunction::kGrouping;
+  if (is_grouping && scope_->specification != nullptr && !scope_->specification->with_rollup)
+    Raise(kErInvalidGroupFunc);
+  // A subquery has named an enclosing query's item by its alias.
+  if (scope_->block->level < level_) return BindEnclosingAggregate(call, scope_);
+  if (inside_aggregate_ && binding_alias_ > 0) Raise(kErInvalidGroupFunc);
+  const bool allowed = scope_->block->aggregates_allowed;
+
+  std::vector<size_t> references;
+  for (const OpenQuery& open : open_queries_)
+    references.push_back(open.query->outer_references.size());
+  const size_t blocks = memory_.blocks.size();
+  const uint32_t outer_results = outer_results_;
+  Aggregate aggregate = BindArgumentsOf(call);
+  if (Scope* owner = outer_results_ == outer_results
+                         ? EnclosingOwnerOf(aggregate, allowed || inside_aggregate_)
+                         : nullptr) {
+    for (size_t i = 0; i < references.size(); i++)
+      open_queries_[i].query->outer_references.resize(references[i]);
+    memory_.blocks.resize(blocks);
+    return BindEnclosingAggregate(call, owner);
+  }
+  if (!allowed) Raise(kErInvalidGroupFunc);
+  return AddAggregate(std::move(aggregate), scope_->block);
+}
+
+/// No aggregate: its argument, for which ONLY_FULL_GROUP_BY asks nothing.
+Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
+  if (call.arguments.size() != 1) Raise(kErWrongParamCount, "ANY_VALUE");
+  const bool trusted = std::exchange(trusted_, true);
+  Expression* value = BindScalar(*call.arguments[0]);
+  trusted_ = trusted;
+  if (scope_ != nullptr && scope_->block != nullptr) scope_->block->any_values.push_back(value);
+  return value;
+}
+
+/// Brings the arguments into the form the accumulators take: text for GROUP_CONCAT, numbers for
+/// sums.
+void Binder::PrepareArguments(Aggregate* aggregate) {
+  auto is_number = [](const types::DataType& type) {
+    return type.IsNumeric() || type.id == types::TypeId::kNull;
+  };
+  types::DataType number;
+  switch (aggregate->kind) {
+    case AggregateKind::kGroupConcat:
+      aggregate->args = {Call("concat", aggregate->args)};
+      return;
+    case AggregateKind::kBitAnd:
+    case AggregateKind::kBitOr:
+    case AggregateKind::kBitXor:
+      if (aggregate->args[0]->type().IsInteger() || IsByteString(aggregate->args[0]->type()))
+        return;
+      // The bit operators read their operands as these do.
+      aggregate->args[0] = Call("|", {aggregate->args[0], IntLiteral(0)});
+      return;
+    case AggregateKind::kSum:
+    case AggregateKind::kAvg:
+    case AggregateKind::kStdPop:
+    case AggregateKind::kStdSamp:
+    case AggregateKind::kVarPop:
+    case AggregateKind::kVarSamp: {
+      const types::DataType& type = aggregate->args[0]->type();
+      if (is_number(type)) return;
+      if (aggregate->distinct && type.IsString()) {
+        aggregate->args[0] = Call("quiet number", aggregate->args);
+        return;
+      }
+      number.id = types::TypeId::kDouble;
+      number.scale = 31;
+      if (type.id == types::TypeId::kBit) {
+        number = {};
+        number.id = types::TypeId::kBigInt;
+        number.is_unsigned = true;
+        number.length = type.length;
+      } else if (type.IsTemporal()) {
+        number = {};
+        number.id = types::TypeId::kDecimal;
+        number.precision = static_cast<uint8_t>(types::IntegerDigitsOf(type) + type.scale);
+        number.scale = type.scale;
+      }
+      break;
+    }
+    default:
+      return;
+  }
+  aggregate->args[0] = CastTo(aggregate->args[0], number);
+}
+
+}  // namespace sixfold::plan

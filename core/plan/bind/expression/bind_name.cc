@@ -1,0 +1,369 @@
+// Columns: which of the names in reach is meant.
+#include "core/base/work_monitor.h"
+#include "core/plan/bind/binder.h"
+#include "core/plan/bind/resolved_names.h"
+#include "core/plan/expression/function.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/raise.h"
+#include "core/types/names.h"
+#include "core/types/sql_mode.h"
+
+namespace sixfold::plan {
+
+namespace {
+
+bool NameMatchesTable(const FromTable& table, const sql::ColumnReference& name) {
+  if (!name.table.empty() && table.alias != name.table) return false;
+  return name.schema.empty() || table.schema == name.schema;
+}
+
+std::string FullName(const sql::ColumnReference& name) {
+  std::string text;
+  if (!name.schema.empty()) text.append(name.schema).append(".");
+  if (!name.table.empty()) text.append(name.table).append(".");
+  return text.append(name.column);
+}
+
+int CountColumns(const Scope& scope, std::string_view name) {
+  int matches = 0;
+  for (const FromColumn& column : scope.columns) matches += EqualNames(column.name, name) ? 1 : 0;
+  return matches;
+}
+
+/// `_rowid`: another name of a whole number that is the table's key by itself.
+bool FindRowId(const Scope& scope, const sql::ColumnReference& name, FromColumn* storage) {
+  if (!EqualNames(name.column, "_rowid")) return false;
+  for (const FromTable& table : scope.tables) {
+    const catalog::TableDef* def = table.ref == nullptr ? nullptr : table.ref->table.get();
+    if (def == nullptr || def->implicit_row_id || !NameMatchesTable(table, name)) continue;
+    const std::vector<catalog::KeyPart>& parts = def->indexes[0].parts;
+    if (parts.size() != 1 || !def->columns[parts[0].column].type.IsInteger()) continue;
+    *storage = {table.column_names[parts[0].column], &table, parts[0].column};
+    return true;
+  }
+  return false;
+}
+
+bool AnyTables(const Scope* scope) {
+  for (; scope != nullptr; scope = scope->parent) {
+    if (!scope->tables.empty()) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::string_view ClauseName(Clause clause) {
+  switch (clause) {
+    case Clause::kSelect:
+    case Clause::kValues:
+    case Clause::kSet:
+      return "field list";
+    case Clause::kFrom:
+      return "from clause";
+    case Clause::kOn:
+      return "on clause";
+    case Clause::kWhere:
+      return "where clause";
+    case Clause::kGroupBy:
+      return "group statement";
+    case Clause::kHaving:
+      return "having clause";
+    case Clause::kOrderBy:
+      return "order clause";
+    case Clause::kWindow:
+      return "window";
+    case Clause::kLimit:
+      return "limit clause";
+  }
+  return "field list";
+}
+
+const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnReference& name,
+                                     FromColumn* storage) {
+  CountWork(scope.columns.size());
+  if (name.table.empty()) {
+    const FromColumn* found = nullptr;
+    for (const FromColumn& column : scope.columns) {
+      if (!EqualNames(column.name, name.column)) continue;
+      if (found != nullptr) Raise(kErAmbiguous, std::string(name.column), ClauseName(clause_));
+      found = &column;
+    }
+    if (found != nullptr) return found;
+    for (const FromTable& table : scope.tables) {  // invisible columns can be named
+      if (table.invisible.empty()) continue;
+      for (uint32_t c = 0; c < table.column_names.size(); c++) {
+        if (!table.invisible[c] || !EqualNames(table.column_names[c], name.column)) continue;
+        *storage = {table.column_names[c], &table, c};
+        return storage;
+      }
+    }
+    return FindRowId(scope, name, storage) ? storage : nullptr;
+  }
+  bool found = false;
+  for (size_t t = scope.tables_begin; t < scope.tables.size(); t++) {
+    const FromTable& table = scope.tables[t];
+    if (!NameMatchesTable(table, name)) continue;
+    for (uint32_t c = 0; c < table.column_names.size(); c++) {
+      if (!EqualNames(table.column_names[c], name.column)) continue;
+      if (found) Raise(kErAmbiguous, FullName(name), ClauseName(clause_));
+      *storage = {table.column_names[c], &table, c};
+      found = true;
+    }
+  }
+  return found || FindRowId(scope, name, storage) ? storage : nullptr;
+}
+
+const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name) {
+  if (scope.aliases == nullptr) return nullptr;
+  CountWork(scope.aliases->size());
+  const SelectAlias* unaliased = nullptr;
+  for (const SelectAlias& alias : *scope.aliases) {
+    if (!EqualNames(alias.name, name)) continue;
+    if (alias.is_explicit) return &alias;
+    if (unaliased == nullptr) unaliased = &alias;
+  }
+  return unaliased;
+}
+
+Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
+  if (alias.expression == nullptr) return BindFromColumn(alias.column);
+  if (binding_alias_ > 16) Raise(kErIllegalReference, alias.name, "forward reference in item list");
+  // Windows are computed last: only the query's own ORDER BY sees them.
+  const bool sorts_by_it = clause_ == Clause::kOrderBy && scope.block->level == level_;
+  if (!sorts_by_it && ContainsWindowCall(*alias.expression))
+    throw MakeError(ErrorCode::kWindowInvalidWindowFuncAliasUse, alias.name);
+  binding_alias_++;
+  const bool aliases_before = aliases_visible_;
+  aliases_visible_ = false;
+  Expression* bound = Bind(*alias.expression);
+  aliases_visible_ = aliases_before;
+  binding_alias_--;
+  return bound;
+}
+
+/// A column of FROM that GROUP BY names is meant by its name in HAVING, even where an alias is
+/// alike.
+bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name) {
+  FromColumn storage;
+  if (CountColumns(scope, name.column) != 1) return false;
+  const FromColumn* column = FindColumn(scope, name, &storage);
+  if (column == nullptr || column->table->ref == nullptr) return false;
+  for (const Expression* key : scope.block->group_by) {
+    const auto* bound = dynamic_cast<const ColumnExpr*>(Unpadded(key));
+    if (bound != nullptr && bound->table() == column->table->ref &&
+        bound->ordinal() == column->ordinal)
+      return true;
+  }
+  return false;
+}
+
+/// HAVING reads what the select list and GROUP BY have; other names mean queries further out.
+bool Binder::HavingSees(const Scope& scope, const FromColumn& column) {
+  if (scope.aliases == nullptr) return true;
+  for (const SelectAlias& alias : *scope.aliases) {
+    FromColumn storage;
+    const FromColumn* item = &alias.column;
+    if (alias.expression != nullptr) {
+      const auto* name = sql::TryAs<sql::ColumnReference>(alias.expression);
+      item = name == nullptr ? nullptr : FindColumn(scope, *name, &storage);
+    }
+    if (item != nullptr && item->table == column.table && item->ordinal == column.ordinal)
+      return true;
+  }
+  if (scope.block->group_by.empty()) return false;
+  const Expression* bound = BindFromColumn(column);
+  for (const Expression* key : scope.block->group_by) {
+    if (SameExpression(key, bound)) return true;
+  }
+  return false;
+}
+
+/// The group's key that GROUP BY named by this item; null: it is none, or a column, which is found
+/// again by itself. Subqueries are not run twice, and ROLLUP's NULLs are seen.
+Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
+  const QueryBlock& block = *scope.block;
+  const auto output = static_cast<int>(&alias - scope.aliases->data());
+  for (uint32_t k = 0; k < block.group_outputs.size(); k++) {
+    if (block.group_outputs[k] != output) continue;
+    const Expression* item = block.output[static_cast<size_t>(output)];
+    const auto* column = dynamic_cast<const ColumnExpr*>(item);
+    if (!block.rollup && column != nullptr) return nullptr;
+    types::DataType type = item->type();
+    type.nullable |= block.rollup;
+    uint32_t first = 0;
+    while (first < k && !SameExpression(block.group_by[first], item)) first++;
+    if (first == k && column != nullptr && column->depth() == 0 && column->table() != nullptr) {
+      // As a column it is found again inside other keys.
+      Expression* copy = NewColumn(column->table(), column->ordinal());
+      copy->set_type(type);
+      return copy;
+    }
+    auto* slot = arena()->New<SlotExpr>(k, 0, std::move(type));
+    slot->set_coercibility(item->coercibility());
+    return slot;
+  }
+  return nullptr;
+}
+
+/// Within an expression of ORDER BY a view's text has the column of the item that is meant.
+void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name,
+                            const SelectAlias& alias) {
+  if (resolved == nullptr || InView() || alias.is_explicit) return;
+  FromColumn storage;
+  const FromColumn* column = &alias.column;
+  if (alias.expression != nullptr) {
+    const auto* written = sql::TryAs<sql::ColumnReference>(alias.expression);
+    column = written == nullptr ? nullptr : FindColumn(scope, *written, &storage);
+  }
+  if (column != nullptr) resolved->AddColumn(name, *column);
+}
+
+Expression* Binder::BindColumn(const sql::ColumnReference& name) {
+  // A name in LIMIT can only be a routine's variable: there is no row to take a column from.
+  if (clause_ == Clause::kLimit) Raise(kErUndeclaredVariable, std::string(name.column));
+  FromColumn storage;
+  Scope* start = scope_;
+  for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
+    const bool here = scope == start;
+    // HAVING and ORDER BY look at the select list first, GROUP BY at the tables.
+    const bool aliases =
+        name.table.empty() && (here ? aliases_visible_ : true) && scope->aliases != nullptr;
+    const bool alias_first = here && aliases && !inside_aggregate_ &&
+                             (clause_ == Clause::kOrderBy || clause_ == Clause::kHaving);
+    if (alias_first) {
+      const SelectAlias* alias = FindAlias(*scope, name.column);
+      if (alias != nullptr && !(clause_ == Clause::kHaving && IsGroupColumn(*scope, name))) {
+        NoteItemColumn(*scope, name, *alias);
+        if (Expression* key = GroupKeyOf(*scope, *alias)) return key;
+        return BindAlias(*scope, *alias);
+      }
+    }
+    if (here && aliases && clause_ == Clause::kGroupBy && !inside_aggregate_ &&
+        CountColumns(*scope, name.column) > 1) {
+      // Which table's column it is, the select list says.
+      const SelectAlias* alias = FindAlias(*scope, name.column);
+      if (alias != nullptr) return BindAlias(*scope, *alias);
+    }
+    const FromColumn* column = FindColumn(*scope, name, &storage);
+    const bool groups_only = here && clause_ == Clause::kHaving && !inside_aggregate_ &&
+                             !trusted_ && binding_alias_ == 0;
+    if (column != nullptr && (!groups_only || HavingSees(*scope, *column))) {
+      if (resolved != nullptr && !InView()) resolved->AddColumn(name, *column);
+      return BindFromColumn(*column);
+    }
+    if (aliases && !alias_first &&
+        (here || clause_ != Clause::kWhere || scope->aliases != nullptr)) {
+      const SelectAlias* alias = FindAlias(*scope, name.column);
+      if (alias != nullptr && here) return BindAlias(*scope, *alias);
+      if (alias != nullptr) {
+        // An alias of an enclosing query: bound with that query's names, seen from this depth.
+        if (clause_ != Clause::kHaving && alias->expression != nullptr &&
+            ContainsAggregate(*alias->expression))
+          Raise(kErIllegalReference, alias->name, "reference to group function");
+        const Deeper within(&named_items_);
+        Scope* saved = scope_;
+        scope_ = scope;
+        outer_results_++;
+        Expression* bound = BindAlias(*scope, *alias);
+        scope_ = saved;
+        return bound;
+      }
+    }
+  }
+  if (!name.table.empty()) {
+    bool table_known = false;
+    for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
+      for (const FromTable& table : scope->tables) table_known |= NameMatchesTable(table, name);
+    }
+    if (!table_known && clause_ == Clause::kSelect && name.column == "*")
+      Raise(kErUnknownTable, std::string(name.table), ClauseName(clause_));
+  }
+  if (fallback_column) {
+    if (Expression* found = fallback_column(name)) return found;
+  }
+  if (!name.table.empty() && !AnyTables(start)) {
+    Raise(kErUnknownTable, std::string(name.table), ClauseName(clause_));
+  }
+  Raise(kErBadField, FullName(name), ClauseName(clause_));
+}
+
+Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression& item) {
+  try {
+    return Bind(item);
+  } catch (const SqlError& error) {
+    const int number = error.number();
+    const bool gone =
+        number == kErBadField || number == kErFunctionMissing || number == kErViewInvalid;
+    if (!gone || merged.view == nullptr) throw;
+    Raise(kErViewInvalid, merged.view->schema, merged.view->name);
+  }
+}
+
+Expression* Binder::BindFromColumn(const FromColumn& column) {
+  CountWork();
+  const FromTable& table = *column.table;
+  ReadColumn(column, false);
+  if (table.merged == nullptr) {
+    Expression* bound = NewColumn(table.ref, column.ordinal);
+    return table.ref->kind == TableKind::kBase ? PadIfAsked(bound) : bound;
+  }
+  const MergedView::Item& item = table.merged->items[column.ordinal];
+  const BehindView rights(this, table.merged->view);
+  if (item.expression == nullptr) return BindFromColumn(item.column);
+  const Deeper within(&named_items_);
+  Scope* saved_scope = scope_;
+  const bool saved_aliases = aliases_visible_;
+  const Clause saved_clause = clause_;
+  scope_ = table.merged->scope;
+  aliases_visible_ = false;
+  clause_ = Clause::kSelect;
+  Expression* bound = BindViewItem(*table.merged, *item.expression);
+  scope_ = saved_scope;
+  aliases_visible_ = saved_aliases;
+  clause_ = saved_clause;
+  return bound;
+}
+
+const Expression* Unpadded(const Expression* expression) {
+  const auto* call = dynamic_cast<const FunctionCall*>(expression);
+  return call != nullptr && call->def().name == "full length" ? call->args()[0] : expression;
+}
+
+Expression* Unpadded(Expression* expression) {
+  return const_cast<Expression*>(Unpadded(static_cast<const Expression*>(expression)));
+}
+
+// Rows and keys have no trailing blanks, whatever the mode: they are added to what is read.
+Expression* Binder::PadIfAsked(Expression* stored) {
+  const bool pads = stored->type().id == types::TypeId::kChar && definition_depth_ == 0 &&
+                    (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0;
+  return pads ? Call("full length", {stored}) : stored;
+}
+
+Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
+  const uint32_t table_level = table->block->level;
+  CHECK_LE(table_level, level_);
+  const uint32_t depth = level_ - table_level;
+  types::DataType type = table->columns[ordinal].type;
+  if (table->inner_of_outer_join) type.nullable = true;
+  auto* column = arena()->New<ColumnExpr>(table, ordinal, depth, std::move(type));
+  const bool is_text =
+      column->type().collation != nullptr || column->type().id == types::TypeId::kBit;
+  // The texts of a derived table are as ready to take another collation as what they were made of.
+  const bool is_computed =
+      table->kind == TableKind::kDerived || table->kind == TableKind::kRecursive;
+  const uint8_t of_text = is_computed ? table->columns[ordinal].coercibility : 2;
+  column->set_coercibility(is_text ? of_text : 5);
+  table->references.push_back(column);
+  // Every query between here and the table depends on its outer row.
+  for (auto open = open_queries_.rbegin();
+       open != open_queries_.rend() && open->level > table_level; ++open) {
+    open->query->outer_references.push_back(
+        {column, nullptr, table_level, trusted_ || named_items_ > 0});
+  }
+  return column;
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,55 @@
+// @variables and @@variables.
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/expression/user_variable.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/raise.h"
+#include "core/types/names.h"
+
+namespace sixfold::plan {
+
+/// A view means the same for everybody.
+void Binder::RefuseInView() const {
+  if (resolved != nullptr) Raise(1351);
+}
+
+Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
+  RefuseInView();
+  types::DataType type;
+  session_.UserVariable(variable.name, &type);
+  if (type.id == types::TypeId::kNull) type.collation = session_.connection_collation();
+  auto* node = arena()->New<UserVariableExpr>(LowerName(variable.name), type);
+  node->set_coercibility(2);
+  for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
+  memory_.volatile_plan = true;  // its type may be another one at the next run
+  return node;
+}
+
+Expression* Binder::BindAssignment(const sql::UserVariableAssignment& assignment) {
+  RefuseInView();
+  for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
+  memory_.volatile_plan = true;
+  Expression* value = BindScalar(*assignment.value);
+  auto* node = arena()->New<AssignVariableExpr>(
+      LowerName(assignment.name), value,
+      VariableType(value->type(), session_.connection_collation()));
+  node->set_coercibility(2);
+  return node;
+}
+
+Expression* Binder::BindSystemVariable(const sql::SystemVariable& variable) {
+  RefuseInView();
+  VariableScope scope = VariableScope::kDefault;
+  if (variable.scope == sql::VariableScope::kGlobal) scope = VariableScope::kGlobal;
+  if (variable.scope == sql::VariableScope::kSession) scope = VariableScope::kSession;
+  std::string name(variable.name);
+  if (!variable.base.empty()) name = std::string(variable.base) + "." + name;
+  types::DataType type;
+  session_.SystemVariable(name, scope, &type, arena());
+  memory_.session_only = true;  // the type has the length of this session's value
+  auto* node = arena()->New<SystemVariableExpr>(LowerName(name), static_cast<uint8_t>(scope), type);
+  node->set_coercibility(3);
+  return node;
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,199 @@
+// Window functions: their windows, named ones with what they inherit, and frames.
+#include <unordered_map>
+
+#include "core/base/work_monitor.h"
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/aggregate_types.h"
+#include "core/plan/expression/nodes.h"
+#include "core/sql/printer.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/names.h"
+
+namespace sixfold::plan {
+
+namespace {
+
+constexpr std::string_view kUnnamed = "<unnamed window>";
+constexpr int kWindowDepthMax = 128;
+
+const sql::WindowSpecification* NamedWindow(const Scope& scope, std::string_view name) {
+  if (scope.specification != nullptr) {
+    for (const sql::WindowSpecification* named : scope.specification->windows) {
+      CountWork();
+      if (EqualNames(named->name, name)) return named;
+    }
+  }
+  Raise(kErNoSuchWindow, std::string(name));
+}
+
+/// What a window built on another must leave to it.
+void CheckInheritance(const sql::WindowSpecification& over, const sql::WindowSpecification& base,
+                      const std::string& name) {
+  if (over.is_reference) return;
+  if (!over.partition_by.empty()) Raise(3581);
+  if (base.has_frame) Raise(3582, std::string(base.name));
+  if (!over.order_by.empty() && !base.order_by.empty()) Raise(3583, name, std::string(base.name));
+}
+
+/// Bounds in an order that no row can satisfy.
+void CheckFrame(const sql::WindowSpecification& over, const std::string& name) {
+  using Kind = sql::FrameBoundKind;
+  const Kind start = over.frame_start.kind, end = over.frame_end.kind;
+  if (start == Kind::kUnboundedFollowing) Raise(3584, name);
+  if (end == Kind::kUnboundedPreceding) Raise(3585, name);
+  if ((start == Kind::kCurrentRow && end == Kind::kPreceding) ||
+      (start == Kind::kFollowing && (end == Kind::kPreceding || end == Kind::kCurrentRow))) {
+    Raise(3586, name);
+  }
+}
+
+/// What NTILE divides into, LEAD and LAG go by and NTH_VALUE takes is one number for all rows.
+void CheckCount(const WindowCall& call) {
+  using F = sql::AggregateFunction;
+  const size_t at = call.function == F::kNtile ? 0 : 1;
+  const bool counts = call.function == F::kNtile || call.function == F::kLead ||
+                      call.function == F::kLag || call.function == F::kNthValue;
+  if (!counts || call.args.size() <= at) return;
+  const Expression* count = call.args[at];
+  if (dynamic_cast<const ParameterExpr*>(count) != nullptr) return;  // its value comes later
+  if (!count->type().IsInteger() || dynamic_cast<const ColumnExpr*>(count) != nullptr)
+    throw MakeError(ErrorCode::kWrongArguments, sql::AggregateName(call.function));
+}
+
+bool IsAggregateWithoutWindow(const sql::AggregateCall& call) {
+  return call.function == sql::AggregateFunction::kGroupConcat ||
+         call.function == sql::AggregateFunction::kAnyValue;
+}
+
+}  // namespace
+
+void CheckNamedWindows(const sql::QuerySpecification& select) {
+  struct Named {
+    const sql::WindowSpecification* window;
+    const sql::WindowSpecification* reached_from = nullptr;  // the first one that inherits from it
+  };
+  std::unordered_map<std::string, Named> by_name;
+  for (const sql::WindowSpecification* window : select.windows) {
+    CountWork();
+    if (!by_name.try_emplace(LowerName(window->name), Named{window}).second)
+      Raise(3591, std::string(window->name));
+  }
+  for (const sql::WindowSpecification* window : select.windows) {
+    for (const sql::WindowSpecification* at = window; !at->base_name.empty();) {
+      const auto found = by_name.find(LowerName(at->base_name));
+      if (found == by_name.end()) Raise(kErNoSuchWindow, std::string(at->base_name));
+      Named& base = found->second;
+      if (base.reached_from == window) Raise(3580);
+      if (base.reached_from != nullptr) break;  // the rest of the chain has been checked
+      base.reached_from = window;
+      at = base.window;
+    }
+    if (window->has_frame) CheckFrame(*window, std::string(window->name));
+  }
+}
+
+Expression* Binder::BindWindow(const sql::AggregateCall& call) {
+  QueryBlock* block = scope_ == nullptr ? nullptr : scope_->block;
+  const bool in_query = block != nullptr && block->windows_allowed && !inside_aggregate_;
+  if (!in_query || (clause_ != Clause::kSelect && clause_ != Clause::kOrderBy))
+    Raise(kErWindowMisuse, std::string(sql::AggregateName(call.function)));
+  using F = sql::AggregateFunction;
+  if (IsAggregateWithoutWindow(call)) Raise(kErNotSupported, "group_concat as window function");
+  if (call.distinct) Raise(kErNotSupported, "<window function>(DISTINCT ..)");
+  WindowCall window;
+  window.function = call.function;
+  window.is_aggregate = call.function < F::kRowNumber;
+  if (window.is_aggregate) window.aggregate = AggregateKindOf(call.function, call.star);
+  const auto index = static_cast<uint32_t>(block->windows.size());
+  for (const sql::Expression* argument : call.arguments)
+    window.args.push_back(BindScalar(*argument));
+  if (block->windows.size() > index)
+    Raise(kErWindowMisuse, std::string(sql::AggregateName(block->windows[index].function)));
+  CheckCount(window);
+  window.name = call.over->is_reference ? call.over->base_name : kUnnamed;
+  BindWindowSpecification(*call.over, &window, 0);
+  if (window.is_aggregate) {
+    Aggregate aggregate;
+    aggregate.kind = window.aggregate;
+    aggregate.args = std::move(window.args);
+    PrepareArguments(&aggregate);
+    window.args = std::move(aggregate.args);
+  }
+  window.type = window.is_aggregate ? AggregateType(window.aggregate, window.args, session_)
+                                    : WindowType(call.function, window.args);
+  auto* slot = arena()->New<SlotExpr>(index, 0, window.type);
+  slot->set_coercibility(window.type.collation != nullptr ? 2 : 5);
+  window.references.push_back(slot);
+  block->windows.push_back(std::move(window));
+  return slot;
+}
+
+void Binder::BindWindowSpecification(const sql::WindowSpecification& over, WindowCall* window,
+                                     int depth) {
+  if (depth > kWindowDepthMax) Raise(3580);
+  if (!over.base_name.empty()) {
+    const sql::WindowSpecification* base = NamedWindow(*scope_, over.base_name);
+    CheckInheritance(over, *base, window->name);
+    BindWindowSpecification(*base, window, depth + 1);
+  }
+  // A window inside a window's own specification has no row to stand on.
+  const Clause clause = std::exchange(clause_, Clause::kWindow);
+  // A number alone would name a column of the result elsewhere.
+  const auto key = [&](const sql::Expression& written) {
+    const auto* literal = sql::TryAs<sql::Literal>(&written);
+    if (literal != nullptr && literal->type == sql::LiteralType::kInteger)
+      throw MakeError(ErrorCode::kWindowIllegalOrderBy, window->name);
+    // As in MySQL an expression can name the select list's items, a name alone cannot.
+    const bool is_name = written.kind == sql::Expression::Kind::kColumnReference;
+    const bool aliases = std::exchange(aliases_visible_, aliases_visible_ || !is_name);
+    Expression* bound = BindScalar(written);
+    aliases_visible_ = aliases;
+    return bound;
+  };
+  for (const sql::Expression* e : over.partition_by) window->partition_by.push_back(key(*e));
+  for (const sql::OrderItem& item : over.order_by)
+    window->order_by.push_back({key(*item.expression), item.descending});
+  if (over.has_frame) {
+    CheckFrame(over, window->name);
+    window->frame_source = &over;
+    const bool by_rows = over.frame_unit == sql::FrameUnit::kRows;
+    if (!by_rows) BindRangeFrame(over, window);
+    if (by_rows && over.frame_start.offset != nullptr)
+      window->frame_start_offset = BindScalar(*over.frame_start.offset);
+    if (by_rows && over.frame_end.offset != nullptr)
+      window->frame_end_offset = BindScalar(*over.frame_end.offset);
+  }
+  clause_ = clause;
+}
+
+void Binder::BindRangeFrame(const sql::WindowSpecification& over, WindowCall* window) {
+  for (int side = 0; side < 2; side++) {
+    const sql::FrameBound& bound = side == 0 ? over.frame_start : over.frame_end;
+    if (bound.offset == nullptr) continue;
+    if (window->order_by.size() != 1) Raise(3587, window->name);
+    const SortKey& key = window->order_by[0];
+    const types::DataType& type = key.expression->type();
+    if (!type.IsNumeric() && !type.IsTemporal()) Raise(3587, window->name);
+    if (type.IsTemporal() && !bound.is_interval) Raise(3588, window->name);
+    if (type.IsNumeric() && bound.is_interval) Raise(3589, window->name);
+    const bool back = (bound.kind == sql::FrameBoundKind::kPreceding) != key.descending;
+    Expression* offset = BindScalar(*bound.offset);
+    (side == 0 ? window->frame_start_offset : window->frame_end_offset) = offset;
+    auto* from = arena()->New<SlotExpr>(0, 0, type);
+    Expression* edge = bound.is_interval
+                           ? Call(back ? "date_sub" : "date_add",
+                                  {from, offset, IntLiteral(static_cast<int64_t>(bound.unit))})
+                           : Call(back ? "-" : "+", {from, offset});
+    auto pair = [&](const char* op) {
+      return Call(op,
+                  {arena()->New<SlotExpr>(0, 0, type), arena()->New<SlotExpr>(1, 0, edge->type())});
+    };
+    (side == 0 ? window->range_start : window->range_end) = edge;
+    (side == 0 ? window->range_start_less : window->range_end_less) = pair("<");
+    (side == 0 ? window->range_start_greater : window->range_end_greater) = pair(">");
+  }
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,82 @@
+// Correlated subqueries answered for all outer rows at once.
+//
+//   (SELECT 0.2 * AVG(b.n) FROM b WHERE b.k = a.k)
+//
+// reads b anew for each value of a.k. Where every reference to outside stands in such an equality,
+// the subquery is bound a second time without them and grouped by their inner sides: one run gives
+// the result for every a.k, and execution changes over to it once that costs less. Outer values
+// that no group is found for have the result over no rows.
+#include "core/plan/bind/binder.h"
+#include "core/plan/bind/subquery/correlation.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/expression/subquery.h"
+#include "core/types/compare_values.h"
+
+namespace sixfold::plan {
+
+void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
+  const BoundQuery& plain = node->query();
+  const bool scalar = node->kind() == SubqueryKind::kScalar;
+  if (plain.outer_references.empty() || plain.volatile_result || batch_ != nullptr ||
+      rebinds_ >= kRebindsMax || !HasPlainSelect(query) || plain.blocks.size() != 1 ||
+      plain.blocks.front().grouped != scalar || !plain.blocks.front().windows.empty() ||
+      (scalar && plain.columns.size() != 1)) {
+    return;
+  }
+  const Rebinding again(this);
+  SubqueryBatch batch;
+  batch_ = &batch;
+  batch_query_ = &query;
+  std::shared_ptr<BoundQuery> bound = BindNested(query, UseOf(&query));
+  batch_ = nullptr;
+  if (batch.keys.empty()) return;
+  batch.query = bound.get();
+  node->set_batch(std::move(batch));
+}
+
+/// Moves the equalities with outside out of the block's conditions and groups by their inner sides.
+/// False: there are other references, too.
+bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
+  std::vector<ColumnExpr*> moved;
+  std::vector<Expression*> kept;
+  SubqueryBatch batch;
+  for (Expression* condition : block->conditions) {
+    Expression* inner = nullptr;
+    Expression* outer = nullptr;
+    if (!TakeKey(condition, &inner, &outer)) {
+      kept.push_back(condition);
+      continue;
+    }
+    WalkExpression(outer, [&](Expression* e) {
+      if (auto* column = dynamic_cast<ColumnExpr*>(e)) moved.push_back(column);
+    });
+    batch.keys.push_back(outer);
+    batch.types.push_back(types::HashType(inner->type(), outer->type()));
+    block->group_by.push_back(inner);
+  }
+  for (const OuterReference& reference : query->outer_references) {
+    if (std::find(moved.begin(), moved.end(), reference.column) == moved.end()) return false;
+  }
+  if (moved.empty()) return false;
+  // They are evaluated for the outer row now, not from below it.
+  for (ColumnExpr* column : moved) column->set_depth(column->depth() - 1);
+  query->outer_references.clear();
+  block->conditions = std::move(kept);
+  block->order_by.clear();
+  block->distinct = false;
+  block->output.resize(1);
+  query->columns.resize(1);
+  for (uint32_t k = 0; k < block->group_by.size(); k++) {
+    block->group_descending.push_back(false);
+    block->group_outputs.push_back(-1);
+    OutputColumn key;
+    key.type = key.info.type = block->group_by[k]->type();
+    block->output.push_back(arena()->New<SlotExpr>(k, 0, key.type));
+    query->columns.push_back(std::move(key));
+  }
+  block->visible = static_cast<uint32_t>(block->output.size());
+  *batch_ = std::move(batch);
+  return true;
+}
+
+}  // namespace sixfold::plan

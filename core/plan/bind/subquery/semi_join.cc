@@ -1,0 +1,116 @@
+// EXISTS and IN as joins. A correlated subquery over one table that stands in WHERE, alone or
+// behind NOT, becomes a semi-join or anti-join with that table: the optimizer then chooses between
+// its indexes and a hash table, where the subquery would read the table for each row.
+//
+// Not so: NOT IN (a NULL anywhere decides it), what groups, limits or locks, and subqueries that
+// refer to nothing outside, which run once in any case.
+#include "core/plan/bind/apply_hints.h"
+#include "core/plan/bind/binder.h"
+#include "core/plan/expression/function.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/expression/subquery.h"
+#include "core/types/error/raise.h"
+
+namespace sixfold::plan {
+
+namespace {
+
+struct SemiJoinSyntax {
+  const sql::QueryExpression* query = nullptr;
+  const sql::Expression* operand = nullptr;  // of IN
+  JoinKind kind = JoinKind::kSemi;
+};
+
+SemiJoinSyntax Recognize(const sql::Expression& condition) {
+  SemiJoinSyntax found;
+  const sql::Expression* at = &condition;
+  if (const auto* unary = sql::TryAs<sql::Unary>(at);
+      unary != nullptr && unary->op == sql::UnaryOperator::kNot) {
+    found.kind = JoinKind::kAnti;
+    at = unary->operand;
+  }
+  if (const auto* exists = sql::TryAs<sql::Exists>(at)) {
+    found.query = exists->query;
+  } else if (const auto* in = sql::TryAs<sql::InSubquery>(at);
+             in != nullptr && !in->negated && found.kind == JoinKind::kSemi) {
+    found.query = in->query;
+    found.operand = in->operand;
+  }
+  return found;
+}
+
+bool IsSimple(const sql::QueryExpression& query) {
+  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
+  return select != nullptr && query.with.empty() && !query.has_limit && query.locking.empty() &&
+         select->from != nullptr && select->from->kind == sql::TableReference::Kind::kBase &&
+         select->group_by.empty() && select->having == nullptr && select->windows.empty() &&
+         !HintsForbidSemiJoin(*select);
+}
+
+/// What binding it as a subquery has shown.
+bool CanJoin(const SubqueryExpr& subquery) {
+  const BoundQuery& query = subquery.query();
+  if (query.volatile_result || query.outer_references.empty() || query.blocks.size() != 1)
+    return false;
+  const QueryBlock& block = query.blocks.front();
+  if (block.tables.size() != 1 || block.tables[0].kind != TableKind::kBase || block.grouped ||
+      !block.windows.empty()) {
+    return false;
+  }
+  return subquery.kind() == SubqueryKind::kExists || subquery.left().size() == 1;
+}
+
+const SubqueryExpr* SubqueryOf(Expression* bound) {
+  if (IsCallOf(bound, "not")) bound = static_cast<FunctionCall*>(bound)->args()[0];
+  return dynamic_cast<const SubqueryExpr*>(bound);
+}
+
+}  // namespace
+
+/// Asked before the condition is bound.
+const sql::QueryExpression* JoinCandidate(const sql::Expression& condition) {
+  const SemiJoinSyntax syntax = Recognize(condition);
+  return syntax.query != nullptr && IsSimple(*syntax.query) ? syntax.query : nullptr;
+}
+
+bool Binder::BecomesJoin(const sql::Expression& condition, Expression* bound, Scope* scope) {
+  if (semi_joins_ == nullptr || rebinds_ >= kRebindsMax) return false;
+  const SemiJoinSyntax syntax = Recognize(condition);
+  if (syntax.query == nullptr || !IsSimple(*syntax.query)) return false;
+  const SubqueryExpr* subquery = SubqueryOf(bound);
+  if (subquery == nullptr || !CanJoin(*subquery)) return false;
+  if (scope->block->tables.size() + 1 >= kMaxTablesPerBlock) return false;
+  rebinds_++;
+  std::erase(memory_.blocks, &subquery->query().blocks.front());
+  AddSemiJoin(sql::As<sql::QuerySpecification>(*syntax.query->body), syntax.operand, syntax.kind,
+              scope);
+  return true;
+}
+
+void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expression* operand,
+                         JoinKind kind, Scope* scope) {
+  JoinNest* nest = std::exchange(semi_joins_, nullptr);
+  const size_t used_tables = memory_.used_tables.size();  // as a subquery it has named its own
+  auto* inner = arena()->New<Scope>();
+  inner->parent = scope;
+  inner->block = scope->block;
+  inner->ctes = scope->ctes;
+  inner->specification = &select;
+  JoinNest::Outer join;
+  join.inner = std::make_unique<JoinNest>();
+  join.kind = kind;
+  outer_join_depth_++;
+  BindTables(*select.from, select.hints, inner, join.inner.get());
+  outer_join_depth_--;
+  if (select.where != nullptr) BindConjuncts(*select.where, inner, Clause::kWhere, &join.on);
+  if (operand != nullptr) {
+    Expression* item = BindScalarIn(*select.items[0].expression, inner, Clause::kWhere);
+    join.on.push_back(
+        Compare(sql::BinaryOperator::kEqual, BindScalarIn(*operand, scope, Clause::kWhere), item));
+  }
+  memory_.used_tables.resize(used_tables);
+  nest->outer_joins.push_back(std::move(join));
+  semi_joins_ = nest;
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,135 @@
+// Subqueries of WHERE that lead to the rows around them.
+//
+//   … FROM a WHERE EXISTS (SELECT … FROM b WHERE b.k = a.k AND b.v > a.v AND b.w = 1)
+//
+// implies a.k IN (SELECT b.k FROM b WHERE b.w = 1), which refers to nothing outside. Where b has
+// few rows and a has many, the optimizer finds those of a by these values in an index. The
+// condition itself stays and is tested for them, so nothing is joined that could repeat a row, and
+// UPDATE and DELETE are served like SELECT. Of (x, y) IN (…) the same follows for x and for y.
+#include <algorithm>
+
+#include "core/plan/bind/apply_hints.h"
+#include "core/plan/bind/binder.h"
+#include "core/plan/bind/subquery/correlation.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/expression/subquery.h"
+#include "core/plan/physical/row_nodes.h"
+#include "core/types/compare_values.h"
+
+namespace sixfold::plan {
+namespace {
+
+/// Of EXISTS, IN and = ANY; else null.
+const sql::QueryExpression* QueryThatMustMatch(const sql::Expression& condition) {
+  if (const auto* exists = sql::TryAs<sql::Exists>(&condition)) return exists->query;
+  if (const auto* in = sql::TryAs<sql::InSubquery>(&condition)) return in->query;
+  const auto* quantified = sql::TryAs<sql::Quantified>(&condition);
+  return quantified == nullptr ? nullptr : quantified->query;
+}
+
+bool IsIndexedColumn(const Expression* expression, const QueryBlock* block) {
+  const auto* column = dynamic_cast<const ColumnExpr*>(expression);
+  const TableRef* table = column == nullptr ? nullptr : column->table();
+  if (table == nullptr || table->block != block || table->kind != TableKind::kBase) return false;
+  return std::ranges::any_of(table->table->indexes, [&](const catalog::IndexDef& index) {
+    return std::ranges::count(index.parts, column->ordinal(), &catalog::KeyPart::column) > 0;
+  });
+}
+
+/// What has to be equal to each column of the subquery once it is bound for its keys: the operands
+/// of IN, then the outer sides of its equalities.
+std::vector<Expression*> OuterSides(const SubqueryExpr& subquery) {
+  std::vector<Expression*> sides = subquery.left();
+  for (Expression* condition : subquery.query().blocks.front().conditions) {
+    Expression* inner = nullptr;
+    Expression* outer = nullptr;
+    if (TakeKey(condition, &inner, &outer)) sides.push_back(outer);
+  }
+  return sides;
+}
+
+/// Without one of its conditions it has all the rows that it had.
+bool GrowsWithoutConditions(const sql::QueryExpression& syntax, const BoundQuery& query) {
+  if (!HasPlainSelect(syntax) || query.blocks.size() != 1) return false;
+  return !query.blocks.front().grouped && query.blocks.front().windows.empty();
+}
+
+}  // namespace
+
+void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope) {
+  const auto* subquery = dynamic_cast<const SubqueryExpr*>(bound);
+  const sql::QueryExpression* syntax = QueryThatMustMatch(condition);
+  if (subquery == nullptr || syntax == nullptr || subquery->kind() == SubqueryKind::kQuantified ||
+      subquery->query().volatile_result) {
+    return;
+  }
+  const auto* select = sql::TryAs<sql::QuerySpecification>(syntax->body);
+  if (select != nullptr && HintsForbidSemiJoin(*select)) return;
+  const auto is_indexed = [&](const Expression* e) { return IsIndexedColumn(e, scope->block); };
+  const BoundQuery* keys = &subquery->query();
+  std::vector<Expression*> sides = subquery->left();
+  if (keys->outer_references.empty()) {
+    if (sides.size() < 2) return;  // it has that form already
+  } else {
+    if (rebinds_ >= kRebindsMax || !GrowsWithoutConditions(*syntax, *keys)) return;
+    sides = OuterSides(*subquery);
+    if (std::ranges::none_of(sides, is_indexed)) return;
+    const Rebinding again(this);
+    Scope* const scope_before = std::exchange(scope_, scope);
+    const sql::QueryExpression* const query_before = std::exchange(keys_query_, syntax);
+    keys = BindNested(*syntax, UseOf(syntax)).get();
+    keys_query_ = query_before;
+    scope_ = scope_before;
+    if (keys->root == nullptr || keys->columns.size() != sides.size()) return;
+  }
+  for (uint32_t c = 0; c < sides.size(); c++) {
+    if (is_indexed(sides[c])) AddImpliedIn(*sides[c], *keys, c, scope->block);
+  }
+}
+
+/// `operand` IN (SELECT column FROM query)
+void Binder::AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
+                          QueryBlock* block) {
+  const OutputColumn& values = query.columns[column];
+  if (!HashComparable(operand.type(), values.type)) return;
+  auto* root = arena()->New<Project>(
+      query.root, std::vector<Expression*>{arena()->New<SlotExpr>(column, 0, values.type)});
+  root->estimated_rows = query.root->estimated_rows;
+  root->estimated_cost = query.root->estimated_cost;
+  auto* projection = arena()->New<BoundQuery>();
+  projection->columns.push_back(values);
+  projection->root = root;
+  projection->level = query.level;
+  const auto& outer = static_cast<const ColumnExpr&>(operand);
+  block->implied.push_back(NewIn({NewColumn(outer.table(), outer.ordinal())}, projection));
+}
+
+/// Drops the conditions that refer to outside, and selects the inner sides of the equalities among
+/// them, behind the items of IN. False: there are other references, too.
+bool Binder::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
+  const size_t items = UseOf(keys_query_) == SubqueryUse::kExistence ? 0 : block->visible;
+  block->output.resize(items);
+  query->columns.resize(items);
+  std::vector<Expression*> kept;
+  for (Expression* condition : block->conditions) {
+    size_t references = 0;
+    WalkExpression(condition, [&](Expression* e) {
+      references += std::erase_if(query->outer_references, [&](const OuterReference& reference) {
+        return reference.column == e;
+      });
+    });
+    if (references == 0) kept.push_back(condition);
+    Expression* inner = nullptr;
+    Expression* outer = nullptr;
+    if (!TakeKey(condition, &inner, &outer)) continue;
+    block->output.push_back(inner);
+    query->columns.push_back({.type = inner->type(), .coercibility = inner->coercibility()});
+  }
+  block->conditions = std::move(kept);
+  block->order_by.clear();
+  block->distinct = false;
+  block->visible = static_cast<uint32_t>(block->output.size());
+  return query->outer_references.empty();
+}
+
+}  // namespace sixfold::plan

@@ -1,0 +1,263 @@
+#include "core/server/admin/control_requests.h"
+
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/server/admin/admin_commands.h"
+#include "core/server/bootstrap.h"
+#include "core/server/handoff/departure.h"
+#include "core/server/instance.h"
+#include "core/server/logs/monitor/load_samples.h"
+#include "core/server/logs/monitor/past_waits.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/parameter_value.h"
+#include "core/server/variables/parameters.h"
+#include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/variable_effects.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/transaction_manager.h"
+
+namespace sixfold::server {
+namespace {
+
+using nlohmann::json;
+
+std::string Failure(std::string_view error) {
+  return json{{"ok", false}, {"error", error}}.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// Adds the number of the status code to a failure, from which sixfoldd derives the HTTP status.
+std::string ReplyOrFailure(const StatusOr<std::string>& reply) {
+  if (reply.ok()) return *reply;
+  return json{{"ok", false},
+              {"error", MessageOf(reply.status())},
+              {"code", static_cast<int>(reply.status().code())}}
+      .dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// Validates changed parameters, names the static ones, and warns of those that will have no
+/// effect. An entry without a value is a parameter that is being removed.
+std::string CheckParameters(const json& request, const PersistedVariables& persisted) {
+  json fixed = json::array(), warnings = json::array();
+  for (const json& entry : request.at("parameters")) {
+    const auto name = entry.at("name").get<std::string>();
+    if (entry.contains("value")) {
+      const auto parsed = ParseParameter(name, entry["value"].get<std::string>());
+      if (!parsed.ok()) return Failure(MessageOf(parsed.status()));
+      if (const auto warning = NoEffectWarning(AllVariables()[parsed->index], parsed->value))
+        warnings.push_back(*warning);
+    }
+    const VariableIndex index = FindVariable(name);
+    if (index == kNoVariable) continue;
+    const VariableDef& def = AllVariables()[index];
+    if (def.read_only) fixed.push_back(name);
+    if (const auto value = persisted.Held(def.name)) {
+      warnings.push_back(
+          fmt::format("{0} is overridden by SET PERSIST {0} = {1}; to use the parameter, run RESET "
+                      "PERSIST {0} and reboot the instances",
+                      def.name, *value));
+    }
+  }
+  return json{{"ok", true}, {"static", std::move(fixed)}, {"warnings", std::move(warnings)}}.dump(
+      -1, ' ', false, json::error_handler_t::replace);
+}
+
+/// An answer to what may have values of any type.
+template <typename Answer>
+std::string AnswerOrFailure(Answer answer) {
+  try {
+    return answer();
+  } catch (const json::exception& error) {
+    return Failure(error.what());
+  }
+}
+
+}  // namespace
+
+ControlRequests::~ControlRequests() { promotion_.Join(); }
+
+void ControlRequests::Serve(const std::string& request, Reply reply) {
+  const json parsed = json::parse(request, nullptr, /*allow_exceptions=*/false);
+  if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string()) {
+    return reply(Failure("expected an object with \"cmd\""));
+  }
+  const std::string command = parsed["cmd"];
+  if (command == "status") return reply(Status());
+  if (command == "counters") return reply(Counters());
+  if (command == "promote") return Promote(std::move(reply));
+  if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
+  if (command == "load") {
+    const json after = parsed.value("after", json(0));
+    return reply(server_.load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
+  }
+  if (command == "check_parameters")
+    return RunBeside([this, parsed, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] { return CheckParameters(parsed, server_.persisted()); }));
+    });
+  if (command == "parameters")
+    return RunBeside([this, reply = std::move(reply)] { reply(ShowParameters()); });
+  if (command == "configure")
+    return RunBeside([this, request, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] { return Configure(request); }));
+    });
+  if (command == "sessions")
+    return reply(
+        AnswerOrFailure([&] { return ListSessions(server_, parsed.value("after", uint64_t{0})); }));
+  if (command == "kill")
+    return reply(AnswerOrFailure([&] {
+      return ReplyOrFailure(KillSession(server_, parsed.at("session").get<uint64_t>(),
+                                        parsed.value("query_only", false)));
+    }));
+  if (command == "reset_password")
+    return RunBeside([this, parsed, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] {
+        return ReplyOrFailure(
+            ResetMasterPassword(server_, parsed.at("password").get<std::string>()));
+      }));
+    });
+  if (command == "drain") {
+    const json patience = parsed.value("patience_ms", json(0));
+    return server_.departure().Prepare(patience.is_number_unsigned() ? patience.get<uint64_t>() : 0,
+                                       [reply = std::move(reply)] {
+                                         reply(json{{"ok", true}}.dump());
+                                       });
+  }
+  if (command == "undrain") {
+    server_.departure().StopPreparing();
+    server_.SetDraining(false);
+    return reply(json{{"ok", true}}.dump());
+  }
+  reply(Failure(fmt::format("unknown command \"{}\"", command)));
+}
+
+std::string ControlRequests::Status() const {
+  Instance& instance = server_.instance();
+  const storage::VolumeProgress progress = instance.Progress();
+  const bool fenced = instance.fenced();
+  const storage::VolumeWriter* const writer = instance.transactions()->writer();
+  return json{{"ok", true},
+              {"id", instance.id()},
+              {"az", instance.az()},
+              {"pid", ::getpid()},
+              {"role", instance.is_writer() ? "writer" : "reader"},
+              {"state", fenced ? "fenced" : "ready"},
+              {"without_quorum", writer != nullptr && !writer->writable()},
+              {"super_read_only", server_.globals_flag("super_read_only")},
+              {"epoch", progress.epoch.value()},
+              {"durable_lsn", progress.durable.value()},
+              {"applied_lsn", progress.applied.value()},
+              {"replica_lag_us", instance.is_writer() ? 0 : instance.LagMicros()},
+              {"sessions", server_.connection_count()}}
+      .dump();
+}
+
+std::string ControlRequests::Counters() const {
+  const StatusCounters& counters = server_.counters();
+  json counted{{"ok", true},
+               {"uptime_s", (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000}};
+  const std::pair<const char*, uint64_t> named[] = {
+      {"queries", counters.Get(Counted::kQuestions)},
+      {"slow_queries", counters.Get(Counted::kSlowQueries)},
+      {"connections", counters.connections},
+      {"aborted_connects", counters.aborted_connects},
+      {"aborted_clients", counters.aborted_clients},
+      {"errors", counters.errors},
+      {"bytes_received", counters.Get(Counted::kBytesReceived)},
+      {"bytes_sent", counters.Get(Counted::kBytesSent)}};
+  for (const auto& [name, count] : named) counted[name] = count;
+  if (auto* transactions = server_.instance().transactions(); transactions != nullptr) {
+    counted["deadlocks"] = transactions->locks().deadlocks();
+    counted["lock_waits"] = transactions->locks().waits();
+  }
+  uint64_t open = 0, blocked = 0;
+  server_.ForEachConnection([&](Connection& connection) {
+    open += connection.session().transaction_since_us() != 0 ? 1 : 0;
+    blocked += connection.session().waits_for() == txn::WaitFor::kRow ? 1 : 0;
+  });
+  counted["active_transactions"] = open;
+  counted["blocked_transactions"] = blocked;
+  const WaitSums rows = AllWaits(server_)[static_cast<size_t>(txn::WaitFor::kRow)];
+  counted["row_lock_ms"] = rows.total_ns / 1'000'000;
+  constexpr const char* kWorks[StatusCounters::kWorks] = {"select", "insert", "update", "delete",
+                                                          "ddl",    "commit", "other"};
+  for (size_t i = 0; i < StatusCounters::kWorks; ++i) {
+    const double seconds = static_cast<double>(counters.work_us[i].load()) / 1e6;
+    counted["statements"][kWorks[i]] = {{"count", counters.work_count[i].load()},
+                                        {"seconds", seconds}};
+  }
+  return counted.dump();
+}
+
+/// What may wait for a lock or a log file: one after the other, and not on the loop.
+void ControlRequests::RunBeside(std::function<void()> job) {
+  auto before = std::make_shared<BackgroundThread>(std::move(beside_));
+  beside_ = BackgroundThread([before, job = std::move(job)] {
+    before->Join();
+    job();
+  });
+}
+
+std::string ControlRequests::ShowParameters() const {
+  json rows = json::array();
+  for (const Parameters::Row& row : server_.parameters().Rows())
+    rows.push_back({{"name", row.name},
+                    {"value", row.value},
+                    {"source", row.source},
+                    {"dynamic", row.dynamic},
+                    {"pending", row.pending},
+                    {"allowed", row.allowed},
+                    {"has_effect", row.has_effect}});
+  return json{{"ok", true}, {"parameters", std::move(rows)}}.dump(-1, ' ', false,
+                                                                  json::error_handler_t::replace);
+}
+
+std::string ControlRequests::Configure(const std::string& request) {
+  const json parsed = json::parse(request);
+  const sixfold::Status changed =
+      server_.parameters().Change({parsed.at("class").get<std::string>(),
+                                   parsed.at("cluster").get<std::map<std::string, std::string>>(),
+                                   parsed.at("instance").get<std::map<std::string, std::string>>(),
+                                   parsed.at("az").get<std::string>()});
+  if (!changed.ok()) return Failure(MessageOf(changed));
+  server_.GlobalsChanged();
+  return json{{"ok", true}, {"pending", server_.parameters().Pending()}}.dump();
+}
+
+void ControlRequests::Promote(Reply reply) {
+  if (promoting_) return reply(Failure("a promotion is under way"));
+  promotion_.Join();
+  promoting_ = true;
+  promotion_ = BackgroundThread([this, reply = std::move(reply)] {
+    sixfold::Status status = server_.instance().Promote();
+    if (status.ok()) status = BootstrapCatalog(server_);
+    if (status.ok()) {
+      server_.persisted().Load();
+      server_.GlobalsChanged();
+    }
+    std::string answer;
+    if (status.ok()) {
+      answer = json{{"ok", true}, {"epoch", server_.instance().WriterEpoch().value()}}.dump();
+    } else {
+      log::Error("promotion failed: {}", ToString(status));
+      answer = Failure(ToString(status));
+    }
+    loop_.Post([this, reply, answer] {
+      promoting_ = false;
+      // Who asked looks at the page next: it must not find the reader that this was.
+      server_.PublishStatus();
+      reply(answer);
+    });
+  });
+}
+
+void ControlRequests::EndProcess(Reply reply) {
+  server_.Leave([reply = std::move(reply)] { reply(json{{"ok", true}}.dump()); });
+}
+
+}  // namespace sixfold::server

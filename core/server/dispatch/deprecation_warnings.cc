@@ -1,0 +1,58 @@
+#include "core/server/dispatch/deprecation_warnings.h"
+
+#include <absl/strings/ascii.h>
+
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/variable_def.h"
+#include "core/sql/ast/statement.h"
+#include "core/types/sql_mode.h"
+#include "core/types/text/deprecated_charset.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr uint64_t kPartsOfStrictMode =
+    types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate | types::kSqlModeErrorForDivisionByZero;
+
+void WarnOfMode(types::Diagnostics& diagnostics, uint64_t mode) {
+  const uint64_t parts = mode & kPartsOfStrictMode;
+  const bool strict = (mode & types::kSqlModeStrict) != 0;
+  if (parts != (strict ? kPartsOfStrictMode : 0)) diagnostics.Warn(ErrorCode::kSqlModeMerged);
+  if (mode & types::kSqlModePadCharToFullLength) {
+    diagnostics.Warn(ErrorCode::kWarnDeprecatedSqlmode, "PAD_CHAR_TO_FULL_LENGTH");
+  }
+}
+
+}  // namespace
+
+void WarnOfSyntax(Session& session, const sql::Statement& tree) {
+  for (const sql::ParseWarning& warning : tree.warnings) {
+    session.diagnostics().Add(types::Severity::kWarning, warning.code,
+                              std::string(warning.message));
+  }
+}
+
+void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& given,
+                 const VariableValue& value) {
+  types::Diagnostics& diagnostics = session.diagnostics();
+  if (def.name == "sql_mode") return WarnOfMode(diagnostics, static_cast<uint64_t>(value.integer));
+  if (def.name == "explicit_defaults_for_timestamp" && value.integer == 0) {
+    return diagnostics.Add(
+        types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
+        FormatError(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, fmt::format("'{}'", def.name)));
+  }
+  types::CharsetWarning warning;
+  if (def.name.starts_with("character_set_")) {
+    const bool named = given.value.is_string();  // as utf8 or as utf8mb3
+    warning =
+        types::WarningAboutCharset(named ? absl::AsciiStrToLower(given.AsText()) : value.text);
+  } else if (def.name.starts_with("collation_")) {
+    warning = types::WarningAboutCollation(value.text);
+  }
+  if (!warning.message.empty()) {
+    diagnostics.Add(types::Severity::kWarning, warning.code, warning.message);
+  }
+}
+
+}  // namespace sixfold::server

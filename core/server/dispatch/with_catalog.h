@@ -1,0 +1,36 @@
+// WithCatalog: definitions for statements the server executes itself.
+#pragma once
+
+#include <utility>
+
+#include "core/server/session/session.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/transaction.h"
+
+namespace sixfold::server {
+
+/// What `body` returns of the definitions as the session sees them now: in its open transaction, or
+/// in one that ends with this.
+template <typename Body>
+auto WithCatalog(Session& session, Body body) {
+  struct Guard {
+    Session& session;
+    const bool mine = session.open_transaction() == nullptr;
+    bool ended = false;
+    ~Guard() {
+      if (mine) {
+        session.DropTransaction();
+      } else if (!ended && session.open_transaction() != nullptr) {
+        session.open_transaction()->RollbackStatement();
+      }
+    }
+  } guard{session};
+  txn::Transaction& transaction = session.OpenTransaction(/*explicitly=*/false);
+  transaction.BeginStatement();
+  auto result = body(transaction.catalog());
+  transaction.EndStatement();
+  guard.ended = true;
+  return result;
+}
+
+}  // namespace sixfold::server

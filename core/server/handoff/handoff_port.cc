@@ -1,0 +1,222 @@
+#include "core/server/handoff/handoff_port.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+
+#include "core/base/log.h"
+#include "core/server/handoff/session_state.h"
+#include "core/server/server.h"
+#include "core/server/worker_pool.h"
+#include "core/topology/instance_status.h"
+#include "core/topology/unix_socket.h"
+
+namespace sixfold::server {
+namespace {
+
+using topology::HandoffVerdict;
+
+constexpr int kMessagesPerTurn = 64;  // so that the main loop does other things, too
+// Fewer than the socket has room for: the proxy can always answer.
+constexpr size_t kMostLeavingAtOnce = 64;
+
+/// The connection lives until this has run: it is on its way, and only its loop destroys it.
+void AtItsLoop(Connection& connection, void (Connection::*what)()) {
+  connection.slot().events().Post([&connection, what] { (connection.*what)(); });
+}
+
+}  // namespace
+
+HandoffPort::HandoffPort(Server& server, EventLoop& loop, topology::InstanceStatusWriter& status)
+    : server_(server), loop_(loop), status_(status) {}
+HandoffPort::~HandoffPort() = default;
+
+Status HandoffPort::Listen(const std::string& path) {
+  ASSIGN_OR_RETURN(listener_, topology::ListenUnix(path, SOCK_SEQPACKET));
+  accepting_ = loop_.WatchFd(listener_.get(), EventLoop::kRead, [this](unsigned) { Accept(); });
+  return OkStatus();
+}
+
+void HandoffPort::Accept() {
+  for (;;) {
+    UniqueFd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    if (!socket.valid()) return;
+    const uint64_t id = next_proxy_++;
+    proxies_[id].socket = std::move(socket);
+    Watch(id);
+  }
+}
+
+void HandoffPort::Watch(uint64_t id) {
+  Proxy& proxy = proxies_.at(id);
+  proxy.writable.Cancel();
+  proxy.readable =
+      loop_.WatchFd(proxy.socket.get(), EventLoop::kRead, [this, id](unsigned) { Read(id); });
+}
+
+void HandoffPort::Read(uint64_t id) {
+  for (int i = 0; i < kMessagesPerTurn; ++i) {
+    const auto found = proxies_.find(id);
+    if (found == proxies_.end() || !found->second.answers.empty()) return;
+    auto event = topology::ReceiveHandoff(found->second.socket.get());
+    if (!event.ok()) return Close(id);
+    if (!event->has_value()) return;
+    if (auto* handoff = std::get_if<topology::Handoff>(&**event)) {
+      Take(id, std::move(*handoff));
+    } else {
+      OnReply(found->second, std::get<topology::HandoffReply>(**event));
+      SendDeparting();
+    }
+  }
+}
+
+// ---- clients that come ----
+
+void HandoffPort::Take(uint64_t id, topology::Handoff handoff) {
+  Answer answer;
+  answer.reply = {handoff.id, server_.Judge(handoff)};
+  answer.origin.endpoint = handoff.endpoint;
+  answer.origin.address = handoff.client_address;
+  answer.origin.local_socket = handoff.client_address == "localhost";
+  if (answer.reply.verdict == HandoffVerdict::kAccepted) {
+    if (handoff.session.valid()) {
+      if (TakeSession(id, handoff, answer.origin)) return;
+      answer.reply.verdict = HandoffVerdict::kNotRestored;
+    } else {
+      answer.origin.endpoint_index = status_.BeginSession(handoff.endpoint);
+      answer.client = std::move(handoff.client);
+    }
+  }
+  Send(id, std::move(answer));
+}
+
+bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin) {
+  const auto bytes = topology::ReadSessionFile(handoff.session.get(), kMaxSessionStateBytes);
+  auto state = bytes.ok() ? DecodeSessionState(*bytes) : bytes.status();
+  if (!state.ok()) {
+    log::Warning("client {}: {}", handoff.client_address, MessageOf(state.status()));
+    return false;
+  }
+  origin.has_session = true;
+  origin.endpoint_index = status_.BeginSession(handoff.endpoint);
+  server_.AdoptSession(
+      std::move(handoff.client), std::move(origin), *std::move(state),
+      [this, id, handoff_id = handoff.id](Connection& connection, HandoffVerdict verdict) {
+        loop_.Post([this, id, handoff_id, &connection, verdict] {
+          Answer answer;
+          answer.reply = {handoff_id, verdict};
+          answer.restored = &connection;
+          Send(id, std::move(answer));
+        });
+      });
+  return true;
+}
+
+void HandoffPort::Send(uint64_t id, Answer answer) {
+  const auto found = proxies_.find(id);
+  if (found == proxies_.end()) return Settle(std::move(answer), /*sent=*/false);
+  found->second.answers.push_back(std::move(answer));
+  if (found->second.answers.size() == 1) SendAnswers(id);
+}
+
+void HandoffPort::SendAnswers(uint64_t id) {
+  Proxy& proxy = proxies_.at(id);
+  while (!proxy.answers.empty()) {
+    const Status sent = topology::SendReply(proxy.socket.get(), proxy.answers.front().reply);
+    if (sent.code() == StatusCode::kResourceExhausted) {
+      if (proxy.writable.active()) return;
+      proxy.readable.Cancel();
+      proxy.writable = loop_.WatchFd(proxy.socket.get(), EventLoop::kWrite,
+                                     [this, id](unsigned) { SendAnswers(id); });
+      return;
+    }
+    if (!sent.ok()) return Close(id);
+    Answer answer = std::move(proxy.answers.front());
+    proxy.answers.pop_front();
+    Settle(std::move(answer), /*sent=*/true);
+  }
+  if (proxy.writable.active()) Watch(id);
+}
+
+// Not one byte to the client before the proxy has let go of it.
+void HandoffPort::Settle(Answer answer, bool sent) {
+  const bool ours = sent && answer.reply.verdict == HandoffVerdict::kAccepted;
+  if (ours) status_.page().confirmed_handoffs.fetch_add(1);
+  if (answer.restored != nullptr)
+    return AtItsLoop(*answer.restored, ours ? &Connection::Serve : &Connection::LetGo);
+  if (!answer.client.valid()) return;
+  if (!ours) return status_.EndSession(answer.origin.endpoint_index);
+  server_.Adopt(std::move(answer.client), std::move(answer.origin));
+}
+
+// ---- clients that go ----
+
+void HandoffPort::GiveBack(Connection& connection, UniqueFd session) {
+  // Shared only because a posted function is copied.
+  auto file = std::make_shared<UniqueFd>(std::move(session));
+  loop_.Post([this, &connection, file = std::move(file)] {
+    departing_.push_back({&connection, std::move(*file)});
+    SendDeparting();
+  });
+}
+
+void HandoffPort::SendDeparting() {
+  while (!departing_.empty()) {
+    Connection& connection = *departing_.front().connection;
+    if (proxies_.empty()) {
+      AtItsLoop(connection, &Connection::Stay);
+      departing_.pop_front();
+      continue;
+    }
+    auto& [id, proxy] = *proxies_.rbegin();
+    if (proxy.leaving.size() >= kMostLeavingAtOnce) return;  // an answer brings the next ones
+    topology::Handoff handoff;
+    handoff.id = next_handoff_++;
+    handoff.endpoint = connection.origin().endpoint;
+    handoff.client_address = connection.origin().address;
+    const Status sent = topology::SendClient(proxy.socket.get(), handoff, connection.channel().fd(),
+                                             departing_.front().session.get());
+    const bool full = sent.code() == StatusCode::kResourceExhausted;
+    if (full && !proxy.leaving.empty()) return;
+    if (!sent.ok() && !full) {
+      Close(id);
+      continue;
+    }
+    if (full) {
+      AtItsLoop(connection, &Connection::Stay);
+    } else {
+      proxy.leaving.emplace(handoff.id, &connection);
+    }
+    departing_.pop_front();
+  }
+}
+
+void HandoffPort::OnReply(Proxy& proxy, const topology::HandoffReply& reply) {
+  const auto leaving = proxy.leaving.extract(reply.id);
+  if (leaving.empty()) return log::Warning("hand-off: a reply to no question ({})", reply.id);
+  AtItsLoop(*leaving.mapped(),
+            reply.verdict == HandoffVerdict::kAccepted ? &Connection::LetGo : &Connection::Stay);
+}
+
+void HandoffPort::Close(uint64_t id) {
+  auto node = proxies_.extract(id);
+  if (node.empty()) return;
+  Proxy& proxy = node.mapped();
+  // First no reply can come any more, then those that came are read: whom they do not name the
+  // proxy will never have taken.
+  ::shutdown(proxy.socket.get(), SHUT_RDWR);
+  for (bool more = true; more;) {
+    auto event = topology::ReceiveHandoff(proxy.socket.get());
+    more = event.ok() ? event->has_value() : event.status().code() == StatusCode::kInvalidArgument;
+    if (!event.ok() || !more) continue;
+    if (const auto* reply = std::get_if<topology::HandoffReply>(&**event)) OnReply(proxy, *reply);
+  }
+  for (Answer& answer : proxy.answers) Settle(std::move(answer), /*sent=*/false);
+  for (const auto& [handoff, connection] : proxy.leaving) AtItsLoop(*connection, &Connection::Stay);
+}
+
+void HandoffPort::KeepTheRest() {
+  while (!proxies_.empty()) Close(proxies_.begin()->first);
+  SendDeparting();
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,304 @@
+// How a session goes on in another process: what it is made of as plain data (SessionState), and a
+// new session made of that. Diagnostics stay behind: SHOW WARNINGS of a statement before the move
+// is empty.
+#include <bit>
+
+#include "core/base/arena.h"
+#include "core/exec/functions/tables.h"
+#include "core/exec/handler.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/handoff/session_state.h"
+#include "core/server/instance.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/txn/table/temporary_tables.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/json/json_print.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using types::DataType;
+using types::TypeId;
+using types::Value;
+using types::ValueKind;
+
+// The proxy gives up on an instance that takes longer (confirm_handoff_ms).
+constexpr uint64_t kCatchUpMs = 500;
+
+const std::vector<VariableValue>& VariableDefaults() {
+  static const std::vector<VariableValue> kDefaults = [] {
+    std::vector<VariableValue> defaults;
+    for (const VariableDef& def : AllVariables()) defaults.push_back(VariableDefault(def));
+    return defaults;
+  }();
+  return kDefaults;
+}
+
+SqlError NotRestored(std::string_view what) {
+  return SqlError(ErrorCode::kUnknownError, "HY000",
+                  fmt::format("{} cannot be restored here", what));
+}
+
+const types::Collation& CollationOf(uint16_t id) {
+  const types::Collation* collation = types::FindCollation(id);
+  if (collation == nullptr) throw NotRestored("a collation");
+  return *collation;
+}
+
+SessionState::UserVariable SavedVariable(const std::string& name, const DataType& type,
+                                         const Value& value) {
+  SessionState::UserVariable saved{name, type, value.kind(), 0, ""};
+  switch (value.kind()) {
+    case ValueKind::kNull:
+      break;
+    case ValueKind::kDouble:
+      saved.bits = std::bit_cast<uint64_t>(value.double_value());
+      break;
+    case ValueKind::kDecimal:
+      saved.bytes = value.decimal().ToString();
+      break;
+    case ValueKind::kString:
+      saved.bytes = value.bytes();
+      break;
+    case ValueKind::kJson:
+      saved.bytes = types::PrintJson(types::JsonView(value.bytes()));
+      break;
+    case ValueKind::kInt:
+    case ValueKind::kUint:
+    case ValueKind::kDate:
+    case ValueKind::kTime:
+    case ValueKind::kDatetime:
+      saved.bits = value.uint_value();
+      break;
+  }
+  return saved;
+}
+
+/// Whether values of the kind are what expressions of the type have.
+bool Suits(ValueKind kind, const DataType& type) {
+  switch (kind) {
+    case ValueKind::kNull:
+      return true;
+    case ValueKind::kInt:
+    case ValueKind::kUint:
+      return type.IsInteger() || type.id == TypeId::kYear;
+    case ValueKind::kDouble:
+      return type.id == TypeId::kFloat || type.id == TypeId::kDouble;
+    case ValueKind::kDecimal:
+      return type.id == TypeId::kDecimal;
+    case ValueKind::kString:
+      return type.IsString() && type.collation != nullptr;
+    case ValueKind::kDate:
+      return type.id == TypeId::kDate;
+    case ValueKind::kTime:
+      return type.id == TypeId::kTime;
+    case ValueKind::kDatetime:
+      return type.id == TypeId::kDatetime || type.id == TypeId::kTimestamp;
+    case ValueKind::kJson:
+      return type.id == TypeId::kJson;
+  }
+  return false;
+}
+
+/// The type of a value that came with one it does not suit, as an ENUM's label does: labels are a
+/// column's.
+DataType PlainType(ValueKind kind, const DataType& given) {
+  DataType type;
+  type.length = given.length;
+  type.scale = given.scale;
+  type.precision = given.precision;
+  type.is_unsigned = kind == ValueKind::kUint;
+  switch (kind) {
+    case ValueKind::kNull:
+      break;
+    case ValueKind::kInt:
+    case ValueKind::kUint:
+      type.id = TypeId::kBigInt;
+      break;
+    case ValueKind::kDouble:
+      type.id = TypeId::kDouble;
+      break;
+    case ValueKind::kDecimal:
+      type.id = TypeId::kDecimal;
+      break;
+    case ValueKind::kString:
+      type.id = TypeId::kVarchar;
+      type.collation = given.collation != nullptr ? given.collation : &types::kBinaryCollation;
+      break;
+    case ValueKind::kDate:
+      type.id = TypeId::kDate;
+      break;
+    case ValueKind::kTime:
+      type.id = TypeId::kTime;
+      break;
+    case ValueKind::kDatetime:
+      type.id = TypeId::kDatetime;
+      break;
+    case ValueKind::kJson:
+      type.id = TypeId::kJson;
+      break;
+  }
+  return type;
+}
+
+bool IsDate(const types::DateTime& t) {
+  return t.year >= 0 && t.year <= 9999 && t.month >= 0 && t.month <= 12 && t.day >= 0 &&
+         t.day <= 31;
+}
+
+bool IsTimeOfDay(const types::DateTime& t) {
+  return t.hour >= 0 && t.hour <= 23 && t.minute >= 0 && t.minute <= 59 && t.second >= 0 &&
+         t.second <= 59 && t.microsecond >= 0 && t.microsecond < types::kMicrosPerSecond;
+}
+
+/// Throws for what no value is. Its bytes are those of `saved` or in the arena.
+Value RestoredValue(const SessionState::UserVariable& saved, Arena* arena) {
+  const auto integer = static_cast<int64_t>(saved.bits);
+  switch (saved.kind) {
+    case ValueKind::kNull:
+      return Value::Null();
+    case ValueKind::kInt:
+      return Value::Int(integer);
+    case ValueKind::kUint:
+      return Value::Uint(saved.bits);
+    case ValueKind::kDouble:
+      return Value::Double(std::bit_cast<double>(saved.bits));
+    case ValueKind::kDecimal: {
+      auto* decimal = arena->New<types::Decimal>();
+      size_t consumed = 0;
+      types::Decimal::FromString(saved.bytes, decimal, &consumed);
+      if (consumed == 0 || consumed != saved.bytes.size()) break;
+      return Value::DecimalRef(decimal);
+    }
+    case ValueKind::kString:
+      return Value::String(saved.bytes);
+    case ValueKind::kDate:
+      if (!IsDate(types::UnpackDate(integer))) break;
+      return Value::Date(integer);
+    case ValueKind::kTime:
+      if (integer < -types::kMaxTimeMicros || integer > types::kMaxTimeMicros) break;
+      return Value::Time(integer);
+    case ValueKind::kDatetime: {
+      const types::DateTime t = types::UnpackDatetime(integer);
+      if (!IsDate(t) || !IsTimeOfDay(t)) break;
+      return Value::Datetime(integer);
+    }
+    case ValueKind::kJson: {
+      types::Json json;
+      std::string error;
+      size_t error_at = 0;
+      if (!types::ParseJson(saved.bytes, &json, &error, &error_at)) break;
+      return types::JsonValue(json, arena);
+    }
+  }
+  throw NotRestored("a user variable");
+}
+
+}  // namespace
+
+bool Session::IsBound() const {
+  return tls != nullptr || xa != nullptr || backup_lock != nullptr || table_locks != nullptr ||
+         (handlers != nullptr && !handlers->empty()) ||
+         (temporary_tables_ != nullptr && !temporary_tables_->empty()) ||
+         exec::HoldsNamedLocks(id_.value());
+}
+
+void Session::Save(SessionState* state) const {
+  state->connection_id = id_.value();
+  state->seen_lsn = server_.instance().transactions()->SnapshotLsn().value();
+  state->user = user_;
+  state->account = {bound_account->account.user, bound_account->account.host};
+  state->roles = bound_account->active_roles;
+  state->must_change_password = must_change_password;
+  state->capabilities = capabilities_;
+  state->attributes = connect_attributes();
+
+  state->schema = schema_;
+  state->client_collation = client_collation_->id;
+  state->connection_collation = connection_collation_->id;
+  state->results_collation = results_collation_ == nullptr ? 0 : results_collation_->id;
+  const auto all = AllVariables();
+  for (VariableIndex i = 0; i < all.size(); ++i) {
+    const VariableValue& value = Variable(i);
+    if (!all[i].has_session() || value == VariableDefaults()[i]) continue;
+    state->variables.push_back(
+        {std::string(all[i].name), value.null ? "" : VariableText(all[i], value), value.null});
+  }
+  state->fixed_time_us = fixed_time_us_;
+  state->next_isolation = static_cast<int8_t>(next_transaction_.isolation);
+  state->next_read_only = static_cast<int8_t>(next_transaction_.read_only);
+  state->next_starts_read_only = next_transaction_.start_read_only;
+
+  state->last_insert_id = last_insert_id_;
+  state->found_rows = found_rows_;
+  state->row_count = row_count_;
+  state->null_is_last_id = null_is_last_id_;
+  for (const auto& [name, slot] : user_variables_.all())
+    state->user_variables.push_back(SavedVariable(name, slot.type, slot.value));
+}
+
+void Session::RestoreVariables(const SessionState& state) {
+  std::vector<VariableValue> wanted = VariableDefaults();
+  const auto all = AllVariables();
+  for (const SessionState::Variable& saved : state.variables) {
+    const VariableIndex index = FindVariable(saved.name);
+    if (index == kNoVariable || !all[index].has_session()) throw NotRestored(saved.name);
+    VariableValue value;
+    if (!saved.null && !ParseVariable(all[index], saved.text, &value))
+      throw NotRestored(saved.name);
+    value.null = saved.null;
+    wanted[index] = std::move(value);
+  }
+  // Where this instance's global value differs from what the session had, that stays its own.
+  for (VariableIndex i = 0; i < all.size(); ++i)
+    if (all[i].has_session() && Variable(i) != wanted[i]) variables_.Set(i, std::move(wanted[i]));
+  if (types::TimeZone::Find(Variable(vars::TimeZone()).text) == nullptr)
+    throw NotRestored("time_zone");
+  LoadCachedVariables();
+  client_collation_ = &CollationOf(state.client_collation);
+  connection_collation_ = &CollationOf(state.connection_collation);
+  results_collation_ =
+      state.results_collation == 0 ? nullptr : &CollationOf(state.results_collation);
+  if (client_collation_->charset->mbminlen != 1) throw NotRestored("character_set_client");
+  plan_variables_.clear();
+}
+
+bool Session::Restore(const SessionState& state) {
+  const Lsn seen(state.seen_lsn);
+  const auto caught_up = [&] { return server_.instance().transactions()->SnapshotLsn() >= seen; };
+  if (!caught_up() && !WaitFor(caught_up, kCatchUpMs, /*sleeps=*/false)) return false;
+  user_ = state.user;
+  capabilities_ = state.capabilities;
+  set_connect_attributes(state.attributes);
+  must_change_password = state.must_change_password;
+  server_.accounts().Readmit(*this, state.account, state.roles);
+
+  RestoreVariables(state);
+  schema_ = state.schema;
+  fixed_time_us_ = state.fixed_time_us;
+  next_transaction_ = {state.next_isolation, state.next_read_only, state.next_starts_read_only};
+  last_insert_id_ = state.last_insert_id;
+  found_rows_ = state.found_rows;
+  row_count_ = state.row_count;
+  null_is_last_id_ = state.null_is_last_id;
+  for (const SessionState::UserVariable& saved : state.user_variables) {
+    Arena arena;
+    const Value value = RestoredValue(saved, &arena);
+    SetUserVariable(saved.name, value,
+                    Suits(saved.kind, saved.type) ? saved.type : PlainType(saved.kind, saved.type));
+  }
+  SetCommand("Sleep", "", false);
+  std::lock_guard lock(described_mutex_);
+  described_.schema = schema_;
+  return true;
+}
+
+}  // namespace sixfold::server

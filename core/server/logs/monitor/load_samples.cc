@@ -1,0 +1,76 @@
+#include "core/server/logs/monitor/load_samples.h"
+
+#include <nlohmann/json.hpp>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/text.h"
+#include "core/server/logs/monitor/wait_meter.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/sql/digest_text.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr size_t kMostSeconds = 120;
+constexpr size_t kMostKinds = 500;  // a second; sessions beyond are of no kind
+constexpr size_t kMostStatementTokens = 200;
+constexpr size_t kMostStatementBytes = 500;
+
+std::string_view WaitName(txn::WaitFor what) {
+  if (what == txn::WaitFor::kNothing) return "CPU";
+  return WaitEvent(what).substr(std::string_view("wait/").size());
+}
+
+}  // namespace
+
+void LoadSamples::Take() {
+  if (!server_.globals_flag("sixfold_performance_insights")) return;
+  Second second{server_.clock().WallMicros() / 1'000'000, {}};
+  server_.ForEachConnection([&](Connection& connection) {
+    if (!connection.logged_in()) return;
+    const Session& session = connection.session();
+    const txn::WaitFor waits_for = session.waits_for();
+    const ProcessInfo process = session.DescribeActive();
+    if (!process.has_info) return;
+    LoadKind kind;
+    kind.wait = WaitName(waits_for);
+    if (second.load.size() < kMostKinds) {
+      kind.statement = BeginningOf(
+          sql::DigestText(process.info, /*sql_mode=*/0, kMostStatementTokens), kMostStatementBytes);
+      kind.user = process.user;
+      kind.host = process.host.substr(0, process.host.rfind(':'));
+      kind.schema = process.schema;
+    }
+    ++second.load[std::move(kind)];
+  });
+  if (!second.load.empty()) seconds_.push_back(std::move(second));
+  if (seconds_.size() > kMostSeconds) seconds_.pop_front();
+}
+
+std::string LoadSamples::Json(int64_t after_s) const {
+  std::vector<std::string_view> texts;
+  std::unordered_map<std::string_view, size_t> places;
+  const auto place_of = [&](const std::string& text) {
+    const auto [entry, fresh] = places.try_emplace(text, texts.size());
+    if (fresh) texts.push_back(text);
+    return entry->second;
+  };
+  nlohmann::json seconds = nlohmann::json::array();
+  for (const Second& second : seconds_) {
+    if (second.at_s <= after_s) continue;
+    nlohmann::json load = nlohmann::json::array();
+    for (const auto& [kind, count] : second.load)
+      load.push_back({place_of(kind.wait), place_of(kind.statement), place_of(kind.user),
+                      place_of(kind.host), place_of(kind.schema), count});
+    seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
+  }
+  const int64_t now_s = server_.clock().WallMicros() / 1'000'000;
+  return nlohmann::json{
+      {"ok", true}, {"now", now_s}, {"texts", texts}, {"seconds", std::move(seconds)}}
+      .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,47 @@
+#include "core/server/logs/monitor/optimizer_traces.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/text.h"
+
+namespace sixfold::server {
+namespace {
+
+// Whatever a session sets: they are memory that no statement is charged for.
+constexpr uint64_t kMostTraces = 1'000;
+constexpr uint64_t kMostTraceBytes = 16 << 20;
+
+}  // namespace
+
+void OptimizerTraces::SetWindow(int64_t offset, uint64_t limit) {
+  offset_ = std::max(offset, -static_cast<int64_t>(kMostTraces));
+  limit_ = std::min(limit, kMostTraces);
+  seen_ = 0;
+  traces_.clear();
+}
+
+void OptimizerTraces::Add(Trace trace, uint64_t most_bytes) {
+  if (read_) return;
+  if (offset_ >= 0) {
+    if (seen_++ < static_cast<uint64_t>(offset_) || traces_.size() >= limit_) return;
+  } else if (traces_.size() >= static_cast<uint64_t>(-offset_)) {
+    traces_.erase(traces_.begin());
+  }
+  uint64_t room = std::min(most_bytes, kMostTraceBytes);
+  for (const Trace& kept : traces_) room -= std::min(room, kept.query.size() + kept.json.size());
+  for (std::string* text : {&trace.query, &trace.json}) {
+    std::string beginning(BeginningOf(*text, room));
+    trace.missing_bytes += text->size() - beginning.size();
+    room -= beginning.size();
+    text->swap(beginning);
+  }
+  traces_.push_back(std::move(trace));
+}
+
+std::span<const OptimizerTraces::Trace> OptimizerTraces::Read() {
+  read_ = true;
+  return std::span<const Trace>(traces_).first(std::min(traces_.size(), limit_));
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,41 @@
+#include "core/server/logs/monitor/past_statements.h"
+
+#include "core/server/logs/monitor/past_waits.h"
+
+namespace sixfold::server {
+
+void PastStatements::AddSession(Account account, const SumsByEvent& sums) {
+  std::lock_guard lock(mutex_);
+  if (accounts_.size() >= kMostPastAccounts && !accounts_.contains(account)) account = {};
+  Totals& totals = accounts_[std::move(account)];
+  ++totals.connections;
+  AddSums(&totals.sums, sums);
+}
+
+std::map<PastStatements::Account, PastStatements::Totals> PastStatements::accounts() const {
+  std::lock_guard lock(mutex_);
+  return accounts_;
+}
+
+void PastStatements::ForgetSums() {
+  std::lock_guard lock(mutex_);
+  for (auto& [account, totals] : accounts_) totals.sums.clear();
+}
+
+void PastStatements::List(Listed statement) {
+  std::lock_guard lock(mutex_);
+  if (listed_.size() >= kMostListed) listed_.pop_front();
+  listed_.push_back(std::move(statement));
+}
+
+std::vector<PastStatements::Listed> PastStatements::listed() const {
+  std::lock_guard lock(mutex_);
+  return {listed_.begin(), listed_.end()};
+}
+
+void PastStatements::ForgetListed() {
+  std::lock_guard lock(mutex_);
+  listed_.clear();
+}
+
+}  // namespace sixfold::server

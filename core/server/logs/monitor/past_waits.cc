@@ -1,0 +1,39 @@
+#include "core/server/logs/monitor/past_waits.h"
+
+#include <algorithm>
+
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+
+namespace sixfold::server {
+
+void PastWaits::Add(Account account, const WaitsByKind& waits) {
+  if (std::all_of(waits.begin(), waits.end(), [](const WaitSums& sums) { return sums.count == 0; }))
+    return;
+  std::lock_guard lock(mutex_);
+  if (accounts_.size() >= kMostPastAccounts && !accounts_.contains(account)) account = {};
+  AddWaits(&accounts_[std::move(account)], waits);
+}
+
+void PastWaits::ForEach(
+    const std::function<void(const Account& account, const WaitsByKind& waits)>& visit) const {
+  std::lock_guard lock(mutex_);
+  for (const auto& [account, waits] : accounts_) visit(account, waits);
+}
+
+void PastWaits::Forget() {
+  std::lock_guard lock(mutex_);
+  accounts_.clear();
+}
+
+WaitsByKind AllWaits(Server& server) {
+  WaitsByKind all;
+  server.past_waits().ForEach(
+      [&](const PastWaits::Account&, const WaitsByKind& waits) { AddWaits(&all, waits); });
+  server.ForEachConnection(
+      [&](Connection& connection) { AddWaits(&all, connection.session().waits().sums()); });
+  return all;
+}
+
+}  // namespace sixfold::server

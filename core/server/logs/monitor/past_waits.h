@@ -1,0 +1,37 @@
+// What sessions that have gone had waited for, by account. Those that are there have their own
+// sums (WaitMeter). Thread-safe.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "core/server/logs/monitor/wait_meter.h"
+
+namespace sixfold::server {
+
+class Server;
+
+/// Beyond so many they are nobody's: clients' hosts have no end.
+inline constexpr size_t kMostPastAccounts = 1'000;
+
+class PastWaits {
+ public:
+  using Account = std::pair<std::string, std::string>;  // user, the client's host
+
+  void Add(Account account, const WaitsByKind& waits);
+  void ForEach(
+      const std::function<void(const Account& account, const WaitsByKind& waits)>& visit) const;
+  void Forget();
+
+ private:
+  mutable std::mutex mutex_;
+  std::map<Account, WaitsByKind> accounts_;  // guarded by mutex_
+};
+
+/// With those of the sessions that are there.
+WaitsByKind AllWaits(Server& server);
+
+}  // namespace sixfold::server

@@ -1,0 +1,32 @@
+#include "core/server/logs/monitor/statement_history.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.h"
+
+namespace sixfold::server {
+
+void AddSums(SumsByEvent* all, const SumsByEvent& more) {
+  for (const auto& [event, sums] : more) (*all)[event].Add(sums);
+}
+
+void StatementHistory::Add(FinishedStatement* statement) {
+  DCHECK(statement->event_id == last_id_ + 1);
+  last_id_ = statement->event_id;
+  sums_[statement->event].Add(statement->run);
+  if (const auto found = prepared_.find(statement->prepared); found != prepared_.end())
+    found->second.sums.Add(statement->run);
+  std::swap(recent_[last_id_ % kMostRecent], *statement);
+  statement->event_id = 0;
+}
+
+std::vector<FinishedStatement> StatementHistory::Recent() const {
+  const uint64_t count = std::min<uint64_t>(last_id_ - forgotten_id_, kMostRecent);
+  std::vector<FinishedStatement> recent;
+  for (uint64_t id = last_id_ - count + 1; id <= last_id_; ++id)
+    recent.push_back(recent_[id % kMostRecent]);
+  return recent;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,22 @@
+// What several runs of statements took together.
+#pragma once
+
+#include <cstdint>
+
+#include "core/server/logs/monitor/statement_run.h"
+
+namespace sixfold::server {
+
+struct StatementSums {
+  uint64_t runs = 0;
+  uint64_t elapsed_us = 0, elapsed_us_min = UINT64_MAX, elapsed_us_max = 0;
+  uint64_t errors = 0, warnings = 0;
+  uint64_t rows_affected = 0, rows_sent = 0;
+  txn::StatementWork work;
+  uint64_t whole_scans = 0;
+
+  void Add(const StatementRun& run);
+  void Add(const StatementSums& other);
+};
+
+}  // namespace sixfold::server

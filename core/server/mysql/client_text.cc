@@ -1,0 +1,43 @@
+#include "core/server/mysql/client_text.h"
+
+#include <fmt/format.h>
+
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+bool GoesAsItIs(std::string_view text, const types::Collation* results) {
+  return results == nullptr || results->IsBinary() || results->charset->IsUtf8() ||
+         (results->charset->IsAsciiBased() && types::IsAscii(text));
+}
+
+}  // namespace
+
+std::string_view NameForClient(std::string_view name, const types::Collation* results,
+                               std::string* scratch) {
+  if (GoesAsItIs(name, results)) return name;
+  scratch->clear();
+  types::ConvertCharset(name, types::kUtf8mb4Charset, *results->charset, scratch);
+  return *scratch;
+}
+
+std::string_view MessageForClient(std::string_view message, const types::Collation* results,
+                                  std::string* scratch) {
+  if (GoesAsItIs(message, results)) return message;
+  scratch->clear();
+  const char* at = message.data();
+  const char* const end = at + message.size();
+  while (at < end) {
+    const uint32_t code_point = types::DecodeChar(types::kUtf8mb4Charset, &at, end);
+    if (code_point < types::kInvalidBase &&
+        types::EncodeChar(*results->charset, code_point, scratch))
+      continue;
+    for (const char c : fmt::format("\\{:04X}", code_point))
+      types::EncodeChar(*results->charset, static_cast<unsigned char>(c), scratch);
+  }
+  return *scratch;
+}
+
+}  // namespace sixfold::server

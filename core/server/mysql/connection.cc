@@ -1,0 +1,555 @@
+#include "core/server/mysql/connection.h"
+
+#include "core/base/check.h"
+#include "core/base/clock.h"
+#include "core/base/log.h"
+#include "core/base/memory_account.h"
+#include "core/base/random.h"
+#include "core/base/version.h"
+#include "core/protocol/handshake.h"
+#include "core/protocol/key_pair.h"
+#include "core/protocol/proxy_header.h"
+#include "core/protocol/reply.h"
+#include "core/protocol/server_auth.h"
+#include "core/protocol/tls_session.h"
+#include "core/server/admin/connection_limit.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/handoff/handoff_port.h"
+#include "core/server/handoff/session_state.h"
+#include "core/server/logs/audit_log.h"
+#include "core/server/logs/query_log.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/mysql/client_address.h"
+#include "core/server/mysql/command_runner.h"
+#include "core/server/mysql/init_connect.h"
+#include "core/server/server.h"
+#include "core/server/session/prepared_statements.h"
+#include "core/server/session/session.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+namespace capability = protocol::capability;
+using protocol::PacketStream;
+
+// Before a client is known it gets no room for large packets.
+constexpr size_t kLoginPayloadBytes = 256 * 1024;
+// A short SLEEP() or lock wait still ends, and what the statement writes is kept, as in MySQL.
+constexpr uint64_t kAbandonedWaitMs = 5'000;
+
+}  // namespace
+
+Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd socket,
+                       ClientOrigin origin)
+    : server_(server),
+      slot_(slot),
+      id_(id),
+      origin_(std::move(origin)),
+      channel_(std::move(socket), kLoginPayloadBytes),
+      proxy_header_possible_(origin_.accepts_proxy),
+      in_transit_(origin_.has_session) {
+  session_ = std::make_unique<Session>(server, id, ClientAddress::Parse(origin_.address));
+  commands_ = std::make_unique<CommandRunner>(server, *this, *session_);
+  last_active_ms_ = server.clock().MonotonicMillis();
+  slot_.attached.fetch_add(1);
+}
+
+Connection::~Connection() { slot_.attached.fetch_sub(1); }
+
+bool Connection::Secure() const {
+  return channel_.tls() != nullptr || (origin_.local_socket && origin_.address == "localhost");
+}
+
+void Connection::Start() {
+  challenge_ = protocol::NewChallenge(&server_.random());
+  protocol::Greeting greeting;
+  greeting.server_version = kServerVersion;
+  greeting.connection_id = static_cast<uint32_t>(id_.value());
+  greeting.scramble = challenge_;
+  greeting.capabilities =
+      protocol::kServerCapabilities | (server_.keys() != nullptr ? capability::kSsl : 0);
+  greeting.collation = protocol::kCollationUtf8mb4;
+  greeting.status = protocol::server_status::kAutocommit;
+  greeting.auth_plugin = protocol::kCachingSha2Plugin;
+  channel_.out().set_sequence(0);
+  protocol::WriteGreeting(&channel_.out(), greeting);
+  ResumeReading();
+  if (!channel_.Flush()) {
+    writable_ = slot_.events().WatchFd(channel_.fd(), EventLoop::kWrite,
+                                       [this](unsigned) { OnWritable(); });
+  }
+}
+
+void Connection::FinishEviction() {
+  if (queued_ || !evicted_) return;
+  if (logged_in()) evicted_ = false;
+  if (logged_in() || closing_) return;
+  StatusCounters::Add(server_.counters().max_connections_errors);
+  const SqlError error = MakeError(ErrorCode::kConCountError);
+  // The client reads this as the answer to its next packet.
+  channel_.out().set_sequence(static_cast<uint8_t>(channel_.out().sequence() + 1));
+  protocol::WriteError(&channel_.out(), error.number(), error.sqlstate(), error.message());
+  channel_.Flush();
+  Close();
+}
+
+void Connection::ResumeReading() {
+  if (reading_ || closing_ || in_transit_) return;
+  reading_ = true;
+  readable_ =
+      slot_.events().WatchFd(channel_.fd(), EventLoop::kRead, [this](unsigned) { OnReadable(); });
+}
+
+void Connection::PauseReading() {
+  readable_.Cancel();
+  reading_ = false;
+}
+
+void Connection::OnReadable() {
+  if (queued_ || parked_ || channel_.wants_write()) {
+    PauseReading();
+    return;
+  }
+  const Channel::ReadResult result = [this] {
+    const MemoryAccountScope account(session_->limits().account());
+    return channel_.Read();
+  }();
+  if (result == Channel::ReadResult::kClosed) return Close();
+  if (result == Channel::ReadResult::kData) NoticePacket();
+}
+
+// The header of a relay comes before the client's first packet, and only there.
+bool Connection::TakeProxyHeader() {
+  if (!proxy_header_possible_) return true;
+  std::string bytes = channel_.in().TakeRest();
+  if (!protocol::StartsLikeProxyHeader(bytes)) {
+    proxy_header_possible_ = false;
+    channel_.in().Append(bytes);
+    return true;
+  }
+  const auto header = protocol::ParseProxyHeader(bytes);
+  if (!header.ok()) {
+    if (header.status().code() != StatusCode::kUnavailable) {
+      closing_ = true;
+      return true;
+    }
+    channel_.in().Append(bytes);
+    return false;
+  }
+  proxy_header_possible_ = false;
+  if (!header->address.empty()) {
+    origin_.address = fmt::format("{}:{}", header->address, header->port);
+    session_->set_client(ClientAddress::Of(header->address, fmt::format("{}", header->port)));
+  }
+  channel_.in().Append(std::string_view(bytes).substr(header->header_bytes));
+  return true;
+}
+
+void Connection::NoticePacket() {
+  if (!TakeProxyHeader()) return;
+  if (closing_) return Close();
+  if (!channel_.in().HasPacket()) return;
+  responded_.store(true, std::memory_order_relaxed);
+  queued_ = true;
+  server_.pool().Ready(slot_, this);
+}
+
+void Connection::OnWritable() {
+  if (!channel_.Flush()) return;
+  writable_.Cancel();
+  if (channel_.broken()) return Close();
+  if (queued_ || parked_) return;
+  if (closing_) return Close();
+  ResumeReading();
+  NoticePacket();
+}
+
+void Connection::Run() {
+  const MemoryAccountScope account(session_->limits().account());
+  session_->set_last_active_ms(server_.clock().MonotonicMillis());
+  if (arrival_ != nullptr) return Restore();
+  CountTraffic();
+  std::string_view payload;
+  switch (channel_.in().Next(&payload)) {
+    case PacketStream::Result::kPacket:
+      break;
+    case PacketStream::Result::kNeedMore:
+      return;
+    case PacketStream::Result::kTooLarge:
+      channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
+      return Fail(static_cast<uint16_t>(ErrorCode::kNetPacketTooLarge), "08S01",
+                  "Got a packet bigger than 'max_allowed_packet' bytes");
+    case PacketStream::Result::kBroken:
+      channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
+      return Fail(static_cast<uint16_t>(ErrorCode::kNetPacketsOutOfOrder), "08S01",
+                  "Got packets out of order");
+  }
+  channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
+  switch (phase_) {
+    case Phase::kResponse:
+      RunResponse(payload);
+      break;
+    case Phase::kExchange:
+      ContinueExchange(payload);
+      break;
+    case Phase::kAborted:
+      ReplyAborted();
+      break;
+    case Phase::kCommand:
+      if (!payload.empty() && payload[0] == static_cast<char>(protocol::Command::kChangeUser)) {
+        ChangeUser(payload.substr(1));
+        break;
+      }
+      said_goodbye_ = payload.starts_with(static_cast<char>(protocol::Command::kQuit));
+      switch (commands_->Run(payload)) {
+        case CommandRunner::Outcome::kReplied:
+          break;
+        case CommandRunner::Outcome::kParked:
+          parked_ = true;
+          break;
+        case CommandRunner::Outcome::kClose:
+          closing_ = true;
+          break;
+      }
+      break;
+  }
+}
+
+void Connection::Finished() {
+  queued_ = false;
+  last_active_ms_ = session_->last_active_ms();
+  if (arrival_ != nullptr) {
+    const std::unique_ptr<Arrival> arrival = std::move(arrival_);
+    return arrival->done(*this, arrival->verdict);
+  }
+  if (parked_) {
+    if (!commit_arrived_) return;
+    commit_arrived_ = false;
+    parked_ = false;
+    if (commands_->FinishCommit() == CommandRunner::Outcome::kClose) closing_ = true;
+  }
+  if (channel_.wants_write() && !channel_.Flush()) {
+    writable_ = slot_.events().WatchFd(channel_.fd(), EventLoop::kWrite,
+                                       [this](unsigned) { OnWritable(); });
+    return;
+  }
+  if (channel_.broken() || closing_ ||
+      session_->killed() == static_cast<int>(KillKind::kConnection)) {
+    return Close();
+  }
+  FinishEviction();
+  if (closing_) return;
+  CountTraffic();
+  channel_.in().ReleaseLargeBuffers();
+  if (server_.leaving()) ConsiderLeaving();
+  ResumeReading();
+  if (channel_.in().HasPacket()) NoticePacket();
+}
+
+BlockingHook* Connection::wait_hook() { return &session_->waits(); }
+
+void Connection::CommitDone() {
+  // The session lives until its commit is decided: parked connections are not destroyed.
+  slot_.events().Post([this] {
+    commit_arrived_ = true;
+    if (!queued_) Finished();
+  });
+}
+
+void Connection::Kill(KillKind kind) {
+  session_->Interrupt(static_cast<int>(kind));
+  if (kind == KillKind::kConnection && !in_transit_) channel_.Shutdown();
+}
+
+void Connection::CloseSoon() {
+  closing_ = true;
+  if (!queued_ && !parked_) Close();
+}
+
+void Connection::CheckIdle(uint64_t now_ms) {
+  // A statement that computes goes on, as in MySQL: only a long wait would be in vain.
+  if (!queued_ || !session_->waiting() || !channel_.Abandoned()) {
+    abandoned_since_ms_ = 0;
+  } else if (abandoned_since_ms_ == 0) {
+    abandoned_since_ms_ = now_ms;
+  } else if (now_ms >= abandoned_since_ms_ + kAbandonedWaitMs) {
+    Kill(KillKind::kConnection);
+  }
+  if (queued_ || parked_ || closing_ || in_transit_) return;
+  const uint64_t limit_ms = logged_in() ? session_->idle_timeout_ms() : server_.login_timeout_ms();
+  if (now_ms > last_active_ms_ + limit_ms) EndIdle();
+}
+
+// The client finds the error when it next reads, in place of an answer. It is not waited for.
+void Connection::EndIdle() {
+  if (logged_in() && !channel_.wants_write()) {
+    const SqlError error = MakeError(ErrorCode::kClientInteractionTimeout);
+    channel_.out().set_sequence(0);
+    Fail(static_cast<uint16_t>(error.code()), error.sqlstate(), error.message());
+    channel_.Flush();
+  }
+  Close();
+}
+
+void Connection::Close() {
+  closing_ = true;
+  if (queued_ || parked_) return;
+  End();
+}
+
+void Connection::CountTraffic() {
+  const Channel::Traffic traffic = channel_.TakeTraffic();
+  session_->counters().Add(Counted::kBytesReceived, traffic.received);
+  session_->counters().Add(Counted::kBytesSent, traffic.sent);
+}
+
+void Connection::End() {
+  CountTraffic();
+  if (logged_in() && !said_goodbye_ && !in_transit_)
+    StatusCounters::Add(server_.counters().aborted_clients);
+  if (logged_in() && server_.audit_log().wants(AuditLog::kConnect))
+    server_.audit_log().NoteConnection(*session_, "DISCONNECT", 0);
+  readable_.Cancel();
+  writable_.Cancel();
+  reading_ = false;
+  if (std::exchange(admitted_, false)) server_.connection_limit().Release();
+  server_.Forget(*this);
+}
+
+// ---- from process to process ----
+
+void Connection::Resume(std::unique_ptr<SessionState> state, Restored done) {
+  arrival_ = std::make_unique<Arrival>(
+      Arrival{std::move(state), std::move(done), topology::HandoffVerdict::kNotRestored});
+  queued_ = true;
+  server_.pool().Ready(slot_, this);
+}
+
+void Connection::Restore() {
+  try {
+    if (!session_->Restore(*arrival_->state)) {
+      arrival_->verdict = topology::HandoffVerdict::kNotReady;
+      return;
+    }
+    if (!TryAdmit()) {
+      arrival_->verdict = topology::HandoffVerdict::kTooMany;
+      return;
+    }
+    commands_->prepared().Restore(*arrival_->state);
+  } catch (const std::exception& error) {
+    const auto* refusal = dynamic_cast<const SqlError*>(&error);
+    log::Info("client {}: its session cannot go on here: {}", origin_.address,
+              refusal != nullptr ? refusal->message() : error.what());
+    return;
+  }
+  challenge_ = arrival_->state->challenge;
+  LogConnect("");
+  channel_.in().set_max_payload(session_->max_allowed_packet());
+  channel_.StartCompression(session_->capabilities());
+  phase_ = Phase::kCommand;
+  logged_in_.store(true, std::memory_order_relaxed);
+  arrival_->verdict = topology::HandoffVerdict::kAccepted;
+}
+
+void Connection::Serve() {
+  in_transit_ = false;
+  last_active_ms_ = server_.clock().MonotonicMillis();
+  if (closing_ || session_->killed() == static_cast<int>(KillKind::kConnection)) return Close();
+  ResumeReading();
+}
+
+void Connection::LetGo() {
+  closing_ = true;
+  End();
+}
+
+void Connection::Stay() {
+  refused_ = true;
+  hold_ = Hold::kBound;
+  Serve();
+}
+
+Hold Connection::LookForHold() const {
+  if (in_transit_) return Hold::kNothing;
+  if (queued_ || parked_ || closing_ || phase_ != Phase::kCommand || !channel_.idle())
+    return Hold::kWork;
+  if (session_->in_transaction() || session_->open_transaction() != nullptr)
+    return Hold::kTransaction;
+  const bool bound = refused_ || origin_.endpoint.empty() || session_->IsBound() ||
+                     commands_->prepared().IsBound();
+  return bound ? Hold::kBound : Hold::kNothing;
+}
+
+void Connection::ConsiderLeaving() {
+  hold_ = LookForHold();
+  if (hold_ == Hold::kNothing && server_.leaving() && !in_transit_) GiveBack();
+}
+
+void Connection::GiveBack() {
+  SessionState state;
+  state.challenge = challenge_;
+  session_->Save(&state);
+  commands_->prepared().Save(&state);
+  const std::string bytes = EncodeSessionState(state);
+  auto file = bytes.size() <= kMaxSessionStateBytes
+                  ? topology::MakeSessionFile(bytes)
+                  : ResourceExhausted("the session takes {} bytes", bytes.size());
+  if (!file.ok()) {
+    log::Warning("client {} stays: {}", origin_.address, MessageOf(file.status()));
+    return Stay();
+  }
+  PauseReading();
+  in_transit_ = true;
+  server_.handoffs().GiveBack(*this, *std::move(file));
+}
+
+void Connection::Fail(uint16_t number, std::string_view sqlstate, std::string_view message) {
+  protocol::WriteError(&channel_.out(), number, sqlstate, message);
+  closing_ = true;
+}
+
+void Connection::RunResponse(std::string_view payload) {
+  const auto response = protocol::ParseHandshakeResponse(payload);
+  if (!response.ok()) {
+    return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
+  }
+  if (response->ssl_request) {
+    if (channel_.tls() != nullptr || server_.keys() == nullptr) {
+      return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
+    }
+    channel_.StartTls(server_.keys()->tls_context());
+    session_->tls = channel_.tls();
+    return;
+  }
+  session_->set_capabilities(response->capabilities &
+                             (protocol::kServerCapabilities | capability::kSsl));
+  session_->set_connect_attributes(response->attributes);
+  BeginExchange(
+      (response->capabilities & capability::kPluginAuth) ? response->auth_plugin : std::string(),
+      response->auth_response, response->user, response->database, response->collation);
+}
+
+void Connection::ChangeUser(std::string_view body) {
+  const auto request = protocol::ParseChangeUser(body, session_->capabilities());
+  if (!request.ok()) {
+    return Fail(static_cast<uint16_t>(ErrorCode::kMalformedPacket), "HY000",
+                "Malformed communication packet.");
+  }
+  session_->Reset();
+  session_->set_schema("", nullptr);
+  commands_->Reset();
+  session_->set_connect_attributes(request->attributes);
+  BeginExchange(request->auth_plugin, request->auth_response, request->user, request->database,
+                request->collation);
+}
+
+void Connection::BeginExchange(std::string_view plugin, std::string_view response,
+                               std::string_view user, std::string_view database,
+                               uint16_t collation) {
+  session_->set_user(std::string(user));
+  pending_database_ = database;
+  phase_ = Phase::kExchange;
+  protocol::AuthAccount account;
+  try {
+    session_->SetClientCollation(collation);
+    account = server_.accounts().Login(*session_);
+  } catch (const SqlError& error) {
+    // Any error refuses the login and is sent to the client.
+    return Fail(error.number(), error.sqlstate(), error.message());
+  }
+  auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, Secure(),
+                                                 server_.keys(), &server_.sha2_cache());
+  switch (auth_->Start(plugin, response, &channel_.out())) {
+    case protocol::ServerAuth::Step::kWrotePacket:
+      return;
+    case protocol::ServerAuth::Step::kAllowed:
+      return FinishExchange(true);
+    case protocol::ServerAuth::Step::kDenied:
+      return FinishExchange(false);
+  }
+}
+
+void Connection::ContinueExchange(std::string_view payload) {
+  CHECK(auth_ != nullptr);
+  switch (auth_->Continue(payload, &channel_.out())) {
+    case protocol::ServerAuth::Step::kWrotePacket:
+      return;
+    case protocol::ServerAuth::Step::kAllowed:
+      return FinishExchange(true);
+    case protocol::ServerAuth::Step::kDenied:
+      return FinishExchange(false);
+  }
+}
+
+void Connection::LogConnect(std::string_view refusal, uint16_t error) {
+  if (server_.audit_log().wants(AuditLog::kConnect))
+    server_.audit_log().NoteConnection(*session_, error == 0 ? "CONNECT" : "FAILED_CONNECT", error);
+  if (!server_.query_log().wants_commands()) return;
+  std::string text(refusal);
+  if (text.empty()) {
+    const char* way = session_->tls != nullptr        ? "SSL/TLS"
+                      : session_->client().ip.empty() ? "Socket"
+                                                      : "TCP/IP";
+    text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
+                       session_->current_schema(), way);
+  }
+  server_.query_log().NoteCommand(*session_, "Connect", text);
+}
+
+bool Connection::TryAdmit() {
+  admitted_ = server_.connection_limit().TryAdmit(server_.IsAdministrator(*session_));
+  return admitted_;
+}
+
+void Connection::FinishExchange(bool allowed) {
+  const bool used_password = auth_->used_password();
+  auth_.reset();
+  try {
+    if (!allowed) {
+      server_.accounts().Refuse(*session_);
+      throw MakeError(ErrorCode::kAccessDeniedError, session_->user(), session_->host(),
+                      used_password ? "YES" : "NO");
+    }
+    server_.accounts().Admit(*session_);
+    if (!admitted_ && !TryAdmit()) throw MakeError(ErrorCode::kConCountError);
+    if (!pending_database_.empty()) commands_->UseSchema(pending_database_);
+  } catch (const SqlError& error) {
+    // Any error refuses the login and is sent to the client.
+    if (error.code() == ErrorCode::kConCountError)
+      StatusCounters::Add(server_.counters().max_connections_errors);
+    server_.CountAbortedConnect();
+    LogConnect(error.message(), error.number());
+    return Fail(error.number(), error.sqlstate(), error.message());
+  }
+  LogConnect("");
+  channel_.in().set_max_payload(session_->max_allowed_packet());
+  const bool first_login = !logged_in();
+  phase_ = Phase::kCommand;
+  logged_in_.store(true, std::memory_order_relaxed);
+  commands_->ReplyLoggedIn();
+  if (!first_login) return;
+  channel_.StartCompression(session_->capabilities());
+  InitializeSession();
+}
+
+// As in MySQL, the login itself succeeds even if init_connect fails.
+void Connection::InitializeSession() {
+  const Status status = RunInitConnect(commands_->statements());
+  if (status.ok()) return;
+  log::Warning("connection {} of {} is aborted because init_connect failed: {}", id_,
+               session_->account(), MessageOf(status));
+  session_->Reset();  // releases its locks now rather than when the client disconnects
+  phase_ = Phase::kAborted;
+}
+
+void Connection::ReplyAborted() {
+  const std::string& schema = session_->current_schema();
+  const SqlError error = MakeError(ErrorCode::kNewAbortingConnection, id_.value(),
+                                   schema.empty() ? "unconnected" : schema, session_->user(),
+                                   session_->host(), "init_connect command failed");
+  Fail(error.number(), error.sqlstate(), error.message());
+}
+
+}  // namespace sixfold::server

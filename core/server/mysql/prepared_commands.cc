@@ -1,0 +1,197 @@
+#include "core/server/mysql/prepared_commands.h"
+
+#include "core/protocol/constants.h"
+#include "core/protocol/reply.h"
+#include "core/server/logs/logged_text.h"
+#include "core/server/logs/query_log.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/mysql/wire_sink.h"
+#include "core/server/server.h"
+#include "core/server/session/prepared_statements.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+
+PreparedCommands::PreparedCommands(Server& server, Connection& connection, Session& session,
+                                   StatementRunner& runner)
+    : server_(server),
+      connection_(connection),
+      session_(session),
+      runner_(runner),
+      statements_(
+          std::make_unique<PreparedStatements>(session, server.counters().prepared_statements)) {}
+
+PreparedCommands::~PreparedCommands() = default;
+
+Prepared& PreparedCommands::Find(std::string_view body, std::string_view command) {
+  const uint32_t id = protocol::StatementIdOf(body);
+  Prepared* const prepared = statements_->Find(id);
+  if (prepared == nullptr) {
+    const std::string name = fmt::format("{}", id);
+    throw MakeError(ErrorCode::kUnknownStmtHandler, name, command);
+  }
+  return *prepared;
+}
+
+void PreparedCommands::Complete(Prepared* prepared) {
+  if (prepared == nullptr || prepared->tree != nullptr) return;
+  session_.BeginStatement(prepared->text, /*keep_diagnostics=*/false);
+  CompletePrepared(session_, prepared);
+}
+
+// ---- COM_STMT_PREPARE ----
+
+void PreparedCommands::Prepare(std::string_view text) {
+  session_.counters().Add(Counted::kPrepares);
+  session_.SetCommand("Prepare", text, true);
+  session_.BeginStatement(text, /*keep_diagnostics=*/false);
+  statements_->RequireRoom(
+      static_cast<uint64_t>(server_.globals().Get(vars::MaxPreparedStmtCount()).integer));
+  Prepared& prepared = statements_->Add(PrepareText(session_, text));
+  if (server_.query_log().wants_commands())
+    server_.query_log().NoteCommand(session_, "Prepare", LoggedText(text, {}, session_.sql_mode()));
+  std::span<const plan::ResultColumn> columns;
+  if (prepared.plan != nullptr) columns = prepared.plan->columns();
+  auto& out = connection_.channel().out();
+  protocol::WritePrepareOk(&out, prepared.id, static_cast<uint16_t>(columns.size()),
+                           static_cast<uint16_t>(prepared.parameter_count), 0);
+  if (prepared.parameter_count > 0) WriteParameters(prepared.parameter_count);
+  if (columns.empty()) return;
+  for (const plan::ResultColumn& column : columns) {
+    WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/false);
+  }
+  protocol::WriteEofUnlessDeprecated(&out, session_.capabilities(), session_.StatusFlags(), 0);
+}
+
+void PreparedCommands::WriteParameters(uint32_t count) {
+  plan::ResultColumn marker;
+  marker.name = "?";
+  marker.type.id = types::TypeId::kVarbinary;
+  marker.type.collation = &types::kBinaryCollation;
+  auto& out = connection_.channel().out();
+  for (uint32_t i = 0; i < count; ++i) {
+    WriteColumnMetadata(&out, marker, nullptr, /*with_default=*/false);
+  }
+  protocol::WriteEofUnlessDeprecated(&out, session_.capabilities(), session_.StatusFlags(), 0);
+}
+
+// ---- COM_STMT_EXECUTE and cursors ----
+
+StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
+  session_.counters().Add(Counted::kExecutes);
+  Prepared& prepared = Find(body, "mysqld_stmt_execute");
+  Complete(&prepared);
+  prepared.cursor.reset();
+  if (prepared.long_data_refused) {
+    prepared.ForgetLongData();
+    throw session_.limits().OutOfMemoryError();
+  }
+  const Status status =
+      protocol::ParseExecute(body, prepared.parameter_count, session_.capabilities(),
+                             prepared.has_long_data, &prepared.parameter_types, &execute_);
+  if (!status.ok()) throw MakeError(ErrorCode::kMalformedPacket);
+  session_.SetCommand("Execute", prepared.text, true);
+  parameter_arena_.Reset();
+  BindParameters(session_, prepared, execute_, &parameter_arena_, &parameters_);
+  StatementRunner::Request request;
+  request.tree = prepared.tree;
+  request.text = prepared.text;
+  request.statement_text = prepared.text;
+  request.protocol = WireSink::Protocol::kBinary;
+  request.prepared = prepared.plan.get();
+  request.digest = &prepared.digest;
+  request.instance = prepared.instance;
+  request.parameters = parameters_;
+  const bool wants_cursor =
+      (execute_.flags & static_cast<uint8_t>(protocol::CursorFlags::kReadOnly)) != 0 &&
+      prepared.plan != nullptr && !prepared.plan->columns().empty();
+  const RunningStatement running(session_, prepared);
+  const StatementRunner::Outcome outcome =
+      wants_cursor ? OpenCursor(prepared, request) : runner_.Run(request);
+  if (!execute_.parameters.empty()) prepared.ForgetLongData();
+  return outcome;
+}
+
+// The reply has the columns alone.
+StatementRunner::Outcome PreparedCommands::OpenCursor(Prepared& prepared,
+                                                      StatementRunner::Request request) {
+  auto cursor = std::make_unique<CursorSink>(session_);
+  request.sink = cursor.get();
+  request.last = true;
+  session_.suppress_reply = true;
+  const StatementRunner::Outcome outcome = runner_.Run(request);
+  session_.suppress_reply = false;
+  if (outcome != StatementRunner::Outcome::kReplied) return outcome;
+  auto& out = connection_.channel().out();
+  protocol::WriteColumnCount(&out, cursor->columns().size());
+  for (const plan::ResultColumn& column : cursor->columns()) {
+    WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/false);
+  }
+  protocol::OkPacket ok;
+  ok.status =
+      static_cast<uint16_t>(session_.StatusFlags() | protocol::server_status::kCursorExists);
+  protocol::WriteResultEnd(&out, session_.capabilities(), ok);
+  prepared.cursor = std::move(cursor);
+  prepared.cursor_row = 0;
+  return outcome;
+}
+
+void PreparedCommands::Fetch(std::string_view body) {
+  session_.counters().Add(Counted::kFetches);
+  if (body.size() < 8) throw MakeError(ErrorCode::kMalformedPacket);
+  const uint32_t wanted = protocol::StatementIdOf(body.substr(4));
+  Prepared& prepared = Find(body, "mysqld_stmt_fetch");
+  if (prepared.cursor == nullptr) throw MakeError(ErrorCode::kStmtHasNoOpenCursor, prepared.id);
+  auto& out = connection_.channel().out();
+  CursorSink& cursor = *prepared.cursor;
+  for (uint32_t i = 0; i < wanted && prepared.cursor_row < cursor.row_count(); ++i) {
+    out.BeginPacket();
+    out.PutBytes(cursor.row(prepared.cursor_row++));
+    out.EndPacket();
+  }
+  const bool done = prepared.cursor_row >= cursor.row_count();
+  protocol::OkPacket ok;
+  ok.status = static_cast<uint16_t>(
+      session_.StatusFlags() |
+      (done ? protocol::server_status::kLastRowSent : protocol::server_status::kCursorExists));
+  protocol::WriteResultEnd(&out, session_.capabilities(), ok);
+  if (done) prepared.cursor.reset();
+}
+
+// ---- small commands ----
+
+void PreparedCommands::Reset(std::string_view body) {
+  session_.counters().Add(Counted::kResets);
+  Prepared& prepared = Find(body, "mysqld_stmt_reset");
+  prepared.cursor.reset();
+  prepared.ForgetLongData();
+  runner_.ReplyOk();
+}
+
+void PreparedCommands::Close(std::string_view body) {
+  session_.counters().Add(Counted::kCloses);
+  statements_->Close(protocol::StatementIdOf(body));
+}
+
+void PreparedCommands::AddLongData(std::string_view body) {
+  session_.counters().Add(Counted::kLongData);
+  if (body.size() < 6) return;
+  Prepared* const prepared = statements_->Find(protocol::StatementIdOf(body));
+  if (prepared == nullptr || prepared->long_data_refused) return;
+  const size_t parameter = static_cast<uint8_t>(body[4]) | static_cast<uint8_t>(body[5]) << 8;
+  if (parameter >= prepared->parameter_count) return;
+  std::string& data = prepared->long_data[parameter];
+  if (data.size() + body.size() - 6 > session_.max_allowed_packet()) return;
+  prepared->has_long_data[parameter] = true;
+  data.append(body.substr(6));
+  if (session_.limits().HasRoom()) return;
+  prepared->ForgetLongData();
+  prepared->long_data_refused = true;  // this command has no reply
+}
+
+}  // namespace sixfold::server

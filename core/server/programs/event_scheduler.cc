@@ -1,0 +1,252 @@
+#include "core/server/programs/event_scheduler.h"
+
+#include <absl/cleanup/cleanup.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "core/base/blocking.h"
+#include "core/base/clock.h"
+#include "core/base/log.h"
+#include "core/catalog/event_schedule.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/instance.h"
+#include "core/server/limits/statement_crash_context.h"
+#include "core/server/mysql/command_runner.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/programs/program_cache.h"
+#include "core/server/programs/session_programs.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/commit_and_wait.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr int64_t kLongestSleepUs = 1'000'000;
+constexpr int64_t kSchedulerOn = 1;  // of event_scheduler
+constexpr size_t kMostRuns = 32;
+
+std::string KeyOf(const catalog::EventDef& event) { return event.schema + '\0' + event.name; }
+
+void LogFailure(const catalog::EventDef& event, const SqlError& error) {
+  log::Warning("event {}.{} of {}: {} ({})", event.schema, event.name, event.definer,
+               error.message(), error.number());
+}
+
+/// In a transaction of its own.
+template <typename Body>
+void WithTransaction(Server& server, Body body) {
+  const auto transaction = server.instance().transactions()->Begin({});
+  transaction->BeginStatement();
+  body(*transaction);
+}
+
+}  // namespace
+
+EventScheduler::EventScheduler(Server& server) : server_(server), thread_([this] { Loop(); }) {}
+
+EventScheduler::~EventScheduler() {
+  {
+    std::lock_guard lock(mutex_);
+    stopping_ = true;
+    for (Run& run : runs_) {
+      if (run.session != nullptr) run.session->Interrupt(static_cast<int>(KillKind::kConnection));
+    }
+    wake_.notify_all();
+  }
+  thread_.Join();
+  for (Run& run : runs_) run.thread.Join();
+}
+
+void EventScheduler::Loop() {
+  std::unique_lock lock(mutex_);
+  while (!stopping_) {
+    lock.unlock();
+    const bool runs = server_.instance().is_writer() && !server_.instance().fenced() &&
+                      server_.globals().Get(vars::EventScheduler()).integer == kSchedulerOn;
+    if (runs) {
+      try {
+        Refresh();
+        StartDue();
+      } catch (const SqlError& error) {
+        // Any error is logged, and the next round tries again.
+        log::Warning("event scheduler: {} ({})", error.message(), error.number());
+      }
+    }
+    lock.lock();
+    if (!runs) {
+      entries_.clear();
+      catalog_ = Lsn();
+    }
+    if (!stopping_) wake_.wait_for(lock, std::chrono::microseconds(UntilNext()));
+  }
+}
+
+int64_t EventScheduler::UntilNext() const {
+  int64_t sleep_us = kLongestSleepUs;
+  if (runs_.size() >= kMostRuns) return sleep_us;  // a run that ends wakes the loop
+  const int64_t now_us = server_.clock().WallMicros();
+  for (const auto& [name, entry] : entries_) {
+    if (entry.due_us == 0) continue;
+    sleep_us = std::min(sleep_us, std::max<int64_t>(entry.due_us - now_us, 1000));
+  }
+  return sleep_us;
+}
+
+void EventScheduler::Refresh() {
+  const Lsn newest = server_.instance().transactions()->CatalogLsn();
+  const int64_t now_us = server_.clock().WallMicros();
+  if (now_us + catalog::kClockToleranceUs < std::exchange(refreshed_us_, now_us)) {
+    log::Warning("event scheduler: the system clock was set back; rescheduling all events");
+    std::lock_guard lock(mutex_);
+    entries_.clear();
+    catalog_ = Lsn();
+  }
+  if (newest == catalog_ && newest != Lsn()) return;
+  std::map<std::string, Entry> entries;
+  WithTransaction(server_, [&](txn::Transaction& transaction) {
+    txn::CatalogView& catalog = transaction.catalog();
+    for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
+      for (const catalog::EventPtr& event : catalog.ListEvents(schema->name)) {
+        const int64_t due_us = catalog::DueTime(*event, catalog.EventRun(*event), now_us);
+        entries.emplace(KeyOf(*event), Entry{event, due_us});
+      }
+    }
+  });
+  std::lock_guard lock(mutex_);
+  for (auto& [name, entry] : entries) {
+    const auto known = entries_.find(name);
+    if (known != entries_.end() && known->second.event->version == entry.event->version)
+      entry.due_us = known->second.due_us;
+  }
+  entries_ = std::move(entries);
+  catalog_ = newest;
+}
+
+void EventScheduler::StartDue() {
+  std::lock_guard lock(mutex_);
+  std::erase_if(runs_, [](const Run& run) { return run.ended; });
+  const int64_t now_us = server_.clock().WallMicros();
+  for (auto& [name, entry] : entries_) {
+    if (entry.due_us == 0 || entry.due_us > now_us) continue;
+    if (runs_.size() >= kMostRuns) return;
+    const int64_t due_us = entry.due_us;
+    entry.due_us = catalog::NextRun(*entry.event, std::max(due_us, now_us));
+    Run* run = &runs_.emplace_back();
+    run->thread = BackgroundThread([this, run, event = entry.event, due_us] {
+      RunOne(*event, due_us, run);
+      std::lock_guard done(mutex_);
+      run->ended = true;
+      wake_.notify_all();
+    });
+  }
+}
+
+void EventScheduler::RunOne(const catalog::EventDef& event, int64_t due_us, Run* run) {
+  try {
+    if (!WriteDown(event, due_us)) return;
+    Execute(event, run);
+    if (catalog::NextRun(event, std::max(due_us, server_.clock().WallMicros())) == 0) Retire(event);
+  } catch (const SqlError& error) {
+    // Any error ends this run and is logged: an event has no client.
+    LogFailure(event, error);
+  } catch (const std::exception& error) {
+    log::Warning("event {}.{}: {}", event.schema, event.name, error.what());
+  }
+}
+
+bool EventScheduler::WriteDown(const catalog::EventDef& event, int64_t due_us) {
+  bool written = false;
+  WithTransaction(server_, [&](txn::Transaction& transaction) {
+    transaction.catalog_writer().NoteEventRun(event, std::max(due_us, event.starts_us));
+    written = txn::CommitAndWaitFor(transaction) == txn::CommitResult::kOk;
+  });
+  return written;
+}
+
+void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0) {
+    throw MakeError(ErrorCode::kOutOfResources);
+  }
+  const UniqueFd nobody(ends[1]);
+  ClientOrigin origin;
+  origin.address = "localhost";
+  Connection connection(server_, server_.pool().slot(0), server_.NewConnectionId(),
+                        UniqueFd(ends[0]), std::move(origin));
+  Session& session = connection.session();
+  const MemoryAccountScope account(session.limits().account());
+  const StatementCrashContext crash_context(session, event.body);
+  session.set_user(event.definer.substr(0, event.definer.rfind('@')));
+  session.bound_account = server_.accounts().Definer(event.definer);
+  session.set_account(event.definer);
+  VariableValue zone;
+  zone.text = event.time_zone;
+  session.ApplyVariable(vars::TimeZone(), zone);
+  {
+    std::lock_guard lock(mutex_);
+    if (stopping_) return;
+    run->session = &session;
+  }
+  struct Leave {
+    EventScheduler& scheduler;
+    Run* run;
+    ~Leave() {
+      SetThreadBlockingHook(nullptr);
+      std::lock_guard lock(scheduler.mutex_);
+      run->session = nullptr;
+    }
+  } leave{*this, run};
+  session.SetCommand("Connect", event.body, true);
+  connection.set_logged_in();
+  server_.RegisterEvent(connection);
+  const absl::Cleanup unregister = [&] { server_.UnregisterEvent(connection); };
+  SetThreadBlockingHook(&session.waits());
+  StatementRunner& runner = connection.commands().statements();
+  exec::DiscardingSink rows;
+  runner.set_program_rows(&rows);
+  session.BeginStatement(event.body, /*keep_diagnostics=*/false);
+  Activation activation(server_.program_cache().FindEvent(event));
+  ProgramRun program(runner, activation);
+  try {
+    const WorkMonitorScope monitor(&session.limits());
+    const CallScope scope(runner, activation, program);
+    program.Execute();
+  } catch (const SqlError& error) {
+    // Any error ends this run and is logged: an event has no client.
+    LogFailure(event, error);
+  } catch (const std::bad_alloc&) {
+    LogFailure(event, session.limits().OutOfMemoryError());
+  }
+  session.DropTransaction();
+}
+
+void EventScheduler::Retire(const catalog::EventDef& event) {
+  WithTransaction(server_, [&](txn::Transaction& transaction) {
+    transaction.AnnounceChanges();
+    txn::CatalogWriter& writer = transaction.catalog_writer();
+    for (const catalog::EventPtr& now : transaction.catalog().ListEvents(event.schema)) {
+      if (now->name != event.name || now->version != event.version) continue;
+      if (event.preserve) {
+        catalog::EventDef disabled = event;
+        disabled.status = catalog::EventStatus::kDisabled;
+        writer.PutEvent(std::move(disabled));
+      } else {
+        writer.DropEvent(event);
+      }
+      txn::CommitAndWaitFor(transaction);
+      return;
+    }
+  });
+}
+
+}  // namespace sixfold::server

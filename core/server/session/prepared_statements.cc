@@ -1,0 +1,434 @@
+#include "core/server/session/prepared_statements.h"
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "core/base/text.h"
+#include "core/server/dispatch/deprecation_warnings.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/dispatch/with_catalog.h"
+#include "core/server/handoff/session_state.h"
+#include "core/server/limits/statement_crash_context.h"
+#include "core/server/logs/logged_text.h"
+#include "core/server/mysql/wire_sink.h"
+#include "core/server/session/session.h"
+#include "core/sql/ast/ast.h"
+#include "core/sql/parser.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/names.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using Kind = sql::Statement::Kind;
+using types::DataType;
+using types::TypeId;
+using types::Value;
+
+bool IsExecutors(const sql::Statement& tree) {
+  switch (tree.kind) {
+    case Kind::kSelect:
+    case Kind::kInsert:
+    case Kind::kUpdate:
+    case Kind::kDelete:
+    case Kind::kDo:
+      return true;
+    case Kind::kExplain:
+      return sql::As<sql::ExplainStatement>(tree).statement != nullptr;
+    default:
+      return false;
+  }
+}
+
+bool MayBePrepared(const sql::Statement& tree) {
+  switch (tree.kind) {
+    case Kind::kPrepare:
+    case Kind::kExecute:
+    case Kind::kDeallocate:
+    case Kind::kLoadData:
+    case Kind::kLockTables:
+    case Kind::kUnlockTables:
+    case Kind::kHandler:
+    case Kind::kXa:
+    case Kind::kHelp:
+    case Kind::kGetDiagnostics:
+    case Kind::kSignal:
+    case Kind::kReferenceSystem:
+    case Kind::kTablespace:
+    case Kind::kUnsupported:
+      return false;
+    default:
+      return true;
+  }
+}
+
+// Definitions are needed for planning: a transaction for this alone, unless one is open.
+std::unique_ptr<exec::PreparedStatement> Plan(Session& session, const Prepared& prepared) {
+  return WithCatalog(session, [&](txn::CatalogView&) {
+    session.transaction().OnlyPlan();
+    return exec::Prepare(session, *prepared.tree, prepared.text);
+  });
+}
+
+DataType IntegerType(bool is_unsigned) {
+  DataType type;
+  type.id = TypeId::kBigInt;
+  type.is_unsigned = is_unsigned;
+  type.length = 20;
+  return type;
+}
+
+int64_t PackedDate(const protocol::BinaryTemporal& t) {
+  return types::PackDate(static_cast<int>(t.year), t.month, t.day);
+}
+
+types::DateTime ToDateTime(const protocol::BinaryTemporal& t) {
+  types::DateTime out;
+  out.year = static_cast<int32_t>(t.year);
+  out.month = t.month;
+  out.day = t.day;
+  out.hour = t.hour;
+  out.minute = t.minute;
+  out.second = t.second;
+  out.microsecond = static_cast<int32_t>(t.microsecond);
+  return out;
+}
+
+// Fields beyond a calendar's are refused as MySQL refuses them: the value becomes zero.
+bool SaneTemporal(const protocol::BinaryTemporal& t, bool is_time) {
+  if (t.minute > 59 || t.second > 59 || t.microsecond > 999999) return false;
+  if (is_time) return t.year <= 34;
+  if (t.hour > 23) return false;
+  return t.year <= 9999 && t.month <= 12 && t.day <= 31;
+}
+
+void BindText(Session& session, std::string_view bytes, protocol::FieldType field, Arena* arena,
+              plan::Parameter* out) {
+  const types::Collation* connection = session.connection_collation();
+  const types::Collation* client = session.client_collation();
+  const bool binary =
+      field == protocol::FieldType::kBlob || field == protocol::FieldType::kTinyBlob ||
+      field == protocol::FieldType::kMediumBlob || field == protocol::FieldType::kLongBlob ||
+      field == protocol::FieldType::kBit || field == protocol::FieldType::kGeometry;
+  out->type.length = static_cast<uint32_t>(bytes.size());
+  if (binary) {
+    out->type.id = TypeId::kVarbinary;
+    out->type.collation = &types::kBinaryCollation;
+  } else {
+    out->type.id = TypeId::kVarchar;
+    out->type.collation = connection;
+    const bool ascii_stays = client->charset->IsAsciiBased() && connection->charset->IsAsciiBased();
+    if (client->charset != connection->charset && !(ascii_stays && types::IsAscii(bytes))) {
+      std::string converted;
+      types::ConvertCharset(bytes, *client->charset, *connection->charset, &converted);
+      bytes = arena->Copy(converted);
+    }
+  }
+  out->value = Value::String(bytes);
+}
+
+void BindOne(Session& session, const protocol::Parameter& p, std::string_view long_data,
+             Arena* arena, plan::Parameter* out) {
+  using PKind = protocol::Parameter::Kind;
+  out->type = DataType{};
+  switch (p.kind) {
+    case PKind::kNull:
+      out->value = Value::Null();
+      return;
+    case PKind::kInt:
+      out->type = IntegerType(false);
+      out->value = Value::Int(p.integer);
+      return;
+    case PKind::kUint:
+      out->type = IntegerType(true);
+      out->value = Value::Uint(static_cast<uint64_t>(p.integer));
+      return;
+    case PKind::kFloat:
+    case PKind::kDouble:
+      out->type.id = p.kind == PKind::kFloat ? TypeId::kFloat : TypeId::kDouble;
+      out->type.scale = 31;
+      out->value = Value::Double(p.number);
+      return;
+    case PKind::kDecimalText: {
+      auto* decimal = arena->New<types::Decimal>();
+      size_t consumed = 0;
+      types::Decimal::FromString(p.bytes, decimal, &consumed);
+      out->type.id = TypeId::kDecimal;
+      out->type.precision = static_cast<uint8_t>(std::min(decimal->Precision(), 65));
+      out->type.scale = static_cast<uint8_t>(decimal->scale());
+      out->value = Value::DecimalRef(decimal);
+      return;
+    }
+    case PKind::kDate:
+      out->type.id = TypeId::kDate;
+      out->value = Value::Date(SaneTemporal(p.temporal, false) ? PackedDate(p.temporal) : 0);
+      return;
+    case PKind::kDatetime:
+      out->type.id = TypeId::kDatetime;
+      out->type.scale = p.temporal.microsecond != 0 ? 6 : 0;
+      out->value = Value::Datetime(
+          SaneTemporal(p.temporal, false) ? types::PackDatetime(ToDateTime(p.temporal)) : 0);
+      return;
+    case PKind::kTime: {
+      out->type.id = TypeId::kTime;
+      out->type.scale = p.temporal.microsecond != 0 ? 6 : 0;
+      int64_t micros = 0;
+      if (SaneTemporal(p.temporal, true)) {
+        micros = ((int64_t{p.temporal.year} * 24 + p.temporal.hour) * 60 + p.temporal.minute) * 60 +
+                 p.temporal.second;
+        micros = micros * types::kMicrosPerSecond + p.temporal.microsecond;
+        micros = std::min(micros, types::kMaxTimeMicros);
+      }
+      out->value = Value::Time(p.temporal.negative ? -micros : micros);
+      return;
+    }
+    case PKind::kBytes:
+      return BindText(session, p.bytes, p.type, arena, out);
+    case PKind::kLongData:
+      return BindText(session, long_data, p.type, arena, out);
+  }
+}
+
+void ParseAndPlan(Session& session, Prepared* prepared) {
+  const StatementCrashContext crash_context(session, prepared->text);
+  const WorkMonitorScope monitor(&session.limits());
+  sql::ParseOptions options;
+  options.sql_mode = session.sql_mode();
+  options.allow_parameters = true;
+  const sql::ParseResult parsed = sql::Parse(prepared->text, options, &prepared->arena);
+  if (!parsed.is_last) {
+    throw MakeError(ErrorCode::kParseError,
+                    "You have an error in your SQL syntax; check the manual that corresponds to "
+                    "your MySQL server version for the right syntax to use",
+                    std::string_view(prepared->text).substr(parsed.consumed), 1);
+  }
+  // The protocol tells their number in two bytes.
+  if (parsed.parameter_count > UINT16_MAX) throw MakeError(ErrorCode::kPsManyParam);
+  prepared->tree = parsed.statement;
+  prepared->parameter_count = parsed.parameter_count;
+  if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);
+  TablesChangedBy(session, *prepared->tree);  // 1046 where a table's database is missing
+  if (IsExecutors(*prepared->tree)) {
+    prepared->plan = Plan(session, *prepared);
+    prepared->parameter_count = prepared->plan->parameter_count();
+  }
+}
+
+}  // namespace
+
+void Prepared::ForgetLongData() {
+  has_long_data.assign(parameter_count, false);
+  long_data.clear();  // assigning empty strings would keep their capacity
+  long_data.resize(parameter_count);
+  long_data_refused = false;
+}
+
+std::string_view WithoutEdges(std::string_view text) {
+  constexpr std::string_view kSpace = " \t\n\v\f\r";
+  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
+  while (!text.empty() &&
+         (text.back() == ';' || kSpace.find(text.back()) != std::string_view::npos)) {
+    text.remove_suffix(1);
+  }
+  return text;
+}
+
+std::unique_ptr<Prepared> PrepareText(Session& session, std::string_view text) {
+  auto prepared = std::make_unique<Prepared>();
+  prepared->text = WithoutEdges(text);
+  prepared->schema = session.current_schema();
+  prepared->sql_mode = session.sql_mode();
+  ParseAndPlan(session, prepared.get());
+  if (prepared->plan != nullptr) prepared->plan->RequirePrivileges(session);
+  WarnOfSyntax(session, *prepared->tree);
+  prepared->ForgetLongData();
+  if (!session.limits().HasRoom()) throw session.limits().OutOfMemoryError();
+  return prepared;
+}
+
+void CompletePrepared(Session& session, Prepared* prepared) {
+  if (prepared->tree != nullptr) return;
+  struct Then {
+    Session& session;
+    Session::Environment environment;
+    Then(Session& s, const Prepared& p) : session(s), environment{p.schema, p.sql_mode} {
+      session.SwapEnvironment(&environment);
+    }
+    ~Then() { session.SwapEnvironment(&environment); }
+  } then{session, *prepared};
+  const uint32_t parameters = prepared->parameter_count;
+  try {
+    ParseAndPlan(session, prepared);
+  } catch (...) {
+    prepared->tree = nullptr;
+    prepared->parameter_count = parameters;
+    throw;
+  }
+  if (prepared->parameter_count != parameters) prepared->ForgetLongData();
+}
+
+RunningStatement::RunningStatement(Session& session, Prepared& prepared)
+    : session_(session),
+      prepared_(prepared),
+      elsewhere_(prepared.schema != session.current_schema() &&
+                 prepared.tree->kind != sql::Statement::Kind::kDropDatabase) {
+  prepared_.running = true;
+  if (!elsewhere_) return;
+  schema_ = prepared.schema;
+  session_.SwapSchema(&schema_);
+}
+
+RunningStatement::~RunningStatement() {
+  prepared_.running = false;
+  if (elsewhere_) session_.SwapSchema(&schema_);
+}
+
+void BindParameters(Session& session, const Prepared& prepared,
+                    const protocol::ExecuteRequest& request, Arena* arena,
+                    std::vector<plan::Parameter>* out) {
+  out->resize(request.parameters.size());
+  for (size_t i = 0; i < request.parameters.size(); ++i) {
+    BindOne(session, request.parameters[i],
+            i < prepared.long_data.size() ? std::string_view(prepared.long_data[i])
+                                          : std::string_view(),
+            arena, &(*out)[i]);
+  }
+}
+
+PreparedStatements::~PreparedStatements() { Clear(); }
+
+void PreparedStatements::RequireRoom(uint64_t most) const {
+  if (open_.load() >= most) throw MakeError(ErrorCode::kMaxPreparedStmtCountReached, most);
+}
+
+void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
+  open_.fetch_add(1);
+  prepared->instance = ++last_instance_;
+  std::string without_passwords;
+  std::string_view text = prepared->text;
+  if (prepared->plan == nullptr)  // what has a plan has none
+    text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
+  PreparedFigures figures{prepared->id, std::string(name),
+                          std::string(BeginningOf(text, StatementHistory::kMostTextBytes))};
+  session_.WithHistory([&](StatementHistory& history) {
+    history.prepared().emplace(prepared->instance, std::move(figures));
+  });
+}
+
+void PreparedStatements::NoteClosed(const Prepared& prepared) {
+  open_.fetch_sub(1);
+  session_.WithHistory(
+      [&](StatementHistory& history) { history.prepared().erase(prepared.instance); });
+}
+
+Prepared& PreparedStatements::Add(std::unique_ptr<Prepared> prepared) {
+  prepared->id = next_id_++;
+  NoteOpened("", prepared.get());
+  Prepared& added = *prepared;
+  by_id_.emplace(added.id, std::move(prepared));
+  return added;
+}
+
+Prepared* PreparedStatements::Find(uint32_t id) {
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : found->second.get();
+}
+
+bool PreparedStatements::Close(uint32_t id) {
+  const auto closed = by_id_.extract(id);
+  if (closed.empty()) return false;
+  NoteClosed(*closed.mapped());
+  return true;
+}
+
+void PreparedStatements::PutNamed(std::string_view name, std::unique_ptr<Prepared> prepared) {
+  NoteOpened(name, prepared.get());
+  const bool is_new = by_name_.emplace(LowerName(name), std::move(prepared)).second;
+  CHECK(is_new);
+}
+
+Prepared* PreparedStatements::FindNamed(std::string_view name) {
+  const auto found = by_name_.find(LowerName(name));
+  return found == by_name_.end() ? nullptr : found->second.get();
+}
+
+Prepared& PreparedStatements::Resolve(Session& session, const sql::ExecuteStatement& execute,
+                                      std::vector<plan::Parameter>* parameters) {
+  Prepared* prepared = FindNamed(execute.name);
+  if (prepared == nullptr) {
+    throw MakeError(ErrorCode::kUnknownStmtHandler, execute.name, "EXECUTE");
+  }
+  if (prepared->running) throw MakeError(ErrorCode::kPsNoRecursion);
+  CompletePrepared(session, prepared);
+  if (execute.using_variables.size() != prepared->parameter_count) {
+    throw MakeError(ErrorCode::kWrongArguments, "EXECUTE");
+  }
+  parameters->resize(execute.using_variables.size());
+  for (size_t i = 0; i < parameters->size(); ++i) {
+    plan::Parameter& parameter = (*parameters)[i];
+    parameter.value = session.UserVariable(execute.using_variables[i], &parameter.type);
+  }
+  return *prepared;
+}
+
+bool PreparedStatements::CloseNamed(std::string_view name) {
+  const auto found = by_name_.find(LowerName(name));
+  if (found == by_name_.end()) return false;
+  if (found->second->running) throw MakeError(ErrorCode::kPsNoRecursion);
+  NoteClosed(*found->second);
+  by_name_.erase(found);
+  return true;
+}
+
+void PreparedStatements::Clear() {
+  open_.fetch_sub(size());
+  session_.WithHistory([](StatementHistory& history) { history.prepared().clear(); });
+  by_id_.clear();
+  by_name_.clear();
+}
+
+bool PreparedStatements::IsBound() const {
+  return std::any_of(by_id_.begin(), by_id_.end(), [](const auto& entry) {
+    const Prepared& prepared = *entry.second;
+    return prepared.cursor != nullptr ||
+           std::find(prepared.has_long_data.begin(), prepared.has_long_data.end(), true) !=
+               prepared.has_long_data.end();
+  });
+}
+
+void PreparedStatements::Save(SessionState* state) const {
+  const auto save = [state](const std::string& name, const Prepared& prepared) {
+    state->statements.push_back({prepared.id, name, prepared.text, prepared.schema,
+                                 prepared.sql_mode, prepared.parameter_count,
+                                 prepared.parameter_types});
+  };
+  state->next_statement_id = next_id_;
+  for (const auto& [id, prepared] : by_id_) save("", *prepared);
+  for (const auto& [name, prepared] : by_name_) save(name, *prepared);
+}
+
+void PreparedStatements::Restore(const SessionState& state) {
+  for (const SessionState::Statement& saved : state.statements) {
+    auto prepared = std::make_unique<Prepared>();
+    prepared->text = saved.text;
+    prepared->schema = saved.schema;
+    prepared->sql_mode = saved.sql_mode;
+    prepared->parameter_count = saved.parameter_count;
+    prepared->parameter_types = saved.parameter_types;
+    prepared->ForgetLongData();
+    if (saved.id == 0) {
+      if (FindNamed(saved.name) == nullptr) PutNamed(saved.name, std::move(prepared));
+    } else if (!by_id_.contains(saved.id)) {
+      next_id_ = saved.id;
+      Add(std::move(prepared));
+    }
+  }
+  next_id_ = std::max(next_id_, state.next_statement_id);
+}
+
+}  // namespace sixfold::server

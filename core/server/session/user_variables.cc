@@ -1,0 +1,72 @@
+#include "core/server/session/user_variables.h"
+
+#include <utility>
+
+#include "core/base/arena.h"
+#include "core/base/text.h"
+#include "core/base/work_monitor.h"
+#include "core/plan/expression/user_variable.h"
+#include "core/types/convert.h"
+#include "core/types/names.h"
+#include "core/types/numeric/decimal.h"
+#include "core/types/result_type.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr size_t kMostValueBytes = 64 << 10;
+
+}  // namespace
+
+const UserVariables::Slot* UserVariables::Find(std::string_view name) const {
+  const auto found = slots_.find(LowerName(name));
+  return found == slots_.end() ? nullptr : &found->second;
+}
+
+void UserVariables::Set(std::string_view name, const types::Value& given,
+                        const types::DataType& type) {
+  // The session's time zone has a say in what a TIMESTAMP's text is: it stays one until it is read.
+  const types::DataType own =
+      type.id == types::TypeId::kTimestamp
+          ? type
+          : plan::VariableType(type, types::FindCollation("latin1_swedish_ci"));
+  Arena arena;
+  const types::Value value = types::ConvertToType(given, type, own, {.arena = &arena});
+  const std::string_view text = value.is_string() ? value.bytes() : std::string_view();
+  // The value may consist of the old value's own bytes, so it is copied before those are freed.
+  std::string bytes(text);
+  CountWork();
+  std::lock_guard lock(mutex_);
+  Slot& slot = slots_[LowerName(name)];
+  slot.type = own;
+  slot.bytes.swap(bytes);
+  if (value.is_string()) {
+    slot.value = types::Value::String(slot.bytes);
+  } else if (value.kind() == types::ValueKind::kDecimal) {
+    auto decimal = std::make_shared<const types::Decimal>(value.decimal());
+    slot.value = types::Value::DecimalRef(decimal.get());
+    slot.decimal = std::move(decimal);
+  } else {
+    slot.value = value;
+  }
+}
+
+void UserVariables::Clear() {
+  std::lock_guard lock(mutex_);
+  slots_.clear();
+}
+
+std::map<std::string, std::optional<std::string>> UserVariables::Texts() const {
+  std::map<std::string, std::optional<std::string>> texts;
+  Arena arena;
+  std::lock_guard lock(mutex_);
+  for (const auto& [name, slot] : slots_) {
+    std::optional<std::string>& text = texts[name];
+    if (slot.value.is_null()) continue;
+    text = BeginningOf(types::ToText(slot.value, slot.type, {.arena = &arena}), kMostValueBytes);
+  }
+  return texts;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,343 @@
+// USE, KILL, table maintenance, roles and the rest of administration, and the switch over all
+// statements the server executes itself.
+#include "core/base/log.h"
+#include "core/exec/statement.h"
+#include "core/plan/virtual_table.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/dispatch/with_catalog.h"
+#include "core/server/instance.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/system_tables/virtual_table_registry.h"
+#include "core/server/system_tables/visible_tables.h"
+#include "core/server/variables/persisted_variables.h"
+#include "core/txn/lock/table_locks.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/error_classes.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using sql::Statement;
+
+bool SameWord(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
+
+exec::StatementResult Unsupported(std::string_view what) {
+  throw MakeError(ErrorCode::kNotSupportedYet, what);
+}
+
+std::string_view MaintenanceName(sql::MaintainKind kind) {
+  switch (kind) {
+    case sql::MaintainKind::kAnalyze:
+      return "analyze";
+    case sql::MaintainKind::kCheck:
+      return "check";
+    case sql::MaintainKind::kChecksum:
+      return "checksum";
+    case sql::MaintainKind::kOptimize:
+      return "optimize";
+    case sql::MaintainKind::kRepair:
+      return "repair";
+  }
+  return "";
+}
+
+bool IsBroken(Session& session, const catalog::ViewDef& view) {
+  try {
+    WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
+  } catch (const SqlError& error) {
+    if (!IsStatementError(error.code()) || IsAccessDenied(error.code())) throw;
+    return true;
+  }
+  return false;
+}
+
+/// What a statement of table maintenance names.
+struct Maintained {
+  bool exists = false;
+  bool is_view = false;
+  bool is_myisam = false;  // to its users: MySQL answers otherwise for that engine
+  bool is_broken = false;  // a view
+};
+
+Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std::string& schema,
+                          std::string_view name) {
+  if (const catalog::TablePtr table = catalog.FindTable(schema, name); table != nullptr)
+    return {.exists = true, .is_myisam = table->engine == "MyISAM"};
+  if (const catalog::ViewPtr view = catalog.FindView(schema, name); view != nullptr)
+    return {.exists = true, .is_view = true, .is_broken = IsBroken(session, *view)};
+  return {.exists = session.virtual_tables().Has(schema, name)};
+}
+
+void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_view schema,
+                       std::string_view table) {
+  if (session.HasTemporaryTable(schema, table)) return;
+  if (kind == sql::MaintainKind::kCheck)
+    return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
+  session.RequirePrivilege("SELECT", schema, table, "");
+  if (!IsVirtualSchema(schema)) session.RequirePrivilege("INSERT", schema, table, "");
+}
+
+/// What the session's table locks say to maintenance of the table; empty: nothing.
+std::string RefusedByLocks(Session& session, std::string_view schema, std::string_view table,
+                           sql::MaintainKind kind) {
+  if (!session.HasLockedTables() || session.HasTemporaryTable(schema, table)) return {};
+  const txn::Transaction::NamedTable named{schema, table, table};
+  const bool reads = kind == sql::MaintainKind::kCheck || kind == sql::MaintainKind::kAnalyze;
+  try {
+    if (reads) session.table_locks->CheckNamed(std::span(&named, 1));
+    if (!reads) session.table_locks->CheckChanged(schema, table);
+  } catch (const SqlError& error) {
+    const ErrorCode code = error.code();
+    if (code != ErrorCode::kTableNotLocked && code != ErrorCode::kTableNotLockedForWrite &&
+        code != ErrorCode::kCantUpdateWithReadlock)
+      throw;
+    return error.message();
+  }
+  return {};
+}
+
+exec::StatementResult Savepoints(StatementContext& context, const Statement& tree) {
+  Session& session = context.session;
+  txn::Transaction* open = session.open_transaction();
+  if (tree.kind == Statement::Kind::kSavepoint) {
+    // Outside a transaction a savepoint ends with its own statement.
+    if (open == nullptr && session.autocommit()) return {};
+    session.OpenTransaction(/*explicitly=*/!context.runner.in_function())
+        .Savepoint(sql::As<sql::SavepointStatement>(tree).name);
+    session.counters().Add(Counted::kHandlerSavepoints);
+    return {};
+  }
+  const std::string_view name = tree.kind == Statement::Kind::kRollbackToSavepoint
+                                    ? sql::As<sql::RollbackToSavepointStatement>(tree).name
+                                    : sql::As<sql::ReleaseSavepointStatement>(tree).name;
+  if (open == nullptr) throw MakeError(ErrorCode::kSpDoesNotExist, "SAVEPOINT", name);
+  if (tree.kind == Statement::Kind::kRollbackToSavepoint) {
+    open->RollbackToSavepoint(name);
+    session.counters().Add(Counted::kHandlerSavepointRollbacks);
+    WarnOfTemporaryTables(session);
+  } else {
+    open->ReleaseSavepoint(name);
+  }
+  return {};
+}
+
+}  // namespace
+
+void UseSchema(Session& session, std::string_view schema) {
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+  for (std::string_view virtual_schema : {"information_schema", "performance_schema"}) {
+    if (SameWord(schema, virtual_schema)) {
+      return session.set_schema(std::string(virtual_schema), &types::kUtf8mb3Collation);
+    }
+  }
+  const catalog::SchemaPtr found =
+      WithCatalog(session, [&](txn::CatalogView& view) { return view.FindSchema(schema); });
+  if (!session.server().accounts().SeesSchema(session, schema)) {
+    const catalog::Account& account = session.bound_account->account;
+    throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
+  }
+  if (found == nullptr) throw MakeError(ErrorCode::kBadDbError, schema);
+  session.set_schema(std::string(schema), found->collation);
+}
+
+bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& statement) {
+  Session& session = runner.session();
+  const sql::TableName& name = statement.table;
+  const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
+  if (!CanForget(session, schema, name.table)) return false;
+  runner.CommitAndWait();  // as every TRUNCATE does
+  ForgetSums(session, schema, name.table);
+  return true;
+}
+
+exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& statement) {
+  const auto number = EvaluateConstant(context.runner, *statement.id, context.text);
+  const ConnectionId id{number.AsUint()};
+  const KillKind kind = statement.query_only ? KillKind::kQuery : KillKind::kConnection;
+  bool found = false;
+  bool mine = false;
+  context.server.ForEachConnectionOrEvent([&](Connection& connection) {
+    if (connection.id() != id) return;
+    found = true;
+    mine = connection.session().Describe().user == context.session.user();
+  });
+  if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
+  if (!mine && !context.server.IsAdministrator(context.session)) {
+    throw MakeError(ErrorCode::kKillDeniedError, id.value());
+  }
+  context.server.Kill(id, kind);
+  if (id == context.session.connection_id()) throw MakeError(ErrorCode::kQueryInterrupted);
+  return {};
+}
+
+exec::StatementResult MaintainTables(StatementContext& context,
+                                     const sql::MaintainTableStatement& statement) {
+  Session& session = context.session;
+  if (statement.maintain == sql::MaintainKind::kChecksum) return ChecksumTables(context, statement);
+  constexpr uint64_t kLongestMessage = 98304;
+  ResultRows rows(context.sink, {{"Table", 128, ResultType::kText, Nulls::kMayBe},
+                                 {"Op", 10, ResultType::kText, Nulls::kMayBe},
+                                 {"Msg_type", 10, ResultType::kText, Nulls::kMayBe},
+                                 {"Msg_text", kLongestMessage, ResultType::kText, Nulls::kMayBe}});
+  for (const sql::TableName& name : statement.tables) {
+    const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
+    if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+    RequireToMaintain(session, statement.maintain, schema, name.table);
+    const std::string full = fmt::format("{}.{}", schema, name.table);
+    const std::string_view op = MaintenanceName(statement.maintain);
+    const Maintained maintained = WithCatalog(session, [&](txn::CatalogView& catalog) {
+      return FindMaintained(session, catalog, schema, name.table);
+    });
+    if (!maintained.exists) {
+      rows.Add({full, op, "Error", FormatError(ErrorCode::kNoSuchTable, schema, name.table)});
+      rows.Add({full, op, "status", "Operation failed"});
+      continue;
+    }
+    if (const std::string refused = RefusedByLocks(session, schema, name.table, statement.maintain);
+        !refused.empty()) {
+      rows.Add({full, op, "Error", refused});
+      rows.Add({full, op, "status", "Operation failed"});
+      continue;
+    }
+    if (maintained.is_view && statement.maintain != sql::MaintainKind::kCheck) {
+      rows.Add({full, op, "Error",
+                FormatError(ErrorCode::kWrongObject, schema, name.table, "BASE TABLE")});
+      rows.Add({full, op, "status", "Operation failed"});
+      continue;
+    }
+    if (maintained.is_broken) {
+      rows.Add({full, op, "Error", FormatError(ErrorCode::kViewInvalid, schema, name.table)});
+      rows.Add({full, op, "error", "Corrupt"});
+      continue;
+    }
+    if (statement.maintain == sql::MaintainKind::kOptimize && !maintained.is_myisam) {
+      rows.Add(
+          {full, op, "note", "Table does not support optimize, doing recreate + analyze instead"});
+    }
+    if (statement.maintain == sql::MaintainKind::kRepair && !maintained.is_myisam) {
+      rows.Add({full, op, "note", "The storage engine for the table doesn't support repair"});
+      continue;
+    }
+    rows.Add({full, op, "status", "OK"});
+  }
+  return rows.Finish();
+}
+
+exec::StatementResult SetRole(StatementContext& context, const sql::SetRoleStatement& statement) {
+  Session& session = context.session;
+  const catalog::Account& account = context.server.accounts().Bound(session).account;
+  const auto all = context.server.accounts().GrantedRoles(account);
+  std::vector<catalog::AccountName> roles;
+  switch (statement.choice) {
+    case sql::RoleChoice::kDefault:
+      roles = account.default_roles;
+      if (account.all_roles_default) {
+        for (const auto& [granted, admin] : all) roles.push_back(granted);
+      }
+      break;
+    case sql::RoleChoice::kNone:
+      break;
+    case sql::RoleChoice::kAll:
+    case sql::RoleChoice::kAllExcept:
+      for (const auto& [granted, admin] : all) {
+        const bool excepted =
+            std::any_of(statement.roles.begin(), statement.roles.end(),
+                        [&granted = granted](const sql::AccountName& role) {
+                          return granted.first == role.user && granted.second == role.host;
+                        });
+        if (!excepted) roles.push_back(granted);
+      }
+      break;
+    case sql::RoleChoice::kList:
+      for (const auto& role : statement.roles) {
+        roles.push_back({std::string(role.user), std::string(role.host)});
+      }
+      break;
+  }
+  context.server.accounts().SetRoles(session, std::move(roles));
+  return {};
+}
+
+exec::StatementResult RunServerStatement(StatementContext& context, const Statement& tree) {
+  using Kind = Statement::Kind;
+  Session& session = context.session;
+  switch (tree.kind) {
+    case Kind::kStartTransaction:
+      return StartTransaction(context, sql::As<sql::StartTransactionStatement>(tree));
+    case Kind::kRollback:
+      return Rollback(context, sql::As<sql::RollbackStatement>(tree));
+    case Kind::kSavepoint:
+    case Kind::kRollbackToSavepoint:
+    case Kind::kReleaseSavepoint:
+      return Savepoints(context, tree);
+    case Kind::kSetTransaction:
+      return SetTransaction(context, sql::As<sql::SetTransactionStatement>(tree));
+    case Kind::kSetVariables:
+      return SetVariables(context, sql::As<sql::SetVariablesStatement>(tree));
+    case Kind::kSetRole:
+      return SetRole(context, sql::As<sql::SetRoleStatement>(tree));
+    case Kind::kShow:
+      return Show(context, sql::As<sql::ShowStatement>(tree));
+    case Kind::kDescribe:
+      return Describe(context, sql::As<sql::DescribeStatement>(tree));
+    case Kind::kUse:
+      UseSchema(session, sql::As<sql::UseStatement>(tree).schema);
+      return {};
+    case Kind::kExplain:
+      return ExplainConnection(context, sql::As<sql::ExplainStatement>(tree));
+    case Kind::kKill:
+      return Kill(context, sql::As<sql::KillStatement>(tree));
+    case Kind::kMaintainTable:
+      return MaintainTables(context, sql::As<sql::MaintainTableStatement>(tree));
+    case Kind::kGetDiagnostics:
+      return GetDiagnostics(context, sql::As<sql::GetDiagnosticsStatement>(tree));
+    case Kind::kPrepare:
+      return PrepareFromText(context, sql::As<sql::PrepareStatement>(tree));
+    case Kind::kDeallocate:
+      return Deallocate(context, sql::As<sql::DeallocateStatement>(tree));
+    case Kind::kAlterSystem:
+      return AlterSystem(context, sql::As<sql::AlterSystemStatement>(tree));
+    case Kind::kLockTables:
+      return LockTables(context, sql::As<sql::LockTablesStatement>(tree));
+    case Kind::kUnlockTables:
+      return UnlockTables(context);
+    case Kind::kFlush:
+      return Flush(context, sql::As<sql::FlushStatement>(tree));
+    case Kind::kLockInstance:
+      return LockInstance(context, sql::As<sql::LockInstanceStatement>(tree));
+    case Kind::kShutdown:
+      context.server.accounts().RequireGlobal(session, catalog::Privilege::kShutdown);
+      context.server.RequestStop();
+      return {};
+    case Kind::kResetPersist: {
+      const auto& reset = sql::As<sql::ResetPersistStatement>(tree);
+      context.server.accounts().RequireGlobal(session, catalog::Privilege::kSuper);
+      context.server.persisted().Reset(session, reset.name, reset.if_exists);
+      return {};
+    }
+    case Kind::kXa:
+      return Xa(context, sql::As<sql::XaStatement>(tree));
+    case Kind::kCall:
+      return Call(context, sql::As<sql::CallStatement>(tree));
+    case Kind::kSignal:
+      return Signal(context, sql::As<sql::SignalStatement>(tree));
+    case Kind::kHelp:
+      return Help(context, sql::As<sql::HelpStatement>(tree));
+    case Kind::kUnsupported:
+      return Unsupported(sql::As<sql::UnsupportedStatement>(tree).what);
+    default:
+      return Unsupported("this statement");
+  }
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,82 @@
+// EXPLAIN FOR CONNECTION: the plan of what another session runs, made anew from its text with its
+// database.
+#include "core/catalog/accounts.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/sql/ast/ast.h"
+#include "core/sql/parser.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+
+namespace {
+
+bool IsExplained(std::string_view text) {
+  Arena arena;
+  const sql::ParseResult parsed = sql::Parse(text, {}, &arena);
+  using Kind = sql::Statement::Kind;
+  switch (parsed.statement->kind) {
+    case Kind::kSelect:
+    case Kind::kInsert:
+    case Kind::kUpdate:
+    case Kind::kDelete:
+      return true;
+    default:
+      return false;
+  }
+}
+
+std::string_view FormatWord(sql::ExplainFormat format) {
+  switch (format) {
+    case sql::ExplainFormat::kJson:
+      return "FORMAT=JSON ";
+    case sql::ExplainFormat::kTree:
+      return "FORMAT=TREE ";
+    default:
+      return "";
+  }
+}
+
+/// Another current database for as long as this lives.
+class SchemaOfAnother {
+ public:
+  SchemaOfAnother(Session& session, const std::string& schema)
+      : session_(session), own_(session.current_schema()) {
+    session.set_schema(schema, nullptr);
+  }
+  ~SchemaOfAnother() { session_.set_schema(own_, nullptr); }
+  SchemaOfAnother(const SchemaOfAnother&) = delete;
+  SchemaOfAnother& operator=(const SchemaOfAnother&) = delete;
+
+ private:
+  Session& session_;
+  std::string own_;
+};
+
+}  // namespace
+
+exec::StatementResult ExplainConnection(StatementContext& context,
+                                        const sql::ExplainStatement& statement) {
+  const ConnectionId id{
+      EvaluateConstant(context.runner, *statement.connection, context.text).AsUint()};
+  std::optional<ProcessInfo> found;
+  context.server.ForEachConnection([&](Connection& connection) {
+    if (connection.id() == id) found = connection.session().Describe();
+  });
+  if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
+  if (found->user != context.session.user())
+    context.session.RequirePrivilege("PROCESS", "", "", "");
+  if (!found->has_info || !IsExplained(found->info))
+    throw MakeError(ErrorCode::kExplainNotSupported);
+  const SchemaOfAnother schema(context.session, found->schema);
+  return context.runner.RunInternal(
+      fmt::format("EXPLAIN {}{}", FormatWord(statement.format), found->info), context.sink);
+}
+
+}  // namespace sixfold::server

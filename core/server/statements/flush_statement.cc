@@ -1,0 +1,128 @@
+// FLUSH. Nothing here waits to be written or to be read anew: it clears counts, reopens logs and
+// takes the locks that backup programs ask for.
+#include "core/base/clock.h"
+#include "core/exec/handler.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/with_catalog.h"
+#include "core/server/instance.h"
+#include "core/server/logs/audit_log.h"
+#include "core/server/logs/query_log.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/statements/table_lock_statements.h"
+#include "core/txn/catalog/missing_table.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+using txn::TableLocks;
+
+void LockEverything(Session& session) {
+  auto locks =
+      std::make_shared<TableLocks>(*session.server().instance().transactions(),
+                                   TableLocks::Scope::kEverything, session.connection_id());
+  locks->LockEverything(session.MetadataPatience());
+  session.table_locks = std::move(locks);
+}
+
+/// FLUSH TABLES t … locks tables that a temporary one hides, and a view's tables only FOR EXPORT.
+void AddFlushed(Session& session, const FullName& name, bool for_export,
+                std::vector<TableLocks::Wanted>* wanted) {
+  session.RequirePrivilege("LOCK TABLES", name.first, "", "");
+  session.RequirePrivilege("SELECT", name.first, name.second, "");
+  txn::CatalogView& catalog = session.transaction().catalog();
+  if (catalog.FindPermanentTable(name.first, name.second) == nullptr) {
+    if (catalog.FindView(name.first, name.second) == nullptr)
+      txn::ThrowMissingTable(catalog, name.first, name.second);
+    if (for_export) return AddViewToLock(session, name, "", /*write=*/false, wanted);
+    throw MakeError(ErrorCode::kWrongObject, name.first, name.second, "BASE TABLE");
+  }
+  wanted->push_back({name.first, name.second, name.second, false});
+}
+
+/// What metrics are made of goes on counting.
+void FlushStatus(Session& session) {
+  Server& server = session.server();
+  session.counters().Clear();
+  server.counters().max_used_connections = server.connection_count();
+  server.counters().flushed_status_ms = server.clock().MonotonicMillis();
+}
+
+/// What lets somebody without RELOAD flush this; empty: nothing does.
+std::string_view PrivilegeToFlush(sql::FlushKind kind) {
+  switch (kind) {
+    case sql::FlushKind::kTables:
+      return "FLUSH_TABLES";
+    case sql::FlushKind::kStatus:
+      return "FLUSH_STATUS";
+    case sql::FlushKind::kUserResources:
+      return "FLUSH_USER_RESOURCES";
+    case sql::FlushKind::kOptimizerCosts:
+      return "FLUSH_OPTIMIZER_COSTS";
+    default:
+      return "";
+  }
+}
+
+/// Throws 1227.
+void RequireToFlush(Session& session, sql::FlushKind kind) {
+  Accounts& accounts = session.server().accounts();
+  const std::string_view own = PrivilegeToFlush(kind);
+  if (own.empty()) return accounts.RequireGlobal(session, catalog::Privilege::kReload);
+  if (!accounts.HasGlobal(session, catalog::Privilege::kReload) &&
+      !accounts.HasDynamic(session, own))
+    throw MakeError(ErrorCode::kSpecificAccessDeniedError, fmt::format("RELOAD or {}", own));
+}
+
+}  // namespace
+
+exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement) {
+  Session& session = context.session;
+  for (const sql::FlushKind kind : statement.kinds) RequireToFlush(session, kind);
+  for (const sql::FlushKind kind : statement.kinds) {
+    if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
+    if (kind == sql::FlushKind::kStatus) FlushStatus(session);
+    if (kind == sql::FlushKind::kTables) StatusCounters::Add(context.server.counters().flushes);
+    if (kind == sql::FlushKind::kLogs) {
+      context.server.query_log().Reopen();
+      context.server.audit_log().Reopen();
+    }
+    if (kind == sql::FlushKind::kTables && session.handlers != nullptr) {
+      if (statement.tables.empty()) session.handlers->LosePositions("", "");
+      for (const sql::TableName& table : statement.tables) {
+        const FullName name = ResolvedName(session, table);
+        session.handlers->LosePositions(name.first, name.second);
+      }
+    }
+    if (kind == sql::FlushKind::kPrivileges) context.server.accounts().usage().ForgetFailures();
+  }
+  const bool locks = statement.with_read_lock || statement.for_export;
+  if (locks && session.HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
+  if (session.HasLockedTables()) {
+    for (const sql::TableName& table : statement.tables) {
+      const FullName name = ResolvedName(session, table);
+      session.table_locks->CheckChanged(name.first, name.second);
+    }
+  }
+  context.runner.CommitAndWait();
+  if (!locks) return {};
+  if (statement.tables.empty()) {
+    if (session.table_locks == nullptr) LockEverything(session);
+    return {};
+  }
+  std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
+    std::vector<TableLocks::Wanted> named;
+    for (const sql::TableName& table : statement.tables) {
+      AddFlushed(session, ResolvedName(session, table), statement.for_export, &named);
+    }
+    return named;
+  });
+  if (session.table_locks == nullptr) LockNamedTables(session, std::move(wanted));
+  return {};
+}
+
+}  // namespace sixfold::server

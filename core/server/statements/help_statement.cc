@@ -1,0 +1,69 @@
+// HELP: one topic with its text, the names of several, or what a category holds. The mysql client
+// knows these answers by the names of their columns.
+#include <algorithm>
+#include <set>
+
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/statements/help_topics.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+std::string Capitals(std::string_view text) {
+  std::string capitals(text);
+  for (char& c : capitals) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  return capitals;
+}
+
+/// '%' and '_' as LIKE has them.
+bool IsLike(std::string_view text, std::string_view pattern) {
+  return types::kBinaryCollation.Like(text, pattern, /*escape=*/0);
+}
+
+exec::StatementResult ShowCategory(StatementContext& context, std::string_view category) {
+  ResultRows rows(context.sink,
+                  {{"source_category_name", 64}, {"name", 64}, {"is_it_category", 1}});
+  for (const HelpTopic& topic : HelpTopics()) {
+    if (topic.category == category) rows.Add({topic.category, topic.name, "N"});
+  }
+  return rows.Finish();
+}
+
+exec::StatementResult ShowContents(StatementContext& context) {
+  ResultRows rows(context.sink,
+                  {{"source_category_name", 64}, {"name", 64}, {"is_it_category", 1}});
+  std::set<std::string_view> categories;
+  for (const HelpTopic& topic : HelpTopics()) {
+    if (categories.insert(topic.category).second) rows.Add({"Contents", topic.category, "Y"});
+  }
+  return rows.Finish();
+}
+
+}  // namespace
+
+exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& statement) {
+  const std::string wanted = Capitals(statement.topic);
+  if (wanted == "CONTENTS") return ShowContents(context);
+  std::vector<const HelpTopic*> found;
+  for (const HelpTopic& topic : HelpTopics()) {
+    if (IsLike(topic.name, wanted)) found.push_back(&topic);
+  }
+  if (found.size() == 1) {
+    ResultRows rows(context.sink, {{"name", 64}, {"description", 1000}, {"example", 1000}});
+    rows.Add({found[0]->name, found[0]->description, found[0]->example});
+    return rows.Finish();
+  }
+  if (found.empty()) {
+    for (const HelpTopic& topic : HelpTopics()) {
+      if (IsLike(Capitals(topic.category), wanted)) return ShowCategory(context, topic.category);
+    }
+  }
+  ResultRows rows(context.sink, {{"name", 64}, {"is_it_category", 1}});
+  for (const HelpTopic* topic : found) rows.Add({topic->name, "N"});
+  return rows.Finish();
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,316 @@
+// SET: system variables in all scopes, user variables, NAMES and CHARACTER SET.
+#include <algorithm>
+
+#include "core/exec/ddl/table/stopword_tables.h"
+#include "core/server/admin/connection_limit.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/deprecation_warnings.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/instance.h"
+#include "core/server/logs/query_log.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/session/xa_branch.h"
+#include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/session_variables.h"
+#include "core/server/variables/variable_checks.h"
+#include "core/server/variables/variable_effects.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/names.h"
+#include "core/types/sql_mode.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using types::ValueKind;
+
+bool IsGlobalScope(sql::VariableScope scope) {
+  return scope == sql::VariableScope::kGlobal || scope == sql::VariableScope::kPersist ||
+         scope == sql::VariableScope::kPersistOnly;
+}
+
+[[noreturn]] void ThrowWrongValue(const VariableDef& def, const ConstantValue& given) {
+  throw MakeError(ErrorCode::kWrongValueForVar, def.name,
+                  given.is_null() ? std::string("NULL") : given.AsText());
+}
+
+VariableValue FromText(Session& session, const VariableDef& def, VariableIndex index,
+                       const ConstantValue& given, bool global) {
+  VariableValue value;
+  const std::string text = given.AsText();
+  if (index == vars::SqlMode()) {
+    std::string bad;
+    const auto mode = types::ParseSqlMode(text, &bad);
+    if (!mode) throw MakeError(ErrorCode::kWrongValueForVar, "sql_mode", bad.empty() ? text : bad);
+    if (types::NamesObsoleteSqlMode(text)) {
+      session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSqlmode, "NO_AUTO_CREATE_USER");
+    }
+    value.integer = static_cast<int64_t>(*mode);
+    return value;
+  }
+  const bool numeric = def.type == VariableType::kInt || def.type == VariableType::kUint ||
+                       def.type == VariableType::kDouble;
+  if (numeric) throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
+  if (def.type == VariableType::kFlags) {
+    value = session.CurrentValue(index, global);  // flags that are not named stay
+    if (!ChangeFlags(def, text, &value)) ThrowWrongValue(def, given);
+    return value;
+  }
+  if (!ParseVariable(def, text, &value)) ThrowWrongValue(def, given);
+  return value;
+}
+
+/// A value brought into the variable's limits is an error in strict mode, else a warning.
+VariableValue Fitted(Session& session, const VariableDef& def, const ConstantValue& given,
+                     bool changed, VariableValue value) {
+  if (changed) {
+    if (session.sql_mode() & types::kSqlModeStrictAllTables) ThrowWrongValue(def, given);
+    session.diagnostics().Warn(ErrorCode::kTruncatedWrongValue, def.name, given.AsText());
+  }
+  return value;
+}
+
+/// Locales and collations have numbers, too.
+bool TakesNumber(const VariableDef& def) {
+  return def.name == "lc_time_names" || def.name == "lc_messages" ||
+         def.name.starts_with("character_set_") || def.name.starts_with("collation_");
+}
+
+VariableValue RealFromNumber(Session& session, const VariableDef& def, const ConstantValue& given) {
+  VariableValue value;
+  ParseVariable(def, given.AsText(), &value);
+  const double wanted = value.real;
+  value.real = std::clamp(wanted, static_cast<double>(def.least), static_cast<double>(def.most));
+  ConstantValue real;
+  real.value = types::Value::Double(wanted);
+  if (def.name == "timestamp" && wanted > 0 && (wanted < 1 || wanted > INT32_MAX))
+    ThrowWrongValue(def, real);  // no TIMESTAMP can hold it
+  return Fitted(session, def, real, value.real != wanted, value);
+}
+
+VariableValue FromNumber(Session& session, const VariableDef& def, const ConstantValue& given) {
+  if (def.type == VariableType::kDouble) return RealFromNumber(session, def, given);
+  const bool whole =
+      given.value.kind() == ValueKind::kInt || given.value.kind() == ValueKind::kUint;
+  VariableValue value;
+  if (!whole || (def.type == VariableType::kString && !TakesNumber(def))) {
+    throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
+  }
+  if (def.type == VariableType::kString) {
+    value.text = given.AsText();
+    return value;
+  }
+  bool clamped = false;
+  if (!VariableFromInteger(def, given.value.kind() == ValueKind::kUint, given.value.int_value(),
+                           &value, &clamped)) {
+    ThrowWrongValue(def, given);
+  }
+  return Fitted(session, def, given, clamped, value);
+}
+
+/// By the newest definitions: SET runs in no transaction.
+bool IsStopwordTable(Session& session, std::string_view name) {
+  const auto find = [&session](std::string_view schema, std::string_view table) {
+    return session.server().instance().transactions()->catalog().Table(schema, table).definition;
+  };
+  return exec::FindStopwordTable(name, find) != nullptr;
+}
+
+}  // namespace
+
+VariableValue ConvertVariable(Session& session, VariableIndex index, const ConstantValue& given,
+                              bool global) {
+  const VariableDef& def = AllVariables()[index];
+  const bool names_stopwords = def.name.ends_with("_stopword_table");
+  if (given.is_null()) {
+    const bool numeric = def.type == VariableType::kInt || def.type == VariableType::kUint ||
+                         def.type == VariableType::kDouble;
+    if (numeric) throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
+    if (index != vars::CharacterSetResults() && !names_stopwords) ThrowWrongValue(def, given);
+    VariableValue value;
+    value.null = true;
+    return value;
+  }
+  VariableValue value = given.value.is_string() ? FromText(session, def, index, given, global)
+                                                : FromNumber(session, def, given);
+  if (index == vars::MaxConnections()) {
+    const auto ceiling = static_cast<int64_t>(session.server().connection_limit().ceiling());
+    const bool lowered = value.integer > ceiling;
+    value.integer = std::min(value.integer, ceiling);
+    value = Fitted(session, def, given, lowered, std::move(value));
+  }
+  // DISABLED is for the start alone.
+  if (index == vars::EventScheduler() && VariableText(def, value) == "DISABLED")
+    ThrowWrongValue(def, given);
+  if (def.name == "lc_time_names" && value.text == "sr_YU") {  // Serbia's name of old
+    session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSyntax, value.text, "sr_RS");
+    value.text = "sr_RS";
+  }
+  if (names_stopwords && !IsStopwordTable(session, value.text)) ThrowWrongValue(def, given);
+  CheckVariable(index, &value);
+  WarnOfValue(session, def, given, value);
+  return value;
+}
+
+namespace {
+
+void RequireSettable(const VariableDef& def, sql::VariableScope scope) {
+  const bool global = IsGlobalScope(scope);
+  if (scope == sql::VariableScope::kPersistOnly) {
+    if (!IsPersistable(def)) {
+      throw MakeError(ErrorCode::kIncorrectGlobalLocalVar, def.name, "non persistent read only");
+    }
+  } else if (def.read_only) {
+    throw MakeError(ErrorCode::kIncorrectGlobalLocalVar, def.name, "read only");
+  }
+  if (global && !def.has_global()) throw MakeError(ErrorCode::kLocalVariable, def.name);
+  if (!global && !def.has_session()) throw MakeError(ErrorCode::kGlobalVariable, def.name);
+}
+
+bool IsTransactionCharacteristic(VariableIndex index) {
+  return index == vars::TransactionIsolation() || index == vars::TxIsolation() ||
+         index == vars::TransactionReadOnly() || index == vars::TxReadOnly();
+}
+
+/// A packet is read into a buffer of net_buffer_length first.
+void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValue& value) {
+  const GlobalVariables& globals = session.server().globals();
+  const bool small = (index == vars::MaxAllowedPacket() &&
+                      value.integer < globals.Get(vars::NetBufferLength()).integer) ||
+                     (index == vars::NetBufferLength() &&
+                      value.integer > globals.Get(vars::MaxAllowedPacket()).integer);
+  if (!small) return;
+  session.diagnostics().Warn(ErrorCode::kWarnOptionBelowLimit, "max_allowed_packet",
+                             "net_buffer_length");
+}
+
+/// Session scope does not warn: drivers and dump files set such variables routinely, and some
+/// clients treat a warning as an error.
+void WarnOfNoEffect(Session& session, VariableIndex index, const VariableValue& value) {
+  if (const auto warning = NoEffectWarning(AllVariables()[NewestName(index)], value))
+    session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnOptionIgnored, *warning);
+}
+
+void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
+               const VariableValue& value) {
+  Server& server = session.server();
+  server.accounts().RequireDynamic(session, "SYSTEM_VARIABLES_ADMIN");
+  // It would wait for this session's own locks.
+  if ((index == vars::ReadOnly() || index == vars::SuperReadOnly()) &&
+      (session.HasLockedTables() || session.in_transaction())) {
+    throw MakeError(ErrorCode::kLockOrActiveTransaction);
+  }
+  WarnOfSmallPacket(session, index, value);
+  index = NewestName(index);
+  // A reader cannot keep it, and so does not set it either.
+  const bool persists = scope != sql::VariableScope::kGlobal;
+  if (persists && !server.instance().is_writer()) {
+    throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
+  }
+  if (index == vars::GeneralLogFile() || index == vars::SlowQueryLogFile()) {
+    server.query_log().CheckFile(AllVariables()[index].name, value.text);
+  }
+  if (scope != sql::VariableScope::kPersistOnly) {
+    server.globals().Assign(index, value);
+    server.GlobalsChanged();
+  }
+  if (persists) server.persisted().Persist(session, index, value);
+}
+
+/// Before a dot stands a component, or the name of one of MyISAM's key caches, which are all one.
+VariableIndex VariableOf(const sql::SetItem& item) {
+  const bool plain = item.base.empty() || LowerName(item.name).starts_with("key_");
+  const std::string name =
+      plain ? std::string(item.name) : fmt::format("{}.{}", item.base, item.name);
+  const VariableIndex index = FindVariable(name);
+  if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
+  return index;
+}
+
+void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
+  Session& session = context.session;
+  const VariableIndex index = VariableOf(item);
+  const VariableDef& def = AllVariables()[index];
+  const bool global = IsGlobalScope(item.scope);
+  RequireSettable(def, item.scope);
+  if (!global) RequireSessionSettable(session, def);
+  VariableValue value;
+  if (item.value != nullptr) {
+    value = ConvertVariable(session, index,
+                            EvaluateConstant(context.runner, *item.value, context.text), global);
+  } else if (!HasDefault(def)) {
+    throw MakeError(ErrorCode::kNoDefault, def.name);
+  } else if (global) {
+    value = VariableDefault(def);
+  } else {
+    value = def.has_global() ? context.server.globals().Get(index) : VariableDefault(def);
+  }
+  if (index == vars::CharacterSetDatabase() || index == vars::CollationDatabase()) {
+    session.diagnostics().Add(
+        types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntaxNoReplacement,
+        "Updating '" + std::string(def.name) +
+            "' is deprecated. It will be made read-only in a future release.");
+  }
+  if (global) {
+    SetGlobal(session, item.scope, index, value);
+    if (item.value != nullptr) WarnOfNoEffect(session, index, value);
+    return;
+  }
+  if (IsTransactionCharacteristic(index) && item.is_atat &&
+      item.scope == sql::VariableScope::kDefault) {
+    // SET @@transaction_isolation without a scope is for the next transaction only.
+    if (session.in_transaction()) throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
+    if (index == vars::TransactionIsolation() || index == vars::TxIsolation()) {
+      session.next_transaction().isolation = static_cast<int>(value.integer);
+    } else {
+      session.next_transaction().read_only = static_cast<int>(value.integer);
+    }
+    return;
+  }
+  // Turning autocommit on ends the open transaction.
+  if (index == vars::Autocommit() && value.integer != 0 && !session.autocommit()) {
+    if (session.xa != nullptr) session.xa->ThrowWrongState();
+    context.runner.CommitAndWait();
+  }
+  session.ApplyVariable(index, std::move(value));
+}
+
+}  // namespace
+
+exec::StatementResult SetVariables(StatementContext& context,
+                                   const sql::SetVariablesStatement& statement) {
+  Session& session = context.session;
+  for (const sql::SetItem& item : statement.items) {
+    switch (item.target) {
+      case sql::SetTarget::kSystemVariable:
+        SetSystemVariable(context, item);
+        break;
+      case sql::SetTarget::kUserVariable: {
+        const ConstantValue value = EvaluateExpression(context.runner, *item.value, context.text);
+        session.SetUserVariable(item.name, value.value, value.type);
+        break;
+      }
+      case sql::SetTarget::kNames:
+        session.SetNames(item.charset, item.collation);
+        break;
+      case sql::SetTarget::kCharset: {
+        // SET CHARACTER SET: the connection's collation is the database's.
+        session.SetNames(item.charset, {});
+        VariableValue collation = session.Variable(vars::CollationDatabase());
+        session.ApplyVariable(vars::CollationConnection(), std::move(collation));
+        break;
+      }
+      case sql::SetTarget::kLocalVariable:
+        break;  // the program's own business (programs/compile_program.cc)
+    }
+  }
+  return {};
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,127 @@
+// SHOW of schemas and of the tables that they have.
+#include <map>
+#include <optional>
+
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/with_catalog.h"
+#include "core/server/instance.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/statements/show/show_query.h"
+#include "core/server/statements/show/show_statements.h"
+#include "core/server/system_tables/virtual_table_registry.h"
+#include "core/sql/printer.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+/// "Tables_in_d (t%)": with LIKE the pattern is a part of the heading.
+std::string HeadingWithPattern(StatementContext& context, const sql::ShowStatement& show,
+                               std::string heading) {
+  if (show.like == nullptr) return heading;
+  return fmt::format("{} ({})", heading,
+                     EvaluateConstant(context.runner, *show.like, context.text).AsText());
+}
+
+/// The one name that a pattern of LIKE fits; nothing where it has a wildcard.
+std::optional<std::string> OnlyNameLike(std::string_view pattern) {
+  std::string name;
+  for (size_t i = 0; i < pattern.size(); ++i) {
+    if (pattern[i] == '%' || pattern[i] == '_') return std::nullopt;
+    if (pattern[i] == '\\' && i + 1 < pattern.size()) ++i;
+    name += pattern[i];
+  }
+  return name;
+}
+
+}  // namespace
+
+exec::StatementResult ShowDatabases(StatementContext& context, const sql::ShowStatement& show) {
+  const std::string column = HeadingWithPattern(context, show, "Database");
+  return ShowQuery(context, show)
+      .Run(fmt::format("SELECT SCHEMA_NAME AS {} FROM information_schema.SCHEMATA",
+                       sql::PrintIdentifier(column)),
+           column, sql::PrintIdentifier(column));
+}
+
+exec::StatementResult ShowCreateDatabase(StatementContext& context,
+                                         const sql::ShowStatement& show) {
+  const std::string name(show.name.table);
+  ResultRows rows(context.sink, {{"Database", 64}, {"Create Database", 1024}});
+  if (IsVirtualSchema(name)) {
+    rows.Add({name,
+              fmt::format("CREATE DATABASE `{}` /*!40100 DEFAULT CHARACTER SET utf8mb3 */", name)});
+    return rows.Finish();
+  }
+  const catalog::SchemaPtr schema = WithCatalog(
+      context.session, [&](txn::CatalogView& catalog) { return catalog.FindSchema(name); });
+  Session& session = context.session;
+  if (!context.server.accounts().SeesSchema(session, name))
+    throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), name);
+  if (schema == nullptr) throw MakeError(ErrorCode::kBadDbError, name);
+  rows.Add({name, exec::ShowCreateSchema(*schema, show.if_not_exists, ShowStyleOf(session))});
+  return rows.Finish();
+}
+
+exec::StatementResult ShowTables(StatementContext& context, const sql::ShowStatement& show) {
+  const std::string schema = ShownSchema(context, show.schema);
+  RequireVisibleSchema(context, schema);
+  const std::string column = HeadingWithPattern(context, show, "Tables_in_" + schema);
+  std::string type = show.full ? ", TABLE_TYPE AS `Table_type`" : "";
+  return ShowQuery(context, show)
+      .Run(fmt::format("SELECT TABLE_NAME AS {}{} FROM information_schema.TABLES WHERE "
+                       "TABLE_SCHEMA = {}",
+                       sql::PrintIdentifier(column), type, QuotedText(schema)),
+           column, sql::PrintIdentifier(column));
+}
+
+exec::StatementResult ShowTableStatus(StatementContext& context, const sql::ShowStatement& show) {
+  const std::string schema = ShownSchema(context, show.schema);
+  RequireVisibleSchema(context, schema);
+  // Dump programs ask for one table after the other, and each view's comment takes a plan.
+  std::optional<std::string> only;
+  if (show.like != nullptr && !IsVirtualSchema(schema))
+    only = OnlyNameLike(EvaluateConstant(context.runner, *show.like, context.text).AsText());
+  return ShowQuery(context, show)
+      .Run(fmt::format(
+               "SELECT TABLE_NAME AS `Name`, ENGINE AS `Engine`, VERSION AS `Version`, ROW_FORMAT "
+               "AS `Row_format`, TABLE_ROWS AS `Rows`, AVG_ROW_LENGTH AS `Avg_row_length`, "
+               "DATA_LENGTH AS `Data_length`, MAX_DATA_LENGTH AS `Max_data_length`, INDEX_LENGTH "
+               "AS `Index_length`, DATA_FREE AS `Data_free`, AUTO_INCREMENT AS `Auto_increment`, "
+               "CREATE_TIME AS `Create_time`, UPDATE_TIME AS `Update_time`, CHECK_TIME AS "
+               "`Check_time`, TABLE_COLLATION AS `Collation`, CHECKSUM AS `Checksum`, "
+               "CREATE_OPTIONS AS `Create_options`, TABLE_COMMENT AS `Comment` FROM "
+               "information_schema.TABLES WHERE TABLE_SCHEMA = {}{}",
+               QuotedText(schema), only ? " AND TABLE_NAME = " + QuotedText(*only) : ""),
+           "Name", "`Name`");
+}
+
+/// No table is ever closed here. It is in use by each transaction or LOCK TABLES that has locked
+/// its name.
+exec::StatementResult ShowOpenTables(StatementContext& context, const sql::ShowStatement& show) {
+  std::map<FullName, uint64_t> users;
+  for (const txn::ShownLock& shown : context.server.instance().transactions()->locks().All()) {
+    const std::optional<txn::LockedName> name = txn::NameOfLock(shown.lock.low);
+    if (name && name->type == "TABLE" && !shown.waiting) ++users[{name->schema, name->name}];
+  }
+  std::string cases = "WHEN FALSE THEN 0";
+  for (const auto& [name, count] : users) {
+    cases += fmt::format(" WHEN TABLE_SCHEMA = {} AND TABLE_NAME = {} THEN {}",
+                         QuotedText(name.first), QuotedText(name.second), count);
+  }
+  return ShowQuery(context, show)
+      .Run(fmt::format(
+               "SELECT TABLE_SCHEMA AS `Database`, TABLE_NAME AS `Table`, CASE {} ELSE 0 END "
+               "AS `In_use`, 0 AS `Name_locked` FROM information_schema.TABLES WHERE "
+               "TABLE_TYPE = 'BASE TABLE'{}",
+               cases, show.schema.empty() ? "" : " AND TABLE_SCHEMA = " + QuotedText(show.schema)),
+           "Table");
+}
+
+}  // namespace sixfold::server

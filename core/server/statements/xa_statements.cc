@@ -1,0 +1,285 @@
+// XA START … XA RECOVER.
+#include "core/base/bytes.h"
+#include "core/exec/ddl.h"
+#include "core/exec/statement.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/instance.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/session/xa_branch.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/txn/commit_refusal.h"
+#include "core/txn/lock/instance_lock.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+
+namespace sixfold::server {
+namespace {
+
+using State = XaBranch::State;
+using txn::CommitResult;
+using txn::Xid;
+
+Xid XidOf(const sql::XaStatement& statement) {
+  return {statement.format_id, std::string(statement.gtrid), std::string(statement.bqual)};
+}
+
+bool DetachesOnPrepare(Session& session) {
+  return session.UnsignedVariable("xa_detach_on_prepare") != 0;
+}
+
+txn::PreparedTransactions& Branches(Session& session) {
+  return session.server().instance().transactions()->prepared();
+}
+
+bool IsIn(const Session& session, const Xid& xid) {
+  return session.xa != nullptr && session.xa->xid() == xid &&
+         session.xa->xid().format_id == xid.format_id;
+}
+
+void Start(StatementContext& context, const sql::XaStatement& statement) {
+  Session& session = context.session;
+  if (statement.join || statement.resume) throw MakeError(ErrorCode::kXaerInval);
+  if (session.xa != nullptr) session.xa->ThrowWrongState();
+  if (session.HasLockedTables() || session.in_transaction()) {
+    throw MakeError(ErrorCode::kXaerOutside);
+  }
+  session.xa = std::make_unique<XaBranch>(Branches(session), XidOf(statement));
+  session.OpenTransaction(/*explicitly=*/true);
+}
+
+void End(Session& session, const sql::XaStatement& statement) {
+  if (statement.suspend) throw MakeError(ErrorCode::kXaerInval);
+  if (session.xa == nullptr) throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
+  if (session.xa->state() != State::kActive) session.xa->ThrowWrongState();
+  if (!IsIn(session, XidOf(statement))) throw MakeError(ErrorCode::kXaerNota);
+  session.xa->RequireWhole();
+  session.xa->set_state(State::kIdle);
+}
+
+/// The session's part in the branch is over.
+void Leave(Session& session) {
+  session.DropTransaction();
+  EndTransactionScope(session, /*chain=*/false);
+  session.xa.reset();
+}
+
+void CheckOutcome(StatementContext& context, CommitResult result) {
+  if (result == CommitResult::kOk) return;
+  if (result == CommitResult::kUnknown) context.runner.GiveUpOutcome();
+  if (!context.server.instance().is_writer()) {
+    throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
+  }
+  throw txn::CommitRefusedError(context.server.instance().transactions()->writer());
+}
+
+/// While a branch is prepared or decided: what FLUSH TABLES WITH READ LOCK of others keeps out.
+class XaCommitLock {
+ public:
+  explicit XaCommitLock(Session& session) : lock_(*session.server().instance().transactions()) {
+    const bool keeps_others_out = session.table_locks != nullptr && !session.HasLockedTables();
+    if (!keeps_others_out) lock_.ForCommit(session.MetadataPatience());
+  }
+
+ private:
+  txn::InstanceLock lock_;
+};
+
+/// For who looks at the session meanwhile, and for the sums of its waits.
+class WaitForLog {
+ public:
+  explicit WaitForLog(Session& session) : session_(session) {
+    session.set_waits_for(txn::WaitFor::kCommit);
+  }
+  ~WaitForLog() { session_.set_waits_for(txn::WaitFor::kNothing); }
+
+ private:
+  Session& session_;
+};
+
+void Prepare(StatementContext& context, const sql::XaStatement& statement) {
+  Session& session = context.session;
+  const Xid xid = XidOf(statement);
+  if (session.xa == nullptr) throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
+  if (session.xa->state() != State::kIdle) session.xa->ThrowWrongState();
+  if (!IsIn(session, xid)) throw MakeError(ErrorCode::kXaerNota);
+  session.OpenTransaction(/*explicitly=*/true);
+  const XaCommitLock lock(session);
+  const CommitResult result = [&] {
+    const WaitForLog wait(session);
+    return Branches(session).Prepare(session.TakeTransaction(), xid);
+  }();
+  session.xa->LeaveName();
+  EndTransactionScope(session, /*chain=*/false);
+  if (result == CommitResult::kOk) session.counters().Add(Counted::kHandlerPrepares);
+  if (result == CommitResult::kOk && !DetachesOnPrepare(session)) {
+    session.xa->set_state(State::kPrepared);
+  } else {
+    session.xa.reset();
+  }
+  CheckOutcome(context, result);
+}
+
+void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
+  Session& session = context.session;
+  if (session.xa == nullptr && session.in_transaction()) {
+    throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
+  }
+  const XaCommitLock lock(session);
+  const std::optional<CommitResult> result = [&] {
+    const WaitForLog wait(session);
+    return Branches(session).Decide(xid, commit);
+  }();
+  if (!result) throw MakeError(ErrorCode::kXaerNota);
+  if (*result == CommitResult::kOk)
+    session.counters().Add(commit ? Counted::kHandlerCommits : Counted::kHandlerRollbacks);
+  if (*result == CommitResult::kOk && IsIn(session, xid)) session.xa.reset();
+  CheckOutcome(context, *result);
+}
+
+void Commit(StatementContext& context, const sql::XaStatement& statement) {
+  Session& session = context.session;
+  const Xid xid = XidOf(statement);
+  if (session.xa != nullptr && !IsIn(session, xid)) session.xa->ThrowWrongState();
+  if (session.xa == nullptr) return DecidePrepared(context, xid, /*commit=*/true);
+  switch (session.xa->state()) {
+    case State::kPrepared:
+      if (statement.one_phase) session.xa->ThrowWrongState();
+      return DecidePrepared(context, xid, /*commit=*/true);
+    case State::kIdle:
+      if (!statement.one_phase) session.xa->ThrowWrongState();
+      session.xa.reset();
+      return context.runner.CommitAndWait();
+    case State::kRollbackOnly: {
+      const auto branch = std::move(session.xa);
+      Leave(session);
+      return branch->RequireWhole();
+    }
+    case State::kActive:
+      session.xa->ThrowWrongState();
+  }
+}
+
+void Rollback(StatementContext& context, const sql::XaStatement& statement) {
+  Session& session = context.session;
+  const Xid xid = XidOf(statement);
+  if (session.xa != nullptr && !IsIn(session, xid)) session.xa->ThrowWrongState();
+  if (session.xa == nullptr || session.xa->state() == State::kPrepared) {
+    return DecidePrepared(context, xid, /*commit=*/false);
+  }
+  if (session.xa->state() == State::kActive) session.xa->ThrowWrongState();
+  Leave(session);
+}
+
+exec::StatementResult Recover(StatementContext& context, const sql::XaStatement& statement) {
+  const BoundAccount& bound = context.server.accounts().Bound(context.session);
+  if (!bound.set->HasDynamic(bound.account, bound.active_roles, "XA_RECOVER_ADMIN")) {
+    throw MakeError(ErrorCode::kXaerRmerr);
+  }
+  ResultRows rows(context.sink, {{"formatID", 12, ResultType::kBigInt},
+                                 {"gtrid_length", 12, ResultType::kBigInt},
+                                 {"bqual_length", 12, ResultType::kBigInt},
+                                 {"data", 258}});
+  for (const Xid& xid : Branches(context.session).List()) {
+    const std::string data = xid.gtrid + xid.bqual;
+    rows.Add({xid.format_id, uint64_t{xid.gtrid.size()}, uint64_t{xid.bqual.size()},
+              statement.convert_xid ? "0x" + ToUpperHex(data) : data});
+  }
+  return rows.Finish();
+}
+
+/// These would end the branch's transaction behind its back.
+bool EndsTransaction(const sql::Statement& tree) {
+  using Kind = sql::Statement::Kind;
+  switch (tree.kind) {
+    case Kind::kStartTransaction:
+    case Kind::kCommit:
+    case Kind::kRollback:
+    case Kind::kLockTables:
+    case Kind::kUnlockTables:
+    case Kind::kFlush:
+    case Kind::kMaintainTable:
+      return true;
+    default:
+      return (exec::IsDdl(tree) && !exec::IsTemporaryDdl(tree)) || exec::IsAccountStatement(tree);
+  }
+}
+
+}  // namespace
+
+XaBranch::XaBranch(txn::PreparedTransactions& branches, Xid xid)
+    : branches_(branches), xid_(std::move(xid)) {
+  if (!branches_.Begin(xid_)) throw MakeError(ErrorCode::kXaerDupid);
+}
+
+XaBranch::~XaBranch() {
+  if (owns_name_) branches_.End(xid_);
+}
+
+void XaBranch::NoteRollback(ErrorCode reason) {
+  rolled_back_ = true;
+  reason_ = reason;
+}
+
+void XaBranch::RequireWhole() {
+  if (!rolled_back_) return;
+  state_ = State::kRollbackOnly;
+  if (reason_ == ErrorCode::kLockWaitTimeout) throw MakeError(ErrorCode::kXaRbtimeout);
+  if (reason_ == ErrorCode::kLockDeadlock) throw MakeError(ErrorCode::kXaRbdeadlock);
+  throw MakeError(ErrorCode::kXaRbrollback);
+}
+
+void XaBranch::ThrowWrongState() const {
+  constexpr std::string_view kNames[] = {"ACTIVE", "IDLE", "PREPARED", "ROLLBACK ONLY"};
+  throw MakeError(ErrorCode::kXaerRmfail, kNames[static_cast<size_t>(state_)]);
+}
+
+void RequireAllowedInXa(Session& session, const sql::Statement& tree) {
+  using Kind = sql::Statement::Kind;
+  const bool savepoint = tree.kind == Kind::kSavepoint || tree.kind == Kind::kRollbackToSavepoint ||
+                         tree.kind == Kind::kReleaseSavepoint;
+  if (EndsTransaction(tree) || (savepoint && session.xa->state() != State::kActive)) {
+    session.xa->ThrowWrongState();
+  }
+  if (exec::IsTemporaryDdl(tree) && DetachesOnPrepare(session)) {
+    throw MakeError(ErrorCode::kXaTempTable);
+  }
+}
+
+void RequireTablesAllowedInXa(Session& session, const exec::PreparedStatement& plan) {
+  for (const txn::Transaction::NamedTable& named : plan.tables()) {
+    if (session.xa->state() != State::kActive) session.xa->ThrowWrongState();
+    if (session.HasTemporaryTable(named.schema, named.table) && DetachesOnPrepare(session)) {
+      throw MakeError(ErrorCode::kXaTempTable);
+    }
+  }
+}
+
+exec::StatementResult Xa(StatementContext& context, const sql::XaStatement& statement) {
+  switch (statement.command) {
+    case sql::XaCommand::kStart:
+      Start(context, statement);
+      return {};
+    case sql::XaCommand::kEnd:
+      End(context.session, statement);
+      return {};
+    case sql::XaCommand::kPrepare:
+      Prepare(context, statement);
+      return {};
+    case sql::XaCommand::kCommit:
+      Commit(context, statement);
+      return {};
+    case sql::XaCommand::kRollback:
+      Rollback(context, statement);
+      return {};
+    case sql::XaCommand::kRecover:
+      return Recover(context, statement);
+  }
+  return {};
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,61 @@
+// UPDATE performance_schema.setup_consumers SET ENABLED = …, as monitors send it when they are set
+// up. events_statements_history_long can be switched, on this instance and until it ends. The other
+// consumers stay as they are, with a warning: monitors name many at once, and need but some.
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/constant_expression.h"
+#include "core/server/dispatch/result_rows.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/types/names.h"
+
+namespace sixfold::server {
+namespace {
+
+bool SetsEnabledOfConsumers(const Session& session, const sql::UpdateStatement& update) {
+  const auto* target = sql::TryAs<sql::BaseTable>(update.tables);
+  if (target == nullptr || target->name.table != "setup_consumers") return false;
+  const std::string_view schema = target->name.schema.empty()
+                                      ? std::string_view(session.current_schema())
+                                      : target->name.schema;
+  return EqualNames(schema, "performance_schema") && target->alias.empty() &&
+         update.limit == nullptr && update.assignments.size() == 1 &&
+         EqualNames(update.assignments[0].column->column, "ENABLED");
+}
+
+}  // namespace
+
+bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
+                     exec::StatementResult* result) {
+  const auto& update = sql::As<sql::UpdateStatement>(*request.tree);
+  Session& session = runner.session();
+  if (!SetsEnabledOfConsumers(session, update)) return false;
+  if (!runner.server().accounts().WasGranted(session, catalog::Privilege::kUpdate,
+                                             "performance_schema", "setup_consumers")) {
+    throw MakeError(ErrorCode::kTableaccessDeniedError, "UPDATE",
+                    session.bound_account->account.user, session.host(), "setup_consumers");
+  }
+  const std::string wanted =
+      UpperName(EvaluateExpression(runner, *update.assignments[0].value, request.text).AsText());
+  if (wanted != "YES" && wanted != "NO")
+    throw MakeError(ErrorCode::kWarnDataTruncated, "ENABLED", 1);
+  CollectingSink consumers;
+  runner.RunInternal("SELECT NAME, ENABLED FROM performance_schema.setup_consumers", consumers,
+                     update.where);
+  result->matched_rows = consumers.rows().size();
+  for (const std::vector<types::Value>& consumer : consumers.rows()) {
+    const std::string_view name = consumer[0].bytes();
+    if (consumer[1].bytes() == wanted) continue;
+    if (name == "events_statements_history_long") {
+      runner.server().past_statements().set_lists(wanted == "YES");
+      ++result->affected_rows;
+    } else {
+      session.diagnostics().Warn(ErrorCode::kNotSupportedYet, fmt::format("switching {}", name));
+    }
+  }
+  return true;
+}
+
+}  // namespace sixfold::server

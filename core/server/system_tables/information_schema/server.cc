@@ -1,0 +1,299 @@
+// information_schema and performance_schema tables over the server itself: variables,
+// process list, engines, character sets, plugins, and Aurora's replica_host_status.
+#include "core/server/server.h"
+
+#include "core/base/arena.h"
+#include "core/base/clock.h"
+#include "core/catalog/storage_engines.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/instance.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/session/session.h"
+#include "core/server/system_tables/virtual_table_registry.h"
+#include "core/server/system_tables/visible_sessions.h"
+#include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/variable_def.h"
+#include "core/topology/instance_status.h"
+#include "core/topology/topology.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using Column = VirtualColumn;
+using Type = VirtualColumn::Type;
+
+constexpr std::string_view kPerformance = "performance_schema";
+constexpr std::string_view kMaster = "MASTER_SESSION_ID";
+
+// ---- variables ----
+
+constexpr Column kVariableColumns[] = {{"VARIABLE_NAME", Type::kText, 64, false},
+                                       {"VARIABLE_VALUE", Type::kText, 1024}};
+
+std::string InCapitals(std::string_view name) {
+  std::string capitals(name);
+  for (char& c : capitals) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  return capitals;
+}
+
+/// `capitals`: as the tables of MySQL 5 in information_schema have the names.
+void FillVariablesOf(Session& session, bool global, bool capitals, const VirtualHints& hints,
+                     VirtualRow& row) {
+  const auto all = AllVariables();
+  const std::string_view wanted = hints.Get("VARIABLE_NAME");
+  const VariableIndex only = wanted.empty() ? kNoVariable : FindVariable(wanted);
+  for (VariableIndex index = 0; index < all.size(); ++index) {
+    if (!wanted.empty() && index != only) continue;
+    const VariableDef& def = all[index];
+    if (global && !def.has_global()) continue;
+    // By these, tools tell whether passwords are judged.
+    if (def.name.starts_with("validate_password.") &&
+        session.UnsignedVariable("sixfold_validate_password") == 0)
+      continue;
+    const VariableValue value = session.CurrentValue(index, global);
+    row.Text(capitals ? InCapitals(def.name) : std::string(def.name));
+    row.Text(value.null ? std::string() : VariableText(def, value)).Send();
+  }
+}
+
+void FillSessionVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillVariablesOf(session, /*global=*/false, /*capitals=*/false, hints, row);
+}
+
+void FillGlobalVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillVariablesOf(session, /*global=*/true, /*capitals=*/false, hints, row);
+}
+
+void FillOldSessionVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillVariablesOf(session, /*global=*/false, /*capitals=*/true, hints, row);
+}
+
+void FillOldGlobalVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillVariablesOf(session, /*global=*/true, /*capitals=*/true, hints, row);
+}
+
+constexpr VirtualColumn kPersistedColumns[] = {
+    {"VARIABLE_NAME", VirtualColumn::Type::kText, 64, false},
+    {"VARIABLE_VALUE", VirtualColumn::Type::kText, 1024}};
+
+void FillPersistedVariables(Session& session, const VirtualHints&, VirtualRow& row) {
+  auto& manager = *session.server().instance().transactions();
+  for (const txn::PersistedVariable& variable : txn::ReadPersistedVariables(manager)) {
+    row.Text(variable.name).Text(variable.value).Send();
+  }
+}
+
+// ---- process list ----
+
+constexpr Column kProcesslist[] = {
+    {"ID", Type::kUint, 0, false},       {"USER", Type::kText, 32, false},
+    {"HOST", Type::kText, 261, false},   {"DB", Type::kText, 64},
+    {"COMMAND", Type::kText, 16, false}, {"TIME", Type::kInt, 0, false},
+    {"STATE", Type::kText, 64},          {"INFO", Type::kLongText}};
+
+void FillProcesslist(Session& session, const VirtualHints&, VirtualRow& row) {
+  Server& server = session.server();
+  const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
+  std::vector<ProcessInfo> processes;
+  server.ForEachConnectionOrEvent([&](Connection& connection) {
+    ProcessInfo info = connection.session().Describe();
+    if (!connection.logged_in()) info.user = "unauthenticated user";
+    if (all || info.user == session.user()) processes.push_back(std::move(info));
+  });
+  std::sort(processes.begin(), processes.end(),
+            [](const ProcessInfo& a, const ProcessInfo& b) { return a.id < b.id; });
+  const uint64_t now_ms = server.clock().MonotonicMillis();
+  for (const ProcessInfo& info : processes) {
+    row.Uint(info.id).Text(info.user).Text(info.host).TextOrNull(info.schema).Text(info.command);
+    row.Int(static_cast<int64_t>((now_ms - std::min(now_ms, info.since_ms)) / 1000));
+    row.Text(info.state);
+    info.has_info ? row.Text(info.info) : row.Null();
+    row.Send();
+  }
+}
+
+// ---- Aurora ----
+
+constexpr Column kReplicaHostStatus[] = {{"SERVER_ID", Type::kText, 100, false},
+                                         {"SESSION_ID", Type::kText, 100, false},
+                                         {"IOPS", Type::kUint},
+                                         {"READ_IOPS", Type::kUint},
+                                         {"PENDING_READ_IOPS", Type::kUint},
+                                         {"CPU", Type::kDouble},
+                                         {"DURABLE_LSN", Type::kUint},
+                                         {"ACTIVE_LSN", Type::kUint},
+                                         {"LAST_TRANSPORT_ERROR", Type::kInt},
+                                         {"LAST_ERROR_TIMESTAMP", Type::kDatetime6},
+                                         {"LAST_UPDATE_TIMESTAMP", Type::kDatetime6},
+                                         {"MASTER_SLAVE_LATENCY_IN_MICROSECONDS", Type::kUint},
+                                         {"REPLICA_LAG_IN_MILLISECONDS", Type::kDouble},
+                                         {"LOG_STREAM_SPEED_IN_KiB_PER_SECOND", Type::kDouble},
+                                         {"LOG_BUFFER_SEQUENCE_NUMBER", Type::kUint},
+                                         {"IS_CURRENT", Type::kInt},
+                                         {"OLDEST_READ_VIEW_TRX_ID", Type::kUint},
+                                         {"OLDEST_READ_VIEW_LSN", Type::kUint}};
+
+// At most one: this instance while it holds the volume, else whom the topology names.
+std::string WriterId(Server& server) {
+  Instance& instance = server.instance();
+  if (instance.is_writer() && !instance.fenced()) return instance.id();
+  const auto topology = topology::ReadTopology(instance.cluster().TopologyFile());
+  if (!topology.ok() || topology->writer == instance.id()) return "";
+  return topology->writer;
+}
+
+void FillReplicaHostStatus(Session& session, const VirtualHints&, VirtualRow& row) {
+  Server& server = session.server();
+  const ClusterConfig& cluster = server.instance().cluster();
+  const std::string writer = WriterId(server);
+  const types::TimeZone* zone = types::TimeZone::Find(session.time_zone());
+  const uint64_t now_ns = server.clock().MonotonicNanos();
+  for (const std::string& id : server.instance().MemberIds()) {
+    topology::InstanceStatusReader reader(cluster.StatusPage(id));
+    const auto status = reader.Read();
+    if (!status.ok()) continue;
+    if (!status->RemoteAndFresh(now_ns) && !topology::ProcessAlive(status->pid, status->start_time))
+      continue;
+    const bool is_writer = id == writer;
+    const int64_t age_us = now_ns > status->updated_ns
+                               ? static_cast<int64_t>((now_ns - status->updated_ns) / 1000)
+                               : 0;
+    int64_t updated = types::DatetimeFromUnixMicros(server.clock().WallMicros() - age_us);
+    if (zone != nullptr) updated = zone->TimestampToLocal(updated);
+    const double lag_ms = is_writer ? 0.0 : static_cast<double>(status->replica_lag_us) / 1000.0;
+    row.Text(id).Text(is_writer ? kMaster : std::string_view("session-" + id));
+    row.Uint(0).Uint(0).Uint(0).Double(0).Uint(status->durable_lsn).Uint(status->applied_lsn);
+    row.Int(0).Null().Datetime(updated);
+    row.Uint(static_cast<uint64_t>(lag_ms * 1000)).Double(lag_ms).Double(0);
+    row.Uint(status->applied_lsn).Int(1).Uint(0).Uint(0);
+    row.Send();
+  }
+}
+
+// ---- fixed lists ----
+
+constexpr Column kEngines[] = {{"ENGINE", Type::kText, 64, false},
+                               {"SUPPORT", Type::kText, 8, false},
+                               {"COMMENT", Type::kText, 80, false},
+                               {"TRANSACTIONS", Type::kText, 3},
+                               {"XA", Type::kText, 3},
+                               {"SAVEPOINTS", Type::kText, 3}};
+
+void FillEngines(Session& session, const VirtualHints&, VirtualRow& row) {
+  types::DataType type;
+  Arena arena;
+  const types::Value preferred = session.SystemVariable(
+      "default_storage_engine", plan::VariableScope::kSession, &type, &arena);
+  for (const catalog::StorageEngine& engine : catalog::StorageEngines()) {
+    if (engine.comment.empty()) continue;
+    row.Text(engine.name).Text(engine.name == preferred.bytes() ? "DEFAULT" : "YES");
+    row.Text(engine.comment).Text("YES").Text("YES").Text("YES").Send();
+  }
+}
+
+constexpr Column kCharacterSets[] = {{"CHARACTER_SET_NAME", Type::kText, 64, false},
+                                     {"DEFAULT_COLLATE_NAME", Type::kText, 64, false},
+                                     {"DESCRIPTION", Type::kText, 2048, false},
+                                     {"MAXLEN", Type::kUint, 0, false}};
+
+void FillCharacterSets(Session&, const VirtualHints&, VirtualRow& row) {
+  size_t count = 0;
+  const types::Charset* all = types::AllCharsets(&count);
+  for (size_t i = 0; i < count; ++i) {
+    row.Text(all[i].name).Text(all[i].default_collation).Text(all[i].description);
+    row.Uint(all[i].mbmaxlen).Send();
+  }
+}
+
+constexpr Column kCollations[] = {{"COLLATION_NAME", Type::kText, 64, false},
+                                  {"CHARACTER_SET_NAME", Type::kText, 64, false},
+                                  {"ID", Type::kUint, 0, false},
+                                  {"IS_DEFAULT", Type::kText, 3, false},
+                                  {"IS_COMPILED", Type::kText, 3, false},
+                                  {"SORTLEN", Type::kUint, 0, false},
+                                  {"PAD_ATTRIBUTE", Type::kText, 9, false}};
+
+void FillCollations(Session&, const VirtualHints&, VirtualRow& row) {
+  size_t count = 0;
+  const types::Collation* all = types::AllCollations(&count);
+  for (size_t i = 0; i < count; ++i) {
+    row.Text(all[i].name).Text(all[i].charset->name).Uint(all[i].id);
+    row.Text(all[i].is_default ? "Yes" : "").Text("Yes").Uint(all[i].sortlen);
+    row.Text(all[i].pad_space ? "PAD SPACE" : "NO PAD").Send();
+  }
+}
+
+constexpr Column kApplicability[] = {{"COLLATION_NAME", Type::kText, 64, false},
+                                     {"CHARACTER_SET_NAME", Type::kText, 64, false}};
+
+void FillApplicability(Session&, const VirtualHints&, VirtualRow& row) {
+  size_t count = 0;
+  const types::Collation* all = types::AllCollations(&count);
+  for (size_t i = 0; i < count; ++i) row.Text(all[i].name).Text(all[i].charset->name).Send();
+}
+
+constexpr Column kPlugins[] = {
+    {"PLUGIN_NAME", Type::kText, 64, false},         {"PLUGIN_VERSION", Type::kText, 20, false},
+    {"PLUGIN_STATUS", Type::kText, 10, false},       {"PLUGIN_TYPE", Type::kText, 80, false},
+    {"PLUGIN_TYPE_VERSION", Type::kText, 20, false}, {"PLUGIN_LIBRARY", Type::kText, 64},
+    {"PLUGIN_LIBRARY_VERSION", Type::kText, 20},     {"PLUGIN_AUTHOR", Type::kText, 64},
+    {"PLUGIN_DESCRIPTION", Type::kLongText},         {"PLUGIN_LICENSE", Type::kText, 80},
+    {"LOAD_OPTION", Type::kText, 64, false}};
+
+void FillPlugins(Session&, const VirtualHints&, VirtualRow& row) {
+  const std::pair<std::string_view, std::string_view> plugins[] = {
+      {"mysql_native_password", "AUTHENTICATION"},
+      {"caching_sha2_password", "AUTHENTICATION"},
+      {"InnoDB", "STORAGE ENGINE"}};
+  for (const auto& [name, type] : plugins) {
+    row.Text(name).Text("1.0").Text("ACTIVE").Text(type).Text("80036.0").Nulls(2);
+    row.Text("Sixfold").Text("").Text("Apache-2.0").Text("FORCE").Send();
+  }
+}
+
+constexpr Column kConnectAttributes[] = {{"PROCESSLIST_ID", Type::kUint, 0, false},
+                                         {"ATTR_NAME", Type::kText, 32, false},
+                                         {"ATTR_VALUE", Type::kText, 1024},
+                                         {"ORDINAL_POSITION", Type::kInt}};
+
+/// `kOwnOnly`: of the session's own user, whatever it may see.
+template <bool kOwnOnly>
+void FillConnectAttributes(Session& session, const VirtualHints&, VirtualRow& row) {
+  const auto of = [](Session& other) {
+    return std::pair(other.Describe().user, other.connect_attributes());
+  };
+  for (const auto& [id, other] : OfVisibleSessions(session, of)) {
+    if (kOwnOnly && other.first != session.user()) continue;
+    int64_t position = 0;
+    for (const auto& [name, value] : other.second)
+      row.Uint(id).Text(name).Text(value).Int(position++).Send();
+  }
+}
+
+constexpr VirtualTableSpec kServerTables[] = {
+    {kPerformance, "session_variables", kVariableColumns, FillSessionVariables},
+    {kPerformance, "global_variables", kVariableColumns, FillGlobalVariables},
+    {kPerformance, "persisted_variables", kPersistedColumns, FillPersistedVariables},
+    {kPerformance, "processlist", kProcesslist, FillProcesslist},
+    {kPerformance, "session_connect_attrs", kConnectAttributes, FillConnectAttributes<false>},
+    {kPerformance, "session_account_connect_attrs", kConnectAttributes,
+     FillConnectAttributes<true>},
+    {kInformationSchema, "SESSION_VARIABLES", kVariableColumns, FillOldSessionVariables},
+    {kInformationSchema, "GLOBAL_VARIABLES", kVariableColumns, FillOldGlobalVariables},
+    {kInformationSchema, "PROCESSLIST", kProcesslist, FillProcesslist},
+    {kInformationSchema, "REPLICA_HOST_STATUS", kReplicaHostStatus, FillReplicaHostStatus},
+    {kInformationSchema, "ENGINES", kEngines, FillEngines},
+    {kInformationSchema, "CHARACTER_SETS", kCharacterSets, FillCharacterSets},
+    {kInformationSchema, "COLLATIONS", kCollations, FillCollations},
+    {kInformationSchema, "COLLATION_CHARACTER_SET_APPLICABILITY", kApplicability,
+     FillApplicability},
+    {kInformationSchema, "PLUGINS", kPlugins, FillPlugins},
+};
+
+}  // namespace
+
+std::span<const VirtualTableSpec> ServerInformation() { return kServerTables; }
+
+}  // namespace sixfold::server

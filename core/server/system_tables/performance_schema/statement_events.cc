@@ -1,0 +1,175 @@
+// Single statements and transactions in performance_schema: those that run, each session's last ten
+// statements, and the last ones of all sessions. Timers are picoseconds since the instance's start.
+#include <algorithm>
+
+#include "core/base/text.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/server.h"
+#include "core/server/system_tables/performance_schema/statement_figures.h"
+#include "core/server/system_tables/table_text.h"
+#include "core/server/system_tables/visible_sessions.h"
+#include "core/sql/digest_text.h"
+
+namespace sixfold::server {
+namespace {
+
+class EventTimer {
+ public:
+  explicit EventTimer(Server& server)
+      : now_us_(server.clock().WallMicros()),
+        up_us_(static_cast<int64_t>(server.clock().MonotonicNanos() / 1000 -
+                                    server.started_ms() * 1000)) {}
+
+  int64_t now_us() const { return now_us_; }
+  /// TIMER_START, TIMER_END and TIMER_WAIT.
+  void Put(int64_t began_us, uint64_t elapsed_us, VirtualRow& row) const {
+    const auto start_us = static_cast<uint64_t>(std::max<int64_t>(up_us_ - now_us_ + began_us, 0));
+    row.Uint(start_us * kPicosAMicro).Uint((start_us + elapsed_us) * kPicosAMicro);
+    row.Uint(elapsed_us * kPicosAMicro);
+  }
+
+ private:
+  const int64_t now_us_, up_us_;
+};
+
+class StatementRows {
+ public:
+  StatementRows(Session& session, VirtualRow& row)
+      : sql_mode_(session.sql_mode()), timer_(session.server()), row_(row) {}
+
+  const EventTimer& timer() const { return timer_; }
+
+  void Send(uint64_t thread, const FinishedStatement& statement, bool runs = false) {
+    const StatementRun& run = statement.run;
+    row_.Uint(thread).Uint(statement.event_id);
+    runs ? row_.Null() : row_.Uint(statement.event_id);
+    row_.Text(EventName(statement.event)).Null();
+    timer_.Put(run.began_us, run.elapsed_us, row_);
+    row_.Uint(run.work.lock_wait_us * kPicosAMicro).Text(statement.text);
+    const std::string digest = sql::DigestText(statement.text, sql_mode_);
+    row_.Text(sql::DigestOf(digest)).Text(digest).TextOrNull(statement.schema).Nulls(4);
+    row_.Int(statement.error);
+    run.failed ? row_.Text(statement.sqlstate).Text(statement.message) : row_.Nulls(2);
+    StatementSums one;
+    one.Add(run);
+    PutCounts(one, row_);
+    row_.Nulls(2).Int(0).Null().Uint(0).Uint(0).Uint(0).Text("PRIMARY").Send();
+  }
+
+ private:
+  const uint64_t sql_mode_;
+  const EventTimer timer_;
+  VirtualRow& row_;
+};
+
+struct CurrentStatement {
+  FinishedStatement statement;
+  bool runs = false;
+};
+
+/// What the session runs or, if it is idle, ran last.
+CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
+  const ProcessInfo process = session.DescribeActive();
+  const FinishedStatement last = session.DescribeLast();
+  if (!process.has_info) return {last, false};
+  const uint64_t now_ms = session.server().clock().MonotonicMillis();
+  const uint64_t elapsed_us = (now_ms - std::min(now_ms, process.since_ms)) * 1000;
+  return {
+      {.event_id = last.event_id + 1,
+       .event = session.running_event(),
+       .text = std::string(BeginningOf(process.info, StatementHistory::kMostTextBytes)),
+       .schema = process.schema,
+       .run = {.began_us = now_us - static_cast<int64_t>(elapsed_us), .elapsed_us = elapsed_us}},
+      true};
+}
+
+void FillCurrentStatements(Session& session, const VirtualHints&, VirtualRow& row) {
+  StatementRows rows(session, row);
+  const auto of = [&](Session& other) { return CurrentStatementOf(other, rows.timer().now_us()); };
+  for (const auto& [thread, current] : OfVisibleSessions(session, of)) {
+    if (current.statement.event_id != 0) rows.Send(thread, current.statement, current.runs);
+  }
+}
+
+void FillStatementHistory(Session& session, const VirtualHints&, VirtualRow& row) {
+  const auto of = [](Session& other) {
+    std::vector<FinishedStatement> recent;
+    other.WithHistory([&](StatementHistory& history) { recent = history.Recent(); });
+    return recent;
+  };
+  StatementRows rows(session, row);
+  for (const auto& [thread, recent] : OfVisibleSessions(session, of)) {
+    for (const FinishedStatement& statement : recent) rows.Send(thread, statement);
+  }
+}
+
+void ForgetStatementHistory(Session& session) {
+  ForEachVisibleSession(session, [](Session& other) {
+    other.WithHistory([](StatementHistory& history) { history.ForgetRecent(); });
+  });
+}
+
+/// Without PROCESS those of the session itself.
+void FillLongHistory(Session& session, const VirtualHints&, VirtualRow& row) {
+  const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
+  StatementRows rows(session, row);
+  for (const auto& [thread, statement] : session.server().past_statements().listed()) {
+    if (all || thread == session.connection_id().value()) rows.Send(thread, statement);
+  }
+}
+
+void ForgetLongHistory(Session& session) { session.server().past_statements().ForgetListed(); }
+
+/// The open ones. A transaction's number is when it began: no two of a session have the same.
+void FillCurrentTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
+  const auto of = [](Session& other) {
+    return std::pair(other.transaction_since_us(), other.transaction_traits());
+  };
+  const EventTimer timer(session.server());
+  for (const auto& [thread, transaction] : OfVisibleSessions(session, of)) {
+    const auto& [since_us, traits] = transaction;
+    if (since_us == 0) continue;
+    row.Uint(thread).Uint(static_cast<uint64_t>(since_us)).Null().Text("transaction");
+    row.Text("ACTIVE").Null().Text("AUTOMATIC").Nulls(5);
+    timer.Put(since_us, static_cast<uint64_t>(std::max<int64_t>(timer.now_us() - since_us, 0)),
+              row);
+    row.Text(traits.read_only ? "READ ONLY" : "READ WRITE").Text(IsolationName(traits.isolation));
+    row.Text(traits.autocommit ? "YES" : "NO").Nulls(6).Send();
+  }
+}
+
+constexpr std::string_view kStatementColumns =
+    "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T SOURCE:t TIMER_START:u TIMER_END:u "
+    "TIMER_WAIT:u LOCK_TIME:U SQL_TEXT:l DIGEST:t DIGEST_TEXT:l CURRENT_SCHEMA:t OBJECT_TYPE:t "
+    "OBJECT_SCHEMA:t OBJECT_NAME:t OBJECT_INSTANCE_BEGIN:u MYSQL_ERRNO:i RETURNED_SQLSTATE:t "
+    "MESSAGE_TEXT:l ERRORS:U WARNINGS:U ROWS_AFFECTED:U ROWS_SENT:U ROWS_EXAMINED:U "
+    "CREATED_TMP_DISK_TABLES:U CREATED_TMP_TABLES:U SELECT_FULL_JOIN:U SELECT_FULL_RANGE_JOIN:U "
+    "SELECT_RANGE:U SELECT_RANGE_CHECK:U SELECT_SCAN:U SORT_MERGE_PASSES:U SORT_RANGE:U "
+    "SORT_ROWS:U SORT_SCAN:U NO_INDEX_USED:U NO_GOOD_INDEX_USED:U NESTING_EVENT_ID:u "
+    "NESTING_EVENT_TYPE:t NESTING_EVENT_LEVEL:i STATEMENT_ID:u CPU_TIME:U "
+    "MAX_CONTROLLED_MEMORY:U MAX_TOTAL_MEMORY:U EXECUTION_ENGINE:t";
+constexpr std::string_view kTransactionColumns =
+    "THREAD_ID:U EVENT_ID:U END_EVENT_ID:u EVENT_NAME:T STATE:t TRX_ID:u GTID:t XID_FORMAT_ID:i "
+    "XID_GTRID:t XID_BQUAL:t XA_STATE:t SOURCE:t TIMER_START:u TIMER_END:u TIMER_WAIT:u "
+    "ACCESS_MODE:t ISOLATION_LEVEL:t AUTOCOMMIT:T NUMBER_OF_SAVEPOINTS:u "
+    "NUMBER_OF_ROLLBACK_TO_SAVEPOINT:u NUMBER_OF_RELEASE_SAVEPOINT:u OBJECT_INSTANCE_BEGIN:u "
+    "NESTING_EVENT_ID:u NESTING_EVENT_TYPE:t";
+
+constexpr TableText kEventTables[] = {
+    {"events_statements_current", kStatementColumns, FillCurrentStatements},
+    {"events_statements_history", kStatementColumns, FillStatementHistory, ForgetStatementHistory},
+    {"events_statements_history_long", kStatementColumns, FillLongHistory, ForgetLongHistory},
+    {"events_transactions_current", kTransactionColumns, FillCurrentTransactions},
+    {"events_transactions_history", kTransactionColumns},
+    {"events_transactions_history_long", kTransactionColumns},
+};
+
+}  // namespace
+
+std::span<const VirtualTableSpec> StatementEvents() {
+  static const TextTables kTables("performance_schema", kEventTables);
+  return kTables.specs();
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,124 @@
+// Sums of statements in performance_schema: by their kind, for all sessions or by thread, account,
+// user or host; those of each prepared statement; and the status variables that follow from them.
+// Kinds that nobody has run have no row.
+#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/system_tables/performance_schema/statement_figures.h"
+#include "core/server/system_tables/table_text.h"
+#include "core/server/system_tables/visible_sessions.h"
+
+namespace sixfold::server {
+namespace {
+
+template <Grouping kBy>
+void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
+  for (const auto& [group, totals] : TotalsBy(kBy, session)) {
+    std::map<std::string, StatementSums> by_name;  // several kinds may have one
+    for (const auto& [event, sums] : totals.sums) by_name[EventName(event)].Add(sums);
+    for (const auto& [name, sums] : by_name) {
+      PutGroup(kBy, group, row);
+      PutSums(sums, row.Text(name));
+      row.Send();
+    }
+  }
+}
+
+/// TRUNCATE of the sums of everybody: the others begin anew with them, as in MySQL.
+void ForgetStatementSums(Session& session) {
+  session.server().past_statements().ForgetSums();
+  session.server().ForEachConnection([](Connection& connection) {
+    connection.session().WithHistory([](StatementHistory& history) { history.sums().clear(); });
+  });
+}
+
+void FillPreparedStatements(Session& session, const VirtualHints&, VirtualRow& row) {
+  const auto of = [](Session& other) {
+    std::map<uint64_t, PreparedFigures> prepared;
+    other.WithHistory([&](StatementHistory& history) { prepared = history.prepared(); });
+    return prepared;
+  };
+  for (const auto& [thread, prepared] : OfVisibleSessions(session, of)) {
+    for (const auto& [instance, figures] : prepared) {
+      row.Uint(thread << 32 | instance).Uint(figures.id != 0 ? figures.id : instance);
+      row.TextOrNull(figures.name).Text(figures.text).Uint(thread).Uint(0).Nulls(3);
+      PutSums(figures.sums, row.Text("PRIMARY").Uint(0).Uint(0));
+      row.Send();
+    }
+  }
+}
+
+template <Grouping kBy>
+void FillStatusBy(Session& session, const VirtualHints&, VirtualRow& row) {
+  for (const auto& [group, totals] : TotalsBy(kBy, session)) {
+    StatementSums all;
+    for (const auto& [event, sums] : totals.sums) all.Add(sums);
+    const std::pair<std::string_view, uint64_t> counts[] = {
+        {"Created_tmp_disk_tables", all.work.internal_tables_on_disk},
+        {"Created_tmp_tables", all.work.internal_tables},
+        {"Questions", all.runs},
+        {"Select_scan", all.whole_scans},
+        {"Sort_merge_passes", all.work.sorts_on_disk},
+        {"Sort_rows", all.work.sorted_rows},
+        {"Sort_scan", all.work.sorts}};
+    for (const auto& [name, count] : counts) {
+      PutGroup(kBy, group, row);
+      row.Text(name).Text(std::to_string(count)).Send();
+    }
+  }
+}
+
+void FillThreadStatus(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  FillStatusBy<Grouping::kThread>(session, hints, row);
+  const auto of = [](Session& other) { return other.Describe(); };
+  for (const auto& [thread, process] : OfVisibleSessions(session, of)) {
+    row.Uint(thread).Text("Ssl_cipher").Text(process.tls_cipher).Send();
+    row.Uint(thread).Text("Ssl_version").Text(process.tls_version).Send();
+  }
+}
+
+#define COUNT_COLUMNS                                                                            \
+  "SUM_LOCK_TIME:U SUM_ERRORS:U SUM_WARNINGS:U SUM_ROWS_AFFECTED:U SUM_ROWS_SENT:U "             \
+  "SUM_ROWS_EXAMINED:U SUM_CREATED_TMP_DISK_TABLES:U SUM_CREATED_TMP_TABLES:U "                  \
+  "SUM_SELECT_FULL_JOIN:U SUM_SELECT_FULL_RANGE_JOIN:U SUM_SELECT_RANGE:U "                      \
+  "SUM_SELECT_RANGE_CHECK:U SUM_SELECT_SCAN:U SUM_SORT_MERGE_PASSES:U SUM_SORT_RANGE:U "         \
+  "SUM_SORT_ROWS:U SUM_SORT_SCAN:U SUM_NO_INDEX_USED:U SUM_NO_GOOD_INDEX_USED:U SUM_CPU_TIME:U " \
+  "MAX_CONTROLLED_MEMORY:U MAX_TOTAL_MEMORY:U COUNT_SECONDARY:U"
+#define EVENT_COLUMNS                                                             \
+  "EVENT_NAME:T COUNT_STAR:U SUM_TIMER_WAIT:U MIN_TIMER_WAIT:U AVG_TIMER_WAIT:U " \
+  "MAX_TIMER_WAIT:U " COUNT_COLUMNS
+
+constexpr TableText kSummaryTables[] = {
+    {"events_statements_summary_global_by_event_name", EVENT_COLUMNS,
+     FillStatementSums<Grouping::kAll>, ForgetStatementSums},
+    {"events_statements_summary_by_thread_by_event_name", "THREAD_ID:U " EVENT_COLUMNS,
+     FillStatementSums<Grouping::kThread>},
+    {"events_statements_summary_by_account_by_event_name", "USER:t HOST:t " EVENT_COLUMNS,
+     FillStatementSums<Grouping::kAccount>},
+    {"events_statements_summary_by_user_by_event_name", "USER:t " EVENT_COLUMNS,
+     FillStatementSums<Grouping::kUser>},
+    {"events_statements_summary_by_host_by_event_name", "HOST:t " EVENT_COLUMNS,
+     FillStatementSums<Grouping::kHost>},
+    {"prepared_statements_instances",
+     "OBJECT_INSTANCE_BEGIN:U STATEMENT_ID:U STATEMENT_NAME:t SQL_TEXT:L OWNER_THREAD_ID:U "
+     "OWNER_EVENT_ID:U OWNER_OBJECT_TYPE:t OWNER_OBJECT_SCHEMA:t OWNER_OBJECT_NAME:t "
+     "EXECUTION_ENGINE:t TIMER_PREPARE:U COUNT_REPREPARE:U COUNT_EXECUTE:U SUM_TIMER_EXECUTE:U "
+     "MIN_TIMER_EXECUTE:U AVG_TIMER_EXECUTE:U MAX_TIMER_EXECUTE:U " COUNT_COLUMNS,
+     FillPreparedStatements},
+    {"status_by_thread", "THREAD_ID:U VARIABLE_NAME:T VARIABLE_VALUE:t", FillThreadStatus},
+    {"status_by_account", "USER:t HOST:t VARIABLE_NAME:T VARIABLE_VALUE:t",
+     FillStatusBy<Grouping::kAccount>},
+    {"status_by_user", "USER:t VARIABLE_NAME:T VARIABLE_VALUE:t", FillStatusBy<Grouping::kUser>},
+    {"status_by_host", "HOST:t VARIABLE_NAME:T VARIABLE_VALUE:t", FillStatusBy<Grouping::kHost>},
+};
+#undef COUNT_COLUMNS
+#undef EVENT_COLUMNS
+
+}  // namespace
+
+std::span<const VirtualTableSpec> StatementSummaries() {
+  static const TextTables kTables("performance_schema", kSummaryTables);
+  return kTables.specs();
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,81 @@
+// performance_schema's tables over the variables of all sessions, and over where values come from.
+#include <set>
+
+#include "core/server/instance.h"
+#include "core/server/server.h"
+#include "core/server/system_tables/table_text.h"
+#include "core/server/system_tables/visible_sessions.h"
+#include "core/txn/catalog/persisted_variables.h"
+
+namespace sixfold::server {
+namespace {
+
+void FillUserVariables(Session& session, const VirtualHints&, VirtualRow& row) {
+  const auto of = [](Session& other) { return other.user_variables().Texts(); };
+  for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
+    for (const auto& [name, text] : variables) {
+      row.Uint(thread).Text(name);
+      text ? row.Text(*text) : row.Null();
+      row.Send();
+    }
+  }
+}
+
+void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
+  const std::string_view wanted = hints.Get("VARIABLE_NAME");
+  const VariableIndex only = wanted.empty() ? kNoVariable : FindVariable(wanted);
+  const auto of = [](Session& other) { return other.variables().Copy(); };
+  for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
+    for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
+      const VariableDef& def = AllVariables()[index];
+      if (!def.has_session() || (!wanted.empty() && index != only)) continue;
+      const VariableValue& value = variables->Get(NewestName(index));
+      row.Uint(thread).Text(def.name).Text(value.null ? "" : VariableText(def, value)).Send();
+    }
+  }
+}
+
+/// Told by the value: who set it, and when, is not kept.
+std::string_view SourceOf(Session& session, VariableIndex index, bool persisted) {
+  const VariableDef& def = AllVariables()[index];
+  const VariableValue global = session.server().globals().Get(index);
+  if (def.has_session() && session.Variable(index) != global) return "DYNAMIC";
+  if (persisted) return "PERSISTED";
+  if (global == VariableDefault(def)) return "COMPILED";
+  return def.read_only ? "GLOBAL" : "DYNAMIC";
+}
+
+void FillVariablesInfo(Session& session, const VirtualHints&, VirtualRow& row) {
+  std::set<VariableIndex> persisted;
+  for (const txn::PersistedVariable& variable :
+       txn::ReadPersistedVariables(*session.server().instance().transactions())) {
+    persisted.insert(FindVariable(variable.name));
+  }
+  for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
+    const VariableDef& def = AllVariables()[index];
+    const VariableIndex newest = NewestName(index);
+    const bool has_range = def.type == VariableType::kInt || def.type == VariableType::kUint ||
+                           def.type == VariableType::kDouble;
+    row.Text(def.name).Text(SourceOf(session, newest, persisted.contains(newest))).Text("");
+    row.Text(std::to_string(has_range ? def.least : 0));
+    row.Text(std::to_string(has_range ? def.most : 0)).Nulls(3).Send();
+  }
+}
+
+constexpr TableText kVariableTables[] = {
+    {"user_variables_by_thread", "THREAD_ID:U VARIABLE_NAME:T VARIABLE_VALUE:l", FillUserVariables},
+    {"variables_by_thread", "THREAD_ID:U VARIABLE_NAME:T VARIABLE_VALUE:l", FillThreadVariables},
+    {"variables_info",
+     "VARIABLE_NAME:T VARIABLE_SOURCE:t VARIABLE_PATH:t MIN_VALUE:t MAX_VALUE:t SET_TIME:d "
+     "SET_USER:t SET_HOST:t",
+     FillVariablesInfo},
+};
+
+}  // namespace
+
+std::span<const VirtualTableSpec> VariableInformation() {
+  static const TextTables kTables("performance_schema", kVariableTables);
+  return kTables.specs();
+}
+
+}  // namespace sixfold::server

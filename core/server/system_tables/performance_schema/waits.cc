@@ -1,0 +1,201 @@
+// What sessions wait for: performance_schema.events_waits_current and the sums of waits, times in
+// picoseconds. Who lacks PROCESS sees his own, but for the sums of everybody.
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <optional>
+
+#include "core/base/clock.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/logs/monitor/past_waits.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/server/system_tables/virtual_table_registry.h"
+#include "core/server/system_tables/visible_sessions.h"
+
+namespace sixfold::server {
+namespace {
+
+using Column = VirtualColumn;
+using Type = VirtualColumn::Type;
+
+constexpr std::string_view kWaitSchema = "performance_schema";
+
+constexpr Column kWaitSums[] = {
+    {"EVENT_NAME", Type::kText, 128, false},   {"COUNT_STAR", Type::kUint, 0, false},
+    {"SUM_TIMER_WAIT", Type::kUint, 0, false}, {"MIN_TIMER_WAIT", Type::kUint, 0, false},
+    {"AVG_TIMER_WAIT", Type::kUint, 0, false}, {"MAX_TIMER_WAIT", Type::kUint, 0, false}};
+
+template <size_t N>
+constexpr auto BeforeSums(const Column (&columns)[N]) {
+  std::array<Column, N + std::size(kWaitSums)> all{};
+  std::copy(std::begin(kWaitSums), std::end(kWaitSums), std::copy_n(columns, N, all.begin()));
+  return all;
+}
+
+constexpr Column kWaitingThread[] = {{"THREAD_ID", Type::kUint, 0, false}};
+constexpr Column kWaitingAccount[] = {{"USER", Type::kText, 32}, {"HOST", Type::kText, 255}};
+constexpr Column kWaitingUser[] = {{"USER", Type::kText, 32}};
+constexpr Column kWaitingHost[] = {{"HOST", Type::kText, 255}};
+constexpr auto kThreadWaits = BeforeSums(kWaitingThread);
+constexpr auto kAccountWaits = BeforeSums(kWaitingAccount);
+constexpr auto kUserWaits = BeforeSums(kWaitingUser);
+constexpr auto kHostWaits = BeforeSums(kWaitingHost);
+constexpr Column kLatencies[] = {
+    {"thd_id", Type::kUint, 0, false},   {"lock_latency", Type::kUint, 0, false},
+    {"statement_latency", Type::kUint},  {"trx_latency", Type::kUint},
+    {"last_statement", Type::kLongText}, {"last_statement_latency", Type::kUint},
+    {"rows_examined", Type::kUint},      {"rows_sent", Type::kUint},
+    {"rows_affected", Type::kUint},      {"tmp_tables", Type::kUint},
+    {"tmp_disk_tables", Type::kUint},    {"full_scan"}};
+
+/// At most what a column holds: 213 days.
+uint64_t PicosOf(uint64_t ns) { return std::min(ns, UINT64_MAX / 1000) * 1000; }
+
+/// One row for each event, whether there were any or not; `prefix` gives the columns before.
+template <typename Prefix>
+void SendWaits(const WaitsByKind& waits, VirtualRow& row, Prefix prefix) {
+  std::map<std::string_view, WaitSums> events;
+  for (size_t kind = 1; kind < waits.size(); ++kind)
+    events[WaitEvent(static_cast<txn::WaitFor>(kind))].Add(waits[kind]);
+  for (const auto& [name, sums] : events) {
+    prefix();
+    row.Text(name).Uint(sums.count).Uint(PicosOf(sums.total_ns));
+    row.Uint(sums.count == 0 ? 0 : PicosOf(sums.min_ns));
+    row.Uint(sums.count == 0 ? 0 : PicosOf(sums.total_ns / sums.count));
+    row.Uint(PicosOf(sums.max_ns)).Send();
+  }
+}
+
+void FillAllWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  SendWaits(AllWaits(session.server()), row, [] {});
+}
+
+void FillThreadWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  std::map<uint64_t, WaitsByKind> threads;
+  ForEachVisibleSession(session, [&](const Session& other) {
+    threads[other.connection_id().value()] = other.waits().sums();
+  });
+  for (const auto& [id, waits] : threads) SendWaits(waits, row, [&, id = id] { row.Uint(id); });
+}
+
+void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) {
+  std::map<PastWaits::Account, WaitsByKind> accounts;
+  const auto add = [&](const std::string& user, const std::string& host, const WaitsByKind& waits) {
+    AddWaits(&accounts[{by_user ? user : "", by_host ? host : ""}], waits);
+  };
+  const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
+  session.server().past_waits().ForEach(
+      [&](const PastWaits::Account& account, const WaitsByKind& waits) {
+        if (all || account.first == session.user()) add(account.first, account.second, waits);
+      });
+  ForEachVisibleSession(session, [&](const Session& other) {
+    add(other.Describe().user, other.host(), other.waits().sums());
+  });
+  for (const auto& [account, waits] : accounts) {
+    SendWaits(waits, row, [&, &account = account] {
+      if (by_user) row.TextOrNull(account.first);
+      if (by_host) row.TextOrNull(account.second);
+    });
+  }
+}
+
+void FillAccountWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  FillWaitsBy(/*by_user=*/true, /*by_host=*/true, session, row);
+}
+void FillUserWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  FillWaitsBy(/*by_user=*/true, /*by_host=*/false, session, row);
+}
+void FillHostWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  FillWaitsBy(/*by_user=*/false, /*by_host=*/true, session, row);
+}
+
+/// How long a session's statement and transaction have lasted; NULL: it has none. What the last one
+/// did, of sessions that are idle.
+void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
+  struct Latencies {
+    uint64_t lock_ns = 0;
+    std::optional<uint64_t> statement_ns, transaction_ns;
+    FinishedStatement last;
+  };
+  std::map<uint64_t, Latencies> all;
+  const uint64_t now_ms = session.server().clock().MonotonicMillis();
+  const int64_t now_us = session.server().clock().WallMicros();
+  ForEachVisibleSession(session, [&](const Session& other) {
+    Latencies& of = all[other.connection_id().value()];
+    of.lock_ns = other.waits().statement_lock_ns();
+    const ProcessInfo process = other.DescribeActive();
+    if (process.has_info)
+      of.statement_ns = (now_ms - std::min(now_ms, process.since_ms)) * 1'000'000;
+    else
+      of.last = other.DescribeLast();
+    if (const int64_t since_us = other.transaction_since_us(); since_us != 0)
+      of.transaction_ns = static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
+  });
+  const auto latency = [&row](const std::optional<uint64_t>& ns) {
+    ns ? row.Uint(PicosOf(*ns)) : row.Null();
+  };
+  for (const auto& [id, of] : all) {
+    row.Uint(id).Uint(PicosOf(of.lock_ns));
+    latency(of.statement_ns);
+    latency(of.transaction_ns);
+    if (of.last.text.empty()) {
+      row.Nulls(8);
+    } else {
+      const StatementRun& run = of.last.run;
+      row.Text(of.last.text).Uint(PicosOf(run.elapsed_us * 1000));
+      row.Uint(run.work.rows_examined).Uint(run.rows_sent).Uint(run.rows_affected);
+      row.Uint(run.work.internal_tables).Uint(run.work.internal_tables_on_disk);
+      row.Text(run.work.scanned_whole_index ? "YES" : "NO");
+    }
+    row.Send();
+  }
+}
+
+/// TRUNCATE of the sums of everybody: those by account begin anew with them, as in MySQL.
+void ForgetWaits(Session& session) {
+  session.server().past_waits().Forget();
+  session.server().ForEachConnection(
+      [](Connection& connection) { connection.session().waits().Forget(); });
+}
+
+constexpr VirtualTableSpec kWaitTables[] = {
+    {kWaitSchema, "events_waits_summary_global_by_event_name", kWaitSums, FillAllWaits,
+     ForgetWaits},
+    {kWaitSchema, "events_waits_summary_by_thread_by_event_name", kThreadWaits, FillThreadWaits},
+    {kWaitSchema, "events_waits_summary_by_account_by_event_name", kAccountWaits, FillAccountWaits},
+    {kWaitSchema, "events_waits_summary_by_user_by_event_name", kUserWaits, FillUserWaits},
+    {kWaitSchema, "events_waits_summary_by_host_by_event_name", kHostWaits, FillHostWaits},
+    {"sys", "x$session_latencies", kLatencies, FillLatencies},  // for sys.processlist
+};
+
+}  // namespace
+
+std::span<const VirtualTableSpec> WaitInformation() { return kWaitTables; }
+
+/// A session's wait that goes on, else its last one.
+void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
+  std::map<uint64_t, WaitMeter::Wait> waits;
+  ForEachVisibleSession(session, [&](const Session& other) {
+    const WaitMeter::Wait wait = other.waits().last();
+    if (wait.what != txn::WaitFor::kNothing) waits[other.connection_id().value()] = wait;
+  });
+  const uint64_t start_ns = session.server().started_ms() * 1'000'000;
+  for (const auto& [id, wait] : waits) {
+    const uint64_t began_ns = wait.began_ns - start_ns;
+    const std::string_view event = WaitEvent(wait.what);
+    // A wait's number is when it began: no two of a session have the same.
+    row.Uint(id).Uint(began_ns);
+    wait.goes_on ? row.Null() : row.Uint(began_ns);
+    row.Text(event).Null().Uint(PicosOf(began_ns)).Uint(PicosOf(began_ns + wait.took_ns));
+    row.Uint(PicosOf(wait.took_ns)).Nulls(5).Uint(0).Nulls(2);
+    row.Text(event.starts_with("wait/lock") ? "metadata lock"
+             : event.starts_with("wait/io") ? "sync"
+                                            : "timed_wait");
+    row.Nulls(2).Send();
+  }
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,291 @@
+#include "core/server/system_tables/virtual_table_registry.h"
+
+#include <algorithm>
+#include <map>
+
+#include "core/base/check.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/types/names.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using types::TypeId;
+
+// Ids of tables that have no rows in the volume; above any a volume gives out.
+constexpr uint64_t kFirstVirtualId = uint64_t{1} << 62;
+constexpr std::string_view kSysSchema = "sys";
+
+types::DataType TypeOf(const VirtualColumn& column) {
+  types::DataType type;
+  type.nullable = column.nullable;
+  switch (column.type) {
+    case VirtualColumn::Type::kText:
+      type.id = TypeId::kVarchar;
+      type.length = column.length;
+      type.collation = &types::kUtf8mb3Collation;
+      break;
+    case VirtualColumn::Type::kLongText:
+      type.id = TypeId::kLongText;
+      type.collation = &types::kUtf8mb3Collation;
+      break;
+    case VirtualColumn::Type::kInt:
+      type.id = TypeId::kBigInt;
+      type.length = 21;
+      break;
+    case VirtualColumn::Type::kUint:
+      type.id = TypeId::kBigInt;
+      type.is_unsigned = true;
+      type.length = 21;
+      break;
+    case VirtualColumn::Type::kInt32:
+      type.id = TypeId::kInt;
+      type.length = 11;
+      break;
+    case VirtualColumn::Type::kUint32:
+      type.id = TypeId::kInt;
+      type.is_unsigned = true;
+      type.length = 10;
+      break;
+    case VirtualColumn::Type::kDouble:
+      type.id = TypeId::kDouble;
+      type.scale = 31;
+      break;
+    case VirtualColumn::Type::kSeconds:
+      type.id = TypeId::kDouble;
+      type.length = 15;
+      type.scale = 6;
+      break;
+    case VirtualColumn::Type::kDatetime:
+      type.id = TypeId::kDatetime;
+      break;
+    case VirtualColumn::Type::kDatetime2:
+      type.id = TypeId::kDatetime;
+      type.scale = 2;
+      break;
+    case VirtualColumn::Type::kDatetime6:
+      type.id = TypeId::kDatetime;
+      type.scale = 6;
+      break;
+  }
+  return type;
+}
+
+/// MySQL computes these tables of information_schema, and those named INNODB_…; the others are
+/// views over its dictionary, as are a few of InnoDB's.
+constexpr std::string_view kComputedTables[] = {
+    "COLUMN_PRIVILEGES", "ENGINES",        "OPTIMIZER_TRACE",   "PLUGINS",
+    "PROCESSLIST",       "PROFILING",      "SCHEMA_PRIVILEGES", "TABLESPACES",
+    "TABLE_PRIVILEGES",  "USER_PRIVILEGES"};
+constexpr std::string_view kInnodbViews[] = {"INNODB_DATAFILES", "INNODB_FIELDS", "INNODB_FOREIGN",
+                                             "INNODB_FOREIGN_COLS", "INNODB_TABLESPACES_BRIEF"};
+
+bool IsView(const VirtualTableSpec& spec) {
+  if (spec.schema != kInformationSchema) return false;
+  if (spec.name.starts_with("INNODB_"))
+    return std::ranges::find(kInnodbViews, spec.name) != std::end(kInnodbViews);
+  return std::ranges::find(kComputedTables, spec.name) == std::end(kComputedTables);
+}
+
+/// Names of databases, tables and views tell capital letters from small ones. What MySQL computes
+/// does not.
+bool HasCase(const VirtualTableSpec& spec, std::string_view column) {
+  constexpr std::string_view kEndings[] = {"_CATALOG",          "CATALOG_NAME", "_SCHEMA",
+                                           "SCHEMA_NAME",       "TABLE_NAME",   "VIEW_NAME",
+                                           "EVENT_OBJECT_TABLE"};
+  return IsView(spec) && std::ranges::any_of(kEndings, [&](std::string_view ending) {
+           return column.ends_with(ending);
+         });
+}
+
+catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
+  auto table = std::make_shared<catalog::TableDef>();
+  table->id = TableId{id};
+  table->version = 1;
+  table->schema = spec.schema;
+  table->name = spec.name;
+  table->engine = "";
+  table->collation = &types::kUtf8mb3Collation;
+  uint32_t storage_id = 1;
+  for (const VirtualColumn& column : spec.columns) {
+    catalog::ColumnDef& added = table->columns.emplace_back();
+    added.name = column.name;
+    added.type = TypeOf(column);
+    if (HasCase(spec, column.name)) added.type.collation = types::FindCollation("utf8mb3_bin");
+    added.storage_id = storage_id++;
+  }
+  table->next_storage_id = storage_id;
+  table->implicit_row_id = true;
+  return table;
+}
+
+catalog::ViewPtr MakeSysView(const VirtualViewSpec& spec) {
+  auto view = std::make_shared<catalog::ViewDef>();
+  view->schema = kSysSchema;
+  view->name = spec.name;
+  view->select_text = spec.query;
+  view->definer = "mysql.sys@localhost";
+  view->security_invoker = true;
+  view->character_set_client = "utf8mb4";
+  view->collation_connection = "utf8mb4_0900_ai_ci";
+  return view;
+}
+
+class SpecTable final : public plan::VirtualTable {
+ public:
+  SpecTable(const VirtualTableSpec& spec, uint64_t id)
+      : spec_(spec), definition_(MakeDefinition(spec, id)), is_view_(IsView(spec)) {}
+
+  const catalog::TablePtr& definition() const override { return definition_; }
+  bool is_view() const override { return is_view_; }
+  void Fill(plan::SessionContext& session, std::span<const plan::VirtualScanHint> hints,
+            std::span<const uint32_t> read, const plan::RowReceiver& receive) const override {
+    if (spec_.fill == nullptr) return;
+    VirtualRow row(spec_.columns.size(), receive);
+    spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, hints, read), row);
+  }
+  VirtualForget forget() const { return spec_.forget; }
+
+ private:
+  const VirtualTableSpec& spec_;
+  const catalog::TablePtr definition_;
+  const bool is_view_;
+};
+
+class SpecTables final : public plan::VirtualTables {
+ public:
+  SpecTables() {
+    for (const auto& family : {SchemaInformation(),
+                               ColumnInformation(),
+                               KeyInformation(),
+                               PartitionInformation(),
+                               ServerInformation(),
+                               AccountInformation(),
+                               RoleInformation(),
+                               GrantTables(),
+                               RoutineInformation(),
+                               ProgramInformation(),
+                               SpatialInformation(),
+                               DictionaryInformation(),
+                               SystemTables(),
+                               TableStatistics(),
+                               LogTables(),
+                               StatementInformation(),
+                               SessionInformation(),
+                               StatusInformation(),
+                               InstrumentInformation(),
+                               AbsentInstruments(),
+                               TablespaceInformation(),
+                               EmptyInformation(),
+                               PerformanceInformation(),
+                               LockInformation(),
+                               WaitInformation(),
+                               StatementEvents(),
+                               StatementSummaries(),
+                               VariableInformation(),
+                               ProfileInformation(),
+                               TimeZoneTables()}) {
+      for (const VirtualTableSpec& spec : family) {
+        const std::string key = UpperName(spec.schema) + "." + UpperName(spec.name);
+        const bool added =
+            tables_
+                .emplace(key, std::make_unique<SpecTable>(spec, kFirstVirtualId + tables_.size()))
+                .second;
+        CHECK(added, "{}", key);
+      }
+    }
+    for (const auto& family : {SysViews(), SysSummaries()}) {
+      for (const VirtualViewSpec& spec : family) views_.push_back(MakeSysView(spec));
+    }
+    std::ranges::sort(views_, {}, &catalog::ViewDef::name);
+  }
+
+  const plan::VirtualTable* Find(std::string_view schema, std::string_view table) const override {
+    const auto found = tables_.find(UpperName(schema) + "." + UpperName(table));
+    return found == tables_.end() ? nullptr : found->second.get();
+  }
+
+  std::vector<const plan::VirtualTable*> List(std::string_view schema) const override {
+    std::vector<const plan::VirtualTable*> found;
+    const std::string prefix = UpperName(schema) + ".";
+    for (auto at = tables_.lower_bound(prefix);
+         at != tables_.end() && at->first.compare(0, prefix.size(), prefix) == 0; ++at) {
+      found.push_back(at->second.get());
+    }
+    return found;
+  }
+
+  catalog::ViewPtr FindView(std::string_view schema, std::string_view name) const override {
+    if (schema != kSysSchema) return nullptr;
+    for (const catalog::ViewPtr& view : views_) {
+      if (view->name == name) return view;
+    }
+    return nullptr;
+  }
+
+  std::vector<catalog::ViewPtr> ListViews(std::string_view schema) const override {
+    return schema == kSysSchema ? views_ : std::vector<catalog::ViewPtr>();
+  }
+
+ private:
+  std::map<std::string, std::unique_ptr<SpecTable>> tables_;
+  std::vector<catalog::ViewPtr> views_;
+};
+
+}  // namespace
+
+int64_t LocalDatetime(Session& session, int64_t seconds) {
+  return LocalDatetimeOfMicros(session, seconds * 1'000'000);
+}
+
+int64_t LocalDatetimeOfMicros(Session& session, int64_t us) {
+  const types::TimeZone* zone = types::TimeZone::Find(session.time_zone());
+  const int64_t packed = types::DatetimeFromUnixMicros(us);
+  return zone == nullptr ? packed : zone->TimestampToLocal(packed);
+}
+
+void VirtualRow::Send() {
+  CHECK_EQ(values_.size(), columns_);
+  receive_(values_);
+  values_.clear();
+  kept_.clear();
+}
+
+std::string_view VirtualHints::Get(std::string_view column) const {
+  for (const plan::VirtualScanHint& hint : hints_) {
+    if (hint.column < columns_.size() && columns_[hint.column].name == column) return hint.text;
+  }
+  return {};
+}
+
+bool VirtualHints::Reads(std::string_view column) const {
+  return std::ranges::any_of(read_, [&](uint32_t read) {
+    return read < columns_.size() && columns_[read].name == column;
+  });
+}
+
+bool IsVirtualSchema(std::string_view schema) {
+  return types::EqualsIgnoreAsciiCase(schema, "information_schema") ||
+         types::EqualsIgnoreAsciiCase(schema, "performance_schema");
+}
+
+std::unique_ptr<plan::VirtualTables> MakeVirtualTables(Server&) {
+  return std::make_unique<SpecTables>();
+}
+
+bool CanForget(Session& session, std::string_view schema, std::string_view table) {
+  // All of a server's virtual tables are made here.
+  const auto* found = static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table));
+  return found != nullptr && found->forget() != nullptr;
+}
+
+void ForgetSums(Session& session, std::string_view schema, std::string_view table) {
+  session.server().accounts().RequireGlobal(session, catalog::Privilege::kDrop);
+  static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table))->forget()(session);
+}
+
+}  // namespace sixfold::server

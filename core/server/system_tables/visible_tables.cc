@@ -1,0 +1,43 @@
+#include "core/server/system_tables/visible_tables.h"
+
+#include "core/exec/statement.h"
+#include "core/sql/parser.h"
+#include "core/sql/printer.h"
+
+namespace sixfold::server {
+
+txn::CatalogView& CatalogOf(Session& session) { return session.transaction().catalog(); }
+
+std::vector<std::string> SchemaNames(Session& session, std::string_view wanted) {
+  std::vector<std::string> names;
+  const auto sees = [&session](std::string_view schema) {
+    return session.server().accounts().SeesSchema(session, schema);
+  };
+  for (const std::string_view schema : {"information_schema", "performance_schema"}) {
+    if (wanted.empty() || types::EqualsIgnoreAsciiCase(wanted, schema)) names.emplace_back(schema);
+  }
+  if (!wanted.empty()) {
+    if (!names.empty()) return names;
+    if (CatalogOf(session).FindSchema(wanted) != nullptr && sees(wanted)) {
+      names.emplace_back(wanted);
+    }
+    return names;
+  }
+  for (const auto& schema : CatalogOf(session).ListSchemas()) {
+    if (sees(schema->name)) names.push_back(schema->name);
+  }
+  return names;
+}
+
+void WithPlan(Session& session, const std::string& query,
+              const std::function<void(const exec::PreparedStatement&)>& look) {
+  Arena arena;
+  look(*exec::Prepare(session, *sql::Parse(query, {}, &arena).statement, query));
+}
+
+std::string QueryOver(std::string_view schema, std::string_view view) {
+  return fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(schema),
+                     sql::PrintIdentifier(view));
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,194 @@
+#include "core/server/variables/parameter_value.h"
+
+#include <cctype>
+#include <charconv>
+#include <cmath>
+#include <optional>
+
+#include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/session_variables.h"
+#include "core/server/variables/variable_checks.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/sql_mode.h"
+
+namespace sixfold::server {
+namespace {
+
+struct ClusterVariable {
+  std::string_view name;
+  std::string_view reason;
+};
+constexpr std::string_view kByFolders = "data_dir and log_dir of the cluster decide it";
+constexpr std::string_view kByEndpoints = "clients come by the cluster's endpoints";
+constexpr std::string_view kByRole =
+    "the cluster decides which instance writes (SET GLOBAL read_only closes the writer for others)";
+constexpr std::string_view kByCertificate = "the certificate is in control-tls in data_dir";
+constexpr std::string_view kById = "instances go by their id";
+constexpr ClusterVariable kClusterVariables[] = {
+    {"aurora_server_id", kById},
+    {"bind_address", kByEndpoints},
+    {"datadir", kByFolders},
+    {"general_log_file", kByFolders},
+    {"innodb_read_only", kByRole},
+    {"log_error", kByFolders},
+    {"port", kByEndpoints},
+    {"read_only", kByRole},
+    {"secure_file_priv", "settings.secure_file_priv of the cluster decides it"},
+    {"server_id", kById},
+    {"server_uuid", kById},
+    {"slow_query_log_file", kByFolders},
+    {"socket", kByEndpoints},
+    {"ssl_ca", kByCertificate},
+    {"ssl_cert", kByCertificate},
+    {"ssl_key", kByCertificate},
+    {"super_read_only", kByRole},
+    {"tmpdir", kByFolders},
+};
+
+/// Empty: it can be set.
+std::string_view WhyNoParameter(const VariableDef& def) {
+  if (!def.has_global()) return "each session has its own, and the instance none";
+  for (const ClusterVariable& variable : kClusterVariables)
+    if (variable.name == def.name) return variable.reason;
+  return IsPersistable(def) ? "" : "the program or the machine decides it";
+}
+
+bool IsNumeric(const VariableDef& def) {
+  return def.type == VariableType::kInt || def.type == VariableType::kUint ||
+         def.type == VariableType::kDouble;
+}
+
+/// "64M" as 67108864.
+std::optional<uint64_t> WholeNumberOf(std::string_view text) {
+  constexpr std::string_view kUnits = "KMGT";
+  uint64_t factor = 1, number = 0;
+  const size_t unit =
+      text.empty()
+          ? kUnits.npos
+          : kUnits.find(static_cast<char>(std::toupper(static_cast<unsigned char>(text.back()))));
+  if (unit != kUnits.npos) {
+    factor = 1ull << (10 * (unit + 1));
+    text.remove_suffix(1);
+  }
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  if (__builtin_mul_overflow(number, factor, &number)) return std::nullopt;
+  return number;
+}
+
+/// Within the limits; rounded to what the variable takes.
+bool ParseNumeric(const VariableDef& def, std::string_view text, VariableValue* value) {
+  bool rounded = false;
+  if (def.type == VariableType::kDouble)
+    return ParseVariable(def, text, value) && std::isfinite(value->real) &&
+           value->real >= static_cast<double>(def.least) &&
+           value->real <= static_cast<double>(def.most);
+  if (const auto number = WholeNumberOf(text)) {
+    const bool enough = def.least <= 0 || *number >= static_cast<uint64_t>(def.least);
+    return enough && *number <= def.most &&
+           VariableFromInteger(def, /*is_unsigned=*/true, static_cast<int64_t>(*number), value,
+                               &rounded);
+  }
+  return def.type == VariableType::kInt && ParseVariable(def, text, value) &&
+         value->integer >= def.least && value->integer < 0;
+}
+
+/// YAML and JSON say true where MySQL says ON.
+std::string_view WithoutYamlBool(std::string_view text) {
+  if (text == "true" || text == "yes") return "ON";
+  return text == "false" || text == "no" ? "OFF" : text;
+}
+
+bool ParseNamed(const VariableDef& def, std::string_view text, VariableValue* value) {
+  if (ParseVariable(def, text, value)) return true;
+  bool rounded = false;
+  const auto number = WholeNumberOf(text);
+  return number && VariableFromInteger(def, /*is_unsigned=*/true, static_cast<int64_t>(*number),
+                                       value, &rounded);
+}
+
+bool ParseText(VariableIndex index, std::string_view text, VariableValue* value) {
+  const VariableDef& def = AllVariables()[index];
+  if (index == vars::SqlMode()) {
+    const auto mode = types::ParseSqlMode(text, nullptr);
+    if (mode) value->integer = static_cast<int64_t>(*mode);
+    return mode.has_value();
+  }
+  if (IsNumeric(def)) return ParseNumeric(def, text, value);
+  switch (def.type) {
+    case VariableType::kBool:
+    case VariableType::kEnum:
+      return ParseNamed(def, WithoutYamlBool(text), value);
+    case VariableType::kFlags:
+      *value = VariableDefault(def);
+      return ChangeFlags(def, text, value);
+    default:
+      return ParseVariable(def, text, value);
+  }
+}
+
+/// Of an enum, a set or flags, without the places that MySQL keeps free.
+std::string NamesToChooseFrom(const VariableDef& def) {
+  std::string names;
+  for (std::string_view rest = def.values; !rest.empty();) {
+    const std::string_view name = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+    if (name.starts_with("NOT_USED")) continue;
+    if (!names.empty()) names += ", ";
+    names += name;
+  }
+  return names;
+}
+
+}  // namespace
+
+bool IsParameter(const VariableDef& def) { return WhyNoParameter(def).empty(); }
+
+std::string AllowedValues(const VariableDef& def) {
+  switch (def.type) {
+    case VariableType::kBool:
+      return "ON or OFF";
+    case VariableType::kInt:
+    case VariableType::kUint:
+      return def.most == UINT64_MAX
+                 ? fmt::format("a whole number of at least {}", def.least)
+                 : fmt::format("a whole number from {} to {}", def.least, def.most);
+    case VariableType::kDouble:
+      return def.most == UINT64_MAX ? fmt::format("a number of at least {}", def.least)
+                                    : fmt::format("a number from {} to {}", def.least, def.most);
+    case VariableType::kEnum:
+      return "one of " + NamesToChooseFrom(def);
+    case VariableType::kSet:
+      return "any of these, with commas between them: " + NamesToChooseFrom(def);
+    case VariableType::kFlags:
+      return "name=on or name=off, with commas between them, for " + NamesToChooseFrom(def);
+    case VariableType::kString:
+      return "a text";
+  }
+  return {};
+}
+
+StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view text) {
+  ParameterValue parameter;
+  parameter.index = FindVariable(name);
+  if (parameter.index == kNoVariable)
+    return InvalidArgument("parameter {}: there is no system variable of that name", name);
+  const VariableDef& def = AllVariables()[parameter.index];
+  if (const VariableIndex newest = NewestName(parameter.index); newest != parameter.index)
+    return InvalidArgument("parameter {}: it is called {} now", name, AllVariables()[newest].name);
+  if (const std::string_view reason = WhyNoParameter(def); !reason.empty())
+    return InvalidArgument("parameter {} cannot be set: {}", name, reason);
+  if (!ParseText(parameter.index, text, &parameter.value))
+    return InvalidArgument("parameter {}: expected {}, found \"{}\"", name, AllowedValues(def),
+                           text);
+  try {
+    CheckVariable(parameter.index, &parameter.value);
+  } catch (const SqlError& error) {
+    // Any error is returned to the caller as a Status.
+    return InvalidArgument("parameter {}: {}", name, error.message());
+  }
+  return parameter;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,130 @@
+#include "core/server/variables/parameters.h"
+
+#include <set>
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/server/variables/parameter_value.h"
+#include "core/server/variables/variable_effects.h"
+
+namespace sixfold::server {
+namespace {
+
+/// A character set and its collation are set together: of one the other, or kNoVariable.
+VariableIndex PairOf(const VariableDef& def) {
+  constexpr std::string_view kCharset = "character_set_", kCollation = "collation_";
+  if (def.name.starts_with(kCharset))
+    return FindVariable(fmt::format("{}{}", kCollation, def.name.substr(kCharset.size())));
+  if (def.name.starts_with(kCollation))
+    return FindVariable(fmt::format("{}{}", kCharset, def.name.substr(kCollation.size())));
+  return kNoVariable;
+}
+
+}  // namespace
+
+Status Parameters::Check(const Configuration& configuration) {
+  return Resolve(configuration).status();
+}
+
+StatusOr<Parameters::Settings> Parameters::Resolve(const Configuration& configuration) {
+  Settings settings;
+  for (const bool own : {false, true}) {
+    for (const auto& [name, text] : own ? configuration.instance : configuration.cluster) {
+      ASSIGN_OR_RETURN(ParameterValue parameter, ParseParameter(name, text));
+      settings[parameter.index] = {std::move(parameter.value), own};
+    }
+  }
+  return settings;
+}
+
+const VariableValue& Parameters::Wanted(VariableIndex index) const {
+  const auto found = settings_.find(index);
+  return found == settings_.end() ? (*defaults_)[index] : found->second.value;
+}
+
+Status Parameters::Begin(const Configuration& configuration) {
+  std::lock_guard lock(mutex_);
+  CHECK(defaults_ == nullptr);
+  defaults_ = globals_.Snapshot();
+  ASSIGN_OR_RETURN(settings_, Resolve(configuration));
+  at_start_ = settings_;
+  class_at_start_ = class_now_ = configuration.size_class;
+  az_at_start_ = az_now_ = configuration.az;
+  for (const auto& [index, setting] : settings_) {
+    globals_.Assign(index, setting.value);
+    if (const auto warning = NoEffectWarning(AllVariables()[index], setting.value))
+      log::Warning("parameter {}", *warning);
+  }
+  return OkStatus();
+}
+
+Status Parameters::Change(const Configuration& configuration) {
+  ASSIGN_OR_RETURN(Settings settings, Resolve(configuration));
+  std::lock_guard lock(mutex_);
+  CHECK(defaults_ != nullptr);
+  const auto all = AllVariables();
+  std::set<VariableIndex> changed;
+  const Settings before = std::exchange(settings_, std::move(settings));
+  for (const Settings* side : {&before, static_cast<const Settings*>(&settings_)}) {
+    for (const auto& [index, setting] : *side) {
+      const auto old = before.find(index);
+      const VariableValue& was = old == before.end() ? (*defaults_)[index] : old->second.value;
+      if (was != Wanted(index)) changed.insert(index);
+    }
+  }
+  class_now_ = configuration.size_class;
+  az_now_ = configuration.az;
+  // A character set brings its default collation: one that is set here comes again, after it.
+  for (const VariableIndex index : std::set(changed))
+    if (const VariableIndex pair = PairOf(all[index]); pair > index && settings_.contains(pair))
+      changed.insert(pair);
+  for (const VariableIndex index : changed)
+    if (!all[index].read_only && !persisted_(all[index].name))
+      globals_.Assign(index, Wanted(index));
+  return OkStatus();
+}
+
+bool Parameters::IsPending(VariableIndex index) const {
+  const VariableDef& def = AllVariables()[index];
+  return def.read_only && Wanted(index) != globals_.Get(index) && !persisted_(def.name);
+}
+
+std::vector<std::string> Parameters::Pending() const {
+  std::lock_guard lock(mutex_);
+  std::vector<std::string> names;
+  if (class_now_ != class_at_start_) names.push_back("class");
+  if (az_now_ != az_at_start_) names.push_back("az");
+  const auto all = AllVariables();
+  for (VariableIndex index = 0; index < all.size(); ++index)
+    if (IsParameter(all[index]) && IsPending(index)) names.emplace_back(all[index].name);
+  return names;
+}
+
+std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& value) const {
+  const VariableDef& def = AllVariables()[index];
+  const auto persisted = persisted_(def.name);
+  if (persisted && *persisted == VariableText(def, value)) return "persisted";
+  const auto layer = [](const Setting& setting) { return setting.own ? "instance" : "cluster"; };
+  const Settings& settings = def.read_only ? at_start_ : settings_;
+  const auto set = settings.find(index);
+  if (set != settings.end() && set->second.value == value) return layer(set->second);
+  if (value == (*defaults_)[index]) return "default";
+  const auto pair = settings.find(PairOf(def));
+  return set == settings.end() && pair != settings.end() ? layer(pair->second) : "global";
+}
+
+std::vector<Parameters::Row> Parameters::Rows() const {
+  std::lock_guard lock(mutex_);
+  std::vector<Row> rows;
+  const auto all = AllVariables();
+  for (VariableIndex index = 0; index < all.size(); ++index) {
+    const VariableDef& def = all[index];
+    if (!IsParameter(def) || NewestName(index) != index) continue;
+    const VariableValue value = globals_.Get(index);
+    rows.push_back({def.name, value.null ? "" : VariableText(def, value), SourceOf(index, value),
+                    !def.read_only, IsPending(index), AllowedValues(def), HasEffect(def)});
+  }
+  return rows;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,206 @@
+#include "core/server/variables/variable_checks.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "core/catalog/storage_engines.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/server.h"
+#include "core/server/session/session.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/temporal/locale.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::server {
+namespace {
+
+using Check = void (*)(const VariableDef& def, VariableValue* value);
+
+void RequireText(const VariableDef& def, const VariableValue& value) {
+  if (value.null) throw MakeError(ErrorCode::kWrongValueForVar, def.name, "NULL");
+}
+
+/// The number of a locale or collation.
+std::optional<uint16_t> NumberIn(std::string_view text) {
+  uint16_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+/// By the number of its default collation, too.
+void CheckCharset(const VariableDef& def, VariableValue* value) {
+  if (value->null && def.name == "character_set_results") return;
+  RequireText(def, *value);
+  const types::Charset* charset = types::FindCharset(value->text);
+  if (const auto number = NumberIn(value->text)) {
+    const types::Collation* collation = types::FindCollation(*number);
+    const bool primary =
+        collation != nullptr && collation == &types::DefaultCollation(*collation->charset);
+    charset = primary ? collation->charset : nullptr;
+  }
+  if (charset == nullptr) throw MakeError(ErrorCode::kUnknownCharacterSet, value->text);
+  value->text = charset->name;
+}
+
+void CheckCollation(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  const auto number = NumberIn(value->text);
+  const types::Collation* collation =
+      number ? types::FindCollation(*number) : types::FindCollation(value->text);
+  if (collation == nullptr) throw MakeError(ErrorCode::kUnknownCollation, value->text);
+  value->text = collation->name;
+}
+
+void CheckEngine(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  const catalog::StorageEngine* known = catalog::FindStorageEngine(value->text);
+  if (known == nullptr || known->comment.empty())
+    throw MakeError(ErrorCode::kUnknownStorageEngine, value->text);
+  value->text = known->name;
+}
+
+void CheckAuditedUsers(const VariableDef& def, VariableValue* value) {
+  constexpr size_t kMostBytes = 1024;
+  RequireText(def, *value);
+  if (value->text.size() > kMostBytes)
+    throw MakeError(ErrorCode::kWrongValueForVar, def.name, value->text);
+}
+
+void CheckLocale(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  const auto locales = types::Locales();
+  const types::Locale* locale = types::FindLocale(value->text);
+  if (const auto number = NumberIn(value->text); number && *number < locales.size())
+    locale = &locales[*number];
+  if (locale == nullptr) throw MakeError(ErrorCode::kUnknownLocale, value->text);
+  value->text = locale->name;
+}
+
+/// "+2:0" as "+02:00"; empty for what is no offset.
+std::string CanonicalOffset(std::string_view text) {
+  if (text.size() < 4 || (text[0] != '+' && text[0] != '-')) return {};
+  int parts[2] = {0, 0};
+  int part = 0, digits = 0;
+  for (const char c : text.substr(1)) {
+    if (c == ':' && part == 0 && digits > 0) {
+      part = 1;
+      digits = 0;
+    } else if (c >= '0' && c <= '9' && digits < 2) {
+      parts[part] = parts[part] * 10 + (c - '0');
+      ++digits;
+    } else {
+      return {};
+    }
+  }
+  if (part != 1 || digits == 0) return {};
+  const bool minus = text[0] == '-' && (parts[0] != 0 || parts[1] != 0);
+  return fmt::format("{}{:02}:{:02}", minus ? '-' : '+', parts[0], parts[1]);
+}
+
+void CheckTimeZone(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  const std::string offset = CanonicalOffset(value->text);
+  const std::string& name = offset.empty() ? value->text : offset;
+  if (types::TimeZone::Find(name) == nullptr) {
+    throw MakeError(ErrorCode::kUnknownTimeZone, value->text);
+  }
+  if (!offset.empty()) value->text = offset;
+  if (types::EqualsIgnoreAsciiCase(value->text, "SYSTEM")) value->text = "SYSTEM";
+}
+
+/// Fourteen different signs, a blank among the first two; only the quotation marks may be the same.
+void CheckBooleanSyntax(const VariableDef& def, VariableValue* value) {
+  RequireText(def, *value);
+  constexpr size_t kSigns = 14, kLeftQuote = 10, kRightQuote = 11;
+  const std::string& signs = value->text;
+  bool good = signs.size() == kSigns && (signs[0] == ' ' || signs[1] == ' ');
+  for (size_t i = 0; good && i < kSigns; ++i) {
+    const auto c = static_cast<unsigned char>(signs[i]);
+    good = c < 128 && std::isalnum(c) == 0;
+    for (size_t j = 0; good && j < i; ++j) {
+      good = signs[i] != signs[j] || (i == kRightQuote && j == kLeftQuote);
+    }
+  }
+  if (!good) throw MakeError(ErrorCode::kWrongValueForVar, def.name, signs);
+}
+
+const std::map<std::string_view, Check>& Checks() {
+  static const std::map<std::string_view, Check> kChecks = {
+      {"server_audit_excl_users", CheckAuditedUsers},
+      {"server_audit_incl_users", CheckAuditedUsers},
+      {"character_set_client", CheckCharset},
+      {"character_set_connection", CheckCharset},
+      {"character_set_database", CheckCharset},
+      {"character_set_filesystem", CheckCharset},
+      {"character_set_results", CheckCharset},
+      {"character_set_server", CheckCharset},
+      {"collation_connection", CheckCollation},
+      {"collation_database", CheckCollation},
+      {"collation_server", CheckCollation},
+      {"default_collation_for_utf8mb4", CheckCollation},
+      {"default_storage_engine", CheckEngine},
+      {"default_tmp_storage_engine", CheckEngine},
+      {"ft_boolean_syntax", CheckBooleanSyntax},
+      {"lc_messages", CheckLocale},
+      {"lc_time_names", CheckLocale},
+      {"storage_engine", CheckEngine},
+      {"time_zone", CheckTimeZone}};
+  return kChecks;
+}
+
+constexpr std::string_view kSessionReadOnly[] = {"max_allowed_packet", "max_user_connections",
+                                                 "net_buffer_length"};
+
+/// What changes more than the session's own business.
+constexpr std::string_view kRestricted[] = {"binlog_format",
+                                            "binlog_row_image",
+                                            "gtid_next",
+                                            "original_commit_timestamp",
+                                            "pseudo_replica_mode",
+                                            "pseudo_slave_mode",
+                                            "pseudo_thread_id",
+                                            "rbr_exec_mode",
+                                            "sql_log_bin",
+                                            "sql_log_off",
+                                            "sql_require_primary_key"};
+
+template <size_t N>
+bool Among(const std::string_view (&names)[N], std::string_view name) {
+  return std::find(std::begin(names), std::end(names), name) != std::end(names);
+}
+
+}  // namespace
+
+void CheckVariable(VariableIndex index, VariableValue* value) {
+  const VariableDef& def = AllVariables()[index];
+  const auto check = Checks().find(def.name);
+  if (check != Checks().end()) check->second(def, value);
+}
+
+void RequireSessionSettable(Session& session, const VariableDef& def) {
+  if (Among(kSessionReadOnly, def.name)) {
+    throw MakeError(ErrorCode::kVariableIsReadonly, "SESSION", def.name, "GLOBAL");
+  }
+  if (!Among(kRestricted, def.name)) return;
+  Accounts& accounts = session.server().accounts();
+  if (accounts.HasDynamic(session, "SYSTEM_VARIABLES_ADMIN") ||
+      accounts.HasDynamic(session, "SESSION_VARIABLES_ADMIN")) {
+    return;
+  }
+  throw MakeError(ErrorCode::kSpecificAccessDeniedError,
+                  "SUPER, SYSTEM_VARIABLES_ADMIN or SESSION_VARIABLES_ADMIN");
+}
+
+bool HasDefault(const VariableDef& def) {
+  return def.name != "rand_seed1" && def.name != "rand_seed2";
+}
+
+}  // namespace sixfold::server

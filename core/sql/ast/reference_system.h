@@ -1,0 +1,22 @@
+// CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
+#pragma once
+
+#include <optional>
+
+#include "core/sql/ast/node.h"
+
+namespace sixfold::sql {
+
+struct ReferenceSystemStatement : Statement {
+  static constexpr Kind kKind = Kind::kReferenceSystem;
+  ReferenceSystemStatement() : Statement(kKind) {}
+
+  bool drop = false;
+  bool or_replace = false;
+  bool if_exists = false;  // of CREATE: IF NOT EXISTS
+  uint64_t srid = 0;
+  std::optional<std::string_view> name, definition, organization, description;
+  uint64_t organization_srid = 0;
+};
+
+}  // namespace sixfold::sql

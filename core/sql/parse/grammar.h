@@ -1,0 +1,469 @@
+// The recursive-descent parser behind parser.h. One object parses one statement; its methods are
+// spread over parse_*.cc by topic. Each Parse… method starts at the current token and leaves the
+// first token it does not own as the current one.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+#include "core/sql/ast/ast.h"
+#include "core/sql/lexer.h"
+#include "core/sql/parser.h"
+#include "core/types/error/tree_depth.h"
+
+namespace sixfold::sql {
+
+class HintPlacer;
+class ProgramScope;
+
+class Parser {
+ public:
+  Parser(std::string_view text, const ParseOptions& options, Arena* arena);
+
+  ParseResult ParseOne();
+  ParseResult EmptyStatement();
+  Expression* ParseWholeExpression();
+  QueryExpression* ParseWholeQuery();
+
+ private:
+  using K = Keyword;
+  using T = TokenType;
+  struct ExpressionOrQuery {
+    Expression* expression = nullptr;
+    QueryExpression* query = nullptr;
+  };
+  struct TableOrQuery {
+    TableReference* table = nullptr;
+    QueryExpression* query = nullptr;
+  };
+  struct Interval {
+    Expression* amount = nullptr;
+    IntervalUnit unit = IntervalUnit::kDay;
+  };
+
+  // --- tokens (parser.cc)
+  bool Is(T type) const { return token_.type == type; }
+  bool Is(K keyword) const { return token_.keyword == keyword; }
+  const Token& Peek(size_t distance);
+  bool PeekIs(size_t distance, T type) { return Peek(distance).type == type; }
+  bool PeekIs(size_t distance, K keyword) { return Peek(distance).keyword == keyword; }
+  void Advance();
+  bool Accept(T type);
+  bool Accept(K keyword);
+  bool Accept(K first, K second);
+  void Expect(T type);
+  void Expect(K keyword);
+  void Expect(K first, K second);
+  /// 1064 at the current token; `what`: instead of the usual text.
+  [[noreturn]] void SyntaxError(std::string_view what = {}) const;
+  [[noreturn]] void SyntaxErrorAt(uint32_t begin, std::string_view what = {}) const;
+  /// Enters one level of recursion. Throws ER_STACK_OVERRUN_NEED_MORE (1436) if it is too deep.
+  [[nodiscard]] TreeDepth::Scope Descend() { return {&depth_, 1, pending_ != nullptr}; }
+  /// Starts a left-deep chain of operators, each of which calls `depth_.AddParents()`.
+  [[nodiscard]] TreeDepth::Scope BeginChain() { return {&depth_, 0, pending_ != nullptr}; }
+  bool AtEnd() const { return Is(T::kEnd) || Is(T::kSemicolon); }
+  std::string_view TextBetween(uint32_t begin, uint32_t end) const;
+
+  template <typename Node>
+  Node* New() {
+    Node* node = arena_->New<Node>();
+    if constexpr (requires { node->span; }) node->span.begin = token_.begin;
+    return node;
+  }
+  template <typename Node>
+  Node* Finish(Node* node) {
+    node->span.end = previous_end_;
+    return node;
+  }
+  template <typename Item>
+  void Add(List<Item>* list, Item item) {
+    list->Add(arena_, item);
+  }
+
+  // --- warnings about what MySQL gives up (deprecated_syntax.cc)
+  void Warn(ErrorCode code, std::string_view message);
+  void WarnReplaced(std::string_view what, std::string_view replacement);
+  void WarnGoes(ErrorCode code, std::string_view what, std::string_view advice = {});
+  std::string_view WarnOfCharset(std::string_view name);
+  std::string_view WarnOfCollation(std::string_view name);
+  void WarnOfNational();
+  void WarnOfNumber(const TypeSyntax& type, bool is_unsigned);
+  void WarnOfZerofill();
+  void WarnOfDollar();
+  void WarnOfInnerInto();
+  void WarnOfVariable(std::string_view name);
+
+  // --- names and small pieces (names.cc)
+  static bool IsIdentifier(const Token& token);
+  bool IsIdentifier() const { return IsIdentifier(token_); }
+  bool IsIdentifierOrString() const { return IsIdentifier() || Is(T::kString); }
+  std::string_view Identifier();
+  std::string_view IdentifierOrString();
+  std::string_view AnyWord();
+  std::string_view String();
+  std::string_view OptionalAlias();
+  uint64_t UnsignedInteger();
+  uint64_t RoundedNumber();
+  std::string_view Lower(std::string_view text);
+  std::string_view Upper(std::string_view text);
+  std::string_view CharsetName();
+  std::string_view CollationName();
+  TableName QualifiedName();
+  TableName QualifiedNameWithStar();
+  List<std::string_view> NameList();
+  AccountName Account();
+  List<AccountName> AccountList();
+  ColumnReference* Column();
+  bool AcceptIfExists();
+  bool AcceptIfNotExists();
+  void SkipEqual() { Accept(T::kEqual); }
+  YesNo OptionalChain();
+  YesNo OptionalRelease();
+
+  // --- expressions (expression.cc)
+  Expression* ParseExpr();
+  Expression* ParseExprFrom(Expression* primary);
+  Expression* ParseXor();
+  Expression* ParseAnd();
+  Expression* ParseNot();
+  Expression* ParseTruth();
+  Expression* ParseComparison();
+  Expression* ParsePredicate();
+  Expression* ParseNegatablePredicate(Expression* operand, bool negated);
+  Expression* ParseInTail(Expression* operand, bool negated);
+  Expression* ParseBit(int lowest);
+  Expression* ParseSimple();
+  Expression* ParseUnary();
+  Expression* ParsePostfix();
+  Expression* ParsePrimary();
+  Expression* ParseParenthesized();
+  ExpressionOrQuery ParseExpressionOrQuery();
+  Expression* AfterParenthesis(ExpressionOrQuery inner, uint32_t begin);
+  QueryExpression* ParseParenthesizedSubquery();
+  Expression* MakeSubquery(QueryExpression* query, uint32_t begin);
+  Expression* MakeBinary(BinaryOperator op, Expression* left, Expression* right);
+  Expression* MakeNot(Expression* operand, uint32_t begin);
+  Expression* MakeDateArithmetic(Expression* date, const Interval& interval, bool subtract);
+  FunctionCall* MakeCall(std::string_view name, std::initializer_list<Expression*> arguments,
+                         uint32_t begin);
+  Expression* ParseCase();
+  void RequireVariablesAllowed() const;
+  std::string_view UserVariableName();
+  static void RequireAssignable(std::string_view user_variable);
+  Expression* ParseVariableAssignmentOrUse();
+  Expression* ParseSystemVariable();
+  Expression* ParseOdbcEscape();
+  Expression* ParseIntervalPrimary();
+  bool ParseIntervalOrCall(Interval* interval, Expression** call);
+  IntervalUnit ParseIntervalUnit();
+  IntervalUnit ParseSimpleUnit();
+  bool IsIntervalUnit() const;
+  List<Expression*> ParseExpressionList();
+  bool IsComparisonOperator() const;
+
+  // --- literals (literal.cc)
+  Literal* ParseStringLiteral();
+  Literal* ParseNumber();
+  Expression* ParameterOr(Literal* literal);
+  Literal* ParseIntroduced();
+  Literal* ParseHexOrBit();
+  Literal* MakeKeywordLiteral(LiteralType type);
+  Expression* ParseTemporalLiteral(LiteralType type);
+
+  // --- functions (function.cc)
+  Expression* ParseKeywordPrimary();
+  Expression* ParseFunctionKeyword(K keyword);
+  Expression* ParseNameOrCall();
+  Expression* ParseGenericCall(std::string_view schema, std::string_view name, uint32_t begin);
+  Expression* ParseSimpleCall(std::string_view canonical);
+  Expression* ParseNowLike(std::string_view canonical, bool parentheses_required);
+  Expression* ParseCast();
+  Expression* ParseConvert();
+  Expression* ParseExtract();
+  Expression* ParseTrim();
+  Expression* ParseSubstring();
+  Expression* ParsePosition();
+  Expression* ParseCharCall();
+  Expression* ParseDateAdd(bool subtract, bool days_by_default);
+  Expression* ParseTimestampAdd();
+  Expression* ParseTimestampDiff();
+  Expression* ParseGetFormat();
+  Expression* ParseWeightString();
+  Expression* ParseMatch();
+  Expression* ParseJsonValue();
+  JsonFallback ParseJsonFallback();
+  void ParseJsonFallbacks(JsonFallback* on_empty, JsonFallback* on_error);
+  Expression* ParseAggregate(AggregateFunction function);
+  void ParseAggregated(AggregateCall* call);
+  Expression* ParseGroupConcat();
+  Expression* ParseWindowFunction(AggregateFunction function);
+  void ParseWindowArguments(AggregateCall* call);
+  Expression* ParseStableInteger();
+  void ParseOver(AggregateCall* call);
+  WindowSpecification* ParseWindowSpecification();
+  void ParseFrame(WindowSpecification* window);
+  FrameBound ParseFrameBound();
+  TypeSyntax ParseCastType();
+
+  // --- queries (select.cc, table.cc)
+  bool StartsQuery();
+  bool ContinuesQuery() const;
+  QueryExpression* ParseQuery();
+  QueryExpression* ParseQueryFrom(QueryBody* first);
+  void ParseQueryTail(QueryExpression* query, QueryBody* first);
+  void ParseWith(bool* recursive, List<CommonTableExpression*>* with);
+  QueryBody* ParseUnion(QueryExpression* query, QueryBody* first);
+  QueryBody* ParseIntersect(QueryExpression* query, QueryBody* first);
+  QueryBody* ParseQueryPrimary(QueryExpression* query);
+  QueryBody* UnwrapParenthesized(QueryExpression* inner, uint32_t begin);
+  QueryBody* ParseSpecification(QueryExpression* query);
+  void ParseSelectOptions(QuerySpecification* select);
+  SelectItem ParseSelectItem();
+  std::string_view NameOfItem(const Expression& expression, uint32_t begin);
+  QueryBody* ParseValuesBody();
+  List<OrderItem> ParseOrderList();
+  void ParseLimit(Limit* limit);
+  Expression* ParseLimitOption();
+  LockingClause ParseLocking();
+  void ParseInto(SelectInto* into);
+  void RefuseInto(const QueryExpression& subquery) const;
+  void RefuseIntoInside(const QueryExpression& query, const QueryBody& left) const;
+  void TakeIntoOfLastPart(QueryExpression* query);
+  void ParseFileFormat(FileFormat* format);
+  RowExpression* ParseValueRow();
+
+  TableReference* ParseTableList();
+  TableReference* ParseTableListFrom(TableReference* first);
+  TableReference* ParseJoins(TableReference* left);
+  TableReference* ParseJoinTail(TableReference* left, JoinTable* join);
+  TableReference* ParseTableFactor();
+  TableReference* ParseParenthesizedTable();
+  TableOrQuery ParseTableOrQuery();
+  TableReference* ParseDerived(QueryExpression* query, bool lateral, uint32_t begin);
+  BaseTable* ParseBaseTable();
+  void ParseIndexHints(BaseTable* table);
+  TableReference* ParseJsonTable();
+  List<JsonTableColumn*> ParseJsonColumns();
+  JsonTableColumn* ParseJsonColumn();
+
+  // --- data changes (dml.cc)
+  Statement* ParseSelectStatement();
+  Statement* ParseInsert(bool replace);
+  void ParseInsertSource(InsertStatement* insert);
+  Statement* ParseUpdate();
+  Statement* ParseDelete();
+  void ParseWithStatement(Statement** statement);
+  Statement* ParseLoadData();
+  Statement* ParseCall();
+  Statement* ParseDo();
+  Statement* ParseHandler();
+  void ParseHandlerRead(HandlerStatement* handler);
+  Assignment ParseAssignment();
+  List<Assignment> ParseAssignments();
+
+  // --- transactions, prepared statements (transaction.cc)
+  Statement* ParseStartTransaction();
+  Statement* ParseBegin();
+  Statement* ParseCommit();
+  Statement* ParseRollback();
+  Statement* ParseRelease();
+  Statement* ParseLock();
+  Statement* ParseUnlock();
+  Statement* ParseReset();
+  Statement* ParseXa();
+  void ParseXid(XaStatement* xa);
+  Statement* ParseSetTransaction(VariableScope scope);
+  Statement* ParsePrepare();
+  Statement* ParseExecute();
+  Statement* ParseDeallocate();
+  std::string_view ConditionItemName();
+  Statement* ParseSignal(bool resignal);
+  Statement* ParseGetDiagnostics();
+
+  // --- definitions (type.cc, create_table.cc, alter.cc, ddl.cc,
+  //     partition.cc)
+  TypeSyntax ParseType();
+  void ParseTypeLength(TypeSyntax* type);
+  void ParseTypeDecimals(TypeSyntax* type);
+  void ParseNumericAttributes(TypeSyntax* type);
+  void ParseCharsetAttributes(TypeSyntax* type);
+  bool ParseCharacterType(TypeSyntax* type);
+  ColumnDefinition* ParseColumnDefinition();
+  void ParseColumnBody(ColumnDefinition* column);
+  bool ParseColumnAttribute(ColumnDefinition* column);
+  bool ParseColumnPhysicalAttribute(ColumnDefinition* column);
+  void ParseGenerated(ColumnDefinition* column);
+  Expression* ParseDefaultValue(bool* is_expression);
+  bool ParseTableConstraint(List<KeyDefinition*>* keys, List<CheckConstraint*>* checks);
+  KeyDefinition* ParseKeyBody(KeyDefinition* key);
+  List<KeyPart> ParseKeyParts();
+  void ParseKeyUsing(KeyDefinition* key);
+  void ParseKeyOptions(KeyDefinition* key);
+  bool ParseKeyOption(KeyDefinition* key);
+  KeyAlgorithm ParseKeyAlgorithm();
+  CheckConstraint* ParseCheck(std::string_view name);
+  ForeignKeyReference* ParseReferences();
+  ReferenceAction ParseReferenceAction();
+  bool ParseTableOption(TableOption* option);
+  void ParseCreateTableBody(CreateTableStatement* create);
+  Statement* ParseCreateTable(bool temporary);
+  Statement* ParseCreate();
+  Statement* ParseCreateDatabase();
+  DatabaseOptions ParseDatabaseOptions();
+  Statement* ParseCreateIndex(KeyType type);
+  bool ParseAlgorithmOrLock(DdlAlgorithm* algorithm, DdlLock* lock);
+  Statement* ParseCreateWithPrefix(bool alter = false);
+  Statement* ParseCreateView(CreateViewStatement* view);
+  Statement* ParseCreateRoutine(RoutineKind kind, CreateViewStatement* prefix, uint32_t begin);
+
+  // --- stored programs (program.cc, compound.cc)
+  Statement* ParseStoredRoutine(CreateRoutineStatement* routine);
+  void ParseRoutineParameters(Program* program);
+  TypeSyntax ParseVariableType();
+  void ParseCharacteristics(RoutineCharacteristics* out);
+  bool ParseDataAccess(RoutineCharacteristics* out);
+  void ParseProgramBody(Program* program);
+  std::string_view TextWithoutVersionMarks(uint32_t begin, uint32_t end) const;
+  Statement* ParsePlainStatement();
+  void RequireNoRoutineDefinition();
+  Parameter* VariableUse(std::string_view name, uint32_t begin);
+  void AddXPathVariables(FunctionCall* call);
+  Parameter* RowColumnUse(const ColumnReference& name);
+  Expression* VariableTarget();
+  DoStatement* ValueOf(Expression* expression);
+  Statement* ParseProgramStatement();
+  bool EndsStatementList() const;
+  List<Statement*> ParseStatementList();
+  void ParseEndLabel(std::string_view label);
+  Statement* ParseBlock(std::string_view label);
+  Statement* ParseLoop(std::string_view label);
+  Statement* ParseIf();
+  Statement* ParseCaseStatement();
+  Statement* ParseCursorStatement();
+  void ParseDeclarations(BlockStatement* block);
+  void ParseVariableDeclaration(BlockStatement* block);
+  void ParseCursorDeclaration();
+  void ParseHandlerDeclaration(BlockStatement* block);
+  ConditionValue ParseHandledCondition();
+  ConditionValue ParseConditionValue();
+  std::string_view ParseSqlState();
+  void SkipRoutineBody();
+  // --- triggers and events (trigger.cc)
+  const Program* ParseProgramOf(RoutineKind kind);
+  Statement* ParseCreateTrigger(const CreateViewStatement& prefix);
+  Statement* ParseEvent(const CreateViewStatement& prefix, bool alter);
+  void ParseEventSchedule(EventSchedule* schedule);
+  EventStatus OptionalEventStatus();
+  Statement* ParseDrop();
+  Statement* ParseDropTable(bool temporary);
+  Statement* ParseDropIndex();
+  Statement* ParseDropRoutine(RoutineKind kind);
+  Statement* ParseTruncate();
+  Statement* ParseRename();
+  Statement* ParseAlter();
+  Statement* ParseAlterDatabase();
+  Statement* ParseAlterTable();
+  void ParseAlterItem(AlterTableStatement* alter);
+  void ParseAlterAdd(AlterItem* item);
+  void ParseAlterDrop(AlterItem* item);
+  void ParseAlterAlter(AlterItem* item);
+  void ParseAlterRename(AlterItem* item);
+  bool ParseAlterPartition(AlterItem* item);
+  void ParseColumnPosition(AlterItem* item);
+  Statement* ParseAlterRoutine(RoutineKind kind);
+  Statement* ParseAlterSystem();  // alter_system.cc
+  void ParseDiskFault(AlterSystemStatement* alter);
+  double FaultNumber();
+  bool IsFaultUnit() const;
+  uint64_t CountOf(std::string_view what);  // 1504 for 0
+  PartitionClause* ParsePartitionBy();
+  void ParsePartitionMethod(PartitionClause* clause);
+  List<PartitionDefinition*> ParsePartitionDefinitions();
+  PartitionDefinition* ParsePartitionDefinition(bool sub);
+  bool ParsePartitionOption(PartitionDefinition* definition);
+  RowExpression* ParsePartitionValue(bool tuple, bool less_than);
+  void ParsePartitionNames(AlterItem* item);
+  Statement* Unsupported(std::string_view what);
+  // reference_system.cc
+  Statement* ParseReferenceSystem(bool drop, bool or_replace);
+  bool ParseReferenceSystemAttribute(ReferenceSystemStatement* statement);
+  // tablespace.cc
+  uint64_t SizeInBytes();
+  Statement* ParseTablespace(TablespaceAction action);
+  void ParseTablespaceFile(TablespaceStatement* statement);
+  void ParseTablespaceChange(TablespaceStatement* statement);
+  void ParseTablespaceOptions(TablespaceOptions* options);
+  bool ParseTablespaceOption(TablespaceOptions* options);
+
+  // --- administration (set.cc, show.cc, admin.cc, user.cc)
+  Statement* ParseSet();
+  void ParseSetItem(SetVariablesStatement* set, VariableScope* scope);
+  bool ParseScope(VariableScope* scope);
+  Expression* ParseSetValue();
+  Statement* ParseInstall();
+  void ParseSetVariableName(SetItem* item);
+  Statement* ParseSetPassword();
+  Statement* ParseSetRole();
+  RoleChoice ParseRoleChoice(List<AccountName>* roles);
+  Statement* ParseShow();
+  bool ParseShowPlain(ShowStatement* show);
+  bool ParseShowNamed(ShowStatement* show);
+  void ParseShowCreate(ShowStatement* show);
+  void ParseShowProfile(ShowStatement* show);
+  std::string_view ParseProfileType();
+  void ParseShowFilter(ShowStatement* show);
+  void ParseShowTable(ShowStatement* show);
+  void ParseShowSchema(ShowStatement* show);
+  Statement* ParseDescribe();
+  Statement* ParseExplainTail(ExplainStatement* explain);
+  Statement* ParseUse();
+  Statement* ParseKill();
+  Statement* ParseFlush();
+  void ParseFlushTables(FlushStatement* flush);
+  Statement* ParseMaintain(MaintainKind kind);
+  Statement* ParseHelp();
+  Statement* ParseCreateUser();
+  Statement* ParseAlterUser();
+  Statement* ParseDropUser();
+  Statement* ParseCreateRole();
+  Statement* ParseDropRole();
+  UserSpecification ParseUserSpecification();
+  bool ParseAuth(AuthOption* auth);
+  void ParseUserOptions(UserOptions* options);
+  bool ParseUserOption(UserOptions* options);
+  void ParsePasswordOption(UserOptions* options);
+  void ParseTlsRequirement(UserOptions* options);
+  Statement* ParseGrant();
+  Statement* ParseRevoke();
+  bool ParsePrivilege(PrivilegeItem* item);
+  void ParsePrivilegeList(List<PrivilegeItem>* items, bool* roles);
+  void ParseGrantLevel(GrantObject* object, GrantLevel* level, TableName* name);
+
+  Statement* ParseStatement();
+  Statement* ParseHintedStatement();
+  Statement* ParseStatementByKeyword();
+
+  Lexer lexer_;
+  ParseOptions options_;
+  Arena* arena_;
+  Token token_;
+  std::array<Token, 8> ahead_;
+  size_t ahead_begin_ = 0;
+  size_t ahead_count_ = 0;
+  uint32_t previous_end_ = 0;
+  uint32_t parameters_ = 0;
+  TreeDepth depth_;
+  List<ParseWarning> warnings_;
+  /// A primary that was parsed before its expression was known to be one; the next ParsePrimary()
+  /// takes it.
+  Expression* pending_ = nullptr;
+  bool allows_variables_ = true;
+  /// Set while the body of a stored program is parsed.
+  ProgramScope* program_ = nullptr;
+  /// There is a "/*+" in the text: without one, statements are spared what hints take.
+  bool may_have_hints_;
+  /// Of the innermost statement being parsed; null: it has no hints.
+  HintPlacer* hints_ = nullptr;
+};
+
+}  // namespace sixfold::sql

@@ -1,0 +1,138 @@
+// [UNDO] TABLESPACE and LOGFILE GROUP behind CREATE, ALTER and DROP.
+#include <charconv>
+
+#include "core/sql/parse/grammar.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::sql {
+
+/// A number of bytes, or 16M and the like.
+uint64_t Parser::SizeInBytes() {
+  if (!Is(T::kInteger) && !IsIdentifier()) SyntaxError();
+  const std::string_view text = lexer_.TextOf(token_);
+  uint64_t size = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), size);
+  const std::string_view unit = Upper(text.substr(static_cast<size_t>(read.ptr - text.data())));
+  const size_t scale = std::string_view("KMG").find(unit);
+  constexpr uint64_t kSizeMax = uint64_t{1} << 33;  // of units: no shift loses a bit
+  const bool is_scaled = unit.size() == 1 && scale != std::string_view::npos && size <= kSizeMax;
+  if (read.ec != std::errc() || !(unit.empty() || is_scaled))
+    throw MakeError(ErrorCode::kWrongSizeNumber);
+  Advance();
+  return unit.empty() ? size : size << 10 * (scale + 1);
+}
+
+Statement* Parser::ParseTablespace(TablespaceAction action) {
+  TablespaceStatement* statement = New<TablespaceStatement>();
+  statement->action = action;
+  if (Accept(K::kLogfile)) {
+    Expect(K::kGroup);
+    statement->holder = FileHolder::kLogfileGroup;
+  } else {
+    if (Accept(K::kUndo)) statement->holder = FileHolder::kUndoTablespace;
+    Expect(K::kTablespace);
+  }
+  statement->name = Identifier();
+  if (action == TablespaceAction::kSetOptions) ParseTablespaceChange(statement);
+  const bool needs_file = action == TablespaceAction::kCreate &&
+                          (statement->holder != FileHolder::kTablespace || Is(K::kAdd));
+  if (needs_file) {
+    Expect(K::kAdd);
+    ParseTablespaceFile(statement);
+  }
+  if (Accept(K::kUse)) {
+    Expect(K::kLogfile, K::kGroup);
+    Identifier();
+  }
+  ParseTablespaceOptions(&statement->options);
+  return Finish(statement);
+}
+
+void Parser::ParseTablespaceFile(TablespaceStatement* statement) {
+  Expect(statement->holder == FileHolder::kLogfileGroup ? K::kUndofile : K::kDatafile);
+  statement->file = String();
+}
+
+/// What ALTER does beside setting options.
+void Parser::ParseTablespaceChange(TablespaceStatement* statement) {
+  using A = TablespaceAction;
+  if (statement->holder == FileHolder::kUndoTablespace) {
+    Expect(K::kSet);
+    statement->action = Accept(K::kActive) ? A::kActivate : A::kDeactivate;
+    if (statement->action == A::kDeactivate) Expect(K::kInactive);
+  } else if (Accept(K::kAdd)) {
+    statement->action = A::kAddFile;
+    ParseTablespaceFile(statement);
+  } else if (statement->holder == FileHolder::kLogfileGroup) {
+    SyntaxError();
+  } else if (Accept(K::kDrop)) {
+    statement->action = A::kDropFile;
+    ParseTablespaceFile(statement);
+  } else if (Accept(K::kRename)) {
+    Expect(K::kTo);
+    statement->action = A::kRename;
+    statement->new_name = Identifier();
+  } else if (AtEnd()) {
+    SyntaxError();
+  }
+}
+
+void Parser::ParseTablespaceOptions(TablespaceOptions* options) {
+  while (ParseTablespaceOption(options)) Accept(T::kComma);
+}
+
+bool Parser::ParseTablespaceOption(TablespaceOptions* options) {
+  const K keyword = token_.keyword;
+  const auto value = [this] {
+    Advance();
+    SkipEqual();
+  };
+  switch (keyword) {
+    case K::kWait:
+    case K::kNoWait:
+      Advance();
+      return true;
+    case K::kStorage:
+      Advance();
+      if (!Is(K::kEngine)) SyntaxError();
+      [[fallthrough]];
+    case K::kEngine:
+      value();
+      options->engine = IdentifierOrString();
+      return true;
+    case K::kEngineAttribute:
+      value();
+      options->engine_attribute = String();
+      return true;
+    case K::kEncryption:
+      value();
+      options->encryption = String();
+      return true;
+    case K::kComment:
+      value();
+      String();
+      return true;
+    case K::kAutoextendSize:
+      value();
+      options->autoextend_size = SizeInBytes();
+      return true;
+    case K::kFileBlockSize:
+      value();
+      options->file_block_size = SizeInBytes();
+      return true;
+    case K::kInitialSize:
+    case K::kMaxSize:
+    case K::kExtentSize:
+    case K::kNodegroup:
+    case K::kUndoBufferSize:
+    case K::kRedoBufferSize:
+      value();
+      SizeInBytes();
+      return true;
+    default:
+      return false;
+  }
+}
+
+}  // namespace sixfold::sql

@@ -1,0 +1,162 @@
+// The printer behind printer.h; its methods are spread over print_*.cc by topic.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/sql/ast/ast.h"
+#include "core/sql/printer.h"
+
+namespace sixfold::sql {
+
+/// " = ", " + ": between the operands.
+std::string_view OperatorWord(BinaryOperator op);
+/// A call of ISNULL(), which MySQL shows as the operator.
+bool IsNullTest(const Expression& expression);
+
+class Printer {
+ public:
+  explicit Printer(const PrintOptions& options) : options_(options) {}
+
+  std::string Take() { return std::move(out_); }
+
+  // expression.cc
+  void Print(const Expression& expression);
+  // query.cc
+  void Print(const QueryExpression& query);
+  // statement.cc
+  void Print(const Statement& statement);
+  // ddl.cc
+  void Print(const TypeSyntax& type);
+  void Print(const ColumnDefinition& column);
+  void Print(const KeyDefinition& key);
+  void Print(const PartitionClause& clause);
+  // reference_system.cc
+  void Print(const ReferenceSystemStatement& statement);
+  // tablespace.cc
+  void Print(const TablespaceStatement& statement);
+  void Print(const TablespaceOptions& options);
+
+ private:
+  void Text(std::string_view text) { out_.append(text); }
+  void Name(std::string_view name) { AppendIdentifier(&out_, name, options_.quoting); }
+  void Quoted(std::string_view text) { AppendString(&out_, text); }
+  void Number(int64_t number) { out_.append(std::to_string(number)); }
+  void Name(const TableName& name);
+  void Name(const PrintedColumn& column);
+  void Account(const AccountName& account);
+  void Word(std::string_view name);
+  void Names(const List<std::string_view>& names);
+  void NamesInParentheses(const List<std::string_view>& names);
+  void TableNames(const List<TableName>& names);
+  void Accounts(const List<AccountName>& accounts);
+  void GuardStack() const;
+  template <typename Items, typename Function>
+  void Separated(const Items& items, std::string_view separator, Function print) {
+    bool first = true;
+    for (const auto& item : items) {
+      if (!first) Text(separator);
+      first = false;
+      print(item);
+    }
+  }
+  void Expressions(const List<Expression*>& items, std::string_view separator = ",");
+
+  void PrintLiteral(const Literal& literal);
+  void PrintBinary(const Binary& binary);
+  void PrintCase(const Case& node);
+  void PrintCall(const FunctionCall& call);
+  void PrintAggregate(const AggregateCall& call);
+  void PrintWindow(const WindowSpecification& window);
+  void PrintFrameBound(const FrameBound& bound);
+  void PrintCast(const Cast& cast);
+  void PrintCastType(const TypeSyntax& type);
+  void PrintTrim(const Trim& trim);
+  void PrintMatch(const MatchAgainst& match);
+  void PrintJsonFallback(const JsonFallback& fallback, std::string_view event);
+  void PrintJsonValue(const JsonValue& value);
+  void PrintSystemVariable(const SystemVariable& variable);
+  void PrintOperandsOf(const Binary& binary, std::string_view word);
+  void PrintSubquery(const QueryExpression& query);
+  /// Where nothing can bind closer: IN (SELECT …) needs no parentheses there.
+
+  // condition.cc
+  /// What stands for true or false; `filters`: unknown counts as false.
+  void PrintCondition(const Expression& condition, bool filters);
+  void PrintNegated(const Expression& condition, bool filters);
+  void PrintLogical(const Logical& logical, bool filters, bool negated);
+  void PrintOperands(const Logical& logical, bool is_and, bool filters, bool negated);
+  void PrintXor(const Binary& binary, bool negated);
+  void PrintIsTest(const IsTest& test);
+  void PrintTest(const IsTest& test);
+  /// What MySQL shows without parentheses around it. False: not such an expression.
+  bool PrintBare(const Expression& expression);
+
+  void PrintWith(bool recursive, const List<CommonTableExpression*>& with);
+  void Print(const QueryBody& body);
+  void PrintOperand(const QueryBody& body, bool right);
+  void PrintSelect(const QuerySpecification& select);
+  void PrintSelectOptions(const QuerySpecification& select);
+  void PrintItem(const QuerySpecification& select, const SelectItem& item);
+  void PrintOrder(const List<OrderItem>& order);
+  void PrintOrderOf(const QueryExpression& query);
+  bool PrintOrderedItem(const QueryExpression& query, std::string_view name);
+  void PrintLimit(const Limit& limit);
+  void PrintLocking(const LockingClause& clause);
+  void PrintInto(const SelectInto& into);
+  void PrintFileFormat(const FileFormat& format);
+  void Print(const TableReference& table);
+  void PrintBase(const BaseTable& table);
+  void PrintJoin(const JoinTable& join);
+  void PrintDerived(const DerivedTable& derived);
+  void PrintJsonTable(const JsonTable& table);
+  void PrintJsonColumns(const List<JsonTableColumn*>& columns);
+  void PrintRow(const RowExpression& row, std::string_view open);
+
+  void PrintInsert(const InsertStatement& insert);
+  void PrintUpdate(const UpdateStatement& update);
+  void PrintDelete(const DeleteStatement& remove);
+  void PrintLoad(const LoadDataStatement& load);
+  void PrintAssignments(const List<Assignment>& assignments);
+  bool PrintTransaction(const Statement& statement);
+  bool PrintPrepared(const Statement& statement);
+  void PrintXa(const XaStatement& xa);
+  // trigger.cc
+  void PrintHandler(const HandlerStatement& handler);
+  void PrintTrigger(const CreateTriggerStatement& trigger);
+  void PrintSchedule(const EventSchedule& schedule);
+  void PrintEvent(const EventStatement& event);
+  void PrintChain(YesNo chain, YesNo release);
+  bool PrintDefinition(const Statement& statement);
+  void PrintCreateTable(const CreateTableStatement& create);
+  void PrintDatabaseOptions(const DatabaseOptions& options);
+  void PrintCheck(const CheckConstraint& check);
+  void PrintReference(const ForeignKeyReference& reference);
+  void PrintKeyParts(const List<KeyPart>& parts);
+  void PrintTableOption(const TableOption& option);
+  void PrintPartition(const PartitionDefinition& partition, bool sub);
+  void PrintPartitions(const List<PartitionDefinition*>& definitions);
+  void PrintAlterTable(const AlterTableStatement& alter);
+  void PrintAlterItem(const AlterItem& item);
+  void PrintAlgorithmAndLock(DdlAlgorithm algorithm, DdlLock lock, std::string_view separator);
+  void PrintView(const CreateViewStatement& view);
+  bool PrintAdministration(const Statement& statement);
+  void PrintSet(const SetVariablesStatement& set);
+  void PrintShow(const ShowStatement& show);
+  void PrintMaintain(const MaintainTableStatement& maintain);
+  void PrintFlush(const FlushStatement& flush);
+  bool PrintUserStatement(const Statement& statement);
+  void PrintAuth(const AuthOption& auth);
+  void PrintUserOptions(const UserOptions& options);
+  void PrintPrivileges(const List<PrivilegeItem>& items, bool roles);
+  void PrintGrantLevel(GrantObject object, GrantLevel level, const TableName& name);
+
+  PrintOptions options_;
+  std::string out_;
+  /// Inside a subquery used as an expression items print without the names they got by default.
+  bool in_expression_ = false;
+  const QueryBody* tested_ = nullptr;  // by EXISTS
+};
+
+}  // namespace sixfold::sql

@@ -1,0 +1,52 @@
+// [UNDO] TABLESPACE and LOGFILE GROUP.
+#include "core/sql/print/statement_printer.h"
+
+namespace sixfold::sql {
+
+void Printer::Print(const TablespaceStatement& statement) {
+  using A = TablespaceAction;
+  const A action = statement.action;
+  Text(action == A::kCreate ? "CREATE " : action == A::kDrop ? "DROP " : "ALTER ");
+  constexpr std::string_view kHolders[] = {"TABLESPACE ", "UNDO TABLESPACE ", "LOGFILE GROUP "};
+  Text(kHolders[static_cast<size_t>(statement.holder)]);
+  Name(statement.name);
+  if (statement.file) {
+    Text(action == A::kDropFile ? " DROP " : " ADD ");
+    Text(statement.holder == FileHolder::kLogfileGroup ? "UNDOFILE " : "DATAFILE ");
+    Quoted(*statement.file);
+  }
+  if (action == A::kRename) {
+    Text(" RENAME TO ");
+    Name(statement.new_name);
+  }
+  if (action == A::kActivate) Text(" SET ACTIVE");
+  if (action == A::kDeactivate) Text(" SET INACTIVE");
+  if (action == A::kSetOptions)
+    Text(" WAIT");  // the default: without any option it is no statement
+  Print(statement.options);
+}
+
+void Printer::Print(const TablespaceOptions& options) {
+  if (options.autoextend_size) {
+    Text(" AUTOEXTEND_SIZE = ");
+    Text(std::to_string(*options.autoextend_size));
+  }
+  if (options.file_block_size) {
+    Text(" FILE_BLOCK_SIZE = ");
+    Text(std::to_string(*options.file_block_size));
+  }
+  if (options.encryption) {
+    Text(" ENCRYPTION = ");
+    Quoted(*options.encryption);
+  }
+  if (options.engine) {
+    Text(" ENGINE = ");
+    Word(*options.engine);
+  }
+  if (options.engine_attribute) {
+    Text(" ENGINE_ATTRIBUTE = ");
+    Quoted(*options.engine_attribute);
+  }
+}
+
+}  // namespace sixfold::sql

@@ -1,0 +1,195 @@
+#include "core/txn/catalog/volume_catalog_view.h"
+
+#include <algorithm>
+
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/encoding/index_range.h"
+#include "core/txn/table/temporary_tables.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::txn {
+
+/// `cached` asks the cache, `load` reads through a CatalogReader.
+template <typename Ptr, typename Cached, typename Load>
+Ptr VolumeCatalogView::Find(Cached cached, Load load) {
+  VolumeTransaction& t = transaction_;
+  if (t.catalog_changed()) {
+    CatalogReader reader(t.FreshCatalogView(), &t.changes());
+    return load(reader);
+  }
+  const auto entry = cached(t.manager().catalog());
+  if (!t.has_snapshot()) return entry.definition;
+  const Lsn snapshot = t.snapshot().lsn();
+  if (t.manager().CatalogLsn() <= snapshot) return entry.definition;
+  if (entry.definition != nullptr && entry.written <= snapshot) return entry.definition;
+  CatalogReader reader(t.snapshot().Use(), nullptr);
+  return load(reader);
+}
+
+catalog::SchemaPtr VolumeCatalogView::FindSchema(std::string_view schema) {
+  return Find<catalog::SchemaPtr>([&](CatalogCache& cache) { return cache.Schema(schema); },
+                                  [&](CatalogReader& reader) { return reader.Schema(schema); });
+}
+
+catalog::TablePtr VolumeCatalogView::FindTable(std::string_view schema, std::string_view table) {
+  if (const TemporaryTables* temporary = transaction_.temporary(); temporary != nullptr) {
+    if (catalog::TablePtr own = temporary->Find(schema, table); own != nullptr) return own;
+  }
+  return FindPermanentTable(schema, table);
+}
+
+catalog::TablePtr VolumeCatalogView::FindPermanentTable(std::string_view schema,
+                                                        std::string_view table) {
+  catalog::TablePtr found =
+      Find<catalog::TablePtr>([&](CatalogCache& cache) { return cache.Table(schema, table); },
+                              [&](CatalogReader& reader) { return reader.Table(schema, table); });
+  if (found != nullptr) transaction_.NoteDefinition(found);
+  return found;
+}
+
+catalog::ViewPtr VolumeCatalogView::FindView(std::string_view schema, std::string_view view) {
+  return Find<catalog::ViewPtr>([&](CatalogCache& cache) { return cache.View(schema, view); },
+                                [&](CatalogReader& reader) { return reader.View(schema, view); });
+}
+
+catalog::RoutinePtr VolumeCatalogView::FindRoutine(std::string_view schema,
+                                                   catalog::RoutineType type,
+                                                   std::string_view name) {
+  return Find<catalog::RoutinePtr>(
+      [&](CatalogCache& cache) { return cache.Routine(schema, type, name); },
+      [&](CatalogReader& reader) { return reader.Routine(schema, type, name); });
+}
+
+template <typename List>
+auto VolumeCatalogView::ListWith(List list) {
+  VolumeTransaction& t = transaction_;
+  if (t.catalog_changed()) {
+    CatalogReader reader(t.FreshCatalogView(), &t.changes());
+    return list(reader);
+  }
+  if (t.has_snapshot()) {
+    CatalogReader reader(t.snapshot().Use(), nullptr);
+    return list(reader);
+  }
+  const auto view = t.manager().catalog().OpenFreshView();
+  CatalogReader reader(*view, nullptr);
+  return list(reader);
+}
+
+std::vector<catalog::SchemaPtr> VolumeCatalogView::ListSchemas() {
+  return ListWith([](CatalogReader& reader) { return reader.Schemas(); });
+}
+
+std::vector<catalog::TablePtr> VolumeCatalogView::ListTables(std::string_view schema) {
+  return ListWith([schema](CatalogReader& reader) { return reader.Tables(schema); });
+}
+
+std::vector<catalog::ViewPtr> VolumeCatalogView::ListViews(std::string_view schema) {
+  return ListWith([schema](CatalogReader& reader) { return reader.Views(schema); });
+}
+
+std::vector<catalog::EventPtr> VolumeCatalogView::ListEvents(std::string_view schema) {
+  return ListWith([schema](CatalogReader& reader) { return reader.Events(schema); });
+}
+
+int64_t VolumeCatalogView::EventRun(const catalog::EventDef& event) {
+  return ListWith(
+      [&event](CatalogReader& reader) { return reader.EventRun(event.schema, event.name); });
+}
+
+std::vector<catalog::RoutinePtr> VolumeCatalogView::ListRoutines(std::string_view schema) {
+  return ListWith([schema](CatalogReader& reader) { return reader.Routines(schema); });
+}
+
+geometry::ReferenceSystemPtr VolumeCatalogView::FindReferenceSystem(uint32_t srid) {
+  // The table of built-in ones lasts as long as the process.
+  if (const geometry::ReferenceSystem* built_in = geometry::FindBuiltinSystem(srid))
+    return {std::shared_ptr<void>(), built_in};
+  return Find<geometry::ReferenceSystemPtr>(
+      [srid](CatalogCache& cache) { return cache.ReferenceSystem(srid); },
+      [srid](CatalogReader& reader) { return reader.ReferenceSystem(srid); });
+}
+
+std::vector<geometry::ReferenceSystemPtr> VolumeCatalogView::ListReferenceSystems() {
+  return ListWith([](CatalogReader& reader) { return reader.ReferenceSystems(); });
+}
+
+catalog::TablespacePtr VolumeCatalogView::FindTablespace(std::string_view name) {
+  return ListWith([name](CatalogReader& reader) { return reader.Tablespace(name); });
+}
+
+std::vector<catalog::TablespacePtr> VolumeCatalogView::ListTablespaces() {
+  return ListWith([](CatalogReader& reader) { return reader.Tablespaces(); });
+}
+
+catalog::AccountSetPtr VolumeCatalogView::Accounts() {
+  VolumeTransaction& t = transaction_;
+  if (!t.catalog_changed()) return t.manager().Accounts();
+  CatalogReader reader(t.FreshCatalogView(), &t.changes());
+  return std::make_shared<const catalog::AccountSet>(reader.Accounts());
+}
+
+double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
+                                     size_t parts) {
+  if (table.temporary || table.merge.active || parts == 0) return 0;
+  TransactionManager& manager = transaction_.manager();
+  if (!table.stores.empty()) {  // the largest partition speaks for all
+    const auto largest = std::max_element(
+        table.stores.begin(), table.stores.end(), [&](const auto& a, const auto& b) {
+          return manager.EstimatedRows(*a) < manager.EstimatedRows(*b);
+        });
+    return RowsPerKey(**largest, index, parts);
+  }
+  const auto rows = static_cast<double>(manager.EstimatedRows(table));
+  return manager.index_statistics().RowsPerKey(table, index, parts, rows);
+}
+
+std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& table, uint32_t index,
+                                                     const KeyBound& lower, const KeyBound& upper) {
+  constexpr size_t kMostStores = 32;
+  if (table.temporary || table.merge.active || table.stores.size() > kMostStores)
+    return std::nullopt;
+  const auto count = [&](const catalog::TableDef& store) {
+    std::string begin, end;
+    if (EncodeRange(store, store.indexes[index], lower, upper, &begin, &end) == RangeShape::kEmpty)
+      return 0.0;
+    return transaction_.manager().index_statistics().KeysBetween(begin, end);
+  };
+  if (table.stores.empty()) return count(table);
+  double rows = 0;
+  for (const catalog::TablePtr& store : table.stores) rows += count(*store);
+  return rows;
+}
+
+std::shared_ptr<const catalog::Histogram> VolumeCatalogView::Histogram(
+    const catalog::TableDef& table, const catalog::ColumnDef& column) {
+  if (table.temporary) return nullptr;
+  const std::string bytes = ListWith(
+      [&](CatalogReader& reader) { return reader.Histogram(table.id, column.storage_id); });
+  std::optional<catalog::Histogram> histogram = catalog::DecodeHistogram(bytes);
+  const uint16_t collation = column.type.collation == nullptr ? 0 : column.type.collation->id;
+  if (!histogram || histogram->type != column.type.id || histogram->collation != collation)
+    return nullptr;
+  return std::make_shared<const catalog::Histogram>(std::move(*histogram));
+}
+
+uint64_t VolumeCatalogView::EstimatedRows(const catalog::TableDef& table) {
+  if (table.temporary) return 1000;
+  uint64_t rows = 0;
+  if (table.merge.active) {
+    for (const auto& [schema, name] : table.merge.tables) {
+      const catalog::TablePtr under = FindTable(schema, name);
+      if (under != nullptr && !under->merge.active) rows += EstimatedRows(*under);
+    }
+    return rows;
+  }
+  if (table.stores.empty()) return transaction_.manager().EstimatedRows(table);
+  for (const catalog::TablePtr& store : table.stores) {
+    rows += transaction_.manager().EstimatedRows(*store);
+  }
+  return rows;
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,76 @@
+// VolumeCatalogWriter: DDL's changes as catalog rows of one transaction. See catalog_writer.h.
+//
+// Index builds and rebuilds commit their keys in chunks of their own before the definition that
+// publishes them: nobody reads under an id no definition names, and ids are never reused.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/txn/catalog/catalog_writer.h"
+
+namespace sixfold::txn {
+
+class VolumeTransaction;
+
+class VolumeCatalogWriter final : public CatalogWriter {
+ public:
+  explicit VolumeCatalogWriter(VolumeTransaction& transaction) : transaction_(transaction) {}
+
+  void LockTable(std::string_view schema, std::string_view table) override;
+  void KeepTable(std::string_view schema, std::string_view table) override;
+  void LockRoutine(std::string_view schema, catalog::RoutineType type,
+                   std::string_view name) override;
+  catalog::SchemaPtr CreateSchema(catalog::SchemaDef schema) override;
+  void AlterSchema(const catalog::SchemaDef& schema) override;
+  void DropSchema(const catalog::SchemaDef& schema) override;
+  catalog::TablePtr CreateTable(catalog::TableDef table) override;
+  catalog::TablePtr ReplaceTable(const catalog::TableDef& old_table,
+                                 catalog::TableDef new_table) override;
+  catalog::TablePtr PrepareStores(catalog::TableDef table) override;
+  void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
+                    const BuildOptions& options) override;
+  uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
+                   RowConversion& conversion, const BuildOptions& options) override;
+  void LetOthersIn(const catalog::TableDef& table, LockMode mode) override;
+  void ShutOthersOut(const catalog::TableDef& table) override;
+  void DropTable(const catalog::TableDef& table) override;
+  void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) override;
+  uint64_t PeekAutoIncrement(const catalog::TableDef& table) override;
+  void PutView(catalog::ViewDef view) override;
+  void DropView(const catalog::ViewDef& view) override;
+  void PutEvent(catalog::EventDef event) override;
+  void DropEvent(const catalog::EventDef& event) override;
+  void NoteEventRun(const catalog::EventDef& event, int64_t ran_us) override;
+  void PutRoutine(catalog::RoutineDef routine) override;
+  void DropRoutine(const catalog::RoutineDef& routine) override;
+  void LockReferenceSystems() override;
+  void LockTablespaces() override;
+  void PutReferenceSystem(const geometry::ReferenceSystem& system) override;
+  void DropReferenceSystem(uint32_t srid) override;
+  void PutTablespace(catalog::TablespaceDef tablespace) override;
+  void DropTablespace(std::string_view name) override;
+  void PutHistogram(const catalog::TableDef& table, const catalog::ColumnDef& column,
+                    std::string_view histogram) override;
+  void PutAccount(const catalog::Account& account) override;
+  void DropAccount(const catalog::Account& account) override;
+
+ private:
+  uint64_t NewId(bool temporary = false);
+  catalog::TablePtr CreateTemporary(catalog::TableDef table);
+  catalog::TablePtr PutTemporary(catalog::TableDef table);
+  void AssignIds(catalog::TableDef* table);
+  /// `rows`: a table, or a store of one.
+  void DropGoneIndexes(const catalog::TableDef& rows, const catalog::TableDef& new_table);
+  void DropRows(const catalog::TableDef& rows);
+  /// Notes the parents this table names that do not exist, and takes in the children that named it
+  /// before it existed.
+  void MeetRelatives(catalog::TableDef* table);
+  void Put(std::string_view key, std::string_view value);
+  void Delete(std::string_view key);
+  uint64_t LargestAutoIncrement(const catalog::TableDef& table);
+
+  VolumeTransaction& transaction_;
+};
+
+}  // namespace sixfold::txn

@@ -1,0 +1,81 @@
+#include "core/txn/encoding/duplicate_text.h"
+
+#include <fmt/format.h>
+
+#include "core/base/arena.h"
+#include "core/types/convert.h"
+#include "core/types/data_type.h"
+#include "core/types/key_array.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::txn {
+namespace {
+
+// Bytes as messages show them: what is not printable as \xNN.
+void AppendBytes(std::string_view bytes, std::string* out) {
+  for (const char byte : bytes) {
+    const auto c = static_cast<unsigned char>(byte);
+    if (c >= 0x20 && c < 0x7F) {
+      out->push_back(byte);
+    } else {
+      out->append(fmt::format("\\x{:02X}", c));
+    }
+  }
+}
+
+std::string BitBytes(uint64_t bits, uint32_t length) {
+  std::string bytes;
+  for (uint32_t count = (length + 7) / 8; count > 0; --count)
+    bytes.push_back(static_cast<char>(bits >> (8 * (count - 1))));
+  return bytes;
+}
+
+void AppendDuplicateValue(const types::Value& value, const types::DataType& type,
+                          uint32_t prefix_length, const types::ConversionContext& context,
+                          std::string* out) {
+  if (value.is_null()) {
+    out->append("NULL");
+    return;
+  }
+  if (type.id == types::TypeId::kBit)
+    return AppendBytes(BitBytes(value.uint_value(), type.length), out);
+  std::string_view text = types::ToText(value, type, context);
+  const bool binary = type.collation != nullptr && type.collation->IsBinary();
+  if (prefix_length != 0) {
+    const types::Charset& charset = binary ? types::kBinaryCharset : *type.collation->charset;
+    text = text.substr(0, types::PrefixBytes(charset, text, prefix_length));
+  }
+  if (!binary) {
+    out->append(text);
+    return;
+  }
+  // BINARY fills up with zeros: they say nothing.
+  if (type.id == types::TypeId::kBinary) text = text.substr(0, text.find_last_not_of('\0') + 1);
+  AppendBytes(text, out);
+}
+
+}  // namespace
+
+std::string DuplicateText(const catalog::TableDef& table, const catalog::IndexDef& index,
+                          std::span<const types::Value> row, const types::TimeZone* zone) {
+  std::string out;
+  Arena arena;
+  types::ConversionContext context;
+  context.time_zone = zone != nullptr ? zone : &types::TimeZone::Utc();
+  context.arena = &arena;
+  for (const catalog::KeyPart& part : index.parts) {
+    if (!out.empty()) out += '-';
+    const std::optional<types::DataType>& elements = table.columns[part.column].elements;
+    if (elements && !row[part.column].is_null()) {
+      out += types::KeyArrayText(row[part.column].bytes(), *elements);
+      continue;
+    }
+    AppendDuplicateValue(row[part.column], table.columns[part.column].type, part.prefix_length,
+                         context, &out);
+  }
+  return out;
+}
+
+}  // namespace sixfold::txn

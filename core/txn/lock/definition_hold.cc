@@ -1,0 +1,18 @@
+#include "core/txn/lock/definition_hold.h"
+
+#include "core/txn/transaction_manager.h"
+
+namespace sixfold::txn {
+
+DefinitionHold::DefinitionHold(TransactionManager& manager, LockOwner* transaction,
+                               std::string_view lock_key, LockMode mode,
+                               const LockPatience& patience)
+    : locks_(manager.locks()), owner_(manager.NewTransactionId(), transaction) {
+  const LockOutcome outcome = locks_.LockRecord(owner_, lock_key, mode, patience);
+  RequireHeld(outcome);
+  waited_ = outcome == LockOutcome::kWaited;
+}
+
+DefinitionHold::~DefinitionHold() { locks_.ReleaseAll(owner_); }
+
+}  // namespace sixfold::txn

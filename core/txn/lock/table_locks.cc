@@ -1,0 +1,177 @@
+#include "core/txn/lock/table_locks.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "core/base/check.h"
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+bool IsTable(const TableLocks::Wanted& entry, std::string_view schema, std::string_view table) {
+  return !entry.is_view && entry.schema == schema && entry.table == table;
+}
+
+std::string_view NameOf(const TableLocks::Wanted& entry) {
+  return entry.alias.empty() ? entry.table : entry.alias;
+}
+
+void RequireUniqueNames(std::span<const TableLocks::Wanted> wanted) {
+  for (size_t i = 0; i < wanted.size(); ++i) {
+    for (size_t j = 0; j < i; ++j) {
+      if (!wanted[i].alias.empty() && wanted[i].schema == wanted[j].schema &&
+          wanted[i].alias == wanted[j].alias) {
+        throw MakeError(ErrorCode::kNonuniqTable, wanted[i].alias);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+TableLocks::TableLocks(TransactionManager& manager, Scope scope, ConnectionId connection)
+    : manager_(manager), scope_(scope), owner_(manager.NewTransactionId()) {
+  owner_.set_connection(connection);
+  if (scope_ == Scope::kNamed) manager_.table_lockers().fetch_add(1);
+}
+
+TableLocks::~TableLocks() { Release(); }
+
+void TableLocks::Release() {
+  if (released_) return;
+  released_ = true;
+  tables_.clear();
+  manager_.locks().ReleaseAll(owner_);
+  if (scope_ == Scope::kNamed) manager_.table_lockers().fetch_sub(1);
+}
+
+void TableLocks::LockKey(std::string_view key, LockMode mode, const LockPatience& patience,
+                         WaitFor what) {
+  LockPatience own = patience;
+  own.what = what;
+  RequireHeld(manager_.locks().LockRecord(owner_, key, mode, own));
+}
+
+void TableLocks::Lock(std::vector<Wanted> wanted, const LockPatience& patience) {
+  RequireUniqueNames(wanted);
+  tables_.insert(tables_.end(), wanted.begin(), wanted.end());
+  // One order for everybody; a table's strongest lock first, as it may not grow later.
+  std::sort(tables_.begin(), tables_.end(), [](const Wanted& a, const Wanted& b) {
+    return std::tie(a.schema, a.table, b.write) < std::tie(b.schema, b.table, a.write);
+  });
+  const auto writes = [](const Wanted& entry) { return entry.write; };
+  if (!announced_ && std::any_of(tables_.begin(), tables_.end(), writes)) {
+    LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kIntendExclusive, patience,
+            WaitFor::kGlobalReadLock);
+    announced_ = true;
+  }
+  for (const Wanted& entry : tables_) {
+    if (entry.write)
+      LockKey(SchemaLockKey(entry.schema), LockMode::kIntendExclusive, patience,
+              WaitFor::kSchemaMetadata);
+    const LockMode mode = entry.is_view ? LockMode::kIntendShared  // its definition alone
+                          : entry.write ? LockMode::kExclusive
+                                        : LockMode::kShared;
+    LockKey(TableLockKey(entry.schema, entry.table), mode, patience);
+  }
+}
+
+void TableLocks::LockEverything(const LockPatience& patience) {
+  CHECK(scope_ == Scope::kEverything);
+  LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kShared, patience,
+          WaitFor::kGlobalReadLock);
+  LockKey(InstanceLockKey(InstanceWide::kCommits), LockMode::kShared, patience,
+          WaitFor::kCommitLock);
+}
+
+bool TableLocks::HasView(std::string_view schema, std::string_view view) const {
+  return std::any_of(tables_.begin(), tables_.end(), [&](const Wanted& entry) {
+    return entry.is_view && entry.schema == schema && entry.table == view;
+  });
+}
+
+std::vector<TableLocks::Wanted> TableLocks::Renamed(std::string_view schema, std::string_view table,
+                                                    std::string_view new_schema,
+                                                    std::string_view new_table) const {
+  std::vector<Wanted> renamed{
+      {std::string(new_schema), std::string(new_table), std::string(new_table), true}};
+  for (const Wanted& entry : tables_) {
+    if (!IsTable(entry, schema, table) || NameOf(entry) == table) continue;
+    renamed.push_back({renamed[0].schema, renamed[0].table, entry.alias, entry.write});
+  }
+  return renamed;
+}
+
+void TableLocks::Forget(std::string_view schema, std::string_view table) {
+  const auto gone = [&](const Wanted& entry) { return IsTable(entry, schema, table); };
+  if (std::erase_if(tables_, gone) == 0) return;
+  manager_.locks().UnlockRecord(owner_, TableLockKey(schema, table));
+}
+
+void TableLocks::CheckNamed(std::span<const Transaction::NamedTable> tables) const {
+  if (scope_ == Scope::kEverything) return;
+  std::vector<const Wanted*> used;
+  for (const Transaction::NamedTable& named : tables) {
+    if (named.is_view) {
+      if (named.alias.empty() || HasView(named.schema, named.table)) continue;
+      throw MakeError(ErrorCode::kTableNotLocked, named.alias);
+    }
+    const auto entry = std::find_if(tables_.begin(), tables_.end(), [&](const Wanted& e) {
+      return IsTable(e, named.schema, named.table) &&
+             (named.alias.empty() || NameOf(e) == named.alias);
+    });
+    const std::string_view name = named.alias.empty() ? named.table : named.alias;
+    if (entry == tables_.end()) throw MakeError(ErrorCode::kTableNotLocked, name);
+    if (named.alias.empty()) continue;
+    if (std::find(used.begin(), used.end(), &*entry) != used.end()) {
+      throw MakeError(ErrorCode::kTableNotLocked, name);
+    }
+    if (named.writes && !entry->write) {
+      throw MakeError(ErrorCode::kTableNotLockedForWrite, name);
+    }
+    used.push_back(&*entry);
+  }
+}
+
+void TableLocks::CheckChanged(std::string_view schema, std::string_view table) const {
+  if (scope_ == Scope::kEverything) throw MakeError(ErrorCode::kCantUpdateWithReadlock);
+  const LockMode held = Held(schema, table);
+  if (held == LockMode::kNone) throw MakeError(ErrorCode::kTableNotLocked, table);
+  if (held != LockMode::kExclusive) throw MakeError(ErrorCode::kTableNotLockedForWrite, table);
+}
+
+LockMode TableLocks::Held(std::string_view schema, std::string_view table) const {
+  LockMode held = LockMode::kNone;
+  for (const Wanted& entry : tables_) {
+    if (!IsTable(entry, schema, table)) continue;
+    if (entry.write) return LockMode::kExclusive;
+    held = LockMode::kShared;
+  }
+  return held;
+}
+
+bool TableLocks::Covers(std::string_view schema, std::string_view table, LockMode mode) const {
+  const bool reads = mode == LockMode::kIntendShared || mode == LockMode::kShared;
+  if (scope_ == Scope::kEverything && !reads) {
+    throw MakeError(ErrorCode::kCantUpdateWithReadlock);
+  }
+  switch (Held(schema, table)) {
+    case LockMode::kExclusive:
+      return true;
+    case LockMode::kShared:
+      if (!reads) throw MakeError(ErrorCode::kTableNotLockedForWrite, table);
+      return true;
+    default:
+      return false;  // a relative by a foreign key: locked when it is used
+  }
+}
+
+bool TableLocks::HasForItself(std::string_view schema, std::string_view table) const {
+  return Held(schema, table) == LockMode::kExclusive;
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,324 @@
+#include "core/txn/online_ddl/build_index.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "core/base/arena.h"
+#include "core/base/blocking.h"
+#include "core/base/check.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/commit_refusal.h"
+#include "core/txn/encoding/duplicate_text.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/encoding/secondary_entry.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/online_ddl/build_log.h"
+#include "core/txn/online_ddl/new_entries.h"
+#include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/table/several_entries.h"
+#include "core/txn/table/table_store.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr size_t kChunkBytes = 4 << 20;
+
+/// Commits a request and waits for its outcome.
+Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
+  storage::VolumeWriter* writer = manager.writer();
+  if (writer == nullptr) throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
+  request.txn = manager.NewTransactionId();
+  struct Wait {
+    std::mutex mutex;
+    std::condition_variable decided;
+    bool done = false;
+    storage::CommitOutcome outcome{};
+    Lsn lsn;
+  };
+  const auto wait = std::make_shared<Wait>();
+  writer->Commit(request, [wait](storage::CommitOutcome outcome, Lsn lsn) {
+    std::lock_guard<std::mutex> lock(wait->mutex);
+    wait->done = true;
+    wait->outcome = outcome;
+    wait->lsn = lsn;
+    wait->decided.notify_one();
+  });
+  BlockingScope blocking;
+  std::unique_lock<std::mutex> lock(wait->mutex);
+  wait->decided.wait(lock, [&] { return wait->done; });
+  // Undecided entries of an index nobody knows do no harm: the statement may simply be repeated.
+  if (wait->outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
+  return wait->lsn;
+}
+
+/// Entries on their way to the volume; those of a temporary table are its transaction's.
+class Chunk {
+ public:
+  Chunk(VolumeTransaction& transaction, const catalog::TableDef& table)
+      : transaction_(transaction), table_(table) {}
+
+  void Put(std::string key, std::string_view clustered_key) {
+    RequireStorableKey(key);
+    std::string value = SecondaryValue(ClusteredSuffix(clustered_key).size());
+    if (table_.temporary) return TableStore(transaction_, table_).Put(key, value);
+    bytes_ += key.size() + value.size();
+    entries_.emplace_back(std::move(key), std::move(value));
+  }
+  void Delete(std::string key) {
+    CHECK(!table_.temporary);
+    RequireStorableKey(key);
+    bytes_ += key.size();
+    entries_.emplace_back(std::move(key), "");
+  }
+  /// These two let go of the transaction's views.
+  void FlushIfFull() {
+    if (bytes_ >= kChunkBytes) Flush();
+  }
+  void Flush() {
+    if (entries_.empty()) return;
+    transaction_.ReleaseViews();
+    storage::CommitRequest request;
+    request.mutations.reserve(entries_.size());
+    for (const auto& [key, value] : entries_) {
+      const auto kind =
+          value.empty() ? storage::MutationKind::kDelete : storage::MutationKind::kPut;
+      request.mutations.push_back({kind, key, value});
+    }
+    TransactionManager& manager = transaction_.manager();
+    last_ = CommitAndWait(manager, std::move(request));
+    entries_.clear();
+    bytes_ = 0;
+  }
+  /// The transaction's newest view shows all from here on.
+  void Finish() {
+    Flush();
+    if (last_ == Lsn()) return;
+    transaction_.manager().freshness().NoteAll(last_);
+    transaction_.manager().NoteCommit(last_);
+  }
+
+ private:
+  VolumeTransaction& transaction_;
+  const catalog::TableDef& table_;
+  std::vector<std::pair<std::string, std::string>> entries_;  // without a value: to be deleted
+  size_t bytes_ = 0;
+  Lsn last_;
+};
+
+/// Walks the keys of the table that begin with a prefix, over rows not older than anything
+/// committed. Lets go of the map now and then.
+class IndexWalk {
+ public:
+  IndexWalk(VolumeTransaction& transaction, const catalog::TableDef& table, std::string prefix)
+      : transaction_(transaction),
+        table_(table),
+        prefix_(std::move(prefix)),
+        changes_(TableStore(transaction, table).changes()),
+        view_(&Open()),
+        cursor_(*view_, &changes_, kSeeAllStatements, prefix_, PrefixEnd(prefix_)) {}
+
+  /// To the first entry, then to the next one. False: there is none.
+  bool Next() {
+    transaction_.CheckInterrupted();
+    if (++steps_ == 1) {
+      Seek(prefix_);
+    } else {
+      if (steps_ % kStepsPerLook == 0) LookAtTheClock();
+      if (generation_ == Slot().generation()) {
+        cursor_.Next();
+      } else {
+        Seek(key_);
+        if (cursor_.Valid() && cursor_.key() == key_) cursor_.Next();
+      }
+    }
+    if (cursor_.Valid()) key_ = cursor_.key();
+    return cursor_.Valid();
+  }
+  /// The entry's key, until the next Next().
+  const std::string& key() const { return key_; }
+  /// Until the map is let go of.
+  std::string_view value() const { return cursor_.value(); }
+  storage::ReadView& view() const { return *view_; }
+  const WriteSet& changes() const { return changes_; }
+
+ private:
+  static constexpr size_t kStepsPerLook = 256;
+
+  ViewSlot& Slot() {
+    return table_.temporary ? transaction_.temporary_slot() : transaction_.latest();
+  }
+  storage::ReadView& Open() { return table_.temporary ? Slot().Use() : transaction_.NewestView(); }
+  void Seek(std::string_view target) {
+    view_ = &Open();
+    generation_ = Slot().generation();
+    cursor_.SeekForward(target);
+  }
+  void LookAtTheClock() {
+    if (!table_.temporary) transaction_.EndOldReads();
+  }
+
+  VolumeTransaction& transaction_;
+  const catalog::TableDef& table_;
+  const std::string prefix_;
+  const WriteSet& changes_;
+  storage::ReadView* view_;
+  MergedCursor cursor_;
+  uint64_t generation_ = 0;
+  size_t steps_ = 0;
+  std::string key_;
+};
+
+/// The build in one table, or in one store of a partitioned table. Its log is open while it lives.
+class StoreBuild {
+ public:
+  StoreBuild(VolumeTransaction& transaction, NewEntries entries, uint64_t log_bytes_max)
+      : transaction_(transaction),
+        log_(std::make_shared<BuildLog>(std::move(entries), log_bytes_max)),
+        entries_(log_->entries()),
+        table_(entries_.table()) {
+    if (!table_.temporary) transaction_.manager().change_logs().Open(table_.id, log_);
+  }
+  ~StoreBuild() {
+    if (!table_.temporary) transaction_.manager().change_logs().Close(table_.id);
+  }
+  StoreBuild(const StoreBuild&) = delete;
+  StoreBuild& operator=(const StoreBuild&) = delete;
+
+  void Fill() {
+    Chunk chunk(transaction_, table_);
+    IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, table_.indexes[0].id));
+    while (walk.Next()) {
+      log_->RequireWhole();
+      for (std::string& key :
+           entries_.KeysOf(walk.view(), walk.changes(), walk.key(), walk.value()))
+        chunk.Put(std::move(key), walk.key());
+      chunk.FlushIfFull();
+    }
+    chunk.Finish();
+    for (const uint32_t i : entries_.indexes()) {
+      if (table_.indexes[i].unique()) CheckUnique(table_.indexes[i]);
+    }
+  }
+
+  /// When nobody changes rows any more.
+  void CatchUp() {
+    Chunk chunk(transaction_, table_);
+    std::map<std::string, const catalog::IndexDef*> unique_values;
+    for (auto& [clustered_key, outdated] : log_->Take()) {
+      for (std::string& key : CurrentKeys(clustered_key)) {
+        outdated.erase(key);
+        if (const catalog::IndexDef& index = IndexOf(key); index.unique())
+          unique_values.emplace(ValuesOf(key, clustered_key), &index);
+        chunk.Put(std::move(key), clustered_key);
+      }
+      for (const std::string& key : outdated) chunk.Delete(key);
+      chunk.FlushIfFull();
+    }
+    chunk.Finish();
+    for (const auto& [values, index] : unique_values) CheckValues(*index, values);
+  }
+
+  void AddPrefixes(std::vector<std::string>* prefixes) const {
+    for (const uint32_t i : entries_.indexes())
+      prefixes->push_back(IndexPrefix(table_.id, table_.indexes[i].id));
+  }
+
+ private:
+  static std::string_view ValuesOf(std::string_view key, std::string_view clustered_key) {
+    return key.substr(0, key.size() - ClusteredSuffix(clustered_key).size());
+  }
+
+  const catalog::IndexDef& IndexOf(std::string_view key) const {
+    const auto index = std::ranges::find_if(table_.indexes, [&](const catalog::IndexDef& one) {
+      return key.starts_with(IndexPrefix(table_.id, one.id));
+    });
+    CHECK(index != table_.indexes.end());
+    return *index;
+  }
+
+  /// Empty where the row is gone.
+  std::vector<std::string> CurrentKeys(std::string_view clustered_key) {
+    transaction_.CheckInterrupted();
+    transaction_.EndOldReads();
+    storage::ReadView& view = transaction_.NewestView();
+    const WriteSet& changes = transaction_.changes();
+    std::string_view stored;
+    if (!MergedGet(view, &changes, kSeeAllStatements, clustered_key, &stored)) return {};
+    return entries_.KeysOf(view, changes, clustered_key, stored);
+  }
+
+  /// No second entry has these values.
+  void CheckValues(const catalog::IndexDef& index, const std::string& values) {
+    IndexWalk walk(transaction_, table_, values);
+    CHECK(walk.Next());
+    if (walk.Next()) RefuseDuplicate(index, walk, ClusteredKeyOf(table_, walk.key(), walk.value()));
+  }
+
+  /// All entries but those of rows that are in the log.
+  void CheckUnique(const catalog::IndexDef& index) {
+    IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, index.id));
+    std::string previous, previous_row;
+    while (walk.Next()) {
+      std::string row = ClusteredKeyOf(table_, walk.key(), walk.value());
+      const std::string_view values = ValuesOf(walk.key(), row);
+      if (values == previous) {
+        if (log_->Has(row)) continue;
+        if (!log_->Has(previous_row)) RefuseDuplicate(index, walk, row);
+      }
+      previous = values;
+      previous_row = std::move(row);
+    }
+  }
+
+  /// Returns where the row has a NULL in the index.
+  void RefuseDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
+                       std::string_view clustered_key) const {
+    log_->RequireWhole();
+    std::string_view stored;
+    CHECK(MergedGet(walk.view(), &walk.changes(), kSeeAllStatements, clustered_key, &stored));
+    Arena arena;
+    const auto row = entries_.Decode(walk.view(), walk.changes(), stored, &arena);
+    if (HasNullIn(table_, index, row)) return;
+    throw MakeError(ErrorCode::kDupEntry, DuplicateText(table_, index, row),
+                    table_.name + "." + index.name);
+  }
+
+  VolumeTransaction& transaction_;
+  const std::shared_ptr<BuildLog> log_;
+  const NewEntries& entries_;
+  const catalog::TableDef& table_;
+};
+
+}  // namespace
+
+void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+                       std::span<const uint32_t> indexes, const BuildOptions& options) {
+  std::vector<uint32_t> stored;
+  for (const uint32_t i : indexes) {
+    if (table->indexes.at(i).has_entries()) stored.push_back(i);
+  }
+  if (stored.empty()) return;
+  std::deque<StoreBuild> builds;
+  for (const catalog::TablePtr& store : catalog::StoresOrWhole(table))
+    builds.emplace_back(transaction, NewEntries(store, stored), options.log_bytes_max);
+  if (table->temporary) return builds.front().Fill();
+  std::vector<std::string> prefixes;
+  for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);
+  UnfinishedKeys unfinished(transaction, *table, std::move(prefixes));
+  transaction.LetOthersIn(*table, options.lock);
+  for (StoreBuild& build : builds) build.Fill();
+  transaction.ShutOthersOut(*table);
+  for (StoreBuild& build : builds) build.CatchUp();
+  unfinished.Finish();
+}
+
+}  // namespace sixfold::txn

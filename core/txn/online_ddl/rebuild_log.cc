@@ -1,0 +1,48 @@
+#include "core/txn/online_ddl/rebuild_log.h"
+
+#include "core/txn/volume_transaction.h"
+
+namespace sixfold::txn {
+namespace {
+
+/// Beside its key: a node of the map, and the ended transaction's core that it keeps allocated.
+constexpr uint64_t kEntryBytes = 256;
+
+}  // namespace
+
+void RebuildLog::BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) {
+  if (overflowed()) return;
+  std::lock_guard<std::mutex> lock(mutex_);
+  // Whoever changed the row before has ended: it had the row's lock.
+  if (changers_.insert_or_assign(std::string(clustered_key), changer.core()).second)
+    bytes_ += clustered_key.size() + kEntryBytes;
+  if (bytes_ > bytes_max_) overflowed_.store(true, std::memory_order_relaxed);
+}
+
+/// They may be many: who changes rows does not wait while they are sorted out.
+RebuildLog::Keys RebuildLog::TakeSettled() {
+  Changers taken;
+  {
+    std::lock_guard<std::mutex> lock(mutex_);
+    taken.swap(changers_);
+    bytes_ = 0;
+  }
+  Keys settled;
+  for (auto next = taken.begin(); next != taken.end();) {
+    const auto row = next++;
+    if (row->second.expired()) settled.insert(settled.end(), std::move(taken.extract(row).key()));
+  }
+  std::lock_guard<std::mutex> lock(mutex_);
+  for (auto& [key, changer] : taken) {
+    // Who has changed the row meanwhile is the later one.
+    if (changers_.try_emplace(key, std::move(changer)).second) bytes_ += key.size() + kEntryBytes;
+  }
+  return settled;
+}
+
+void RebuildLog::AddOpen(Keys* keys) const {
+  std::lock_guard<std::mutex> lock(mutex_);
+  for (const auto& [key, changer] : changers_) keys->insert(key);
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,190 @@
+#include "core/txn/online_ddl/rebuild_table.h"
+
+#include <numeric>
+
+#include "core/base/check.h"
+#include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/online_ddl/rebuild_log.h"
+#include "core/txn/online_ddl/row_conversion.h"
+#include "core/txn/online_ddl/shadow_table.h"
+#include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/table/table_reader.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+using catalog::TablePtr;
+
+/// So few changed rows are left to the round that keeps others out.
+constexpr size_t kRowsOfLastRound = 256;
+/// Others may change rows as fast as rounds follow them.
+constexpr int kRoundsMax = 16;
+
+/// The values of those keys that are of this store's rows.
+std::vector<std::string> SuffixesIn(const catalog::TableDef& store, const RebuildLog::Keys& keys) {
+  const std::string prefix = IndexPrefix(store.id, store.indexes[0].id);
+  std::vector<std::string> suffixes;
+  for (auto key = keys.lower_bound(prefix); key != keys.end() && key->starts_with(prefix); ++key)
+    suffixes.push_back(key->substr(prefix.size()));
+  return suffixes;
+}
+
+/// Its log is open while it lives.
+class TableRebuild {
+ public:
+  TableRebuild(VolumeTransaction& transaction, const TablePtr& from, const TablePtr& to,
+               RowConversion& conversion, uint64_t log_bytes_max)
+      : transaction_(transaction),
+        stores_(catalog::StoresOrWhole(from)),
+        conversion_(conversion),
+        log_(std::make_shared<RebuildLog>(log_bytes_max)),
+        shadow_(transaction, to),
+        width_(static_cast<uint32_t>(from->columns.size())),
+        columns_(width_ + (from->implicit_row_id ? 1 : 0)) {
+    std::iota(columns_.begin(), columns_.end(), 0);
+    for (const TablePtr& store : stores_) logs().Open(store->id, log_);
+  }
+  ~TableRebuild() {
+    for (const TablePtr& store : stores_) logs().Close(store->id);
+  }
+  TableRebuild(const TableRebuild&) = delete;
+  TableRebuild& operator=(const TableRebuild&) = delete;
+
+  uint64_t rows() const { return rows_; }
+
+  void Fill() {
+    snapshot_ = NewSnapshot();
+    for (const TablePtr& store : stores_) Pass(store, nullptr, &TableRebuild::Add);
+    EndPasses();
+    Commit();
+  }
+
+  /// One round; how many rows it looked at.
+  size_t CatchUp() {
+    // In this order: what is taken out, the snapshot shows; what it shows besides was noted by now.
+    RebuildLog::Keys keys = log_->TakeSettled();
+    std::unique_ptr<VolumeTransaction> newer = NewSnapshot();
+    log_->AddOpen(&keys);
+    RequireWholeLog();
+    // All go before any comes back: two rows may have swapped their unique values.
+    PassOver(keys, &TableRebuild::Remove);
+    snapshot_ = std::move(newer);
+    PassOver(keys, &TableRebuild::Add);
+    Commit();
+    return keys.size();
+  }
+
+ private:
+  using Step = void (TableRebuild::*)(std::span<const types::Value> row, uint64_t row_id, Arena*);
+
+  ChangeLogs& logs() { return transaction_.manager().change_logs(); }
+
+  std::unique_ptr<VolumeTransaction> NewSnapshot() {
+    std::unique_ptr<VolumeTransaction> snapshot = transaction_.BeginHelper();
+    snapshot->TakeSnapshot();
+    return snapshot;
+  }
+
+  void RequireWholeLog() const {
+    if (log_->overflowed())
+      throw MakeError(ErrorCode::kInnodbOnlineLogTooBig, stores_[0]->indexes[0].name);
+  }
+
+  void Add(std::span<const types::Value> row, uint64_t row_id, Arena* arena) {
+    const WriteResult written = shadow_.Insert(row, row_id, arena);
+    if (!written.ok) conversion_.RefuseDuplicate(written.duplicate_index);
+    CHECK(written.ok);
+    ++rows_;
+  }
+
+  void Remove(std::span<const types::Value> row, uint64_t row_id, Arena* arena) {
+    CHECK_GT(rows_, 0U);
+    shadow_.Delete(row, row_id, arena);
+    --rows_;
+  }
+
+  void PassOver(const RebuildLog::Keys& keys, Step step) {
+    for (const TablePtr& store : stores_) {
+      const std::vector<std::string> suffixes = SuffixesIn(*store, keys);
+      if (!suffixes.empty()) Pass(store, &suffixes, step);
+    }
+    EndPasses();
+  }
+
+  /// Takes the step for the converted rows that the snapshot has of `suffixes`; null: for all.
+  void Pass(const TablePtr& store, const std::vector<std::string>* suffixes, Step step) {
+    const std::unique_ptr<TableReader> reader = snapshot_->NewReader(store);
+    ScanRequest request;
+    request.rows = suffixes;
+    request.columns = columns_;
+    reader->Open(request);
+    types::RowBatch batch(static_cast<uint32_t>(columns_.size()), types::kMaxBatchRows);
+    std::vector<types::Value> row(width_);
+    for (batch.Reset(); reader->Next(&batch); batch.Reset()) {
+      RequireWholeLog();
+      for (uint32_t r = 0; r < batch.rows(); ++r) {
+        for (uint32_t c = 0; c < width_; ++c) row[c] = batch.at(c, r);
+        // A row keeps its id, by which later rounds find it.
+        const uint64_t id = store->implicit_row_id ? batch.at(width_, r).uint_value() : rows_ + 1;
+        (this->*step)(conversion_.Convert(row, batch.arena()), id, batch.arena());
+        AfterStep();
+      }
+    }
+  }
+
+  void AfterStep() {
+    if (shadow_.IsFull()) return Commit();
+    snapshot_->EndOldReads();
+    transaction_.EndOldReads();
+    shadow_.EndOldReads();
+  }
+
+  /// Throws where what was read may be wrong.
+  void EndPasses() { snapshot_->EndStatement(); }
+
+  void Commit() {
+    snapshot_->ReleaseViews();
+    transaction_.ReleaseViews();
+    shadow_.Commit();
+  }
+
+  VolumeTransaction& transaction_;
+  const std::vector<TablePtr> stores_;  // of the old table
+  RowConversion& conversion_;
+  const std::shared_ptr<RebuildLog> log_;
+  ShadowTable shadow_;
+  const uint32_t width_;
+  std::vector<uint32_t> columns_;                // to be read: all, and the implicit row id
+  std::unique_ptr<VolumeTransaction> snapshot_;  // whose rows the shadow has
+  uint64_t rows_ = 0;                            // in the shadow
+};
+
+}  // namespace
+
+uint64_t RebuildRows(VolumeTransaction& transaction, const TablePtr& from, const TablePtr& to,
+                     RowConversion& conversion, const BuildOptions& options) {
+  CHECK(!from->temporary && !from->merge.active && !to->merge.active);
+  CHECK(options.lock != LockMode::kIntendExclusive || from->implicit_row_id || !to->implicit_row_id,
+        "rows that get their ids here cannot be found again");
+  std::vector<std::string> prefixes;
+  for (const TablePtr& store : catalog::StoresOrWhole(to))
+    prefixes.push_back(TablePrefix(store->id));
+  UnfinishedKeys unfinished(transaction, *to, std::move(prefixes));
+  TableRebuild rebuild(transaction, from, to, conversion, options.log_bytes_max);
+  transaction.LetOthersIn(*from, options.lock);
+  rebuild.Fill();
+  for (int round = 0; round < kRoundsMax; ++round) {
+    if (rebuild.CatchUp() <= kRowsOfLastRound) break;
+  }
+  transaction.ShutOthersOut(*from);
+  rebuild.CatchUp();
+  unfinished.Finish();
+  return rebuild.rows();
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,67 @@
+#include "core/txn/online_ddl/shadow_table.h"
+
+#include <algorithm>
+
+#include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/table/partitioned_table.h"
+#include "core/txn/table/volume_table_writer.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr uint64_t kShadowPartBytes = 4 << 20;
+
+}  // namespace
+
+ShadowTable::ShadowTable(VolumeTransaction& owner, catalog::TablePtr table)
+    : owner_(owner), table_(std::move(table)) {}
+
+ShadowTable::~ShadowTable() = default;
+
+VolumeTableWriter& ShadowTable::WriterFor(std::span<const types::Value> row) {
+  if (part_ == nullptr) {
+    part_ = owner_.BeginHelper();
+    part_->WriteHiddenTable();
+    part_->NewestView();  // with the parts before it
+    writers_.resize(std::max<size_t>(1, table_->stores.size()));
+  }
+  const bool whole = table_->stores.empty();
+  const uint32_t store = whole ? 0 : RequireStoreOf(*table_, row);
+  std::unique_ptr<VolumeTableWriter>& writer = writers_[store];
+  if (writer == nullptr) {
+    writer = std::make_unique<VolumeTableWriter>(*part_, whole ? table_ : table_->stores[store]);
+    writer->set_foreign_key_checks(false);
+  }
+  return *writer;
+}
+
+WriteResult ShadowTable::Insert(std::span<const types::Value> row, uint64_t row_id, Arena* arena) {
+  row_id_max_ = std::max(row_id_max_, row_id);
+  return WriterFor(row).InsertAs(row, row_id, arena);
+}
+
+void ShadowTable::Delete(std::span<const types::Value> row, uint64_t row_id, Arena* arena) {
+  WriterFor(row).Delete(row, types::Value::Uint(row_id), arena);
+}
+
+bool ShadowTable::IsFull() const {
+  return part_ != nullptr && part_->changes().bytes() >= kShadowPartBytes;
+}
+
+void ShadowTable::Commit() {
+  if (part_ == nullptr) return;
+  writers_.clear();
+  CommitUnfinished(*part_);
+  part_.reset();
+  if (!table_->implicit_row_id) return;
+  owner_.manager().RaiseSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
+  owner_.LogSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
+}
+
+void ShadowTable::EndOldReads() {
+  if (part_ != nullptr) part_->EndOldReads();
+}
+
+}  // namespace sixfold::txn

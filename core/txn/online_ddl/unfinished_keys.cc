@@ -1,0 +1,81 @@
+#include "core/txn/online_ddl/unfinished_keys.h"
+
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/commit_and_wait.h"
+#include "core/txn/commit_refusal.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+/// What the catalog says of the rows under a table's prefix; nothing of an index's.
+void AddCountersOf(std::string_view prefix, std::vector<std::string>* keys) {
+  uint64_t table = 0;
+  if (!TakeOrderedVarint(&prefix, &table) || !prefix.empty()) return;
+  keys->push_back(StatisticsKey(TableId(table)));
+  keys->push_back(SequenceKey(SequenceKind::kDocumentId, table));
+}
+
+void DropUnder(TransactionManager& manager, storage::VolumeWriter& writer,
+               std::vector<std::string> prefixes) {
+  if (prefixes.empty()) return;
+  std::vector<std::string> keys;
+  for (const std::string& prefix : prefixes) {
+    keys.push_back(UnfinishedKey(prefix));
+    AddCountersOf(prefix, &keys);
+  }
+  storage::CommitRequest request;
+  request.txn = manager.NewTransactionId();
+  for (const std::string& key : keys)
+    request.mutations.push_back({storage::MutationKind::kDelete, key, {}});
+  request.dropped_prefixes = std::move(prefixes);
+  writer.Commit(request, [](storage::CommitOutcome, Lsn) {});
+}
+
+}  // namespace
+
+UnfinishedKeys::UnfinishedKeys(VolumeTransaction& transaction, const catalog::TableDef& table,
+                               std::vector<std::string> prefixes)
+    : transaction_(transaction), prefixes_(std::move(prefixes)) {
+  VolumeTransaction note(transaction.manager(), {});
+  for (const std::string& prefix : prefixes_) note.Put(UnfinishedKey(prefix), {});
+  note.LogSequence(SequenceKind::kIds, 0, table.version);  // taken after all its ids
+  transaction.ReleaseViews();
+  CommitUnfinished(note);
+}
+
+UnfinishedKeys::~UnfinishedKeys() {
+  AbandonUnfinished(transaction_.manager(), std::move(prefixes_));
+}
+
+void UnfinishedKeys::Finish() {
+  for (const std::string& prefix : prefixes_) transaction_.Delete(UnfinishedKey(prefix));
+  transaction_.Publishes(std::exchange(prefixes_, {}));
+}
+
+void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes) {
+  if (storage::VolumeWriter* writer = manager.writer(); writer != nullptr)
+    DropUnder(manager, *writer, std::move(prefixes));
+}
+
+void CommitUnfinished(VolumeTransaction& part) {
+  part.EndStatement();
+  if (CommitAndWaitFor(part) != CommitResult::kOk)
+    throw CommitRefusedError(part.manager().writer());
+}
+
+void DropUnfinishedKeys(TransactionManager& manager, storage::VolumeWriter& writer) {
+  const Lsn durable = writer.durable();
+  manager.WaitApplied(durable, nullptr);
+  auto view = manager.reader().OpenView(durable);
+  if (!view.ok()) ThrowStorageError(view.status());
+  std::vector<std::string> prefixes = CatalogReader(**view, nullptr).UnfinishedPrefixes();
+  if (const Status read = (*view)->Verify(); !read.ok()) ThrowStorageError(read);
+  DropUnder(manager, writer, std::move(prefixes));
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,173 @@
+#include "core/txn/stats/index_statistics.h"
+
+#include <algorithm>
+
+#include "core/base/bytes.h"
+#include "core/base/clock.h"
+#include "core/catalog/definitions.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/write_set.h"
+#include "core/types/key_codec.h"
+#include "storage/client/volume.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr int kPlaces = 12;
+constexpr int kMostNeighbours = 64;   // counted at a place
+constexpr size_t kMostParts = 4;      // more columns hardly tell rows further apart
+constexpr double kLargeGroup = 0.05;  // of the table: a value with more rows than are counted
+constexpr uint64_t kAgeMs = 60'000;
+constexpr size_t kMostIndexes = 10'000;  // then all is sampled anew
+
+constexpr int kMostCountedInRange = 128;
+
+/// Keys as numbers: the eight bytes behind those that the first and the last have in common.
+class KeyScale {
+ public:
+  KeyScale(std::string_view first, std::string_view last)
+      : common_(first.begin(), std::ranges::mismatch(first, last).in1),
+        low_(Word(first)),
+        width_(static_cast<double>(Word(last) - low_)) {}
+
+  /// How far it is on the way from the first to the last, and the other way round.
+  double PartAt(std::string_view key) const {
+    return width_ == 0 ? 1 : static_cast<double>(Word(key) - low_) / width_;
+  }
+  std::string KeyAt(double part) const {
+    std::string key = common_;
+    PutBigEndian64(&key, low_ + static_cast<uint64_t>(width_ * part));
+    return key;
+  }
+
+ private:
+  uint64_t Word(std::string_view key) const {
+    std::string word(key.substr(std::min(common_.size(), key.size()), 8));
+    word.resize(8, '\0');
+    return LoadBigEndian64(word.data());
+  }
+
+  const std::string common_;
+  const uint64_t low_;
+  const double width_;
+};
+
+/// The index's keys through one cursor.
+class KeyWalk {
+ public:
+  KeyWalk(storage::ReadView& view, const catalog::TableDef& table, const catalog::IndexDef& index)
+      : table_(table),
+        index_(index),
+        prefix_(IndexPrefix(table.id, index.id)),
+        cursor_(view, nullptr, kSeeAllStatements, prefix_, PrefixEnd(prefix_)) {}
+
+  /// False: the index is empty.
+  bool FindEnds() {
+    cursor_.SeekForward(prefix_);
+    if (!cursor_.Valid()) return false;
+    first_ = cursor_.key();
+    cursor_.SeekBackward({});
+    last_ = cursor_.key();
+    return true;
+  }
+
+  /// The key before, or behind, the given part of the way from the first to the last.
+  std::string KeyAt(double part, bool before) {
+    const std::string target = KeyScale(first_, last_).KeyAt(part);
+    before ? cursor_.SeekBackward(target) : cursor_.SeekForward(target);
+    if (cursor_.Valid()) return std::string(cursor_.key());
+    return before ? first_ : last_;
+  }
+
+  /// Rows with the key's first columns; kMostNeighbours where there are that many or more.
+  int CountEqual(std::string_view key, size_t parts) {
+    std::string_view rest = key.substr(prefix_.size());
+    for (size_t p = 0; p < parts; ++p) {
+      const catalog::KeyPart& part = index_.parts[p];
+      const types::DataType& type = table_.columns[part.column].key_type();
+      if (!types::SkipKeyPart(&rest, type, {part.prefix_length, part.descending})) return 1;
+    }
+    const std::string_view group = key.substr(0, key.size() - rest.size());
+    int count = 0;
+    cursor_.SeekForward(group);
+    for (; count < kMostNeighbours && cursor_.Valid(); ++count, cursor_.Next()) {
+      if (!cursor_.key().starts_with(group)) break;
+    }
+    return std::max(count, 1);
+  }
+
+ private:
+  const catalog::TableDef& table_;
+  const catalog::IndexDef& index_;
+  const std::string prefix_;
+  MergedCursor cursor_;
+  std::string first_, last_;
+};
+
+}  // namespace
+
+std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
+                                            const catalog::IndexDef& index, double table_rows) {
+  std::vector<double> rows(std::min(index.parts.size(), kMostParts), 1.0);
+  const auto view = reader_.OpenView(newest_());
+  if (!view.ok()) ThrowStorageError(view.status());
+  KeyWalk walk(**view, table, index);
+  if (!walk.FindEnds()) return rows;
+  for (double& sum : rows) sum = 0;
+  for (int place = 0; place < kPlaces; ++place) {
+    // Where there are few values, all places lie between them: both neighbours have to be seen.
+    const std::string key = walk.KeyAt((place + 0.5) / kPlaces, place % 2 == 0);
+    for (size_t parts = 1; parts <= rows.size(); ++parts) {
+      const int count = walk.CountEqual(key, parts);
+      rows[parts - 1] +=
+          count < kMostNeighbours ? count : std::max<double>(count, table_rows * kLargeGroup);
+    }
+  }
+  for (double& sum : rows) sum /= kPlaces;
+  return rows;
+}
+
+bool IndexStatistics::IsFresh(const Sampled& sampled, uint64_t now_ms, double table_rows) {
+  return now_ms - sampled.at_ms < kAgeMs && table_rows <= 2 * sampled.table_rows &&
+         sampled.table_rows <= 2 * table_rows;
+}
+
+double IndexStatistics::KeysBetween(std::string_view begin, std::string_view end) {
+  const auto view = reader_.OpenView(newest_());
+  if (!view.ok()) ThrowStorageError(view.status());
+  MergedCursor cursor(**view, nullptr, kSeeAllStatements, begin, end);
+  cursor.SeekForward(begin);
+  if (!cursor.Valid()) return 0;
+  const std::string first(cursor.key());
+  int count = 0;
+  for (; count < kMostCountedInRange && cursor.Valid(); ++count) cursor.Next();
+  if (!cursor.Valid()) return count;
+  const std::string reached(cursor.key());
+  cursor.SeekBackward({});
+  const double part = KeyScale(first, cursor.key()).PartAt(reached);
+  return count / std::max(part, 1e-12);
+}
+
+double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
+                                   size_t parts, double table_rows) {
+  if (index.parts.empty()) return 1;
+  const auto key = std::make_pair(table.id, index.id);
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  parts = std::clamp<size_t>(parts, 1, std::min(index.parts.size(), kMostParts));
+  {
+    std::lock_guard lock(mutex_);
+    const auto found = sampled_.find(key);
+    if (found != sampled_.end() && IsFresh(found->second, now_ms, table_rows)) {
+      return found->second.rows[parts - 1];
+    }
+  }
+  std::vector<double> rows = Sample(table, index, table_rows);
+  const double answer = rows[parts - 1];
+  std::lock_guard lock(mutex_);
+  if (sampled_.size() >= kMostIndexes) sampled_.clear();
+  sampled_[key] = {std::move(rows), now_ms, table_rows};
+  return answer;
+}
+
+}  // namespace sixfold::txn

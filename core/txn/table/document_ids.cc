@@ -1,0 +1,64 @@
+#include "core/txn/table/document_ids.h"
+
+#include <algorithm>
+
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/encoding/row_values.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr uint64_t kDocumentIdStepMax = 65'535;
+
+}  // namespace
+
+std::unique_ptr<DocumentIds> DocumentIds::Of(VolumeTransaction& transaction,
+                                             const catalog::TableDef& table) {
+  if (std::ranges::none_of(table.indexes, &catalog::IndexDef::is_fulltext)) return nullptr;
+  const int column = table.ColumnOrdinal("FTS_DOC_ID");
+  if (column < 0 || table.engine != "InnoDB" || table.temporary) return nullptr;
+  return std::make_unique<DocumentIds>(transaction, table, column);
+}
+
+DocumentIds::DocumentIds(VolumeTransaction& transaction, const catalog::TableDef& table,
+                         uint32_t column)
+    : transaction_(transaction),
+      table_(table),
+      column_(column),
+      copies_(transaction.HasForItself(table)) {}
+
+bool DocumentIds::ChangesText(std::span<const types::Value> row,
+                              std::span<const types::Value> old_row) const {
+  return std::ranges::any_of(table_.indexes, [&](const catalog::IndexDef& index) {
+    return index.is_fulltext() && std::ranges::any_of(index.parts, [&](const auto& part) {
+             return !IdenticalValues(row[part.column], old_row[part.column]);
+           });
+  });
+}
+
+void DocumentIds::Take(std::span<const types::Value> row, std::span<const types::Value> old_row) {
+  const uint64_t id = row[column_].uint_value();
+  if (!old_row.empty() && id == old_row[column_].uint_value()) {
+    if (ChangesText(row, old_row)) throw MakeError(ErrorCode::kInvalidFtsDocId);
+    return;
+  }
+  if (!copies_) {
+    if (!highest_) {
+      highest_ = CatalogReader(transaction_.NewestView(), nullptr)
+                     .Sequence(SequenceKind::kDocumentId, table_.id.value());
+    }
+    // Of rows that are older than the FULLTEXT key no value is known.
+    const bool steps =
+        old_row.empty() && (*highest_ != 0 || transaction_.catalog().EstimatedRows(table_) == 0);
+    if (id <= *highest_ || (steps && id - *highest_ > kDocumentIdStepMax))
+      throw MakeError(ErrorCode::kInvalidFtsDocId);
+  }
+  transaction_.changes().Max(SequenceKey(SequenceKind::kDocumentId, table_.id.value()),
+                             EncodeSequence(id), transaction_.statement());
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,377 @@
+#include "core/txn/table/foreign_keys.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "core/base/arena.h"
+#include "core/base/check.h"
+#include "core/txn/catalog/catalog_view.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/encoding/row_values.h"
+#include "core/txn/freshness.h"
+#include "core/txn/table/referring_values.h"
+#include "core/txn/table/volume_table_reader.h"
+#include "core/txn/table/volume_table_writer.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/compare_values.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/row_batch.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr int kMaxCascadeDepth = 15;
+
+catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::ForeignKeyDef& key) {
+  return parent.new_row.empty() ? key.on_delete : key.on_update;
+}
+
+/// Whether the parent must have no children by that key.
+bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
+             const catalog::ForeignKeyDef& key) {
+  using Action = catalog::ReferentialAction;
+  const Action action = ActionOf(parent, key);
+  if (action != Action::kCascade && action != Action::kSetNull) return true;
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) {
+    if (step->table == child.id && !step->new_row.empty()) return true;
+  }
+  return false;
+}
+
+/// Whether the row is one of those whose change has led here.
+bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
+                std::span<const types::Value> row, types::Value row_id) {
+  std::string key;
+  AppendClusteredKey(&key, table, row, table.implicit_row_id ? row_id.uint_value() : 0);
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) {
+    if (step->clustered_key == key) return true;
+  }
+  return false;
+}
+
+/// Each row of the table stands in it once.
+bool HasRowsOnce(const catalog::TableDef& table, const catalog::IndexDef& index) {
+  return index.stored() && table.ArrayPart(index) == nullptr;
+}
+
+/// An index whose first columns are these, in any order of mention; -1: none.
+int IndexOver(const catalog::TableDef& table, std::span<const uint32_t> columns) {
+  for (size_t i = 0; i < table.indexes.size(); ++i) {
+    const catalog::IndexDef& index = table.indexes[i];
+    if (!HasRowsOnce(table, index) || index.parts.size() < columns.size()) continue;
+    bool fits = true;
+    for (size_t p = 0; p < columns.size() && fits; ++p) {
+      fits = index.parts[p].prefix_length == 0 &&
+             std::find(columns.begin(), columns.end(), index.parts[p].column) != columns.end();
+    }
+    if (fits) return static_cast<int>(i);
+  }
+  return -1;
+}
+
+/// The index with the most leading parts among these columns, where none begins with them all.
+struct PartialIndex {
+  uint32_t ordinal = 0;
+  size_t parts = 0;
+};
+PartialIndex IndexOverSome(const catalog::TableDef& table, std::span<const uint32_t> columns) {
+  PartialIndex best;
+  for (size_t i = 0; i < table.indexes.size(); ++i) {
+    const catalog::IndexDef& index = table.indexes[i];
+    if (!HasRowsOnce(table, index)) continue;
+    size_t parts = 0;
+    while (parts < index.parts.size() && index.parts[parts].prefix_length == 0 &&
+           std::find(columns.begin(), columns.end(), index.parts[parts].column) != columns.end()) {
+      ++parts;
+    }
+    if (parts > best.parts) best = {static_cast<uint32_t>(i), parts};
+  }
+  return best;
+}
+
+std::vector<uint32_t> ColumnsByName(const catalog::TableDef& table,
+                                    const std::vector<std::string>& names) {
+  std::vector<uint32_t> columns;
+  for (const std::string& name : names) {
+    const int ordinal = table.ColumnOrdinal(name);
+    if (ordinal < 0) return {};
+    columns.push_back(static_cast<uint32_t>(ordinal));
+  }
+  return columns;
+}
+
+/// Values (given in `columns`' order) in the order of the index's parts.
+std::vector<types::Value> InIndexOrder(const catalog::IndexDef& index,
+                                       std::span<const uint32_t> columns,
+                                       std::span<const types::Value> values) {
+  std::vector<types::Value> out(columns.size());
+  for (size_t p = 0; p < columns.size(); ++p) {
+    const auto at = std::find(columns.begin(), columns.end(), index.parts[p].column);
+    out[p] = values[static_cast<size_t>(at - columns.begin())];
+  }
+  return out;
+}
+
+std::string Quoted(std::string_view name) {
+  std::string out = "`";
+  for (char c : name) {
+    if (c == '`') out += '`';
+    out += c;
+  }
+  return out += '`';
+}
+
+std::string_view ActionText(catalog::ReferentialAction action) {
+  switch (action) {
+    case catalog::ReferentialAction::kCascade:
+      return "CASCADE";
+    case catalog::ReferentialAction::kSetNull:
+      return "SET NULL";
+    case catalog::ReferentialAction::kRestrict:
+      return "RESTRICT";
+    case catalog::ReferentialAction::kSetDefault:
+      return "SET DEFAULT";
+    case catalog::ReferentialAction::kNoAction:
+      return "";
+  }
+  return "";
+}
+
+/// As InnoDB prints it in 1451 and 1452.
+std::string Describe(const catalog::TableDef& child, const catalog::ForeignKeyDef& key) {
+  std::string out = Quoted(child.schema) + "." + Quoted(child.name) + ", CONSTRAINT " +
+                    Quoted(key.name) + " FOREIGN KEY (";
+  for (size_t i = 0; i < key.columns.size(); ++i) {
+    out += (i == 0 ? "" : ", ") + Quoted(child.columns[key.columns[i]].name);
+  }
+  out += ") REFERENCES ";
+  if (key.parent_schema != child.schema) out += Quoted(key.parent_schema) + ".";
+  out += Quoted(key.parent_table) + " (";
+  for (size_t i = 0; i < key.parent_columns.size(); ++i) {
+    out += (i == 0 ? "" : ", ") + Quoted(key.parent_columns[i]);
+  }
+  out += ")";
+  if (const auto text = ActionText(key.on_delete); !text.empty())
+    out.append(" ON DELETE ").append(text);
+  if (const auto text = ActionText(key.on_update); !text.empty())
+    out.append(" ON UPDATE ").append(text);
+  return out;
+}
+
+std::vector<uint32_t> AllColumns(const catalog::TableDef& table) {
+  std::vector<uint32_t> columns(table.columns.size() + (table.implicit_row_id ? 1 : 0));
+  for (size_t i = 0; i < columns.size(); ++i) columns[i] = static_cast<uint32_t>(i);
+  return columns;
+}
+
+}  // namespace
+
+// ---- as child ----
+
+bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
+                               std::span<const types::Value> row) {
+  const std::vector<uint32_t> columns = ColumnsByName(*parent, key.parent_columns);
+  Arena arena;
+  const auto wanted = ValuesFor({*parent, columns}, {table_, key.columns}, row, &arena);
+  if (!wanted) return false;
+  const std::vector<types::Value>& values = *wanted;
+  const int ordinal = IndexOver(*parent, columns);
+  if (ordinal < 0) return ParentExistsBySome(parent, columns, values);
+  const catalog::IndexDef& index = parent->indexes[static_cast<size_t>(ordinal)];
+  const std::vector<types::Value> ordered = InIndexOrder(index, columns, values);
+
+  VolumeTableReader reader(transaction_, parent);
+  reader.set_see_all();
+  if (index.unique() && index.parts.size() == ordered.size()) {
+    return reader.Get(static_cast<uint32_t>(ordinal), ordered, {}, LockMode::kShared,
+                      LockWait::kWait, nullptr, &arena);
+  }
+  ScanRequest request;
+  request.index = static_cast<uint32_t>(ordinal);
+  request.lower = {ordered, true};
+  request.upper = {ordered, true};
+  request.lock = LockMode::kShared;
+  types::RowBatch batch(0, 1);
+  reader.Open(request);
+  return reader.Next(&batch);
+}
+
+/// Behind a secondary index's own columns stand the clustered key's: a foreign key may name those,
+/// too. What the index does not lead to is compared.
+bool ForeignKeys::ParentExistsBySome(const catalog::TablePtr& parent,
+                                     std::span<const uint32_t> columns,
+                                     std::span<const types::Value> values) {
+  const PartialIndex found = IndexOverSome(*parent, columns);
+  if (found.parts == 0) return false;
+  std::vector<types::Value> range;
+  for (size_t p = 0; p < found.parts; ++p) {
+    const uint32_t column = parent->indexes[found.ordinal].parts[p].column;
+    const auto at = std::find(columns.begin(), columns.end(), column);
+    range.push_back(values[static_cast<size_t>(at - columns.begin())]);
+  }
+  VolumeTableReader reader(transaction_, parent);
+  reader.set_see_all();
+  ScanRequest request;
+  request.index = found.ordinal;
+  request.lower = {range, true};
+  request.upper = {range, true};
+  request.columns = columns;
+  request.lock = LockMode::kShared;
+  types::RowBatch batch(static_cast<uint32_t>(columns.size()), 1);
+  reader.Open(request);
+  for (; reader.Next(&batch); batch.Reset()) {
+    bool same = true;
+    for (uint32_t c = 0; c < columns.size(); ++c) {
+      const types::DataType& type = parent->columns[columns[c]].type;
+      same = same && types::CompareValues(batch.at(c, 0), values[c], type) == 0;
+    }
+    if (same) return true;
+  }
+  return false;
+}
+
+void ForeignKeys::CheckParents(std::span<const types::Value> row,
+                               std::span<const types::Value> old_row, const CascadeStep* cause) {
+  for (const catalog::ForeignKeyDef& key : table_.foreign_keys) {
+    if (cause != nullptr && cause->acting == &key) continue;
+    bool changed = old_row.empty();
+    bool has_null = false;
+    for (const uint32_t column : key.columns) {
+      has_null |= row[column].is_null();
+      changed |= !old_row.empty() && !IdenticalValues(row[column], old_row[column]);
+    }
+    if (!changed || has_null) continue;
+    const catalog::TablePtr parent =
+        transaction_.catalog().FindPermanentTable(key.parent_schema, key.parent_table);
+    bool found = false;
+    if (parent != nullptr && parent->id == table_.id) {
+      // A row may be its own parent.
+      const std::vector<uint32_t> columns = ColumnsByName(*parent, key.parent_columns);
+      found = columns.size() == key.columns.size();
+      for (size_t i = 0; i < columns.size() && found; ++i) {
+        found = IdenticalValues(row[columns[i]], row[key.columns[i]]);
+      }
+    }
+    if (!found && parent != nullptr) found = ParentExists(parent, key, row);
+    if (!found) throw MakeError(ErrorCode::kNoReferencedRow2, Describe(table_, key));
+  }
+}
+
+// ---- as parent ----
+
+template <typename Visit>
+void ForeignKeys::ForEachChild(Visit visit) {
+  std::vector<std::pair<std::string, std::string>> children = table_.referenced_by;
+  const std::pair<std::string, std::string> itself{table_.schema, table_.name};
+  if (std::find(children.begin(), children.end(), itself) == children.end() &&
+      std::any_of(table_.foreign_keys.begin(), table_.foreign_keys.end(),
+                  [&itself](const catalog::ForeignKeyDef& key) {
+                    return key.parent_schema == itself.first && key.parent_table == itself.second;
+                  })) {
+    children.push_back(itself);
+  }
+  for (const auto& [schema, name] : children) {
+    const catalog::TablePtr child = transaction_.catalog().FindPermanentTable(schema, name);
+    if (child == nullptr) continue;
+    for (const catalog::ForeignKeyDef& key : child->foreign_keys) {
+      if (key.parent_schema == table_.schema && key.parent_table == table_.name) {
+        visit(child, key);
+      }
+    }
+  }
+}
+
+void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
+  const size_t mark = transaction_.changes().Mark();
+  try {
+    ForEachChild([&](const catalog::TablePtr& child, const catalog::ForeignKeyDef& key) {
+      ActByKey(parent, child, key, arena);
+    });
+  } catch (const SqlError& error) {
+    // Under IGNORE the statement goes on.
+    if (error.code() == ErrorCode::kRowIsReferenced2 ||
+        error.code() == ErrorCode::kNoReferencedRow2)
+      transaction_.changes().Undo(mark);
+    throw;
+  }
+}
+
+void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
+                           const catalog::ForeignKeyDef& key, Arena* arena) {
+  const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
+  bool changed = parent.new_row.empty();
+  for (const uint32_t column : parent_columns) {
+    if (parent.old_row[column].is_null()) return;  // NULL is nobody's parent
+    changed = changed || !IdenticalValues(parent.old_row[column], parent.new_row[column]);
+  }
+  const int ordinal = IndexOver(*child, key.columns);
+  if (!changed || ordinal < 0) return;
+  const auto values =
+      ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.old_row, arena);
+  if (!values) return;
+  const catalog::IndexDef& index = child->indexes[static_cast<size_t>(ordinal)];
+  const std::vector<types::Value> ordered = InIndexOrder(index, key.columns, *values);
+
+  const bool refuses = Refuses(parent, *child, key);
+  const std::vector<uint32_t> columns = AllColumns(*child);
+  VolumeTableReader reader(transaction_, child);
+  reader.set_see_all();
+  ScanRequest request;
+  request.index = static_cast<uint32_t>(ordinal);
+  request.lower = {ordered, true};
+  request.upper = {ordered, true};
+  request.columns = columns;
+  request.lock = refuses ? LockMode::kShared : LockMode::kExclusive;
+  types::RowBatch batch(static_cast<uint32_t>(columns.size()), 1);
+  // A child whose commit let this lock through is not in an older view.
+  transaction_.RefreshLatest(Freshness::SlotOf(IndexPrefix(child->id, index.id)));
+  reader.Open(request);
+  while (batch.Reset(), reader.Next(&batch)) {
+    if (refuses) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
+    std::vector<types::Value> row(child->columns.size());
+    for (size_t i = 0; i < row.size(); ++i) {
+      row[i] = types::CopyValue(batch.at(static_cast<uint32_t>(i), 0), arena);
+    }
+    const types::Value row_id = child->implicit_row_id
+                                    ? batch.at(static_cast<uint32_t>(row.size()), 0)
+                                    : types::Value::Null();
+    if (!IsUnderWay(parent, *child, row, row_id))
+      ActOnChild(parent, child, key, row, row_id, arena);
+  }
+}
+
+void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr& child,
+                             const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
+                             types::Value row_id, Arena* arena) {
+  int depth = 0;
+  for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) ++depth;
+  if (depth > kMaxCascadeDepth) throw MakeError(ErrorCode::kFkDepthExceeded, kMaxCascadeDepth);
+  CascadeStep cause = parent;
+  cause.acting = &key;
+  VolumeTableWriter writer(transaction_, child, &cause);
+  const bool cascades = ActionOf(parent, key) == catalog::ReferentialAction::kCascade;
+  if (cascades && parent.new_row.empty()) return writer.Delete(row, row_id, arena);
+
+  const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
+  std::vector<types::Value> changed(row.begin(), row.end());
+  const auto values =
+      cascades ? ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.new_row, arena)
+               : std::vector<types::Value>(key.columns.size());
+  if (!values) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
+  for (size_t i = 0; i < key.columns.size(); ++i) changed[key.columns[i]] = (*values)[i];
+  const bool computes =
+      std::any_of(child->columns.begin(), child->columns.end(),
+                  [](const auto& column) { return column.generated.has_value(); });
+  const auto& complete = transaction_.options().complete_row;
+  if (computes && complete != nullptr) complete(child, changed, arena);
+  const WriteResult result = writer.Update(row, changed, row_id, arena);
+  if (!result.ok) {
+    throw SqlError(static_cast<ErrorCode>(1761), "23000",
+                   "Foreign key constraint for table '" + table_.name +
+                       "' would lead to a duplicate entry in table '" + child->name + "', key '" +
+                       child->indexes[result.duplicate_index].name + "'");
+  }
+}
+
+}  // namespace sixfold::txn

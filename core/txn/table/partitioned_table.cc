@@ -1,0 +1,232 @@
+#include "core/txn/table/partitioned_table.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "core/base/check.h"
+#include "core/catalog/partitioning.h"
+#include "core/txn/encoding/duplicate_text.h"
+#include "core/txn/table/volume_table_reader.h"
+#include "core/txn/table/volume_table_writer.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+
+using types::Value;
+
+// ---- reading ----
+
+struct PartitionedReader::Ahead {
+  Ahead(VolumeTableReader& from, size_t columns, uint32_t rows)
+      : reader(from), batch(static_cast<uint32_t>(columns), rows) {}
+
+  const std::string& key() const { return keys[at]; }
+
+  VolumeTableReader& reader;
+  types::RowBatch batch;
+  std::vector<std::string> keys;  // of the batch's rows
+  uint32_t at = 0;
+};
+
+PartitionedReader::PartitionedReader(VolumeTransaction& transaction, catalog::TablePtr table)
+    : transaction_(transaction),
+      table_(std::move(table)),
+      selected_(table_->stores.size()),
+      readers_(table_->stores.size()) {
+  CHECK_EQ(table_->stores.size(), table_->partitioning.store_count());
+  std::iota(selected_.begin(), selected_.end(), 0);
+}
+
+PartitionedReader::~PartitionedReader() = default;
+
+void PartitionedReader::SelectStores(std::span<const uint32_t> stores) {
+  selected_.assign(stores.begin(), stores.end());
+  std::sort(selected_.begin(), selected_.end());
+}
+
+VolumeTableReader& PartitionedReader::ReaderOf(uint32_t store) {
+  CHECK_LT(store, readers_.size());
+  if (readers_[store] == nullptr) {
+    readers_[store] = std::make_unique<VolumeTableReader>(transaction_, table_->stores[store]);
+  }
+  return *readers_[store];
+}
+
+void PartitionedReader::Open(const ScanRequest& request) {
+  request_ = request;
+  lower_.assign(request.lower.values.begin(), request.lower.values.end());
+  upper_.assign(request.upper.values.begin(), request.upper.values.end());
+  columns_.assign(request.columns.begin(), request.columns.end());
+  request_.lower.values = lower_;
+  request_.upper.values = upper_;
+  request_.columns = columns_;
+  next_store_ = 0;
+  open_ = last_ = nullptr;
+  ahead_.clear();
+  merging_ = (request.ordered || request.backward) && selected_.size() > 1;
+  if (!merging_) return;
+  // A locking read gives one row a call; rows read ahead for nothing stay locked.
+  const uint32_t rows = request.lock == LockMode::kNone ? 64 : 1;
+  for (const uint32_t store : selected_) {
+    VolumeTableReader& reader = ReaderOf(store);
+    reader.Open(request_);
+    ahead_.push_back(std::make_unique<Ahead>(reader, columns_.size(), rows));
+  }
+}
+
+bool PartitionedReader::Next(types::RowBatch* batch) {
+  if (merging_) return NextMerged(batch);
+  while (true) {
+    if (open_ == nullptr) {
+      if (next_store_ >= selected_.size()) return false;
+      open_ = &ReaderOf(selected_[next_store_++]);
+      open_->set_row_keys(nullptr);
+      open_->Open(request_);
+    }
+    if (open_->Next(batch)) {
+      last_ = open_;
+      return true;
+    }
+    if (batch->full()) return false;
+    open_ = nullptr;
+  }
+}
+
+void PartitionedReader::Refill(Ahead* ahead) {
+  ahead->batch.Reset();
+  ahead->keys.clear();
+  ahead->at = 0;
+  ahead->reader.set_row_keys(&ahead->keys);
+  ahead->reader.Next(&ahead->batch);
+}
+
+/// The smallest key first, or the largest where the scan goes backward.
+bool PartitionedReader::NextMerged(types::RowBatch* batch) {
+  const uint32_t before = batch->rows();
+  const auto later = [this](const auto& a, const auto& b) {
+    return request_.backward ? a->key() < b->key() : a->key() > b->key();
+  };
+  // Stores whose rows are used up are read on only now: until here their last row may be let go of.
+  bool changed = false;
+  for (auto& ahead : ahead_) {
+    if (ahead->at < ahead->batch.rows()) continue;
+    Refill(ahead.get());
+    changed = true;
+  }
+  if (changed) {
+    std::erase_if(ahead_, [](const auto& ahead) { return ahead->batch.rows() == 0; });
+    std::make_heap(ahead_.begin(), ahead_.end(), later);
+  }
+  while (!batch->full() && !ahead_.empty()) {
+    std::pop_heap(ahead_.begin(), ahead_.end(), later);
+    Ahead& first = *ahead_.back();
+    const uint32_t to = batch->AddRow();
+    for (uint32_t c = 0; c < columns_.size(); ++c) {
+      batch->at(c, to) = types::CopyValue(first.batch.at(c, first.at), batch->arena());
+    }
+    last_ = &first.reader;
+    if (++first.at >= first.batch.rows()) break;
+    std::push_heap(ahead_.begin(), ahead_.end(), later);
+  }
+  return batch->rows() > before;
+}
+
+int PartitionedReader::StoreOfKey(uint32_t index, std::span<const Value> key) const {
+  std::vector<Value> row(table_->columns.size());
+  std::vector<bool> known(row.size());
+  const catalog::IndexDef& def = table_->indexes[index];
+  for (size_t i = 0; i < key.size(); ++i) {
+    if (def.parts[i].prefix_length != 0) continue;
+    row[def.parts[i].column] = key[i];
+    known[def.parts[i].column] = true;
+  }
+  for (const auto* function : {&table_->partitioning.by, &table_->partitioning.sub_by}) {
+    for (const uint32_t column : function->columns) {
+      if (!known[column]) return -1;
+    }
+  }
+  return catalog::StoreOf(*table_, row);
+}
+
+bool PartitionedReader::Get(uint32_t index, std::span<const Value> key,
+                            std::span<const uint32_t> columns, LockMode lock, LockWait wait,
+                            Value* row, Arena* arena) {
+  const int only = StoreOfKey(index, key);
+  for (const uint32_t store : selected_) {
+    if (only >= 0 && store != static_cast<uint32_t>(only)) continue;
+    last_ = &ReaderOf(store);
+    if (last_->Get(index, key, columns, lock, wait, row, arena)) return true;
+  }
+  return false;
+}
+
+void PartitionedReader::UnlockLast() {
+  if (last_ != nullptr) last_->UnlockLast();
+}
+
+// ---- writing ----
+
+PartitionedWriter::PartitionedWriter(VolumeTransaction& transaction, catalog::TablePtr table)
+    : transaction_(transaction), table_(std::move(table)), writers_(table_->stores.size()) {
+  CHECK_EQ(table_->stores.size(), table_->partitioning.store_count());
+}
+
+PartitionedWriter::~PartitionedWriter() = default;
+
+void PartitionedWriter::SelectStores(std::span<const uint32_t> stores) {
+  refused_.assign(table_->stores.size(), true);
+  for (const uint32_t store : stores) refused_[store] = false;
+}
+
+VolumeTableWriter& PartitionedWriter::WriterOf(uint32_t store) {
+  CHECK_LT(store, writers_.size());
+  if (writers_[store] == nullptr) {
+    writers_[store] = std::make_unique<VolumeTableWriter>(transaction_, table_->stores[store]);
+    writers_[store]->set_changes_duplicates(changes_duplicates_);
+  }
+  return *writers_[store];
+}
+
+uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const Value> row) {
+  const int store = catalog::StoreOf(table, row);
+  if (store >= 0) return static_cast<uint32_t>(store);
+  const catalog::PartitionFunction& by = table.partitioning.by;
+  catalog::IndexDef value;
+  value.parts.push_back({by.columns[0], 0, false});
+  throw MakeError(ErrorCode::kNoPartitionForGivenValue,
+                  by.by_columns ? "from column_list" : DuplicateText(table, value, row));
+}
+
+uint32_t PartitionedWriter::StoreForNew(std::span<const Value> row) const {
+  const uint32_t store = RequireStoreOf(*table_, row);
+  if (!refused_.empty() && refused_[store])
+    throw MakeError(ErrorCode::kRowDoesNotMatchGivenPartitionSet);
+  return store;
+}
+
+WriteResult PartitionedWriter::Insert(std::span<const Value> row, Arena* arena) {
+  return WriterOf(StoreForNew(row)).Insert(row, arena);
+}
+
+WriteResult PartitionedWriter::Update(std::span<const Value> old_row,
+                                      std::span<const Value> new_row, Value row_id, Arena* arena) {
+  const int from = catalog::StoreOf(*table_, old_row);
+  CHECK_GE(from, 0);
+  const uint32_t to = StoreForNew(new_row);
+  if (to == static_cast<uint32_t>(from)) {
+    return WriterOf(to).Update(old_row, new_row, row_id, arena);
+  }
+  const WriteResult result = WriterOf(to).Insert(new_row, arena);
+  if (result.ok) WriterOf(static_cast<uint32_t>(from)).Delete(old_row, row_id, arena);
+  return result;
+}
+
+void PartitionedWriter::Delete(std::span<const Value> row, Value row_id, Arena* arena) {
+  const int store = catalog::StoreOf(*table_, row);
+  CHECK_GE(store, 0);
+  WriterOf(static_cast<uint32_t>(store)).Delete(row, row_id, arena);
+}
+
+}  // namespace sixfold::txn

@@ -1,0 +1,64 @@
+#include "core/txn/table/snapshot_entries.h"
+
+#include <algorithm>
+
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/encoding/secondary_entry.h"
+#include "core/txn/freshness.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/online_ddl/new_entries.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+
+namespace sixfold::txn {
+namespace {
+
+bool MayBeNewerThanSnapshot(VolumeTransaction& transaction, std::string_view key) {
+  return transaction.has_snapshot() && transaction.manager().freshness().Needed(
+                                           Freshness::SlotOf(key)) > transaction.snapshot().lsn();
+}
+
+std::vector<uint32_t> SecondaryIndexesOf(const catalog::TableDef& table) {
+  std::vector<uint32_t> indexes;
+  for (uint32_t i = 1; i < table.indexes.size(); ++i) {
+    if (table.indexes[i].has_entries()) indexes.push_back(i);
+  }
+  return indexes;
+}
+
+/// Sorted; none where the view has no such row.
+std::vector<std::string> CommittedEntries(const NewEntries& entries, storage::ReadView& view,
+                                          std::string_view key) {
+  const WriteSet no_changes(/*limit_bytes=*/0);
+  std::string_view stored;
+  if (!MergedGet(view, nullptr, kSeeAllStatements, key, &stored)) return {};
+  std::vector<std::string> keys = entries.KeysOf(view, no_changes, key, stored);
+  std::ranges::sort(keys);
+  return keys;
+}
+
+}  // namespace
+
+void AlignSnapshotEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+                          std::string_view clustered_key) {
+  if (table->indexes.size() < 2 || table->temporary) return;
+  if (!MayBeNewerThanSnapshot(transaction, clustered_key)) return;
+  const WriteSet::Entry* own = transaction.changes().Find(clustered_key);
+  if (own != nullptr && own->newest != nullptr) return;
+  std::vector<uint32_t> indexes = SecondaryIndexesOf(*table);
+  if (indexes.empty()) return;
+
+  const NewEntries entries(table, std::move(indexes));
+  const auto then = CommittedEntries(entries, transaction.snapshot().Use(), clustered_key);
+  const auto now = CommittedEntries(entries, transaction.LatestView(), clustered_key);
+  for (const std::string& entry : then) {
+    if (!std::ranges::binary_search(now, entry)) transaction.Delete(entry);
+  }
+  const size_t suffix_bytes = ClusteredSuffix(clustered_key).size();
+  for (const std::string& entry : now) {
+    if (!std::ranges::binary_search(then, entry))
+      transaction.Put(entry, SecondaryValue(suffix_bytes));
+  }
+}
+
+}  // namespace sixfold::txn

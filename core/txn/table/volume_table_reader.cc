@@ -1,0 +1,649 @@
+#include "core/txn/table/volume_table_reader.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "core/base/check.h"
+#include "core/txn/encoding/external_values.h"
+#include "core/txn/encoding/index_range.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/encoding/row_codec.h"
+#include "core/txn/encoding/secondary_entry.h"
+#include "core/txn/freshness.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/key_codec.h"
+
+namespace sixfold::txn {
+namespace {
+
+LockMode IntentionOf(LockMode rows) {
+  return rows == LockMode::kExclusive ? LockMode::kIntendExclusive : LockMode::kIntendShared;
+}
+
+}  // namespace
+
+VolumeTableReader::VolumeTableReader(VolumeTransaction& transaction, catalog::TablePtr table)
+    : transaction_(transaction), table_(std::move(table)), store_(transaction, *table_) {}
+
+VolumeTableReader::~VolumeTableReader() = default;
+
+LockMode VolumeTableReader::EffectiveLock(LockMode asked) const {
+  if (store_.temporary()) return LockMode::kNone;
+  if (asked == LockMode::kNone && !latest_ && transaction_.LocksWhatItReads() &&
+      transaction_.manager().is_writer()) {
+    return LockMode::kShared;
+  }
+  // A reader instance has no lock table to share with the writer; shared locks would mean nothing.
+  if (asked == LockMode::kShared && !transaction_.manager().is_writer()) return LockMode::kNone;
+  return asked;
+}
+
+/// Who locks rows for a change must be allowed to make one.
+void VolumeTableReader::RequireMayLock() const {
+  if (lock_ == LockMode::kExclusive) return transaction_.RequireWritable();
+  transaction_.RequireWriter();
+}
+
+ViewSlot& VolumeTableReader::Slot() {
+  return lock_ != LockMode::kNone || latest_ ? store_.Latest() : store_.Snapshot();
+}
+
+uint32_t VolumeTableReader::StatementLimit() const {
+  return see_all_ ? kSeeAllStatements : transaction_.statement();
+}
+
+// ---- ranges ----
+
+bool VolumeTableReader::InRange(std::string_view key) const {
+  return key >= begin_ && (end_.empty() || key < end_);
+}
+
+void VolumeTableReader::Open(const ScanRequest& request) {
+  CHECK_LT(request.index, table_->indexes.size());
+  index_ = request.index;
+  columns_.assign(request.columns.begin(), request.columns.end());
+  backward_ = request.backward;
+  lock_ = EffectiveLock(request.lock);
+  wait_ = request.wait;
+  worth_waiting_ = index_ == 0 && !transaction_.LocksGaps() ? request.worth_waiting : nullptr;
+  done_ = false;
+  started_ = false;
+  cursor_.reset();
+  last_key_.clear();
+  locked_clustered_.clear();
+  statement_limit_ = StatementLimit();
+  if (lock_ != LockMode::kNone) {
+    RequireMayLock();
+    transaction_.UseTable(table_, IntentionOf(lock_));
+    transaction_.FreshenForScan();
+  }
+  rows_ = request.rows;
+  whole_table_ = false;
+  rows_found_ = request.rows_found;
+  given_ = request.given;
+  next_row_ = 0;
+  row_.resize(columns_.size());
+  if (rows_ != nullptr) {
+    row_counter_ = &StatementWork::reads_by_position;
+    return;
+  }
+  const RangeShape shape =
+      EncodeRange(*table_, index(), request.lower, request.upper, &begin_, &end_);
+  done_ = shape == RangeShape::kEmpty;
+  unique_point_ = shape == RangeShape::kUniquePoint;
+  bounds_rows_ =
+      std::max(request.lower.values.size(), request.upper.values.size()) > index().parts.size();
+  if (request.lower.values.empty() && request.upper.values.empty()) {
+    transaction_.NoteWholeScan();
+    whole_table_ = index_ == 0;
+  }
+  if (!done_) CountSeek(request);
+  PlanCovering();
+}
+
+void VolumeTableReader::CountSeek(const ScanRequest& request) {
+  transaction_.Count(&StatementWork::index_seeks);
+  if (request.lower.values.empty() && request.upper.values.empty())
+    transaction_.Count(backward_ ? &StatementWork::seeks_to_last : &StatementWork::seeks_to_first);
+  if (unique_point_) {
+    row_counter_ = nullptr;
+  } else if (backward_) {
+    row_counter_ = &StatementWork::reads_backward;
+  } else if (whole_table_ && !request.ordered) {
+    row_counter_ = &StatementWork::reads_in_scan;
+    transaction_.Count(row_counter_);  // MySQL also counts the read that finds the end
+  } else {
+    row_counter_ = &StatementWork::reads_forward;
+  }
+}
+
+// ---- covering indexes ----
+
+void VolumeTableReader::PlanCovering() {
+  covering_.clear();
+  row_id_targets_.clear();
+  is_covering_ = false;
+  if (index_ == 0 || lock_ != LockMode::kNone || given_ != nullptr) return;
+  for (const catalog::KeyPart& part : index().parts) {
+    covering_.push_back({part.column, part.prefix_length, part.descending, {}});
+  }
+  for (const catalog::KeyPart& part : table_->indexes[0].parts) {
+    covering_.push_back({part.column, part.prefix_length, part.descending, {}});
+  }
+  size_t used = 0;
+  for (size_t i = 0; i < columns_.size(); ++i) {
+    if (columns_[i] >= table_->columns.size()) {
+      row_id_targets_.push_back(static_cast<uint32_t>(i));
+      continue;
+    }
+    const types::DataType& type = table_->columns[columns_[i]].type;
+    bool found = false;
+    for (size_t p = 0; p < covering_.size() && !found; ++p) {
+      CoveringPart& part = covering_[p];
+      if (part.column != columns_[i] || table_->columns[part.column].elements ||
+          !types::KeyPartIsInvertible(type, {part.prefix_length, part.descending})) {
+        continue;
+      }
+      part.targets.push_back(static_cast<uint32_t>(i));
+      used = std::max(used, p + 1);
+      found = true;
+    }
+    if (!found) return;
+  }
+  covering_.resize(used);
+  is_covering_ = true;
+}
+
+void VolumeTableReader::DecodeCovering(std::string_view key, types::Value* row, Arena* arena) {
+  for (const uint32_t target : row_id_targets_) row[target] = types::Value::Uint(RowIdAtEnd(key));
+  std::string_view rest = key.substr(IndexPrefixOf(key).size());
+  for (const CoveringPart& part : covering_) {
+    const types::DataType& type = table_->columns[part.column].key_type();
+    const types::KeyPartFormat format{part.prefix_length, part.descending};
+    types::Value value;
+    const bool ok = part.targets.empty() ? types::SkipKeyPart(&rest, type, format)
+                                         : types::DecodeKeyPart(&rest, type, format, arena, &value);
+    if (!ok) throw MakeError(ErrorCode::kNotKeyfile, std::string_view(table_->name));
+    for (const uint32_t target : part.targets) row[target] = value;
+  }
+}
+
+bool VolumeTableReader::Next(types::RowBatch* batch) {
+  if (done_ || batch->full()) return false;
+  transaction_.CheckInterrupted();
+  transaction_.EndOldReads();
+  const uint32_t before = batch->rows();
+  const bool any = rows_ != nullptr           ? NextOfRows(batch)
+                   : lock_ == LockMode::kNone ? NextConsistent(batch)
+                                              : NextLocking(batch);
+  transaction_.NoteExamined(*table_, whole_table_ ? IndexId(0) : index().id,
+                            batch->rows() - before);
+  if (row_counter_ != nullptr) transaction_.Count(row_counter_, batch->rows() - before);
+  return any;
+}
+
+// ---- consistent scans ----
+
+void VolumeTableReader::SeekStart() {
+  if (backward_)
+    cursor_->SeekBackward({});
+  else
+    cursor_->SeekForward(begin_);
+}
+
+void VolumeTableReader::SeekAfter(std::string_view key) {
+  if (backward_) {
+    cursor_->SeekBackward(key);
+    return;
+  }
+  cursor_->SeekForward(key);
+  if (cursor_->Valid() && cursor_->key() == key) cursor_->Next();
+}
+
+void VolumeTableReader::Advance() {
+  if (backward_)
+    cursor_->Prev();
+  else
+    cursor_->Next();
+}
+
+bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
+  ViewSlot& slot = Slot();
+  storage::ReadView& view = latest_ ? store_.LatestView() : slot.Use();
+  if (cursor_ == nullptr) {
+    cursor_ =
+        std::make_unique<MergedCursor>(view, &store_.changes(), statement_limit_, begin_, end_);
+    generation_ = slot.generation();
+    SeekStart();
+  } else if (generation_ != slot.generation()) {
+    generation_ = slot.generation();
+    if (started_)
+      SeekAfter(last_key_);
+    else
+      SeekStart();
+  }
+  const bool clustered = index_ == 0;
+  const uint32_t before = batch->rows();
+  while (!batch->full() && cursor_->Valid()) {
+    std::string_view stored = cursor_->value();
+    std::string_view key = cursor_->key();
+    if (is_covering_) {
+      DecodeCovering(key, row_.data(), batch->arena());
+    } else {
+      if (!clustered) {
+        if (!FollowSecondary(view, key, stored, &stored) || !IsNew()) {
+          Advance();
+          continue;
+        }
+        key = clustered_key_;
+      }
+      Decode(stored, key, columns_, row_.data(), batch->arena(), view);
+    }
+    const uint32_t at = batch->AddRow();
+    for (size_t i = 0; i < row_.size(); ++i) batch->at(static_cast<uint32_t>(i), at) = row_[i];
+    if (row_keys_ != nullptr) row_keys_->emplace_back(ClusteredSuffix(cursor_->key()));
+    if (batch->full()) last_key_ = cursor_->key();
+    Advance();
+  }
+  started_ = true;
+  if (!cursor_->Valid() && !batch->full()) done_ = true;
+  return batch->rows() > before;
+}
+
+// ---- locking scans ----
+
+void VolumeTableReader::SeekLocking() {
+  // Over the whole index, so that the neighbours of the range can be seen.
+  const std::string_view prefix = IndexPrefixOf(begin_);
+  storage::ReadView& view = store_.LatestView();
+  if (cursor_ == nullptr) {
+    cursor_ = std::make_unique<MergedCursor>(view, &store_.changes(), statement_limit_, prefix,
+                                             PrefixEnd(prefix));
+  }
+  generation_ = store_.Latest().generation();
+  if (started_)
+    SeekAfter(last_key_);
+  else if (backward_)
+    cursor_->SeekBackward(end_);
+  else
+    cursor_->SeekForward(begin_);
+}
+
+std::string VolumeTableReader::NeighbourBelow(std::string_view key) {
+  const std::string_view prefix = IndexPrefixOf(begin_);
+  MergedCursor cursor(store_.LatestView(), &store_.changes(), kSeeAllStatements, prefix,
+                      PrefixEnd(prefix));
+  cursor.SeekBackward(key);
+  return cursor.Valid() ? std::string(cursor.key()) : std::string();
+}
+
+/// Where the gap before the range's first record begins: at the range itself, so that nobody waits
+/// for rows that come and go beside it. Intervals are open there, and only an index whose entries
+/// end with the clustered key has none at a bound that does not.
+std::string VolumeTableReader::GapBegin() {
+  const bool above_bound = index_ != 0 && !index().unique() && !bounds_rows_;
+  if (begin_ == IndexPrefixOf(begin_)) return "";
+  return above_bound ? begin_ : NeighbourBelow(begin_);
+}
+
+/// The same for the end, which is no record's own: "" is the index's.
+std::string VolumeTableReader::GapEnd() const {
+  return end_ == PrefixEnd(IndexPrefixOf(begin_)) ? std::string() : end_;
+}
+
+/// Locks the gap next to the candidate and, where possible with it, the record. False: the caller
+/// locks the record by itself.
+bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome) {
+  LockTable& locks = transaction_.manager().locks();
+  LockOwner& owner = transaction_.lock_owner();
+  const std::string_view prefix = IndexPrefixOf(begin_);
+  const LockPatience patience = transaction_.Patience(wait_);
+  if (!backward_) {
+    // A range that starts with this very record needs no gap below it.
+    if (!started_ && index().unique() && key == begin_) return false;
+    const std::string low = started_ ? last_key_ : GapBegin();
+    *outcome = locks.LockNextKey(owner, prefix, low, key, lock_, patience);
+    return true;
+  }
+  const std::string high = started_ ? last_key_ : GapEnd();
+  *outcome = started_ ? locks.LockNextKey(owner, prefix, key, high, lock_, patience)
+                      : locks.LockGap(owner, prefix, key, high, lock_, patience);
+  return !Holds(*outcome);
+}
+
+bool VolumeTableReader::IsWorthWaiting() {
+  transaction_.RefreshLatest(Freshness::SlotOf(clustered_key_));
+  storage::ReadView& view = store_.LatestView();
+  std::string_view stored;
+  if (!MergedGet(view, &store_.changes(), statement_limit_, clustered_key_, &stored)) return false;
+  Arena arena;
+  Decode(stored, clustered_key_, columns_, row_.data(), &arena, view);
+  return (*worth_waiting_)(row_);
+}
+
+VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key) {
+  LockTable& locks = transaction_.manager().locks();
+  LockOwner& owner = transaction_.lock_owner();
+  owner.set_weight(transaction_.changes().changes());
+  locked_clustered_.clear();
+  bool fresh = true;  // what the view shows of the key was not made stale by waiting
+  const auto note = [&](LockOutcome outcome, std::string_view freshness_key) {
+    transaction_.RequireLock(outcome, wait_);
+    if (outcome == LockOutcome::kWaited) fresh = false;
+    if (outcome == LockOutcome::kAlreadyHeld) return;
+    fresh &= !transaction_.RefreshLatest(Freshness::SlotOf(freshness_key));
+  };
+
+  LockOutcome outcome = LockOutcome::kGranted;
+  const bool clustered = index_ == 0;
+  bool record_done = false;
+  if (transaction_.LocksGaps()) {
+    record_done = LockGapsHere(key, &outcome);
+    if (outcome == LockOutcome::kUnavailable && wait_ == LockWait::kSkipLocked)
+      return Locked::kSkip;
+    note(outcome, IndexPrefixOf(key));
+  }
+  if (clustered) {
+    clustered_key_ = key;
+  } else {
+    // The row itself is what other statements lock and change.
+    if (generation_ != store_.Latest().generation()) return Locked::kGapOnly;
+    clustered_key_ = ClusteredKeyOf(*table_, key, cursor_->value());
+    record_done = false;
+  }
+  if (!record_done) {
+    const LockWait wait = worth_waiting_ != nullptr ? LockWait::kSkipLocked : wait_;
+    outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait));
+    if (outcome == LockOutcome::kUnavailable && wait == LockWait::kSkipLocked) {
+      if (worth_waiting_ == nullptr || !IsWorthWaiting()) return Locked::kSkip;
+      outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
+    }
+    note(outcome, clustered_key_);
+    if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
+  }
+  return fresh && generation_ == store_.Latest().generation() ? Locked::kReady : Locked::kStale;
+}
+
+/// Nothing more in the range: what follows it may not come in either.
+void VolumeTableReader::LockEnd() {
+  if (!transaction_.LocksGaps()) return;
+  const std::string_view prefix = IndexPrefixOf(begin_);
+  std::string low, high;
+  if (!backward_) {
+    low = started_ ? last_key_ : GapBegin();
+    high = GapEnd();
+  } else {
+    low = GapBegin();
+    high = started_ ? last_key_ : GapEnd();
+  }
+  const LockOutcome outcome = transaction_.manager().locks().LockGap(
+      transaction_.lock_owner(), prefix, low, high, lock_, transaction_.Patience(wait_));
+  transaction_.RequireLock(outcome, wait_);
+  if (outcome != LockOutcome::kAlreadyHeld) {
+    transaction_.RefreshLatest(Freshness::SlotOf(prefix));
+  }
+}
+
+/// A range of one whole unique key is a point read: the key is locked before it is looked up, so
+/// that a row which is newer than the view, or on its way, is not passed by.
+bool VolumeTableReader::NextPoint(types::RowBatch* batch) {
+  done_ = true;
+  if (!GetLocking(begin_, index_ == 0, columns_, row_.data(), batch->arena())) return false;
+  const uint32_t at = batch->AddRow();
+  for (size_t i = 0; i < row_.size(); ++i) batch->at(static_cast<uint32_t>(i), at) = row_[i];
+  if (row_keys_ != nullptr)
+    row_keys_->emplace_back(ClusteredSuffix(index_ == 0 ? clustered_key_ : candidate_));
+  return true;
+}
+
+bool VolumeTableReader::NextOfRows(types::RowBatch* batch) {
+  const uint32_t before = batch->rows();
+  while (!batch->full() && next_row_ < rows_->size()) {
+    begin_ = IndexPrefix(table_->id, table_->indexes[0].id) + (*rows_)[next_row_++];
+    const bool found = lock_ == LockMode::kNone
+                           ? GetConsistent(begin_, true, columns_, row_.data(), batch->arena())
+                           : GetLocking(begin_, true, columns_, row_.data(), batch->arena());
+    if (!found) continue;
+    const uint32_t at = batch->AddRow();
+    for (size_t i = 0; i < row_.size(); ++i) batch->at(static_cast<uint32_t>(i), at) = row_[i];
+    if (rows_found_ != nullptr) rows_found_->push_back(static_cast<uint32_t>(next_row_ - 1));
+    if (row_keys_ != nullptr) row_keys_->push_back((*rows_)[next_row_ - 1]);
+    if (lock_ != LockMode::kNone) return true;
+  }
+  return batch->rows() > before;
+}
+
+bool VolumeTableReader::NextLocking(types::RowBatch* batch) {
+  if (unique_point_) return NextPoint(batch);
+  std::string granted;  // the candidate whose locks are held already
+  for (;;) {
+    if (cursor_ == nullptr || generation_ != store_.Latest().generation()) SeekLocking();
+    if (!cursor_->Valid() || !InRange(cursor_->key())) {
+      LockEnd();
+      // Rows may have been committed into the gap just before it was locked.
+      if (generation_ != store_.Latest().generation()) continue;
+      done_ = true;
+      return false;
+    }
+    candidate_ = cursor_->key();
+    if (candidate_ != granted) {
+      const Locked locked = LockCandidate(candidate_);
+      if (locked == Locked::kSkip) {
+        last_key_ = candidate_;
+        started_ = true;
+        if (generation_ == store_.Latest().generation()) Advance();
+        continue;
+      }
+      if (locked == Locked::kGapOnly) continue;
+      granted = candidate_;
+      if (locked == Locked::kStale) continue;
+    }
+    storage::ReadView& view = store_.LatestView();
+    std::string_view stored = cursor_->value();
+    bool present = true;
+    if (index_ != 0) present = FollowSecondary(view, candidate_, stored, &stored) && IsNew();
+    last_key_ = candidate_;
+    started_ = true;
+    if (present) {
+      Decode(stored, index_ == 0 ? candidate_ : clustered_key_, columns_, row_.data(),
+             batch->arena(), view);
+      const uint32_t at = batch->AddRow();
+      for (size_t i = 0; i < row_.size(); ++i) batch->at(static_cast<uint32_t>(i), at) = row_[i];
+      if (row_keys_ != nullptr) row_keys_->emplace_back(ClusteredSuffix(candidate_));
+    }
+    Advance();
+    if (present) return true;
+  }
+}
+
+void VolumeTableReader::UnlockLast() {
+  if (locked_clustered_.empty() || transaction_.LocksGaps()) return;
+  transaction_.manager().locks().TakeBackRecord(transaction_.lock_owner(), locked_clustered_);
+  locked_clustered_.clear();
+}
+
+// ---- rows ----
+
+bool VolumeTableReader::FollowSecondary(storage::ReadView& view, std::string_view key,
+                                        std::string_view entry, std::string_view* stored) {
+  clustered_key_ = ClusteredKeyOf(*table_, key, entry);
+  return MergedGet(view, &store_.changes(), statement_limit_, clustered_key_, stored);
+}
+
+namespace {
+
+/// The value owns its bytes from here on: the map it was read from may be let go of.
+void MoveOutOf(std::string_view stored, types::Value* value, Arena* arena) {
+  using types::ValueKind;
+  if (value->kind() != ValueKind::kString && value->kind() != ValueKind::kJson) return;
+  const char* const at = value->bytes().data();
+  if (std::less<>()(at, stored.data()) || !std::less<>()(at, stored.data() + stored.size())) return;
+  *value = types::CopyValue(*value, arena);
+}
+
+}  // namespace
+
+/// A row that the transaction has changed is the latest one with those changes, whatever the
+/// snapshot says: the chunks that it left as they were may be younger than the snapshot. Any other
+/// row is the view's alone, though its value may since have moved to a row that was changed.
+types::Value VolumeTableReader::DecodeExternal(std::string_view cell, const types::DataType& type,
+                                               std::string_view clustered_key, Arena* arena,
+                                               storage::ReadView& view) {
+  constexpr uint32_t kSeeNoStatement = 0;
+  const WriteSet::Entry* entry = store_.changes().Find(clustered_key);
+  const bool own = entry != nullptr && entry->Visible(statement_limit_) != nullptr;
+  return ReadExternal(own ? store_.LatestView() : view, store_.changes(),
+                      own ? statement_limit_ : kSeeNoStatement, table_->id, type,
+                      ParseExternalCell(cell), arena);
+}
+
+void VolumeTableReader::Decode(std::string_view stored, std::string_view clustered_key,
+                               std::span<const uint32_t> columns, types::Value* row, Arena* arena,
+                               storage::ReadView& view) {
+  const RowDecoder decoder(stored);
+  for (size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i] >= table_->columns.size()) {
+      row[i] = types::Value::Uint(RowIdOf(clustered_key));
+      continue;
+    }
+    const catalog::ColumnDef& column = table_->columns[columns[i]];
+    const RowDecoder::Cell cell = decoder.Find(column.storage_id);
+    if (!cell.present) {
+      row[i] = DecodeInstantDefault(column, arena);
+    } else if (cell.null) {
+      row[i] = types::Value::Null();
+    } else if (cell.external) {
+      row[i] = DecodeExternal(cell.bytes, column.type, clustered_key, arena, view);
+    } else {
+      row[i] = DecodeCell(cell.bytes, column.type, arena);
+      MoveOutOf(stored, &row[i], arena);
+    }
+  }
+}
+
+// ---- point reads ----
+
+bool VolumeTableReader::Get(uint32_t index, std::span<const types::Value> key,
+                            std::span<const uint32_t> columns, LockMode lock, LockWait wait,
+                            types::Value* row, Arena* arena) {
+  CHECK_LT(index, table_->indexes.size());
+  index_ = index;
+  CHECK(this->index().unique() && key.size() == this->index().parts.size());
+  lock_ = EffectiveLock(lock);
+  wait_ = wait;
+  statement_limit_ = StatementLimit();
+  cursor_.reset();
+  done_ = true;
+  locked_clustered_.clear();
+  begin_.clear();
+  AppendIndexPrefix(&begin_, table_->id, this->index().id);
+  for (size_t i = 0; i < key.size(); ++i) {
+    const catalog::KeyPart& part = this->index().parts[i];
+    if (key[i].is_null()) {
+      if (!table_->columns[part.column].type.nullable) return false;
+    }
+    AppendKeyPart(&begin_, *table_, part, key[i]);
+  }
+  bool found = false;
+  if (lock_ == LockMode::kNone) {
+    found = GetConsistent(begin_, index == 0, columns, row, arena);
+  } else {
+    RequireMayLock();
+    transaction_.UseTable(table_, IntentionOf(lock_));
+    found = GetLocking(begin_, index == 0, columns, row, arena);
+  }
+  transaction_.NoteExamined(*table_, this->index().id, found ? 1 : 0);
+  transaction_.Count(&StatementWork::index_seeks);
+  return found;
+}
+
+bool VolumeTableReader::FindUnique(storage::ReadView& view, std::string_view prefix,
+                                   std::string* key, std::string_view* entry) {
+  MergedCursor cursor(view, &store_.changes(), statement_limit_, prefix, PrefixEnd(prefix));
+  cursor.SeekForward(prefix);
+  if (!cursor.Valid()) return false;
+  *key = cursor.key();
+  *entry = cursor.value();
+  return true;
+}
+
+bool VolumeTableReader::GetConsistent(std::string_view key, bool clustered,
+                                      std::span<const uint32_t> columns, types::Value* row,
+                                      Arena* arena) {
+  storage::ReadView& view = latest_ ? store_.LatestView() : store_.Snapshot().Use();
+  std::string_view stored;
+  if (clustered) {
+    if (!MergedGet(view, &store_.changes(), statement_limit_, key, &stored)) return false;
+    Decode(stored, key, columns, row, arena, view);
+    return true;
+  }
+  std::string_view entry;
+  if (!FindUnique(view, key, &candidate_, &entry)) return false;
+  if (!FollowSecondary(view, candidate_, entry, &stored)) return false;
+  Decode(stored, clustered_key_, columns, row, arena, view);
+  return true;
+}
+
+void VolumeTableReader::LockMissingGap(std::string_view key) {
+  const std::string_view prefix = IndexPrefixOf(key);
+  MergedCursor above(store_.LatestView(), &store_.changes(), kSeeAllStatements, prefix,
+                     PrefixEnd(prefix));
+  above.SeekForward(key);
+  const std::string high = above.Valid() ? std::string(above.key()) : std::string();
+  const std::string low = NeighbourBelow(key);
+  transaction_.manager().locks().LockGap(transaction_.lock_owner(), prefix, low, high,
+                                         LockMode::kNone, transaction_.Patience(wait_));
+}
+
+bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
+                                   std::span<const uint32_t> columns, types::Value* row,
+                                   Arena* arena) {
+  locked_clustered_.clear();
+  LockTable& locks = transaction_.manager().locks();
+  LockOwner& owner = transaction_.lock_owner();
+  owner.set_weight(transaction_.changes().changes());
+  const LockOutcome outcome = locks.LockRecord(owner, key, lock_, transaction_.Patience(wait_));
+  transaction_.RequireLock(outcome, wait_);
+  if (outcome == LockOutcome::kUnavailable) return false;
+  if (outcome != LockOutcome::kAlreadyHeld) transaction_.RefreshLatest(Freshness::SlotOf(key));
+
+  storage::ReadView* view = &store_.LatestView();
+  std::string_view stored;
+  bool found = false;
+  if (clustered) {
+    clustered_key_ = key;
+    found = MergedGet(*view, &store_.changes(), statement_limit_, key, &stored);
+    if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
+  } else {
+    // The unique value is locked: which row has it cannot change, but the row can until it is
+    // locked, too.
+    std::string_view entry;
+    if (FindUnique(*view, key, &candidate_, &entry)) {
+      clustered_key_ = ClusteredKeyOf(*table_, candidate_, entry);
+      const LockOutcome row_outcome =
+          locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
+      transaction_.RequireLock(row_outcome, wait_);
+      if (row_outcome == LockOutcome::kUnavailable) return false;
+      if (row_outcome != LockOutcome::kAlreadyHeld) {
+        locked_clustered_ = clustered_key_;
+        transaction_.RefreshLatest(Freshness::SlotOf(clustered_key_));
+      }
+      view = &store_.LatestView();
+      found = FindUnique(*view, key, &candidate_, &entry) &&
+              FollowSecondary(*view, candidate_, entry, &stored);
+    }
+  }
+  if (found) {
+    Decode(stored, clustered_key_, columns, row, arena, *view);
+    return true;
+  }
+  if (transaction_.LocksGaps()) LockMissingGap(key);
+  if (outcome != LockOutcome::kAlreadyHeld) locks.UnlockRecord(owner, key);
+  locked_clustered_.clear();
+  return false;
+}
+
+}  // namespace sixfold::txn

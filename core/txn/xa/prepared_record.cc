@@ -1,0 +1,123 @@
+#include "core/txn/xa/prepared_record.h"
+
+#include "core/base/bytes.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/txn/write_set.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+constexpr char kPreparedVersion = 1;
+constexpr uint8_t kRange = 1;
+constexpr uint8_t kClosed = 2;
+
+[[noreturn]] void ThrowDamaged() {
+  throw SqlError(ErrorCode::kUnknownError, "HY000", "a prepared transaction does not decode");
+}
+
+void AppendChanges(const WriteSet& changes, std::string* out) {
+  storage::CommitRequest request;
+  changes.Collect(&request);
+  PutVarint(out, request.mutations.size());
+  for (const storage::Mutation& mutation : request.mutations) {
+    out->push_back(static_cast<char>(mutation.kind));
+    PutLengthPrefixed(out, mutation.key);
+    PutLengthPrefixed(out, mutation.value);
+  }
+}
+
+void AppendLocks(const std::vector<HeldLock>& held, std::string* out) {
+  PutVarint(out, held.size());
+  for (const HeldLock& lock : held) {
+    out->push_back(static_cast<char>((lock.range ? kRange : 0) | (lock.closed ? kClosed : 0)));
+    out->push_back(static_cast<char>(lock.mode));
+    PutLengthPrefixed(out, lock.index);
+    PutLengthPrefixed(out, lock.low);
+    PutLengthPrefixed(out, lock.high);
+  }
+}
+
+Xid ReadXid(ByteReader* in) {
+  if (in->Fixed<char>() != kPreparedVersion) ThrowDamaged();
+  Xid xid;
+  xid.format_id = in->Varint();
+  xid.gtrid = in->LengthPrefixed();
+  xid.bqual = in->LengthPrefixed();
+  if (!in->ok()) ThrowDamaged();
+  return xid;
+}
+
+void RestoreChange(ByteReader* in, WriteSet* changes) {
+  const auto kind = static_cast<storage::MutationKind>(in->Fixed<uint8_t>());
+  const std::string_view key = in->LengthPrefixed();
+  const std::string_view value = in->LengthPrefixed();
+  if (!in->ok()) ThrowDamaged();
+  switch (kind) {
+    case storage::MutationKind::kPut:
+      return changes->Put(key, value, 0);
+    case storage::MutationKind::kDelete:
+      return changes->Delete(key, 0);
+    case storage::MutationKind::kMax:
+      return changes->Max(key, value, 0);
+  }
+  ThrowDamaged();
+}
+
+HeldLock ReadLock(ByteReader* in) {
+  HeldLock lock;
+  const auto flags = in->Fixed<uint8_t>();
+  const auto mode = in->Fixed<uint8_t>();
+  if (mode > static_cast<uint8_t>(LockMode::kExclusive)) ThrowDamaged();
+  lock.range = (flags & kRange) != 0;
+  lock.closed = (flags & kClosed) != 0;
+  lock.mode = static_cast<LockMode>(mode);
+  lock.index = in->LengthPrefixed();
+  lock.low = in->LengthPrefixed();
+  lock.high = in->LengthPrefixed();
+  if (!in->ok()) ThrowDamaged();
+  return lock;
+}
+
+}  // namespace
+
+std::string EncodePrepared(const Xid& xid, const WriteSet& changes, const TransactionCore& core,
+                           const LockTable& locks) {
+  std::string out(1, kPreparedVersion);
+  PutVarint(&out, xid.format_id);
+  PutLengthPrefixed(&out, xid.gtrid);
+  PutLengthPrefixed(&out, xid.bqual);
+  AppendChanges(changes, &out);
+  PutVarint(&out, core.row_deltas.size());
+  for (const auto& [table, delta] : core.row_deltas) {
+    PutVarint(&out, table.value());
+    PutFixed(&out, delta);
+  }
+  AppendLocks(locks.HeldBy(core.owner), &out);
+  return out;
+}
+
+Xid DecodePreparedXid(std::string_view text) {
+  ByteReader in(text);
+  return ReadXid(&in);
+}
+
+void RestorePrepared(std::string_view text, VolumeTransaction* transaction) {
+  ByteReader in(text);
+  ReadXid(&in);
+  for (uint64_t left = in.Varint(); left > 0; --left) RestoreChange(&in, &transaction->changes());
+  TransactionCore& core = *transaction->core();
+  for (uint64_t left = in.Varint(); left > 0 && in.ok(); --left) {
+    const TableId table(in.Varint());
+    core.row_deltas.emplace_back(table, in.Fixed<int64_t>());
+  }
+  LockTable& locks = transaction->manager().locks();
+  for (uint64_t left = in.Varint(); left > 0; --left) locks.Restore(core.owner, ReadLock(&in));
+  if (!in.ok() || !in.rest().empty()) ThrowDamaged();
+  core.everything_changed = true;  // which keys others must see fresh is not kept one by one
+}
+
+}  // namespace sixfold::txn

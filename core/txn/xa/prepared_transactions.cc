@@ -1,0 +1,200 @@
+#include "core/txn/xa/prepared_transactions.h"
+
+#include <absl/cleanup/cleanup.h>
+
+#include <condition_variable>
+
+#include "core/base/blocking.h"
+#include "core/base/check.h"
+#include "core/txn/catalog/catalog_store.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/transaction_manager.h"
+#include "core/txn/volume_transaction.h"
+#include "core/txn/xa/prepared_record.h"
+
+namespace sixfold::txn {
+namespace {
+
+/// Of one row: the volume's rows are small, as those of out-of-row values.
+constexpr size_t kPieceBytes = 64 * 1024;
+
+struct Decided {
+  storage::CommitOutcome outcome = storage::CommitOutcome::kRefused;
+  Lsn lsn;
+};
+
+Decided CommitAndWaitFor(storage::VolumeWriter& writer, const storage::CommitRequest& request) {
+  std::mutex mutex;
+  std::condition_variable told;
+  std::optional<Decided> decided;
+  writer.Commit(request, [&](storage::CommitOutcome outcome, Lsn lsn) {
+    std::lock_guard lock(mutex);
+    decided = Decided{outcome, lsn};
+    told.notify_one();
+  });
+  BlockingScope blocking;
+  std::unique_lock lock(mutex);
+  told.wait(lock, [&] { return decided.has_value(); });
+  return *decided;
+}
+
+/// Calls visit(key, piece) for the pieces of all branches, each branch's in order.
+template <typename Visit>
+void ForEachPiece(TransactionManager& manager, Lsn lsn, Visit visit) {
+  manager.WaitApplied(lsn, nullptr);
+  auto view = manager.reader().OpenView(lsn);
+  if (!view.ok()) ThrowStorageError(view.status());
+  const std::string begin = PreparedPrefix();
+  MergedCursor cursor(**view, nullptr, kSeeAllStatements, begin, PrefixEnd(begin));
+  for (cursor.SeekForward(begin); cursor.Valid(); cursor.Next()) {
+    visit(cursor.key(), cursor.value());
+  }
+}
+
+bool IsFirstPiece(std::string_view key) { return PieceOfPreparedKey(key) == 0; }
+
+}  // namespace
+
+PreparedTransactions::PreparedTransactions(TransactionManager& manager) : manager_(manager) {}
+
+PreparedTransactions::~PreparedTransactions() {
+  for (auto& [xid, branch] : branches_) Forget(&branch);
+}
+
+/// This process has nothing to do with it any more; the volume keeps it.
+void PreparedTransactions::Forget(Branch* branch) {
+  if (branch->transaction == nullptr) return;
+  manager_.locks().ReleaseAll(branch->transaction->lock_owner());
+  branch->transaction.reset();
+}
+
+bool PreparedTransactions::Begin(const Xid& xid) {
+  std::lock_guard lock(mutex_);
+  return branches_.try_emplace(xid).second;
+}
+
+void PreparedTransactions::End(const Xid& xid) {
+  std::lock_guard lock(mutex_);
+  branches_.erase(xid);
+}
+
+CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transaction,
+                                           const Xid& xid) {
+  // Every transaction that a manager begins is one.
+  std::unique_ptr<VolumeTransaction> own(static_cast<VolumeTransaction*>(transaction.release()));
+  storage::VolumeWriter* writer = manager_.writer();
+  if (writer == nullptr) {
+    End(xid);
+    return CommitResult::kRefused;
+  }
+  own->StopForDecision();
+  const std::string text = EncodePrepared(xid, own->changes(), *own->core(), manager_.locks());
+  Branch branch;
+  storage::CommitRequest request;
+  request.txn = manager_.NewTransactionId();
+  for (size_t at = 0; at < text.size(); at += kPieceBytes) {
+    branch.keys.push_back(PreparedKey(own->id(), branch.keys.size()));
+  }
+  for (size_t i = 0; i < branch.keys.size(); ++i) {
+    request.mutations.push_back({storage::MutationKind::kPut, branch.keys[i],
+                                 std::string_view(text).substr(i * kPieceBytes, kPieceBytes)});
+  }
+  // Numbers it took must not be taken again, whoever is the writer when it is decided.
+  std::vector<std::string> bytes;
+  own->CollectSequences(&request, &bytes);
+  const Decided decided = CommitAndWaitFor(*writer, request);
+  branch.transaction = std::move(own);
+  if (decided.outcome == storage::CommitOutcome::kRefused) {
+    Forget(&branch);
+    End(xid);
+    return CommitResult::kRefused;
+  }
+  branch.in_doubt = decided.outcome == storage::CommitOutcome::kUnknown;
+  if (!branch.in_doubt) manager_.NoteCommit(decided.lsn);
+  const bool in_doubt = branch.in_doubt;
+  Keep(xid, std::move(branch));
+  return in_doubt ? CommitResult::kUnknown : CommitResult::kOk;
+}
+
+/// Under its name, unless another writer's Load() has put the branch there meanwhile.
+void PreparedTransactions::Keep(const Xid& xid, Branch branch) {
+  std::lock_guard lock(mutex_);
+  const auto found = branches_.find(xid);
+  if (found == branches_.end() || found->second.transaction != nullptr) return Forget(&branch);
+  found->second = std::move(branch);
+}
+
+bool PreparedTransactions::IsOnVolume(const Branch& branch) {
+  const Lsn newest = manager_.SnapshotLsn();
+  manager_.WaitApplied(newest, nullptr);
+  auto view = manager_.reader().OpenView(newest);
+  if (!view.ok()) ThrowStorageError(view.status());
+  std::string_view value;
+  return MergedGet(**view, nullptr, kSeeAllStatements, branch.keys[0], &value);
+}
+
+std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool commit) {
+  storage::VolumeWriter* writer = manager_.writer();
+  Branch branch;
+  {
+    std::lock_guard lock(mutex_);
+    const auto found = branches_.find(xid);
+    if (found == branches_.end() || found->second.transaction == nullptr) return std::nullopt;
+    if (found->first.format_id != xid.format_id) return std::nullopt;
+    if (writer == nullptr) return CommitResult::kRefused;
+    branch = std::exchange(found->second, {});  // the name stays taken
+  }
+  // The branch keeps its locks until it is decided, even if an exception is thrown.
+  absl::Cleanup keep_prepared = [&] { Keep(xid, std::move(branch)); };
+  if (branch.in_doubt && !IsOnVolume(branch)) return std::nullopt;
+  VolumeTransaction& own = *branch.transaction;
+  storage::CommitRequest request;
+  std::vector<std::string> bytes;
+  request.txn = own.id();
+  if (commit) own.Collect(&request, &bytes);
+  for (const std::string& key : branch.keys) {
+    request.mutations.push_back({storage::MutationKind::kDelete, key, {}});
+  }
+  const Decided decided = CommitAndWaitFor(*writer, request);
+  if (decided.outcome == storage::CommitOutcome::kRefused) return CommitResult::kRefused;
+  std::move(keep_prepared).Cancel();
+  if (!commit) own.core()->row_deltas.clear();
+  manager_.Finish(own.core(), decided.outcome, decided.lsn);
+  End(xid);
+  return decided.outcome == storage::CommitOutcome::kDurable ? CommitResult::kOk
+                                                             : CommitResult::kUnknown;
+}
+
+std::vector<Xid> PreparedTransactions::List() {
+  std::vector<Xid> out;
+  ForEachPiece(manager_, manager_.SnapshotLsn(), [&](std::string_view key, std::string_view text) {
+    if (IsFirstPiece(key)) out.push_back(DecodePreparedXid(text));
+  });
+  return out;
+}
+
+void PreparedTransactions::Load(storage::VolumeWriter& writer) {
+  std::lock_guard lock(mutex_);
+  for (auto& [xid, branch] : branches_) Forget(&branch);
+  branches_.clear();
+  std::string text;
+  Branch branch;
+  const auto finish = [&] {
+    if (branch.keys.empty()) return;
+    branch.transaction = std::make_unique<VolumeTransaction>(manager_, TransactionOptions{});
+    RestorePrepared(text, branch.transaction.get());
+    branch.transaction->StopForDecision();
+    branches_[DecodePreparedXid(text)] = std::move(branch);
+    branch = {};
+    text.clear();
+  };
+  ForEachPiece(manager_, writer.durable(), [&](std::string_view key, std::string_view piece) {
+    if (IsFirstPiece(key)) finish();
+    branch.keys.emplace_back(key);
+    text.append(piece);
+  });
+  finish();
+}
+
+}  // namespace sixfold::txn

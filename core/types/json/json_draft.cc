@@ -1,0 +1,146 @@
+#include "core/types/json/json_draft.h"
+
+#include <cstring>
+
+#include "core/base/check.h"
+
+namespace sixfold::types {
+namespace {
+
+/// Offsets in a container.
+struct JsonExtent {
+  size_t begin;
+  size_t end;
+};
+
+JsonExtent ExtentIn(JsonView container, std::string_view part) {
+  const auto begin = static_cast<size_t>(part.data() - container.bytes().data());
+  return {begin, begin + part.size()};
+}
+
+/// None: the value stands in its entry.
+std::optional<JsonExtent> ExtentOfValue(JsonView container, size_t index) {
+  const JsonView value = container.at(index);
+  if (JsonHeader(container.tag(), container.size()).Inlines(value.tag())) return std::nullopt;
+  return ExtentIn(container, value.bytes());
+}
+
+/// All between the values before and behind that one.
+JsonExtent RoomFor(JsonView container, size_t index) {
+  const JsonHeader header(container.tag(), container.size());
+  std::optional<JsonExtent> before, behind;
+  for (size_t i = index; i > 0 && !before; --i) before = ExtentOfValue(container, i - 1);
+  for (size_t i = index + 1; i < header.count && !behind; ++i) behind = ExtentOfValue(container, i);
+  if (!before && header.is_object) before = ExtentIn(container, container.key(header.count - 1));
+  return {before ? before->end : header.bytes(), behind ? behind->begin : container.bytes().size()};
+}
+
+}  // namespace
+
+JsonDraft::JsonDraft(JsonView document, Arena* arena) : arena_(arena) {
+  const std::string_view copy = document.ToValue(arena).bytes();
+  bytes_ = {const_cast<char*>(copy.data()), copy.size()};
+}
+
+bool JsonDraft::Has(const JsonPath& path) {
+  return tree_ ? FindOneInJson(*tree_, path, path.legs.size()) != nullptr
+               : FindOneInJson(View(), path, path.legs.size()).has_value();
+}
+
+void JsonDraft::Replace(const JsonPath& path, Json value) {
+  if (const auto place = PlaceOf(path); place && ReplaceInPlace(*place, value)) return;
+  Json* there = FindOneInJson(Tree(), path, path.legs.size());
+  CHECK(there != nullptr);
+  *there = std::move(value);
+}
+
+void JsonDraft::Add(const JsonPath& path, Json value) {
+  Json* parent = FindOneInJson(Tree(), path, path.legs.size() - 1);
+  if (parent == nullptr) return;
+  const JsonPathLeg& leg = path.legs.back();
+  if (leg.type == JsonPathLeg::Type::kMember) {
+    if (parent->type == Json::Type::kObject) parent->SetMember(leg.key, std::move(value));
+    return;
+  }
+  parent->WrapAsArray();
+  parent->items.insert(leg.from_end ? parent->items.begin() : parent->items.end(),
+                       std::move(value));
+}
+
+void JsonDraft::Remove(const JsonPath& path) {
+  if (!tree_) {
+    if (const auto place = PlaceOf(path)) RemoveInPlace(*place);
+    return;
+  }
+  Json* parent = FindOneInJson(*tree_, path, path.legs.size() - 1);
+  if (parent == nullptr) return;
+  const JsonPathLeg& leg = path.legs.back();
+  size_t index;
+  if (leg.type == JsonPathLeg::Type::kMember) {
+    parent->RemoveMember(leg.key);
+  } else if (ResolveCell(leg, parent->items.size(), &index)) {
+    parent->items.erase(parent->items.begin() + static_cast<int64_t>(index));
+  }
+}
+
+Value JsonDraft::Finish() const {
+  return tree_ ? JsonValue(*tree_, arena_) : Value::Json({bytes_.data(), bytes_.size()});
+}
+
+Json& JsonDraft::Tree() {
+  if (!tree_) tree_ = View().ToTree();
+  return *tree_;
+}
+
+std::optional<JsonDraft::Place> JsonDraft::PlaceOf(const JsonPath& path) const {
+  if (tree_ || path.legs.empty()) return std::nullopt;
+  const std::optional<JsonView> parent = FindOneInJson(View(), path, path.legs.size() - 1);
+  if (!parent) return std::nullopt;
+  const JsonPathLeg& leg = path.legs.back();
+  if (leg.type == JsonPathLeg::Type::kMember) {
+    const std::optional<size_t> member = parent->IndexOf(leg.key);
+    return member ? std::optional(Place{*parent, *member}) : std::nullopt;
+  }
+  size_t item;
+  if (!parent->IsArray() || !ResolveCell(leg, parent->size(), &item)) return std::nullopt;
+  return Place{*parent, item};
+}
+
+char* JsonDraft::Writable(JsonView container) const {
+  return bytes_.data() + (container.bytes().data() - bytes_.data());
+}
+
+bool JsonDraft::ReplaceInPlace(const Place& place, const Json& value) {
+  const JsonHeader header(place.parent.tag(), place.parent.size());
+  char* container = Writable(place.parent);
+  char* entry = container + header.ValueEntry(place.index);
+  std::string encoded;
+  const JsonTag tag = AppendJsonValue(value, place.parent.depth() + 1, &encoded);
+  if (header.Inlines(tag)) {
+    encoded.resize(header.width);
+    encoded.copy(entry + 1, header.width);
+  } else {
+    const JsonExtent room = RoomFor(place.parent, place.index);
+    if (room.begin + encoded.size() > room.end) return false;
+    // Where it was, if it can: a value that is set to itself changes no byte.
+    const std::optional<JsonExtent> old = ExtentOfValue(place.parent, place.index);
+    const size_t offset = old && old->begin + encoded.size() <= room.end ? old->begin : room.begin;
+    encoded.copy(container + offset, encoded.size());
+    header.Store(entry + 1, offset);
+  }
+  entry[0] = static_cast<char>(tag);
+  return true;
+}
+
+void JsonDraft::RemoveInPlace(const Place& place) {
+  const JsonHeader header(place.parent.tag(), place.parent.size());
+  char* container = Writable(place.parent);
+  const auto close_up = [&](size_t begin, size_t end) {
+    std::memmove(container + begin, container + end, header.bytes() - end);
+  };
+  close_up(header.ValueEntry(place.index), header.ValueEntry(place.index + 1));
+  if (header.is_object) close_up(header.KeyEntry(place.index), header.KeyEntry(place.index + 1));
+  header.Store(container, header.count - 1);
+}
+
+}  // namespace sixfold::types

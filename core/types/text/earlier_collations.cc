@@ -1,0 +1,184 @@
+// How collations ordered in earlier versions. Keys of indexes are made of a collation's weights, so
+// a column keeps the form that it was made with, until ALTER TABLE … FORCE. A definition has the
+// collation's id plus 1024 for each form that came before its own.
+//
+// Nothing here may change; a new form is added behind the others of its collation.
+#include <algorithm>
+#include <vector>
+
+#include "core/types/text/collation.h"
+#include "core/types/text/collation_ops.h"
+
+namespace sixfold::types {
+namespace {
+
+constexpr uint32_t kNextForm = 1024;
+
+/// Collations of eight-bit sets, before they had tables of their own.
+constexpr struct {
+  std::string_view name;
+  const CollationOps* ops;
+  const char* locale = "";
+  uint8_t levels = 1;
+} kEightBitForms[] = {
+    {"armscii8_general_ci", &kIcuCapitalsOps},
+    {"cp1250_general_ci", &kIcuCapitalsOps},
+    {"cp1250_croatian_ci", &kIcuOps, "hr"},
+    {"cp1250_polish_ci", &kIcuOps, "pl"},
+    {"cp1251_general_ci", &kIcuCapitalsOps},
+    {"cp1251_bulgarian_ci", &kIcuOps, "bg"},
+    {"cp1251_ukrainian_ci", &kIcuOps, "uk"},
+    {"cp1251_general_cs", &kIcuOps, "ru", 3},
+    {"cp1256_general_ci", &kIcuCapitalsOps},
+    {"cp1257_general_ci", &kIcuCapitalsOps},
+    {"cp1257_lithuanian_ci", &kIcuOps, "lt"},
+    {"cp850_general_ci", &kIcuCapitalsOps},
+    {"cp852_general_ci", &kIcuCapitalsOps},
+    {"cp866_general_ci", &kIcuCapitalsOps},
+    {"greek_general_ci", &kIcuCapitalsOps},
+    {"hebrew_general_ci", &kIcuCapitalsOps},
+    {"hp8_english_ci", &kIcuCapitalsOps},
+    {"koi8r_general_ci", &kIcuCapitalsOps},
+    {"koi8u_general_ci", &kIcuCapitalsOps},
+    {"latin1_german1_ci", &kIcuCapitalsOps},
+    {"latin1_danish_ci", &kLatin1SwedishOps},
+    {"latin1_german2_ci", &kIcuCapitalsOps},
+    {"latin1_general_ci", &kLatin1GeneralCiOps},
+    {"latin1_general_cs", &kLatin1GeneralCsOps},
+    {"latin1_spanish_ci", &kIcuCapitalsOps},
+    {"latin2_general_ci", &kIcuCapitalsOps},
+    {"latin2_hungarian_ci", &kIcuOps, "hu"},
+    {"latin2_croatian_ci", &kIcuOps, "hr"},
+    {"latin5_turkish_ci", &kIcuCapitalsOps},
+    {"latin7_general_ci", &kIcuCapitalsOps},
+    {"latin7_general_cs", &kByteOps},
+    {"latin7_estonian_cs", &kIcuOps, "et", 3},
+    {"macce_general_ci", &kIcuCapitalsOps},
+    {"macroman_general_ci", &kIcuCapitalsOps},
+    {"tis620_thai_ci", &kIcuCapitalsOps},
+};
+
+/// What ICU was asked for before there was a table of weights.
+constexpr bool kContracts = true;
+constexpr struct IcuForm {
+  std::string_view table;
+  const char* locale;
+  bool contracts = false;
+} kIcuForms[] = {
+    {"unicode_520", "5:"},
+    {"unicode", "4:"},
+    {"icelandic", "4:is"},
+    {"latvian", "4:lv"},
+    {"romanian", "4:ro"},
+    {"slovenian", "4:sl"},
+    {"polish", "4:pl"},
+    {"estonian", "4:et"},
+    {"spanish", "4:es"},
+    {"swedish", "4:sv"},
+    {"turkish", "4:tr"},
+    {"czech", "4:cs", kContracts},
+    {"danish", "4:da", kContracts},
+    {"lithuanian", "4:lt"},
+    {"slovak", "4:sk", kContracts},
+    {"spanish2", "4:es@collation=traditional", kContracts},
+    {"roman", "4:"},
+    {"persian", "4:fa"},
+    {"esperanto", "4:eo"},
+    {"hungarian", "4:hu", kContracts},
+    {"sinhala", "4:si"},
+    {"german2", "4:de@collation=phonebook"},
+    {"croatian", "4:hr", kContracts},
+    {"vietnamese", "4:vi"},
+    {"0900", ""},
+    {"de_pb_0900", "de@collation=phonebook"},
+    {"is_0900", "is"},
+    {"lv_0900", "lv"},
+    {"ro_0900", "ro"},
+    {"sl_0900", "sl"},
+    {"pl_0900", "pl"},
+    {"et_0900", "et"},
+    {"es_0900", "es"},
+    {"sv_0900", "sv"},
+    {"tr_0900", "tr"},
+    {"cs_0900", "cs", kContracts},
+    {"da_0900", "da", kContracts},
+    {"lt_0900", "lt"},
+    {"sk_0900", "sk", kContracts},
+    {"es_trad_0900", "es@collation=traditional", kContracts},
+    {"la_0900", ""},
+    {"eo_0900", "eo"},
+    {"hu_0900", "hu", kContracts},
+    {"hr_0900", "hr", kContracts},
+    {"vi_0900", "vi"},
+    {"ru_0900", "ru"},
+    {"nb_0900", "nb", kContracts},
+    {"nn_0900", "nn", kContracts},
+    {"sr_latn_0900", "sr_Latn", kContracts},
+    {"bs_0900", "bs", kContracts},
+    {"bg_0900", "bg"},
+    {"gl_0900", "gl"},
+    {"mn_cyrl_0900", "mn"},
+};
+
+/// And before letters of several characters, those of older versions of UCA and the order of
+/// scripts counted; null: the same.
+const char* FirstLocale(const IcuForm& form) {
+  const std::string_view locale = form.locale;
+  if (locale.starts_with("4:") || locale.starts_with("5:")) return form.locale + 2;
+  if (locale == "ru") return "0:ru";
+  if (locale == "bg") return "0:bg";
+  if (locale == "mn") return "0:mn";
+  return form.contracts ? form.locale : nullptr;
+}
+
+std::vector<Collation> MakeEarlierForms(const Collation& current) {
+  std::vector<Collation> forms;
+  const auto add = [&](const CollationOps* ops, const char* locale) -> Collation& {
+    Collation& form = forms.emplace_back(current);
+    form.ops = ops;
+    form.locale = locale;
+    return form;
+  };
+  for (const auto& form : kEightBitForms) {
+    if (form.name == current.name) add(form.ops, form.locale).levels = form.levels;
+  }
+  if (current.ops == &kGeneralOps) add(&kIcuCapitalsOps, "");
+  for (const IcuForm& form : kIcuForms) {
+    if (current.ops != &kUcaOps || form.table != current.locale) continue;
+    if (const char* first = FirstLocale(form)) add(&kIcuOps, first);
+    add(form.contracts ? &kIcuContractingOps : &kIcuOps, form.locale);
+  }
+  return forms;
+}
+
+/// The oldest first.
+const std::vector<Collation>& EarlierForms(const Collation& collation) {
+  static const auto& by_id = *[] {
+    auto* all = new std::vector<std::vector<Collation>>(kLastCollationId + 1);
+    for (uint16_t id = 0; id <= kLastCollationId; ++id) {
+      if (const Collation* current = FindCollation(id)) (*all)[id] = MakeEarlierForms(*current);
+    }
+    return all;
+  }();
+  return by_id[collation.id];
+}
+
+}  // namespace
+
+uint32_t StoredCollationId(const Collation& collation) {
+  const std::vector<Collation>& forms = EarlierForms(collation);
+  const auto own =
+      std::ranges::find(forms, &collation, [](const Collation& form) { return &form; });
+  return collation.id + kNextForm * static_cast<uint32_t>(own - forms.begin());
+}
+
+const Collation* CollationOfStoredId(uint32_t id) {
+  const Collation* current = FindCollation(static_cast<uint16_t>(id % kNextForm));
+  if (current == nullptr) return nullptr;
+  const std::vector<Collation>& forms = EarlierForms(*current);
+  const uint32_t form = id / kNextForm;
+  if (form < forms.size()) return &forms[form];
+  return form == forms.size() ? current : nullptr;
+}
+
+}  // namespace sixfold::types

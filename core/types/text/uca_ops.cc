@@ -1,0 +1,267 @@
+// Collations of the Unicode Collation Algorithm (UTS #10): weights on up to three levels, of single
+// characters or, in some languages, of several.
+#include <algorithm>
+#include <span>
+
+#include "core/types/text/collation.h"
+#include "core/types/text/collation_ops.h"
+#include "core/types/text/weight_keys.h"
+#include "core/types/weights/uca_weights.h"
+
+namespace sixfold::types {
+namespace {
+
+// Collations made before supplementary characters had weights (UCA 5.2.0) give them all one.
+bool FoldsSupplementary(const Collation& collation) {
+  return collation.pad_space && collation.sortlen == 8 && collation.locale[0] != '5';
+}
+
+const UcaWeights& IcuWeightsOf(const Collation& collation) {
+  thread_local const Collation* last_collation = nullptr;
+  thread_local const UcaWeights* last = nullptr;
+  if (&collation != last_collation) {
+    last = &SharedIcuWeights({.locale = collation.locale,
+                              .contracts = collation.ops == &kIcuContractingOps,
+                              .folds_supplementary = FoldsSupplementary(collation)});
+    last_collation = &collation;
+  }
+  return *last;
+}
+
+const UcaWeights& UcaWeightsOf(const Collation& collation) {
+  if (collation.ops != &kUcaOps) return IcuWeightsOf(collation);
+  static std::array<std::atomic<const UcaWeights*>, kLastCollationId + 1> by_id{};
+  const UcaWeights* weights = by_id[collation.id].load(std::memory_order_acquire);
+  if (weights == nullptr) [[unlikely]] {
+    weights = &SharedTableWeights(collation.locale);
+    by_id[collation.id].store(weights, std::memory_order_release);
+  }
+  return *weights;
+}
+
+class UcaCursor {
+ public:
+  static constexpr int kBytes = 2;
+  static constexpr bool kIsPlain = true;  // see UcaWeights::is_plain
+  UcaCursor(const Collation& collation, const UcaWeights& weights, std::string_view text, int level)
+      : charset_(collation.charset),
+        weights_(&weights),
+        level_(level),
+        at_(text.data()),
+        end_(at_ + text.size()) {}
+  bool Next(uint32_t* weight) {
+    while (pending_.empty()) {
+      if (at_ == end_) return false;
+      const uint32_t code_point = DecodeChar(*charset_, &at_, end_);
+      if (code_point < kInvalidBase) {
+        pending_ = weights_->Of(code_point, level_);
+      } else if (level_ == 0) {
+        *weight = 0xFF00 + (code_point & 0xFF);
+        return true;
+      }
+    }
+    *weight = pending_.front();
+    pending_ = pending_.subspan(1);
+    return true;
+  }
+
+ private:
+  const Charset* charset_;
+  const UcaWeights* weights_;
+  int level_;
+  std::span<const uint16_t> pending_;
+  const char* at_;
+  const char* end_;
+};
+
+/// The same for any language, also one that has letters of several characters.
+class ContractingCursor {
+ public:
+  static constexpr int kBytes = 2;
+  static constexpr bool kIsPlain = false;
+  ContractingCursor(const Collation& collation, const UcaWeights& weights, std::string_view text,
+                    int level)
+      : collation_(collation),
+        weights_(weights),
+        level_(level),
+        single_(collation, weights, {}, level),
+        rest_(text) {}
+  bool Next(uint32_t* weight) {
+    while (pending_.empty()) {
+      if (single_.Next(weight)) return true;
+      if (rest_.empty()) return false;
+      TakeLetter();
+    }
+    *weight = pending_.front();
+    pending_ = pending_.subspan(1);
+    return true;
+  }
+
+ private:
+  void TakeLetter() {
+    const char* at = rest_.data();
+    const char* const end = at + rest_.size();
+    char32_t letter[kLongestContraction];
+    const char* ends[kLongestContraction];
+    letter[0] = DecodeChar(*collation_.charset, &at, end);
+    ends[0] = at;
+    size_t characters = 1;
+    if (weights_.BeginsContraction(letter[0])) {
+      size_t read = 1;
+      for (; read < kLongestContraction && at != end; ++read) {
+        letter[read] = DecodeChar(*collation_.charset, &at, end);
+        ends[read] = at;
+      }
+      const auto* found = weights_.FindContraction({letter, read}, &characters);
+      if (found != nullptr) pending_ = (*found)[level_];
+    }
+    const size_t bytes = static_cast<size_t>(ends[characters - 1] - rest_.data());
+    if (characters == 1) single_ = UcaCursor(collation_, weights_, rest_.substr(0, bytes), level_);
+    rest_.remove_prefix(bytes);
+  }
+
+  const Collation& collation_;
+  const UcaWeights& weights_;
+  const int level_;
+  UcaCursor single_;  // over one character
+  std::span<const uint16_t> pending_;
+  std::string_view rest_;
+};
+
+// Skips over ASCII that is alike on the first level; true when that decided, with the answer.
+bool CompareAsciiPrefix(const UcaWeights& weights, std::string_view* a, std::string_view* b,
+                        int* order) {
+  size_t i = 0;
+  const size_t common = std::min(a->size(), b->size());
+  for (; i < common; ++i) {
+    const auto x = static_cast<unsigned char>((*a)[i]);
+    const auto y = static_cast<unsigned char>((*b)[i]);
+    if ((x | y) >= 0x80) break;
+    if (x == y) continue;
+    const uint32_t weight_x = weights.ascii(x);
+    const uint32_t weight_y = weights.ascii(y);
+    if (weight_x == 0 || weight_y == 0) break;
+    if (weight_x != weight_y) {
+      *order = Sign(weight_x, weight_y);
+      return true;
+    }
+  }
+  a->remove_prefix(i);
+  b->remove_prefix(i);
+  return false;
+}
+
+template <typename Cursor>
+int CompareUca(const Collation& collation, const UcaWeights& weights, std::string_view a,
+               std::string_view b) {
+  std::string_view rest_a = a;
+  std::string_view rest_b = b;
+  int order = 0;
+  if (Cursor::kIsPlain && collation.charset->IsUtf8() &&
+      CompareAsciiPrefix(weights, &rest_a, &rest_b, &order))
+    return order;
+  order =
+      CompareCursors(Cursor(collation, weights, rest_a, 0), Cursor(collation, weights, rest_b, 0),
+                     collation.pad_space, weights.space());
+  if (order == 0 && collation.pad_space) {
+    a = TrimSpaces(a);
+    b = TrimSpaces(b);
+  }
+  for (int level = 1; order == 0 && level < collation.levels; ++level) {
+    order = CompareCursors(Cursor(collation, weights, a, level),
+                           Cursor(collation, weights, b, level), false, 0);
+  }
+  return order;
+}
+
+template <typename Cursor>
+uint64_t HashUca(const Collation& collation, const UcaWeights& weights, std::string_view text) {
+  WeightHash hash(collation.pad_space, weights.space());
+  size_t i = 0;
+  if (Cursor::kIsPlain && collation.charset->IsUtf8()) {
+    for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
+      if (const uint16_t weight = weights.ascii(text[i])) hash.Add(weight);
+    }
+  }
+  Cursor cursor(collation, weights, text.substr(i), 0);
+  for (uint32_t weight; cursor.Next(&weight);) hash.Add(weight);
+  return hash.Finish();
+}
+
+template <typename Cursor>
+void AppendUcaKey(const Collation& collation, const UcaWeights& weights, std::string_view text,
+                  std::string* out) {
+  if (collation.pad_space) {
+    AppendPaddedKey(Cursor(collation, weights, text, 0), weights.space(), out);
+    return;
+  }
+  for (int level = 0; level < collation.levels; ++level) {
+    size_t i = 0;
+    if (Cursor::kIsPlain && level == 0 && collation.charset->IsUtf8()) {
+      for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
+        if (const uint16_t weight = weights.ascii(text[i])) PutWeight<2>(weight, out);
+      }
+    }
+    Cursor cursor(collation, weights, text.substr(i), level);
+    for (uint32_t weight; cursor.Next(&weight);) PutWeight<2>(weight, out);
+    PutWeight<2>(0, out);
+  }
+}
+
+template <typename Cursor>
+void AppendUcaWeights(const Collation& collation, const UcaWeights& weights, std::string_view text,
+                      std::string* out) {
+  for (int level = 0; level < collation.levels; ++level) {
+    if (level > 0) PutWeight<2>(0, out);
+    AppendBareWeights(Cursor(collation, weights, text, level), out);
+  }
+}
+
+bool SameUcaChar(const Collation& collation, uint32_t a, uint32_t b) {
+  if (a == b) return true;
+  if (a >= kInvalidBase || b >= kInvalidBase) return false;
+  return UcaWeightsOf(collation).AreAlike(a, b, collation.levels);
+}
+
+/// Calls the one of two functions that suits the collation's weights.
+template <auto kPlain, auto kAny, typename... Args>
+auto WithWeights(const Collation& collation, Args... args) {
+  const UcaWeights& weights = UcaWeightsOf(collation);
+  return (weights.is_plain() ? kPlain : kAny)(collation, weights, args...);
+}
+
+constexpr CollationOps kAnyUcaOps = {
+    WithWeights<CompareUca<UcaCursor>, CompareUca<ContractingCursor>>,
+    WithWeights<HashUca<UcaCursor>, HashUca<ContractingCursor>>,
+    WithWeights<AppendUcaKey<UcaCursor>, AppendUcaKey<ContractingCursor>>, SameUcaChar,
+    WithWeights<AppendUcaWeights<UcaCursor>, AppendUcaWeights<ContractingCursor>>};
+
+}  // namespace
+
+bool HasContractions(const Collation& collation) {
+  return IsUca(collation.ops) && !UcaWeightsOf(collation).contractions().empty();
+}
+
+std::string_view BeforeContractions(const Collation& collation, std::string_view beginning) {
+  if (!HasContractions(collation)) return beginning;
+  const char* const end = beginning.data() + beginning.size();
+  const auto may_stand_at = [&](const char* at, const std::u32string& contraction) {
+    return std::ranges::all_of(contraction, [&](char32_t character) {
+      return at == end ||
+             SameUcaChar(collation, character, DecodeChar(*collation.charset, &at, end));
+    });
+  };
+  for (const char* at = beginning.data(); at != end; DecodeChar(*collation.charset, &at, end)) {
+    for (const auto& [contraction, weights] : UcaWeightsOf(collation).contractions()) {
+      if (may_stand_at(at, contraction)) return {beginning.data(), at};
+    }
+  }
+  return beginning;
+}
+
+// They differ in where UcaWeightsOf looks.
+constexpr CollationOps kUcaOps = kAnyUcaOps;
+constexpr CollationOps kIcuOps = kAnyUcaOps;
+constexpr CollationOps kIcuContractingOps = kAnyUcaOps;
+
+}  // namespace sixfold::types

@@ -1,0 +1,493 @@
+#include "storage/copy/group/base_group.h"
+
+#include <lmdb.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstring>
+
+#include "core/base/check.h"
+#include "core/base/checksum.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/sim_hooks.h"
+#include "storage/copy/checkpoint/group_drain.h"
+#include "storage/copy/group/free_pages.h"
+#include "storage/copy/group/group_check.h"
+#include "storage/copy/row_value.h"
+#include "storage/lmdb/lmdb_tree.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/scan_ahead.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr std::string_view kGroupStateKey = "state";
+constexpr std::string_view kWindowKey = "window";
+constexpr std::string_view kDeadKey = "dead";
+constexpr size_t kReserveBytesMin = size_t{1} << 20;
+constexpr size_t kReserveBytesMax = size_t{16} << 20;
+constexpr size_t kLmdbPageBytes = 4096;
+constexpr size_t kSpareBytesMin = size_t{4} << 20;
+constexpr size_t kSpareBytesMinLowOnSpace = size_t{1} << 20;
+constexpr uint64_t kPreallocatedShare = 16;  // At most 1/16 of the free space is preallocated.
+constexpr unsigned kTablesOfAGroup = 4;      // made one a transaction, then the state
+
+uint64_t StateChecksum(const GroupState& state) {
+  return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
+}
+
+Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
+                       const std::vector<DroppedPrefix>& dead) {
+  for (const DroppedPrefix& dropped : dead) {
+    std::string name(kDeadKey);
+    PutBigEndian64(&name, dropped.lsn.value());
+    name += dropped.prefix;
+    MDB_val key = ValOf(name), value{0, nullptr};
+    if (int code = GuardedPut(txn, tables.meta, &key, &value, 0))
+      return LmdbStatus(code, "put dead prefix");
+  }
+  return OkStatus();
+}
+
+Status PutWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state, Lsn floor) {
+  const std::string bytes = EncodeRowValue(kWindowKey, {.lsn = floor});
+  MDB_val key = ValOf(kWindowKey), value = ValOf(bytes);
+  const int code = floor < Lsn(state.applied) ? GuardedPut(txn, tables.meta, &key, &value, 0)
+                                              : GuardedDel(txn, tables.meta, &key, nullptr);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "put window floor");
+  return OkStatus();
+}
+
+}  // namespace
+
+StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
+  MDB_val key = ValOf(kGroupStateKey), value;
+  int code = GuardedGet(txn, tables.meta, &key, &value);
+  if (code == MDB_NOTFOUND) return NotFound("the group has no state");
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "read group state");
+  GroupState state;
+  if (value.mv_size != sizeof(state)) return Corrupt("group state of {} bytes", value.mv_size);
+  std::memcpy(&state, value.mv_data, sizeof(state));
+  if (state.checksum != 0 && state.checksum != StateChecksum(state))
+    return Corrupt("group state fails its checksum");
+  if (state.version != 1) return FailedPrecondition("group format {} is not known", state.version);
+  return state;
+}
+
+StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state) {
+  MDB_val key = ValOf(kWindowKey), value;
+  const int code = GuardedGet(txn, tables.meta, &key, &value);
+  if (code == MDB_NOTFOUND) return Lsn(state.applied);
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "read window floor");
+  ASSIGN_OR_RETURN(const StoredVersion floor, DecodeRowValue(kWindowKey, ViewOf(value)));
+  return floor.lsn;
+}
+
+StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, GroupId id,
+                                                     const Uuid& volume, size_t map_bytes,
+                                                     bool sync_later) {
+  LmdbOptions options;
+  options.writable = true;
+  options.map_bytes = map_bytes;
+  options.max_tables = kTablesOfAGroup;
+  options.sync_later = sync_later;
+  ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(folder, options));
+  options.sync_later = false;
+  std::unique_ptr<BaseGroup> group(new BaseGroup(env, options));
+  // What was made here before is there: what is not is damage, not to be made anew.
+  const bool made_before = env->last_txn_id() > kTablesOfAGroup;
+  auto tables = GroupTables::Open(*env);
+  if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", folder);
+  ASSIGN_OR_RETURN(group->tables_, std::move(tables));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, group->BeginWrite());
+  auto state = ReadGroupState(txn.get(), group->tables_);
+  if (state.ok()) {
+    group->state_ = *state;
+    if (std::memcmp(state->volume, volume.bytes.data(), 16) != 0 || state->group != id.value()) {
+      return FailedPrecondition("{} belongs to another volume or group", folder);
+    }
+  } else if (absl::IsNotFound(state.status()) && !made_before) {
+    std::memcpy(group->state_.volume, volume.bytes.data(), 16);
+    group->state_.group = id.value();
+    RETURN_IF_ERROR(group->StoreState(txn.get(), group->state_));
+    RETURN_IF_ERROR(txn.Commit());
+  } else if (absl::IsNotFound(state.status())) {
+    return Corrupt("{}: its state is missing", folder);
+  } else {
+    return state.status();
+  }
+  ASSIGN_OR_RETURN(const auto read, group->BeginRead());
+  RETURN_IF_ERROR(group->NoteUntrimmed(read->get(), kMaxLsn));
+  ASSIGN_OR_RETURN(group->window_floor_,
+                   ReadWindowFloor(read->get(), group->tables_, group->state_));
+  group->applied_.store(group->state_.applied);
+  group->floor_.store(group->state_.floor);
+  return group;
+}
+
+StatusOr<std::unique_ptr<LmdbReadTxn>> BaseGroup::BeginRead() const {
+  ASSIGN_OR_RETURN(auto env, Env());
+  return LmdbReadTxn::Begin(std::move(env));
+}
+
+StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
+  ASSIGN_OR_RETURN(auto env, Env());
+  return LmdbWriteTxn::Begin(std::move(env));
+}
+
+/// LMDB writes to the file, not through the map: without room a commit fails, and no more.
+Status BaseGroup::MakeRoom() {
+  ASSIGN_OR_RETURN(const auto env, Env());
+  env->ClearDeadReaders();  // of killed computes: they keep freed pages from being used again
+  if (SIM_DISK_FULL(env->folder())) return ErrnoStatus(ENOSPC, "write " + env->folder());
+  // The last free bytes are not preallocated: this transaction may need few of them, or none.
+  const size_t bytes = std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
+  const uint64_t available = AvailableBytesAt(env->folder()).value_or(UINT64_MAX);
+  return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
+}
+
+/// LMDB does not tell how many pages it copied: about one an entry at most, and none twice.
+Status BaseGroup::LimitMemory(size_t changed_entries) {
+  ASSIGN_OR_RETURN(auto env, Env());
+  memory_bytes_ =
+      std::max(memory_bytes_, std::min(changed_entries * kLmdbPageBytes, env->used_bytes()));
+  if (memory_bytes_ <= memory_bytes_max_) return OkStatus();
+  memory_bytes_ = 0;
+  env.reset();
+  env_.CloseWhenUnused();
+  return Env().status();  // here, so that the home thread need not
+}
+
+Status BaseGroup::NoteUntrimmed(MDB_txn* txn, Lsn history) {
+  ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(txn, tables_));
+  untrimmed_.store(std::min(history, dead.empty() ? kMaxLsn : dead.front().lsn).value());
+  return OkStatus();
+}
+
+Status BaseGroup::StoreState(MDB_txn* txn, const GroupState& state) {
+  GroupState summed = state;
+  summed.checksum = StateChecksum(state);
+  MDB_val key = ValOf(kGroupStateKey);
+  MDB_val value{sizeof(summed), &summed};
+  if (int code = GuardedPut(txn, tables_.meta, &key, &value, 0)) {
+    return LmdbStatus(code, "put group state");
+  }
+  return OkStatus();
+}
+
+StatusOr<std::unique_ptr<GroupDrain>> BaseGroup::BeginDrain(Lsn to, const DrainFloors& floors) {
+  CHECK_GE(to, applied());
+  RETURN_IF_ERROR(MakeRoom());
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  std::unique_ptr<GroupDrain> drain(
+      new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kDrain, to, floors));
+  RETURN_IF_ERROR(drain->OpenCursors());
+  return drain;
+}
+
+StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* value) {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  KeyBuffer stored;
+  stored.SetStored(user_key);
+  MDB_val key = ValOf(stored.view()), found;
+  int code = GuardedGet(read->get(), tables_.rows, &key, &found);
+  if (code == MDB_NOTFOUND) return false;
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "read row");
+  std::string_view bytes = ViewOf(found);
+  if (IsLongKey(user_key)) {
+    std::vector<BucketEntry> entries;
+    if (!ParseBucket(bytes, &entries)) return Corrupt("row bucket is damaged");
+    auto at = std::find_if(entries.begin(), entries.end(), [&](const BucketEntry& entry) {
+      return entry.suffix == SuffixOf(user_key);
+    });
+    if (at == entries.end()) return false;
+    bytes = at->payload;
+  }
+  ASSIGN_OR_RETURN(StoredVersion version, DecodeRowValue(user_key, bytes));
+  if (version.tombstone) return false;
+  value->assign(version.value);
+  return true;
+}
+
+bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key) {
+  for (const DroppedPrefix& dropped : dead) {
+    if (key.starts_with(dropped.prefix)) return true;
+  }
+  return false;
+}
+
+StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables) {
+  std::vector<DroppedPrefix> dead;
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn, tables.meta, &cursor)) return LmdbStatus(code, "open meta");
+  MDB_val key = ValOf(kDeadKey), value;
+  int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
+  while (code == MDB_SUCCESS && ViewOf(key).starts_with(kDeadKey)) {
+    std::string_view rest = ViewOf(key).substr(kDeadKey.size());
+    if (rest.size() > 8) {
+      dead.push_back({std::string(rest.substr(8)), Lsn(LoadBigEndian64(rest.data()))});
+    }
+    code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT);
+  }
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read dead prefixes");
+  return dead;
+}
+
+StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
+                           const std::vector<DroppedPrefix>& dead, std::string_view begin,
+                           const RowVisitor& visit, const DamageVisitor& damaged) {
+  auto damage = [&](const Status& status) -> StatusOr<bool> {
+    if (damaged == nullptr) return status;
+    damaged(status);
+    return true;
+  };
+  auto one = [&](std::string_view user_key, std::string_view payload) -> StatusOr<bool> {
+    if (user_key < begin || HasDeadPrefix(dead, user_key)) return true;
+    const auto version = DecodeRowValue(user_key, payload);
+    if (!version.ok()) return damage(version.status());
+    if (version->tombstone) return true;
+    return visit(user_key, version->value, version->lsn);
+  };
+  if (!IsBucketKey(stored)) return one(stored, bytes);
+  std::vector<BucketEntry> entries;
+  if (!ParseBucket(bytes, &entries)) return damage(Corrupt("row bucket is damaged"));
+  std::string user_key;
+  for (const BucketEntry& entry : entries) {
+    user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
+    ASSIGN_OR_RETURN(bool more, one(user_key, entry.payload));
+    if (!more) return false;
+  }
+  return true;
+}
+
+Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
+                 std::string_view end, const RowVisitor& visit, const DamageVisitor& damaged) {
+  ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn, tables));
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn, tables.rows, &cursor)) return LmdbStatus(code, "open rows");
+  KeyBuffer from;
+  from.SetStored(begin);
+  MDB_val key = ValOf(from.view()), value;
+  int code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
+  Status failed;
+  ScanAhead ahead;
+  std::string_view before = from.view();
+  while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
+    // LMDB goes from page to page whatever is on them.
+    if (ViewOf(key) < before) failed = Corrupt("rows are out of order");
+    if (!failed.ok()) break;
+    before = ViewOf(key);
+    ahead.At(txn, "rows", ViewOf(key));
+    auto more = VisitStored(ViewOf(key), ViewOf(value), dead, begin, visit, damaged);
+    if (!more.ok()) failed = more.status();
+    if (!more.ok() || !*more) break;
+    code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT);
+  }
+  mdb_cursor_close(cursor);
+  RETURN_IF_ERROR(failed);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
+  return OkStatus();
+}
+
+StatusOr<uint64_t> BaseGroup::Hash(uint64_t before) {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  uint64_t hash = before;
+  RETURN_IF_ERROR(
+      VisitRows(read->get(), tables_, "", end_,
+                [&](std::string_view key, std::string_view value, Lsn lsn) -> StatusOr<bool> {
+                  uint64_t number = lsn.value();
+                  hash = Checksum64(key, hash);
+                  hash = Checksum64({reinterpret_cast<const char*>(&number), 8}, hash);
+                  hash = Checksum64(value, hash);
+                  return true;
+                }));
+  return hash;
+}
+
+Status BaseGroup::Verify() {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return GroupCheck(read->get(), tables_, end_).Step(SIZE_MAX).status();
+}
+
+StatusOr<size_t> BaseGroup::Bytes() {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return GroupBytes(read->get(), tables_);
+}
+
+StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
+  size_t bytes = 0;
+  for (unsigned table : {tables.rows, tables.history, tables.tombstones, tables.meta}) {
+    MDB_stat stat;
+    if (int code = GuardedMapCall([&] { return mdb_stat(txn, table, &stat); }))
+      return LmdbStatus(code, "stat table");
+    bytes += (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * stat.ms_psize;
+  }
+  return bytes;
+}
+
+Status BaseGroup::BeginAsPartOf(const BaseGroup& from) {
+  ASSIGN_OR_RETURN(const auto read, from.BeginRead());
+  ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, dead));
+  RETURN_IF_ERROR(NoteUntrimmed(txn.get(), kMaxLsn));
+  GroupState state = state_;
+  state.flags |= kGroupIncomplete;
+  state.applied = from.state_.applied;
+  state.floor = from.state_.floor;
+  return Commit(std::move(txn), state, from.window_floor_);
+}
+
+Status BaseGroup::RaiseFloor(Lsn to) {
+  CHECK_LE(to, applied());
+  if (state_.floor >= to.value()) return OkStatus();
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  GroupState state = state_;
+  state.floor = to.value();
+  return Commit(std::move(txn), state);
+}
+
+Status BaseGroup::RaiseWindowFloor(Lsn to) {
+  if (window_floor_ >= to) return OkStatus();
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  return Commit(std::move(txn), state_, to);
+}
+
+Status BaseGroup::LookBeyondEnd() {
+  if (end_.empty()) return OkStatus();
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(read->get(), tables_.rows, &cursor))
+    return LmdbStatus(code, "open rows");
+  MDB_val key = ValOf(end_), value;
+  const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
+  needs_cut_.store(code == MDB_SUCCESS);
+  return OkStatus();
+}
+
+StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn.get(), tables_.rows, &cursor))
+    return LmdbStatus(code, "open rows");
+  int code = MDB_SUCCESS;
+  size_t cut = 0, entries = 0;
+  for (; code == MDB_SUCCESS && cut < bytes; ++entries) {
+    MDB_val key = ValOf(end_), value;
+    code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
+    if (code != MDB_SUCCESS) break;
+    cut += key.mv_size + value.mv_size;
+    code = GuardedCursorDel(cursor, 0);
+  }
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "cut rows");
+  GroupState state = state_;
+  state.map_changes = map_changes_;
+  RETURN_IF_ERROR(Commit(std::move(txn), state));
+  needs_cut_.store(code == MDB_SUCCESS);
+  RETURN_IF_ERROR(LimitMemory(entries));
+  return cut;
+}
+
+Status BaseGroup::FinishAsPart() {
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  GroupState state = state_;
+  state.flags &= ~kGroupIncomplete;
+  RETURN_IF_ERROR(Commit(std::move(txn), state));
+  ASSIGN_OR_RETURN(const auto env, Env());
+  return env->SyncFromNowOn();
+}
+
+Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
+  return Commit(std::move(txn), state, window_floor_);
+}
+
+/// The last change of a transaction.
+Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor) {
+  RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));
+  RETURN_IF_ERROR(StoreState(txn.get(), state));
+  RETURN_IF_ERROR(txn.Commit());
+  state_ = state;
+  window_floor_ = window_floor;
+  applied_.store(state.applied, std::memory_order_release);
+  floor_.store(state.floor, std::memory_order_release);
+  return WeighFile();
+}
+
+StatusOr<size_t> BaseGroup::SpareBytes() {
+  ASSIGN_OR_RETURN(const auto env, Env());
+  ASSIGN_OR_RETURN(const size_t used, Bytes());
+  ASSIGN_OR_RETURN(const size_t allocated, AllocatedBytes(*env));
+  return allocated > used ? allocated - used : 0;
+}
+
+Status BaseGroup::WeighFile() {
+  ASSIGN_OR_RETURN(const auto env, Env());
+  ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
+  ASSIGN_OR_RETURN(const size_t used, Bytes());
+  spare_kept_ = std::min(spare_kept_, spare);
+  const size_t worthwhile = low_on_space_.load(std::memory_order_relaxed)
+                                ? kSpareBytesMinLowOnSpace
+                                : std::max(kSpareBytesMin, used / 2);
+  if (!has_spare() && spare > spare_kept_ + worthwhile) spare_since_.store(env->last_txn_id());
+  return OkStatus();
+}
+
+Status BaseGroup::GiveSpareBack() {
+  ASSIGN_OR_RETURN(const auto env, Env());
+  const size_t last = spare_since_.load();
+  while (env->last_txn_id() < last + 2) {
+    ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+    RETURN_IF_ERROR(Commit(std::move(txn), state_));
+  }
+  ASSIGN_OR_RETURN(const auto freed_later, PunchFreePages(env, last));
+  if (!freed_later.has_value()) return OkStatus();
+  spare_since_.store(0);
+  ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
+  spare_kept_ = spare - std::min(spare, *freed_later);
+  return WeighFile();
+}
+
+Status BaseGroup::CheckPages(std::string_view begin, std::string_view end) const {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  return CheckLmdbTree(read->env(), read->get(), "rows", begin, end);
+}
+
+Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const {
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn, tables_.rows, &cursor))
+    return LmdbStatus(code, "open rows");
+  int code = MDB_SUCCESS;
+  while (code == MDB_SUCCESS) {
+    MDB_val key = ValOf(begin), value;
+    code = GuardedCursorGet(cursor, &key, &value, begin.empty() ? MDB_FIRST : MDB_SET_RANGE);
+    if (code == MDB_SUCCESS && !end.empty() && ViewOf(key) >= end) break;
+    if (code == MDB_SUCCESS) code = GuardedCursorDel(cursor, 0);
+  }
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "remove rows");
+  return OkStatus();
+}
+
+Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
+                              const std::vector<ImportedRow>& rows) {
+  RETURN_IF_ERROR(CheckPages(begin, end));
+  RETURN_IF_ERROR(MakeRoom());
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  RETURN_IF_ERROR(RemoveRows(txn.get(), begin, end));
+  std::unique_ptr<GroupDrain> drain(
+      new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kMend, kMaxLsn, DrainFloors()));
+  RETURN_IF_ERROR(drain->OpenCursors());
+  std::vector<StretchVersion> versions;
+  for (const ImportedRow& row : rows) {
+    versions.assign(1, {row.lsn, MutationKind::kPut, row.value});
+    RETURN_IF_ERROR(drain->Take(row.key, versions));
+  }
+  return drain->Finish().status();
+}
+
+}  // namespace sixfold::storage

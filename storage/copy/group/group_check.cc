@@ -1,0 +1,78 @@
+#include "storage/copy/group/group_check.h"
+
+#include <lmdb.h>
+
+#include "storage/lmdb/lmdb_val.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's own
+
+}  // namespace
+
+GroupCheck::GroupCheck(MDB_txn* txn, const GroupTables& tables, std::string_view end)
+    : txn_(txn), tables_(tables), end_(end), todo_{tables.rows,    tables.meta, tables.tombstones,
+                                                   tables.history, kTables,     kFreePages} {}
+
+GroupCheck::~GroupCheck() {
+  if (cursor_ != nullptr) mdb_cursor_close(cursor_);
+}
+
+StatusOr<bool> GroupCheck::Step(size_t bytes) {
+  auto more = Go(bytes);
+  if (!more.ok()) return WithContext(more.status(), LmdbEnv::Of(txn_).folder());
+  return more;
+}
+
+StatusOr<bool> GroupCheck::Go(size_t bytes) {
+  for (size_t seen = 0; seen < bytes;) {
+    if (todo_.empty()) return false;
+    if (cursor_ == nullptr) RETURN_IF_ERROR(BeginTable());
+    MDB_val key, value;
+    const int code = GuardedCursorGet(cursor_, &key, &value, entries_ == 0 ? MDB_FIRST : MDB_NEXT);
+    if (code != MDB_SUCCESS || entries_ == expected_) {
+      RETURN_IF_ERROR(EndTable(code));
+      continue;
+    }
+    ++entries_;
+    seen += key.mv_size + value.mv_size;
+    if (todo_.back() == tables_.rows) RETURN_IF_ERROR(LookAtRow(ViewOf(key), ViewOf(value)));
+  }
+  return true;
+}
+
+Status GroupCheck::BeginTable() {
+  const unsigned table = todo_.back();
+  if (table == tables_.rows) {
+    ASSIGN_OR_RETURN(dead_, ReadDeadPrefixes(txn_, tables_));
+  }
+  if (int code = GuardedCursorOpen(txn_, table, &cursor_)) return LmdbStatus(code, "open table");
+  MDB_stat stat;
+  if (int code = GuardedMapCall([&] { return mdb_stat(txn_, table, &stat); }))
+    return LmdbStatus(code, "stat table");
+  entries_ = 0;
+  expected_ = stat.ms_entries;
+  return OkStatus();
+}
+
+Status GroupCheck::EndTable(int code) {
+  mdb_cursor_close(std::exchange(cursor_, nullptr));
+  todo_.pop_back();
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "walk table");
+  if (code == MDB_SUCCESS || entries_ != expected_)
+    return Corrupt("table of {} entries has another number", expected_);
+  return OkStatus();
+}
+
+/// LMDB goes from page to page whatever is on them.
+Status GroupCheck::LookAtRow(std::string_view key, std::string_view value) {
+  if (!end_.empty() && key >= end_) return OkStatus();
+  if (key < before_) return Corrupt("rows are out of order");
+  before_ = key;
+  ahead_.At(txn_, "rows", key);
+  const auto go_on = [](std::string_view, std::string_view, Lsn) -> StatusOr<bool> { return true; };
+  return VisitStored(key, value, dead_, "", go_on, nullptr).status();
+}
+
+}  // namespace sixfold::storage

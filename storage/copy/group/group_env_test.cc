@@ -1,0 +1,68 @@
+#include "storage/copy/group/group_env.h"
+
+#include <gtest/gtest.h>
+#include <malloc.h>
+
+#include <filesystem>
+
+#include "test/lib/base_fixture.h"
+
+namespace sixfold::storage {
+namespace {
+
+/// A base of eight groups that may keep a MiB.
+class GroupEnvTest : public BaseStoreTest {
+ protected:
+  void SetUp() override {
+    BaseOptions options = Options("a");
+    options.memory_bytes = 1 << 20;
+    options.split_keys = {"1", "2", "3", "4", "5", "6", "7"};
+    store_ = *BaseStore::Open(options);
+  }
+  /// Two MiB of pages in each group.
+  void DrainMuch() {
+    const std::string value(1900, 'v');
+    for (int row = 0; row < 8'000; ++row)
+      Log(Lsn(++lsn_), {{kPut, fmt::format("{:04}", row), value}});
+    MustDrain(Lsn(lsn_));
+    log_.clear();
+  }
+  static size_t Allocated() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
+  std::string FileOfFirstGroup() const { return store_->folder() + "/pg-1/data.mdb"; }
+
+  uint64_t lsn_ = 0;
+};
+
+TEST_F(GroupEnvTest, DrainsLeaveNoMoreMemoryThanTheBaseMayKeep) {
+  const size_t before = Allocated();
+  if (before == 0) GTEST_SKIP() << "this build's malloc keeps no count";
+  DrainMuch();
+  EXPECT_LT(Allocated(), before + (2 << 20));
+  EXPECT_EQ(Get(Lsn(lsn_), "7999").size(), 1900u);
+}
+
+TEST_F(GroupEnvTest, ItStaysOpenForWhoReadsAndIsClosedAfterThem) {
+  auto read = *store_->group(0).BeginRead();
+  const std::weak_ptr<LmdbEnv> env = *store_->group(0).Env();
+  DrainMuch();
+  EXPECT_EQ(ReadGroupState(read->get(), store_->group(0).tables())->applied, 0u);
+  EXPECT_FALSE(env.expired());
+  read.reset();
+  EXPECT_TRUE(env.expired());
+  EXPECT_TRUE(store_->Verify().ok());
+}
+
+TEST_F(GroupEnvTest, AFileThatWentAwayOrBackMeanwhileIsDamage) {
+  std::filesystem::copy(FileOfFirstGroup(), root_ / "old");
+  auto read = *store_->group(0).BeginRead();
+  DrainMuch();
+  read.reset();
+  std::filesystem::remove(FileOfFirstGroup());
+  EXPECT_EQ(store_->Verify().code(), StatusCode::kDataLoss);
+  EXPECT_FALSE(std::filesystem::exists(FileOfFirstGroup()));
+  std::filesystem::copy(root_ / "old", FileOfFirstGroup());
+  EXPECT_EQ(store_->Verify().code(), StatusCode::kDataLoss);
+}
+
+}  // namespace
+}  // namespace sixfold::storage

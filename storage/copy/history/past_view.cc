@@ -1,0 +1,150 @@
+#include "storage/copy/history/past_view.h"
+
+#include <lmdb.h>
+
+#include <algorithm>
+#include <map>
+
+#include "storage/copy/history/graves.h"
+#include "storage/lmdb/lmdb_val.h"
+
+namespace sixfold::storage {
+
+/// Merges the rows and the graves of one group, which one transaction shows: a tombstone on its way
+/// from here to there is met once.
+class PastView::GroupWalk {
+ public:
+  GroupWalk(BaseView& view, BaseView::GroupView& group, std::string_view end)
+      : view_(view), group_(group), graves_(group.txn->get(), group.group.tables), end_(end) {}
+  ~GroupWalk() {
+    if (rows_ != nullptr) mdb_cursor_close(rows_);
+  }
+
+  /// False: `visit` wants no more.
+  StatusOr<bool> Run(std::string_view begin, const RowVisitor& visit) {
+    RETURN_IF_ERROR(CheckWindow());
+    RETURN_IF_ERROR(Seek(begin));
+    while (row_.has_value() || grave_.has_value()) {
+      RETURN_IF_ERROR(TakeStoredKey());
+      for (const auto& [key, version] : live_) {
+        if (key < begin || HasDeadPrefix(dead_, key)) continue;
+        ASSIGN_OR_RETURN(const bool more, visit(key, version.value, version.lsn));
+        if (!more) return false;
+      }
+    }
+    return true;
+  }
+
+ private:
+  MDB_txn* txn() const { return group_.txn->get(); }
+  const GroupTables& tables() const { return group_.group.tables; }
+  Lsn lsn() const { return view_.snapshot_; }
+
+  Status CheckWindow() const {
+    ASSIGN_OR_RETURN(const Lsn floor, ReadWindowFloor(txn(), tables(), group_.state));
+    if (lsn() >= floor) return OkStatus();
+    return MakeStatus(StatusCode::kOutOfRange, "read at {}: the history window begins at {}", lsn(),
+                      floor);
+  }
+
+  Status Seek(std::string_view begin) {
+    ASSIGN_OR_RETURN(dead_, ReadDeadPrefixes(txn(), tables()));
+    std::erase_if(dead_, [&](const DroppedPrefix& dropped) { return dropped.lsn > lsn(); });
+    KeyBuffer from;
+    from.SetStored(begin);
+    ASSIGN_OR_RETURN(grave_, graves_.FirstIn(from.view(), end_));
+    if (int code = GuardedCursorOpen(txn(), tables().rows, &rows_))
+      return LmdbStatus(code, "open rows");
+    return StepRows(begin.empty() ? MDB_FIRST : MDB_SET_RANGE, from.view());
+  }
+
+  Status StepRows(int operation, std::string_view from) {
+    MDB_val key = ValOf(from);
+    const int code = GuardedCursorGet(rows_, &key, &row_value_, operation);
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
+    row_.reset();
+    if (code == MDB_SUCCESS && (end_.empty() || ViewOf(key) < end_)) row_ = ViewOf(key);
+    return OkStatus();
+  }
+
+  /// Fills live_ from the lowest stored key that is left.
+  Status TakeStoredKey() {
+    live_.clear();
+    const int order = !grave_.has_value() ? -1 : !row_.has_value() ? 1 : row_->compare(*grave_);
+    if (order <= 0) RETURN_IF_ERROR(TakeRows());
+    return order >= 0 ? TakeGraves() : OkStatus();
+  }
+
+  Status TakeRows() {
+    std::vector<BucketEntry> entries;
+    if (!IsBucketKey(*row_)) {
+      entries.push_back({"", ViewOf(row_value_)});
+    } else if (!ParseBucket(ViewOf(row_value_), &entries)) {
+      return Corrupt("row bucket is damaged");
+    }
+    for (const BucketEntry& entry : entries) {
+      std::string key = std::string(row_->substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
+      StoredVersion version;
+      ASSIGN_OR_RETURN(const bool lived, view_.Resolve(group_, key, entry.payload, &version));
+      if (lived) live_.emplace(std::move(key), version);
+    }
+    return StepRows(MDB_NEXT, {});
+  }
+
+  Status TakeGraves() {
+    ASSIGN_OR_RETURN(const auto graves, graves_.At(*grave_, lsn()));
+    for (const auto& [key, tombstone] : graves) {
+      if (tombstone.lsn <= lsn()) continue;
+      StoredVersion version;
+      ASSIGN_OR_RETURN(const bool lived,
+                       view_.FromHistory(group_, key, tombstone.previous, &version));
+      if (lived) live_.emplace(key, version);
+    }
+    ASSIGN_OR_RETURN(grave_, graves_.FirstIn(*grave_ + '\0', end_));
+    return OkStatus();
+  }
+
+  BaseView& view_;
+  BaseView::GroupView& group_;
+  const Graves graves_;
+  const std::string_view end_;
+  std::vector<DroppedPrefix> dead_;  // by then
+  MDB_cursor* rows_ = nullptr;
+  // The stored keys that come next:
+  std::optional<std::string_view> row_;
+  std::optional<std::string> grave_;
+  MDB_val row_value_ = {};
+  std::map<std::string, StoredVersion> live_;
+};
+
+StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_folder,
+                                                   int64_t wall_us) {
+  ASSIGN_OR_RETURN(const auto moments, LoadMoments(base_folder));
+  const auto later = std::ranges::upper_bound(moments, wall_us, {}, &Moment::wall_us);
+  if (later == moments.begin()) {
+    return MakeStatus(StatusCode::kOutOfRange,
+                      "read {}: its history window (history_seconds) does not reach back so far",
+                      base_folder);
+  }
+  ASSIGN_OR_RETURN(auto reader, BaseReader::Open(base_folder));
+  return std::unique_ptr<PastView>(new PastView(std::move(reader), *std::prev(later)));
+}
+
+Status PastView::Visit(std::string_view begin, const RowVisitor& visit) {
+  view_.Renew(moment_.lsn, /*covered_from=*/moment_.lsn);
+  Status visited = VisitGroups(std::string(begin), visit);
+  view_.Release();
+  return visited;
+}
+
+Status PastView::VisitGroups(std::string begin, const RowVisitor& visit) {
+  while (true) {
+    ASSIGN_OR_RETURN(const BaseView::Place place, view_.Enter(begin));
+    const std::string& end = view_.map().group(place.index).end;
+    ASSIGN_OR_RETURN(const bool more, GroupWalk(view_, *place.group, end).Run(begin, visit));
+    if (!more || end.empty()) return OkStatus();
+    begin = end;
+  }
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,178 @@
+// How a base gets on with splits and merges of its groups.
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "core/base/check.h"
+#include "core/base/sim_hooks.h"
+#include "storage/copy/base_store.h"
+#include "storage/copy/split/group_changes.h"
+
+namespace sixfold::storage {
+
+std::vector<GroupChange> BaseStore::group_changes() const {
+  std::lock_guard lock(changes_mutex_);
+  return group_changes_;
+}
+
+bool BaseStore::regrouping() const {
+  {
+    std::lock_guard lock(changes_mutex_);
+    if (!group_changes_.empty() || !gone_.empty()) return true;
+  }
+  return std::any_of(groups_.begin(), groups_.end(),
+                     [](const auto& group) { return group->needs_cut(); });
+}
+
+bool BaseStore::may_regroup() const {
+  {
+    std::lock_guard lock(changes_mutex_);
+    if (!gone_.empty()) return true;
+    if (!group_changes_.empty() && AllHave(group_changes_.front().lsn)) return true;
+  }
+  return std::any_of(groups_.begin(), groups_.end(),
+                     [](const auto& group) { return group->needs_cut(); });
+}
+
+bool BaseStore::has_spare() const {
+  return std::any_of(groups_.begin(), groups_.end(),
+                     [](const auto& group) { return group->has_spare(); });
+}
+
+Status BaseStore::ReplaceGroupChanges(std::vector<GroupChange> changes) {
+  RETURN_IF_ERROR(StoreGroupChanges(options_.folder, changes));
+  std::lock_guard lock(changes_mutex_);
+  group_changes_ = std::move(changes);
+  return OkStatus();
+}
+
+/// Durable before what follows them in the log is: it may be recycled then.
+Status BaseStore::Remember(const std::vector<GroupChange>& logged, Lsn to) {
+  std::vector<GroupChange> all = group_changes();
+  const size_t before = all.size();
+  for (const GroupChange& change : logged) {
+    const bool known =
+        change.lsn <= applied_lsn() || std::find(all.begin(), all.end(), change) != all.end();
+    if (!known && change.lsn <= to) all.push_back(change);
+  }
+  return all.size() == before ? OkStatus() : ReplaceGroupChanges(std::move(all));
+}
+
+/// Groups that a failed drain left apart wait for the next one. No later drain meets the record
+/// again, then: it is done once.
+bool BaseStore::AllHave(Lsn lsn) const {
+  const Lsn applied = applied_lsn();
+  return applied >= lsn && std::all_of(groups_.begin(), groups_.end(), [&](const auto& group) {
+           return group->applied() == applied;
+         });
+}
+
+StatusOr<size_t> BaseStore::RegroupStep(size_t bytes) {
+  CHECK(!next_map_.has_value());
+  ASSIGN_OR_RETURN(const bool removed, RemoveGone());
+  if (removed) return 0;
+  for (const auto& group : groups_) {
+    if (group->needs_cut()) return group->CutBeyondEnd(bytes);
+  }
+  const std::vector<GroupChange> to_do = group_changes();
+  if (to_do.empty()) return GiveSpareBack();
+  if (!AllHave(to_do.front().lsn)) return 0;
+  if (!map_.Allows(to_do.front())) {
+    SIM_MARK("a split or merge has no effect");
+    RETURN_IF_ERROR(ReplaceGroupChanges({to_do.begin() + 1, to_do.end()}));
+    return 0;
+  }
+  if (regrouping_ != nullptr && regrouping_->out_of_step()) GiveUpRegrouping();
+  if (regrouping_ == nullptr) RETURN_IF_ERROR(BeginRegrouping(to_do.front()));
+  auto copied = regrouping_->Step(bytes);
+  if (!copied.ok()) {
+    GiveUpRegrouping();
+  } else if (regrouping_->complete()) {
+    RETURN_IF_ERROR(FinishRegrouping());
+  }
+  return copied;
+}
+
+StatusOr<size_t> BaseStore::GiveSpareBack() {
+  for (const auto& group : groups_) {
+    if (group->has_spare()) RETURN_IF_ERROR(group->GiveSpareBack());
+  }
+  return 0;
+}
+
+/// What was done already stays in the file for a while: the map has no place for it any more. But a
+/// merge may take the group that a split made, which must not be made again then.
+Status BaseStore::BeginRegrouping(const GroupChange& change) {
+  if (change.merges()) RETURN_IF_ERROR(ReplaceGroupChanges(group_changes()));
+  const size_t index = map_.IndexOfGroup(change.group);
+  BaseGroup& from = *groups_[index];
+  if (change.merges()) {
+    regrouping_ = Regrouping::Merge(from, map_.group(index), *groups_[index - 1], change);
+    return OkStatus();
+  }
+  ASSIGN_OR_RETURN(regrouping_, Regrouping::Split(from, map_.group(index), change,
+                                                  GroupFolder(options_.folder, change.made()),
+                                                  options_.volume, options_.map_bytes));
+  return OkStatus();
+}
+
+/// What it left behind is removed before the next attempt.
+void BaseStore::GiveUpRegrouping() {
+  if (regrouping_ != nullptr && regrouping_->change().merges()) regrouping_->into().CutLater();
+  regrouping_.reset();
+}
+
+/// Repeated as a whole where it fails.
+Status BaseStore::FinishRegrouping() {
+  RETURN_IF_ERROR(regrouping_->Seal());
+  GroupMap next = map_.After(regrouping_->change());
+  RETURN_IF_ERROR(next.Store(options_.folder));
+  next_map_ = std::move(next);
+  return OkStatus();
+}
+
+Status BaseStore::InstallMap() {
+  CHECK(next_map_.has_value() && regrouping_ != nullptr);
+  const GroupChange change = regrouping_->change();
+  const auto group = groups_.begin() + static_cast<ptrdiff_t>(map_.IndexOfGroup(change.group));
+  auto made = regrouping_->TakeMade();
+  regrouping_.reset();
+  map_ = *std::exchange(next_map_, std::nullopt);
+  if (change.merges()) {
+    SIM_MARK("groups are merged");
+    groups_.erase(group);
+  } else {
+    groups_.insert(std::next(group), std::move(made));
+  }
+  PlaceGroups();
+  {
+    std::lock_guard lock(changes_mutex_);
+    group_changes_.erase(group_changes_.begin());
+    if (change.merges()) gone_.push_back(GroupFolder(options_.folder, change.group));
+  }
+  return change.merges() ? OkStatus() : groups_[map_.IndexOfGroup(change.group)]->LookBeyondEnd();
+}
+
+/// Readers that have its files open keep them. Renamed first: one that comes too late must find no
+/// half of it.
+StatusOr<bool> BaseStore::RemoveGone() {
+  std::string folder;
+  {
+    std::lock_guard lock(changes_mutex_);
+    if (gone_.empty()) return false;
+    folder = gone_.back();
+  }
+  const std::string aside = options_.folder + "/gone";
+  if (folder != aside) {
+    RETURN_IF_ERROR(Wipe(aside));
+    if (::rename(folder.c_str(), aside.c_str()) != 0 && errno != ENOENT)
+      return ErrnoStatus(errno, "rename " + folder);
+  }
+  RETURN_IF_ERROR(Wipe(aside));
+  std::lock_guard lock(changes_mutex_);
+  gone_.pop_back();
+  return true;
+}
+
+}  // namespace sixfold::storage

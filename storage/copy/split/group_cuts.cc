@@ -1,0 +1,24 @@
+#include "storage/copy/split/group_cuts.h"
+
+#include "storage/lmdb/lmdb_tree.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+
+StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts) {
+  constexpr size_t kKeysAPart = 64;  // what lies between them differs in size, by a factor of two
+  ASSIGN_OR_RETURN(const auto read, group.BeginRead());
+  ASSIGN_OR_RETURN(const auto keys,
+                   KeysAcross(read->env(), read->get(), "rows", kKeysAPart * parts));
+  std::vector<std::string> cuts;
+  for (size_t part = 1; part < parts; ++part) {
+    const size_t before = part * (keys.size() + 1) / parts;
+    if (before == 0) continue;
+    // A bucket's first 490 bytes come right before all of its keys.
+    std::string cut = keys[before - 1].substr(0, kMaxPlainKeyBytes);
+    if (cuts.empty() || cut > cuts.back()) cuts.push_back(std::move(cut));
+  }
+  return cuts;
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,270 @@
+#include "storage/copy/split/regrouping.h"
+
+#include <lmdb.h>
+
+#include <algorithm>
+
+#include "core/base/check.h"
+#include "storage/copy/base_store.h"
+#include "storage/copy/history/graves.h"
+#include "storage/copy/row_value.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/scan_ahead.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+namespace {
+
+/// One slice of the copying: a read transaction of one group, a write transaction of the other.
+class CopySlice {
+ public:
+  static StatusOr<CopySlice> Begin(const BaseGroup& from, BaseGroup& to) {
+    RETURN_IF_ERROR(to.MakeRoom());
+    ASSIGN_OR_RETURN(auto read, from.BeginRead());
+    ASSIGN_OR_RETURN(LmdbWriteTxn write, to.BeginWrite());
+    CopySlice slice(from, to, std::move(read), std::move(write));
+    if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().rows, &slice.rows_))
+      return LmdbStatus(code, "regroup: open rows");
+    if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().history, &slice.history_))
+      return LmdbStatus(code, "regroup: open history");
+    ASSIGN_OR_RETURN(slice.dead_, ReadDeadPrefixes(slice.read_->get(), from.tables()));
+    std::erase_if(slice.dead_,
+                  [&](const DroppedPrefix& dropped) { return dropped.lsn > slice.floor_; });
+    return slice;
+  }
+  CopySlice(CopySlice&& other) noexcept
+      : from_(other.from_),
+        to_(other.to_),
+        read_(std::move(other.read_)),
+        write_(std::move(other.write_)),
+        rows_(std::exchange(other.rows_, nullptr)),
+        history_(std::exchange(other.history_, nullptr)),
+        floor_(other.floor_),
+        dead_(std::move(other.dead_)) {}
+  ~CopySlice() {
+    if (rows_ != nullptr) mdb_cursor_close(rows_);
+    if (history_ != nullptr) mdb_cursor_close(history_);
+  }
+
+  /// Rows from *position on and before `end`, about `bytes`; moves *position. How many bytes it
+  /// were; *complete: there are no more.
+  StatusOr<size_t> CopyRows(std::string* position, std::string_view end, size_t bytes,
+                            bool* complete) {
+    MDB_val key = ValOf(*position), value;
+    int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
+    size_t copied = 0;
+    ScanAhead ahead;
+    while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
+      if (copied >= bytes) {
+        position->assign(ViewOf(key));
+        return copied;
+      }
+      ahead.At(read_->get(), "rows", ViewOf(key));
+      const std::string_view stored = ViewOf(key), row = ViewOf(value);
+      copied += stored.size() + row.size();
+      // The other group may have forgotten already that what lies there is to go.
+      if (!HasDeadPrefix(dead_, stored)) RETURN_IF_ERROR(CopyRow(stored, row));
+      code = GuardedCursorGet(rows_, &key, &value, MDB_NEXT);
+    }
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "regroup: read rows");
+    *complete = true;
+    return copied;
+  }
+  /// Graves of [begin, end) with their history, about `bytes`. The stored key to go on with;
+  /// nothing: these were all.
+  StatusOr<std::optional<std::string>> CopyGraves(std::string begin, std::string_view end,
+                                                  size_t bytes) {
+    const Graves from(read_->get(), from_.tables());
+    for (size_t copied = 0;;) {
+      ASSIGN_OR_RETURN(auto stored, from.FirstIn(begin, end));
+      if (!stored.has_value() || copied >= bytes) return stored;
+      ASSIGN_OR_RETURN(const auto graves, from.At(*stored, floor_));
+      RETURN_IF_ERROR(Graves(write_.get(), to_.tables()).Replace(*stored, graves));
+      const size_t before = put_bytes_;
+      for (const Grave& grave : graves)
+        RETURN_IF_ERROR(CopyHistory(*stored, grave.user_key, grave.tombstone.previous));
+      copied += stored->size() + put_bytes_ - before;
+      begin = *stored + '\0';
+    }
+  }
+  size_t put_bytes() const { return put_bytes_; }
+  Status Commit() {
+    RETURN_IF_ERROR(write_.Commit());
+    return to_.LimitMemory(entries_);
+  }
+
+ private:
+  CopySlice(const BaseGroup& from, BaseGroup& to, std::unique_ptr<LmdbReadTxn> read,
+            LmdbWriteTxn write)
+      : from_(from),
+        to_(to),
+        read_(std::move(read)),
+        write_(std::move(write)),
+        floor_(std::max(from.history_floor(), to.history_floor())) {}
+
+  Status CopyRow(std::string_view stored, std::string_view row) {
+    RETURN_IF_ERROR(Put(to_.tables().rows, stored, row, MDB_APPEND));
+    return IsBucketKey(stored) ? CopyBehindBucket(stored, row) : CopyBehind(stored, stored, row);
+  }
+
+  Status Put(unsigned table, std::string_view key, std::string_view bytes, unsigned flags) {
+    ++entries_;
+    put_bytes_ += key.size() + bytes.size();
+    MDB_val k = ValOf(key), v = ValOf(bytes);
+    if (int code = GuardedPut(write_.get(), table, &k, &v, flags))
+      return LmdbStatus(code, "regroup: put");
+    return OkStatus();
+  }
+
+  /// What a row leads to: its history, and where its tombstone is to be looked for. (The drain that
+  /// left the tombstone is not known any more; a later one does as well.)
+  Status CopyBehind(std::string_view stored, std::string_view user_key, std::string_view row) {
+    ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, row));
+    if (version.tombstone) RETURN_IF_ERROR(PutTombstone(stored, {}));
+    return CopyHistory(stored, user_key, version.previous);
+  }
+  Status CopyBehindBucket(std::string_view stored, std::string_view bucket) {
+    std::vector<BucketEntry> entries;
+    if (!ParseBucket(bucket, &entries)) return Corrupt("row bucket is damaged");
+    std::string tombstones, user_key;
+    for (const BucketEntry& entry : entries) {
+      user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
+      ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, entry.payload));
+      if (version.tombstone) AppendBucketEntry(&tombstones, entry.suffix, "");
+      RETURN_IF_ERROR(CopyHistory(stored, user_key, version.previous));
+    }
+    return tombstones.empty() ? OkStatus() : PutTombstone(stored, tombstones);
+  }
+  /// From the newest drain that replaced a version of it on.
+  Status CopyHistory(std::string_view stored, std::string_view user_key, Lsn drain) {
+    while (drain > floor_) {  // what is at or below it may be trimmed already
+      ASSIGN_OR_RETURN(const Lsn older, IsBucketKey(stored)
+                                            ? CopyVersionBucket(stored, user_key, drain)
+                                            : CopyVersions(stored, drain));
+      if (older >= drain) return Corrupt("history of {} does not go back", ToHex(user_key));
+      drain = older;
+    }
+    return OkStatus();
+  }
+  Status PutTombstone(std::string_view stored, std::string_view suffixes) {
+    KeyBuffer name;
+    name.Append64(to_.applied().value());
+    name.AppendStored(stored);
+    return Put(to_.tables().tombstones, name.view(), suffixes, 0);
+  }
+
+  /// The versions of a plain key that this drain replaced; what the oldest names as the next group.
+  StatusOr<Lsn> CopyVersions(std::string_view stored, Lsn drain) {
+    KeyBuffer first;
+    first.Append64(drain.value());
+    first.AppendStored(stored);
+    first.AppendVersion(kMaxLsn);
+    MDB_val key = ValOf(first.view()), value;
+    int code = GuardedCursorGet(history_, &key, &value, MDB_SET_RANGE);
+    Lsn older = drain;
+    while (code == MDB_SUCCESS && key.mv_size == first.view().size() &&
+           WithoutVersion(ViewOf(key)) == WithoutVersion(first.view())) {
+      RETURN_IF_ERROR(Put(to_.tables().history, ViewOf(key), ViewOf(value), 0));
+      ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(stored, ViewOf(value)));
+      older = version.previous;
+      code = GuardedCursorGet(history_, &key, &value, MDB_NEXT);
+    }
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
+      return LmdbStatus(code, "regroup: read history");
+    if (older == drain)
+      return Corrupt("history of {} at drain {} is missing", ToHex(stored), drain);
+    return older;
+  }
+  StatusOr<Lsn> CopyVersionBucket(std::string_view stored, std::string_view user_key, Lsn drain) {
+    KeyBuffer name;
+    name.Append64(drain.value());
+    name.AppendStored(user_key);
+    name.AppendVersion(kMaxLsn);
+    MDB_val key = ValOf(name.view()), value;
+    int code = GuardedCursorGet(history_, &key, &value, MDB_SET_KEY);
+    if (code == MDB_NOTFOUND)
+      return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
+    if (code != MDB_SUCCESS) return LmdbStatus(code, "regroup: read history");
+    RETURN_IF_ERROR(Put(to_.tables().history, name.view(), ViewOf(value), 0));
+    std::vector<BucketEntry> entries;
+    if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("history bucket is damaged");
+    Lsn older = drain;
+    for (const BucketEntry& entry : entries) {
+      if (entry.suffix != SuffixOf(user_key)) continue;
+      ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, entry.payload));
+      older = version.previous;
+    }
+    return older;
+  }
+
+  const BaseGroup& from_;
+  BaseGroup& to_;
+  std::unique_ptr<LmdbReadTxn> read_;
+  LmdbWriteTxn write_;
+  MDB_cursor* rows_ = nullptr;
+  MDB_cursor* history_ = nullptr;
+  size_t entries_ = 0;  // that were put
+  size_t put_bytes_ = 0;
+  Lsn floor_;
+  std::vector<DroppedPrefix> dead_;  // at or below floor_
+};
+
+}  // namespace
+
+StatusOr<std::unique_ptr<Regrouping>> Regrouping::Split(BaseGroup& from, const GroupRange& range,
+                                                        const GroupChange& change,
+                                                        const std::string& folder,
+                                                        const Uuid& volume, size_t map_bytes) {
+  RETURN_IF_ERROR(BaseStore::Wipe(folder));
+  ASSIGN_OR_RETURN(auto made,
+                   BaseGroup::Open(folder, change.made(), volume, map_bytes, /*sync_later=*/true));
+  RETURN_IF_ERROR(made->BeginAsPartOf(from));
+  std::unique_ptr<Regrouping> split(new Regrouping(from, *made, change.key, range.end, change));
+  split->made_ = std::move(made);
+  return split;
+}
+
+std::unique_ptr<Regrouping> Regrouping::Merge(BaseGroup& from, const GroupRange& range,
+                                              BaseGroup& into, const GroupChange& change) {
+  CHECK(change.merges() && into.end() == range.begin);
+  return std::unique_ptr<Regrouping>(new Regrouping(from, into, range.begin, range.end, change));
+}
+
+/// LMDB keeps for each environment as much memory as its largest transaction needed. One of a new
+/// group costs no sync, so it is a small one.
+StatusOr<size_t> Regrouping::Step(size_t bytes) {
+  constexpr size_t kBytesATransaction = 1 << 20;
+  if (made_ == nullptr) return CopySome(bytes);
+  size_t copied = 0;
+  while (!complete_ && copied < bytes) {
+    ASSIGN_OR_RETURN(const size_t more, CopySome(std::min(bytes - copied, kBytesATransaction)));
+    copied += more;
+  }
+  return copied;
+}
+
+StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
+  CHECK(!out_of_step());
+  if (complete_) return 0;
+  ASSIGN_OR_RETURN(CopySlice slice, CopySlice::Begin(from_, into_));
+  std::string position = position_;
+  bool complete = false;
+  // Graves that are copied ahead of their rows are copied again with them.
+  ASSIGN_OR_RETURN(const auto next_grave, slice.CopyGraves(position, end_, bytes));
+  ASSIGN_OR_RETURN(const size_t copied,
+                   slice.CopyRows(&position, next_grave.value_or(end_), bytes, &complete));
+  RETURN_IF_ERROR(slice.Commit());
+  position_ = complete ? next_grave.value_or(position) : position;
+  complete_ = complete && !next_grave.has_value();
+  return std::max(copied, slice.put_bytes());
+}
+
+/// History that the other one has given up was not copied.
+Status Regrouping::Seal() {
+  CHECK(complete_ && !out_of_step());
+  RETURN_IF_ERROR(into_.RaiseFloor(from_.floor()));
+  RETURN_IF_ERROR(into_.RaiseWindowFloor(from_.window_floor()));
+  return made_ == nullptr ? OkStatus() : made_->FinishAsPart();
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,81 @@
+#include "storage/copy/transfer/base_compare.h"
+
+#include <algorithm>
+
+#include "core/base/checksum.h"
+#include "storage/copy/base_store.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+uint64_t HashRow(uint64_t before, std::string_view key, std::string_view value, Lsn lsn) {
+  const uint64_t head[] = {before, lsn.value(), key.size()};
+  const std::string_view bytes(reinterpret_cast<const char*>(head), sizeof(head));
+  return Checksum64(value, Checksum64(key, Checksum64(bytes)));
+}
+
+struct Walk {
+  RangeDigest digest;
+  bool whole = false;  // it got to the end it names
+};
+
+Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view end, size_t bytes) {
+  Walk walk;
+  walk.digest.end = end;
+  size_t seen = 0;
+  std::string bucket;  // of the long key before
+  const RowVisitor visit = [&](std::string_view key, std::string_view value,
+                               Lsn lsn) -> StatusOr<bool> {
+    const std::string_view stem = IsLongKey(key) ? key.substr(0, kMaxPlainKeyBytes) : "";
+    if (seen >= bytes && (stem.empty() || stem != bucket)) {
+      walk.digest.end = RangeEnd(key);
+      return false;
+    }
+    if (stem != bucket) bucket = stem;
+    walk.digest.hash = HashRow(walk.digest.hash, key, value, lsn);
+    seen += key.size() + value.size();
+    return true;
+  };
+  const DamageVisitor damaged = [&](const Status& damage) { walk.digest.damage.Update(damage); };
+  const Status walked = copy.Visit(begin, end, visit, damaged);
+  walk.digest.damage.Update(walked);
+  walk.whole = walked.ok();
+  return walk;
+}
+
+}  // namespace
+
+std::string RangeEnd(std::string_view key) {
+  if (!IsLongKey(key)) return std::string(key);
+  return std::string(key.substr(0, kMaxPlainKeyBytes)) + '\0';
+}
+
+StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const> copies,
+                                               std::string_view begin, std::string_view end,
+                                               size_t bytes) {
+  std::vector<Walk> walks;
+  std::string common(end);
+  for (const BaseExport* copy : copies) {
+    walks.push_back(WalkRange(*copy, begin, common, bytes));
+    if (walks.back().whole) common = LowerEnd(common, walks.back().digest.end);
+  }
+  if (std::none_of(walks.begin(), walks.end(), [](const Walk& walk) { return walk.whole; }))
+    return walks.empty() ? Unavailable("no copy to compare") : walks[0].digest.damage;
+  std::vector<RangeDigest> digests;
+  for (size_t i = 0; i < walks.size(); ++i) {
+    if (walks[i].digest.end != common) walks[i] = WalkRange(*copies[i], begin, common, SIZE_MAX);
+    digests.push_back(std::move(walks[i].digest));
+  }
+  return digests;
+}
+
+StatusOr<uint64_t> HashOfChunk(std::string_view chunk) {
+  ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
+  uint64_t hash = 0;
+  for (const BaseGroup::ImportedRow& row : rows) hash = HashRow(hash, row.key, row.value, row.lsn);
+  return hash;
+}
+
+}  // namespace sixfold::storage

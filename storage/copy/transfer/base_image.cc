@@ -1,0 +1,314 @@
+#include "storage/copy/transfer/base_image.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <mutex>
+
+#include "core/base/bytes.h"
+#include "core/base/checksum.h"
+#include "core/base/disk/replace_file.h"
+#include "core/base/disk/write_ring.h"
+#include "storage/copy/group/free_pages.h"
+#include "storage/copy/split/group_changes.h"
+#include "storage/lmdb/lmdb_metas.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr uint64_t kImagePageBytes = 4096;
+constexpr uint64_t kMetaPages = 2;
+constexpr uint64_t kGapPages = 16;  // fewer free pages go along: a run more would cost more
+constexpr size_t kPiecesOnTheirWay = 16;
+constexpr size_t kCopyingThreads = 2;
+constexpr size_t kCopiedAtOnceBytes = 2 << 20;
+
+Status ReadPages(const LmdbEnv& env, uint64_t first, uint64_t pages, char* to) {
+  const size_t bytes = pages * kImagePageBytes;
+  for (size_t at = 0; at < bytes;) {
+    const auto from = static_cast<off_t>(first * kImagePageBytes + at);
+    const ssize_t got = ::pread(env.file(), to + at, bytes - at, from);
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return ErrnoStatus(errno, "read " + env.folder());
+    if (got == 0) std::memset(to + at, 0, bytes - at);  // LMDB has not written its last pages yet
+    at = got == 0 ? bytes : at + static_cast<size_t>(got);
+  }
+  return OkStatus();
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
+  auto image = std::make_unique<BaseImage>();
+  ASSIGN_OR_RETURN(image->base_, base.Export());
+  for (size_t i = 0; i < image->base_->map().size(); ++i) {
+    const LmdbReadTxn& txn = image->base_->txn(i);
+    ASSIGN_OR_RETURN(std::string metas, LmdbMetasAsOf(txn.env(), txn.id()));
+    image->metas_.push_back(std::move(metas));
+  }
+  return image;
+}
+
+/// First the map, with the changes that are still to be done.
+StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
+  piece_.Clear();
+  if (!std::exchange(map_given_, true)) {
+    std::string map;
+    PutLengthPrefixed(&map, base_->map().Encode());
+    PutLengthPrefixed(&map, EncodeGroupChanges(base_->group_changes()));
+    piece_.Append(map);
+    return Sealed();
+  }
+  if (group_ == metas_.size()) return std::string_view();
+  std::string id;
+  PutFixed(&id, base_->map().group(group_).id.value());
+  piece_.Append(id);
+  if (page_ == 0) RETURN_IF_ERROR(BeginGroup());
+  while (page_ < pages_ && piece_.size() < bytes) {
+    const Run run = NextRun((bytes - piece_.size()) / kImagePageBytes + 1);
+    if (run.pages == 0) continue;
+    std::string head;
+    PutFixed(&head, run.first);
+    PutFixed(&head, static_cast<uint32_t>(run.pages));
+    piece_.Append(head);
+    RETURN_IF_ERROR(ReadRun(run, &piece_));
+  }
+  if (page_ >= pages_) {
+    EndGroup();
+  } else {
+    // Whoever asks next is not to wait for this disk.
+    (void)::posix_fadvise(base_->txn(group_).env().file(),
+                          static_cast<off_t>(page_ * kImagePageBytes), static_cast<off_t>(bytes),
+                          POSIX_FADV_WILLNEED);
+  }
+  return Sealed();
+}
+
+std::optional<GroupId> BaseImage::group() const {
+  if (group_ == metas_.size()) return std::nullopt;
+  return base_->map().group(group_).id;
+}
+
+StatusOr<uint64_t> BaseImage::NextPages(size_t bytes, AlignedBuffer* to) {
+  to->Clear();
+  if (page_ == 0) RETURN_IF_ERROR(BeginGroup());
+  Run run;
+  while (page_ < pages_ && run.pages == 0) run = NextRun(bytes / kImagePageBytes + 1);
+  if (run.pages == 0) {
+    EndGroup();
+  } else {
+    RETURN_IF_ERROR(ReadRun(run, to));
+  }
+  return run.first * kImagePageBytes;
+}
+
+Status BaseImage::BeginGroup() {
+  pages_ = PagesByLmdbMetas(metas_[group_]);
+  ASSIGN_OR_RETURN(free_, FreePagesOf(base_->txn(group_), pages_));
+  return OkStatus();
+}
+
+void BaseImage::EndGroup() {
+  base_->txn(group_++).Release();
+  page_ = 0;
+}
+
+/// The next pages that are in use.
+BaseImage::Run BaseImage::NextRun(uint64_t pages_max) {
+  if (page_ == 0) {
+    page_ = kMetaPages;
+    return {0, kMetaPages};
+  }
+  while (page_ < pages_ && free_[page_]) ++page_;
+  const uint64_t first = page_, limit = std::min(pages_, page_ + pages_max);
+  for (uint64_t at = page_; at < limit && at < page_ + kGapPages; ++at) {
+    if (!free_[at]) page_ = at + 1;
+  }
+  return {first, page_ - first};
+}
+
+Status BaseImage::ReadRun(const Run& run, AlignedBuffer* to) {
+  if (run.first == 0) {
+    to->Append(metas_[group_]);
+    return OkStatus();
+  }
+  const size_t before = to->size();
+  to->Resize(before + run.pages * kImagePageBytes);
+  return ReadPages(base_->txn(group_).env(), run.first, run.pages, to->data() + before);
+}
+
+std::string_view BaseImage::Sealed() {
+  std::string checksum;
+  PutFixed(&checksum, Checksum64(piece_.view()));
+  piece_.Append(checksum);
+  return piece_.view();
+}
+
+StatusOr<std::unique_ptr<BaseImport>> BaseImport::Begin(const BaseOptions& options, Lsn lsn) {
+  auto import = std::make_unique<BaseImport>();
+  import->options_ = options;
+  import->folder_ = BaseStore::ImportFolder(options.folder);
+  import->lsn_ = lsn;
+  RETURN_IF_ERROR(BaseStore::Wipe(options.folder));
+  RETURN_IF_ERROR(BaseStore::Wipe(import->folder_));
+  if (::mkdir(import->folder_.c_str(), 0700) != 0)
+    return ErrnoStatus(errno, "create " + import->folder_);
+  return import;
+}
+
+Status BaseImport::Add(std::string_view piece) {
+  if (piece.size() < sizeof(uint64_t)) return Corrupt("image: piece of {} bytes", piece.size());
+  const std::string_view body = piece.substr(0, piece.size() - sizeof(uint64_t));
+  if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
+    return Corrupt("image: a piece's checksum does not fit");
+  ByteReader reader(body);
+  if (map_.size() == 0) return TakeMap(reader);
+  RETURN_IF_ERROR(GoToGroup(GroupId(reader.Fixed<uint64_t>())));
+  return WriteRuns(reader);
+}
+
+/// By some threads: while one waits for the disk the next one reads.
+struct BaseImport::Copying {
+  BaseImage& image;
+  const int file;
+  size_t bytes;  // still to be copied
+  std::mutex mutex = {};
+  Status status = {};
+
+  void Run() {
+    AlignedBuffer pages;
+    for (;;) {
+      uint64_t offset = 0;
+      {
+        std::lock_guard lock(mutex);
+        if (bytes == 0 || !status.ok()) return;
+        const auto next = image.NextPages(std::min(kCopiedAtOnceBytes, bytes), &pages);
+        status = next.status();
+        const bool group_ends = pages.size() == 0;
+        bytes = group_ends ? 0 : bytes - std::min(bytes, pages.size());
+        if (group_ends || !next.ok()) return;
+        offset = *next;
+      }
+      const Status written = WriteFully(file, offset, pages.view());
+      std::lock_guard lock(mutex);
+      status.Update(written);
+    }
+  }
+};
+
+StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker& worker) {
+  copies_ = true;
+  if (map_.size() == 0) RETURN_IF_ERROR(TakeMap(image.base().map(), image.base().group_changes()));
+  const auto group = image.group();
+  if (!group.has_value()) return false;
+  RETURN_IF_ERROR(GoToGroup(*group));
+  Copying copying{image, file_.get(), bytes};
+  const size_t threads = bytes > kCopiedAtOnceBytes ? kCopyingThreads : 1;
+  worker.RunParts(threads, [&](size_t) { copying.Run(); });
+  RETURN_IF_ERROR(WithContext(copying.status, folder_));
+  return true;
+}
+
+Status BaseImport::GoToGroup(GroupId id) {
+  if (begun_ < map_.size() && id == map_.group(begun_).id) {
+    if (begun_ > 0) RETURN_IF_ERROR(FinishGroup());
+    RETURN_IF_ERROR(BeginGroup(id));
+  }
+  if (begun_ == 0 || id != map_.group(begun_ - 1).id)
+    return Corrupt("image: group {} does not come next", id);
+  return OkStatus();
+}
+
+Status BaseImport::TakeMap(ByteReader& reader) {
+  const std::string_view map = reader.LengthPrefixed();
+  const std::string_view changes = reader.LengthPrefixed();
+  if (!reader.ok()) return Corrupt("image: its map is damaged");
+  ASSIGN_OR_RETURN(const auto group_changes, DecodeGroupChanges(changes));
+  ASSIGN_OR_RETURN(const GroupMap decoded, GroupMap::Decode(map));
+  return TakeMap(decoded, group_changes);
+}
+
+Status BaseImport::TakeMap(const GroupMap& map, const std::vector<GroupChange>& changes) {
+  map_ = map;
+  return StoreGroupChanges(folder_, changes);
+}
+
+Status BaseImport::BeginGroup(GroupId id) {
+  const std::string folder = GroupFolder(folder_, id), path = folder + "/data.mdb";
+  if (::mkdir(folder.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + folder);
+  constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
+  if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
+  // Not every file system knows O_DIRECT.
+  if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0600));
+  if (!file_.valid()) return ErrnoStatus(errno, "create " + path);
+  on_their_way_.clear();
+  ++begun_;
+  return OkStatus();
+}
+
+Status BaseImport::WriteRuns(ByteReader& reader) {
+  const uint64_t pages_max = options_.map_bytes / kImagePageBytes;
+  Range written;
+  while (!reader.empty()) {
+    const auto first = reader.Fixed<uint64_t>();
+    const uint64_t pages = reader.Fixed<uint32_t>();
+    const std::string_view bytes = reader.Bytes(pages * kImagePageBytes);
+    if (!reader.ok() || first > pages_max || pages > pages_max - first)
+      return Corrupt("image: a piece is damaged");
+    const uint64_t at = first * kImagePageBytes;
+    RETURN_IF_ERROR(WithContext(WriteFully(file_.get(), at, bytes), folder_));
+    if (written.empty()) written.from = at;
+    written.to = std::max(written.to, at + bytes.size());
+  }
+  return SendToDisk(written);
+}
+
+/// As many pieces are on their way there as keep it busy, and no more: whoever else writes to it
+/// finds no endless queue, and in the end little is left to wait for.
+Status BaseImport::SendToDisk(const Range& written) {
+  const auto sync = [&](const Range& range, unsigned how) {
+    const auto from = static_cast<off_t>(range.from);
+    const auto bytes = static_cast<off_t>(range.to - range.from);
+    if (range.empty() || ::sync_file_range(file_.get(), from, bytes, how) == 0) return OkStatus();
+    return ErrnoStatus(errno, "write " + folder_);
+  };
+  RETURN_IF_ERROR(sync(written, SYNC_FILE_RANGE_WRITE));
+  on_their_way_.push_back(written);
+  if (on_their_way_.size() <= kPiecesOnTheirWay) return OkStatus();
+  const Range oldest = on_their_way_.front();
+  on_their_way_.pop_front();
+  return sync(oldest, SYNC_FILE_RANGE_WAIT_BEFORE);
+}
+
+/// What is damaged where it came from must not come into a second copy. Read while the last pages
+/// are still on their way to the disk.
+Status BaseImport::FinishGroup() {
+  const GroupId id = map_.group(begun_ - 1).id;
+  const std::string folder = GroupFolder(folder_, id);
+  ASSIGN_OR_RETURN(const auto group,
+                   BaseGroup::Open(folder, id, options_.volume, options_.map_bytes));
+  if (group->applied() != lsn_)
+    return Corrupt("image: group {} is at {}, not at {}", id, group->applied(), lsn_);
+  if (!copies_) RETURN_IF_ERROR(group->Verify());
+  if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + folder);
+  file_.Reset();
+  RETURN_IF_ERROR(SyncFolder(folder));
+  return group->RaiseFloor(lsn_);  // its history is that of other snapshots
+}
+
+StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
+  if (begun_ == 0 || begun_ < map_.size())
+    return Corrupt("image: it ends after {} of {} groups", begun_, map_.size());
+  RETURN_IF_ERROR(FinishGroup());
+  RETURN_IF_ERROR(map_.Store(folder_));  // makes the names of the groups durable, too
+  if (::rename(folder_.c_str(), options_.folder.c_str()) != 0)
+    return ErrnoStatus(errno, "rename " + folder_);
+  RETURN_IF_ERROR(SyncFolder(std::filesystem::path(folder_).parent_path().string()));
+  return BaseStore::Open(options_);
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,95 @@
+// BaseExport: the rows of a base as of one LSN, and chunks of them.
+#include <algorithm>
+
+#include "core/base/bytes.h"
+#include "core/base/checksum.h"
+#include "storage/copy/base_store.h"
+#include "storage/copy/group/group_check.h"
+#include "storage/copy/transfer/base_compare.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+namespace {
+
+void PutRow(std::string* chunk, std::string_view key, std::string_view value, Lsn lsn) {
+  PutLengthPrefixed(chunk, key);
+  PutFixed(chunk, lsn.value());
+  PutLengthPrefixed(chunk, value);
+}
+
+}  // namespace
+
+StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export() const {
+  auto out = std::make_unique<BaseExport>();
+  out->map_ = map_;
+  out->lsn_ = kMaxLsn;
+  for (const auto& group : groups_) {
+    ASSIGN_OR_RETURN(auto txn, group->BeginRead());
+    ASSIGN_OR_RETURN(GroupState state, ReadGroupState(txn->get(), group->tables()));
+    out->lsn_ = std::min(out->lsn_, Lsn(state.applied));
+    out->txns_.push_back(std::move(txn));
+    out->tables_.push_back(group->tables());
+  }
+  for (size_t i = 0; i < out->txns_.size(); ++i) {
+    ASSIGN_OR_RETURN(GroupState state, ReadGroupState(out->txns_[i]->get(), out->tables_[i]));
+    // Between two groups of one drain: rows would be of two LSNs.
+    if (Lsn(state.applied) != out->lsn_) return Unavailable("export: a drain is under way");
+  }
+  out->group_changes_ = group_changes();  // drains remember them before they commit
+  return out;
+}
+
+Status BaseExport::Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
+                         const DamageVisitor& damaged) const {
+  bool more = true;
+  const RowVisitor one = [&](std::string_view key, std::string_view value,
+                             Lsn lsn) -> StatusOr<bool> {
+    ASSIGN_OR_RETURN(more, visit(key, value, lsn));
+    return more;
+  };
+  for (size_t i = map_.IndexOf(begin); more && i < map_.size(); ++i) {
+    const GroupRange& group = map_.group(i);
+    if (!end.empty() && group.begin >= end) break;
+    RETURN_IF_ERROR(VisitRows(txns_[i]->get(), tables_[i],
+                              std::max<std::string_view>(begin, group.begin),
+                              LowerEnd(end, group.end), one, damaged));
+  }
+  return OkStatus();
+}
+
+std::unique_ptr<GroupCheck> BaseExport::Check(size_t group) const {
+  return std::make_unique<GroupCheck>(txns_[group]->get(), tables_[group], map_.group(group).end);
+}
+
+StatusOr<std::string> BaseExport::ChunkOf(std::string_view begin, std::string_view end) const {
+  std::string chunk;
+  const RowVisitor add = [&](std::string_view key, std::string_view value,
+                             Lsn lsn) -> StatusOr<bool> {
+    PutRow(&chunk, key, value, lsn);
+    return true;
+  };
+  RETURN_IF_ERROR(Visit(begin, end, add, nullptr));
+  PutFixed(&chunk, Checksum64(chunk));
+  return chunk;
+}
+
+StatusOr<std::vector<BaseGroup::ImportedRow>> RowsOfChunk(std::string_view chunk) {
+  if (chunk.size() < 8) return Corrupt("rows: chunk of {} bytes", chunk.size());
+  const std::string_view body = chunk.substr(0, chunk.size() - 8);
+  if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
+    return Corrupt("rows: a chunk's checksum does not fit");
+  std::vector<BaseGroup::ImportedRow> rows;
+  ByteReader reader(body);
+  while (!reader.empty()) {
+    BaseGroup::ImportedRow row;
+    row.key = reader.LengthPrefixed();
+    row.lsn = Lsn(reader.Fixed<uint64_t>());
+    row.value = reader.LengthPrefixed();
+    if (!reader.ok() || row.key.size() > kMaxUserKeyBytes)
+      return Corrupt("rows: a chunk is damaged");
+    rows.push_back(row);
+  }
+  return rows;
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,234 @@
+#include "storage/lmdb/lmdb_tree.h"
+
+#include <lmdb.h>
+
+#include <cstring>
+#include <memory>
+#include <vector>
+
+#include "core/base/bytes.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr size_t kTreePageBytes = 4096;
+constexpr size_t kPageHeaderBytes = 16;
+constexpr size_t kEntryHeaderBytes = 8;
+constexpr uint16_t kBranch = 1, kLeaf = 2, kOverflow = 4;
+constexpr uint16_t kKinds = 0x6f;  // of a page; the other flags are LMDB's notes to itself
+constexpr uint16_t kOnOverflowPages = 1;
+constexpr unsigned kTableOfTables = 1;
+constexpr uint64_t kEmptyTree = ~uint64_t{0};
+
+struct TreeEntry {
+  std::string_view key;
+  uint64_t page = 0;         // of a branch: the child; of a leaf: the first overflow page, or 0
+  uint64_t value_bytes = 0;  // of a leaf
+};
+
+class TreeWalk {
+ public:
+  TreeWalk(const LmdbEnv& env, std::string_view begin, std::string_view end)
+      : env_(env), last_page_(env.used_bytes() / kTreePageBytes - 1), begin_(begin), end_(end) {}
+
+  /// Its keys are to be of [from, to) ("": to the last): a page that was not written may have been
+  /// another table's before.
+  Status Check(uint64_t number, size_t levels_left, std::string_view from = "",
+               std::string_view to = "") {
+    // The page itself may be unreadable, or change under a damaged tree: a copy is looked at.
+    const auto page = std::make_unique<char[]>(kTreePageBytes);
+    RETURN_IF_ERROR(Copy(number, kTreePageBytes, page.get()));
+    const bool leaf = levels_left == 1;
+    std::vector<TreeEntry> entries;
+    RETURN_IF_ERROR(Parse(number, page.get(), leaf, &entries));
+    const size_t first_that_counts = leaf ? 0 : 1;
+    if (entries.size() > first_that_counts &&
+        (entries[first_that_counts].key < from || (!to.empty() && entries.back().key >= to)))
+      return Corrupt("page {} holds keys of another place", number);
+    for (size_t i = 0; i < entries.size(); ++i) {
+      if (leaf && entries[i].page != 0) RETURN_IF_ERROR(CheckOverflow(entries[i]));
+      if (leaf || !IsWanted(entries, i)) continue;
+      RETURN_IF_ERROR(Check(entries[i].page, levels_left - 1, i == 0 ? from : entries[i].key,
+                            i + 1 == entries.size() ? to : entries[i + 1].key));
+    }
+    return OkStatus();
+  }
+
+  /// Reads no leaf.
+  Status FindLeaves(uint64_t number, size_t levels_left, size_t most,
+                    std::vector<uint64_t>* leaves) {
+    if (leaves->size() >= most) return OkStatus();
+    if (levels_left == 1) {
+      leaves->push_back(number);
+      return OkStatus();
+    }
+    char page[kTreePageBytes];
+    RETURN_IF_ERROR(Copy(number, kTreePageBytes, page));
+    std::vector<TreeEntry> entries;
+    RETURN_IF_ERROR(Parse(number, page, /*leaf=*/false, &entries));
+    for (size_t i = 0; i < entries.size(); ++i)
+      if (IsWanted(entries, i))
+        RETURN_IF_ERROR(FindLeaves(entries[i].page, levels_left - 1, most, leaves));
+    return OkStatus();
+  }
+
+  /// Where a page begins: all smaller keys lie before it.
+  struct Beginning {
+    std::string key;
+    uint64_t page;
+  };
+  /// From pages side by side on one level to those, or the entries, on the next one below.
+  StatusOr<std::vector<Beginning>> GoDown(const std::vector<Beginning>& pages, bool leaves) {
+    std::vector<Beginning> below;
+    for (const Beginning& at : pages) {
+      char page[kTreePageBytes];
+      RETURN_IF_ERROR(Copy(at.page, kTreePageBytes, page));
+      std::vector<TreeEntry> entries;
+      RETURN_IF_ERROR(Parse(at.page, page, leaves, &entries));
+      for (size_t i = 0; i < entries.size(); ++i)
+        below.push_back(
+            {!leaves && i == 0 ? at.key : std::string(entries[i].key), entries[i].page});
+    }
+    return below;
+  }
+
+ private:
+  Status Copy(uint64_t number, size_t bytes, char* to) const {
+    if (number < 2 || number > last_page_) return Corrupt("page {} is none", number);
+    const char* const from = static_cast<const char*>(env_.map()) + number * kTreePageBytes;
+    if (GuardedMapCall([=] {
+          std::memcpy(to, from, bytes);
+          return 0;
+        }) != 0)
+      return Corrupt("page {} cannot be read", number);
+    return OkStatus();
+  }
+
+  static Status Parse(uint64_t number, const char* page, bool leaf,
+                      std::vector<TreeEntry>* entries) {
+    const auto lower = LoadFixed<uint16_t>(page + 12), upper = LoadFixed<uint16_t>(page + 14);
+    const uint16_t kind = LoadFixed<uint16_t>(page + 10) & kKinds;
+    if (LoadFixed<uint64_t>(page) != number || kind != (leaf ? kLeaf : kBranch) ||
+        lower < kPageHeaderBytes || lower % 2 != 0 || lower > upper || upper > kTreePageBytes)
+      return Corrupt("page {} is damaged", number);
+    size_t bytes = 0;
+    for (size_t at = kPageHeaderBytes; at < lower; at += 2) {
+      const size_t offset = LoadFixed<uint16_t>(page + at);
+      if (offset < upper || offset + kEntryHeaderBytes > kTreePageBytes)
+        return Corrupt("page {}: an entry lies outside", number);
+      TreeEntry entry;
+      const size_t size = ParseEntry(page + offset, leaf, &entry);
+      if (offset + size > kTreePageBytes) return Corrupt("page {}: an entry runs out", number);
+      entry.key = {page + offset + kEntryHeaderBytes, LoadFixed<uint16_t>(page + offset + 6)};
+      // The first key of a branch stands for all that is smaller.
+      const size_t first_that_counts = leaf ? 0 : 1;
+      if (entries->size() > first_that_counts && entry.key <= entries->back().key)
+        return Corrupt("page {} is out of order", number);
+      entries->push_back(entry);
+      bytes += size;
+    }
+    if (bytes != kTreePageBytes - upper || entries->empty())
+      return Corrupt("page {}: its entries do not fill it", number);
+    return OkStatus();
+  }
+
+  /// Bytes it takes.
+  static size_t ParseEntry(const char* at, bool leaf, TreeEntry* entry) {
+    const uint64_t low = LoadFixed<uint16_t>(at), high = LoadFixed<uint16_t>(at + 2);
+    const uint64_t flags = LoadFixed<uint16_t>(at + 4);
+    size_t size = kEntryHeaderBytes + LoadFixed<uint16_t>(at + 6);
+    if (!leaf) {
+      entry->page = low | high << 16 | flags << 32;
+    } else if (entry->value_bytes = low | high << 16; (flags & kOnOverflowPages) == 0) {
+      size += entry->value_bytes;
+    } else {
+      if (size + sizeof(uint64_t) <= kTreePageBytes / 2)
+        entry->page = LoadFixed<uint64_t>(at + size);
+      size += sizeof(uint64_t);
+    }
+    return size + size % 2;
+  }
+
+  Status CheckOverflow(const TreeEntry& entry) const {
+    char header[kPageHeaderBytes];
+    RETURN_IF_ERROR(Copy(entry.page, sizeof(header), header));
+    const uint64_t pages = (kPageHeaderBytes - 1 + entry.value_bytes) / kTreePageBytes + 1;
+    if (LoadFixed<uint64_t>(header) != entry.page ||
+        (LoadFixed<uint16_t>(header + 10) & kKinds) != kOverflow ||
+        LoadFixed<uint32_t>(header + 12) != pages || entry.page + pages - 1 > last_page_)
+      return Corrupt("overflow page {} is damaged", entry.page);
+    return OkStatus();
+  }
+
+  /// Leads to the range, or is next to what does.
+  bool IsWanted(const std::vector<TreeEntry>& entries, size_t i) const {
+    const bool ends_before = i + 2 < entries.size() && entries[i + 2].key <= begin_;
+    const bool begins_behind = i > 1 && !end_.empty() && entries[i - 1].key >= end_;
+    return !ends_before && !begins_behind;
+  }
+
+  const LmdbEnv& env_;
+  const uint64_t last_page_;
+  const std::string_view begin_, end_;
+};
+
+/// The root of a table's tree and its levels; 0 levels: it is empty.
+struct TreeRoot {
+  uint64_t page = 0;
+  size_t levels = 0;
+};
+
+StatusOr<TreeRoot> RootOf(const LmdbEnv& env, MDB_txn* txn, std::string_view table) {
+  if (env.map() == nullptr) return Unavailable("{}: its map was not found", env.folder());
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn, kTableOfTables, &cursor))
+    return LmdbStatus(code, "open the table of tables");
+  MDB_val key{table.size(), const_cast<char*>(table.data())}, value;
+  const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET);
+  char record[48] = {};  // as in the metas, lmdb_metas.h
+  if (code == MDB_SUCCESS && value.mv_size == sizeof(record))
+    std::memcpy(record, value.mv_data, sizeof(record));
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "look up a table");
+  if (value.mv_size != sizeof(record)) return Corrupt("table {} has no record", table);
+  const TreeRoot root{LoadFixed<uint64_t>(record + 40), LoadFixed<uint16_t>(record + 6)};
+  if (root.page == kEmptyTree) return TreeRoot();
+  if (root.levels == 0 || root.levels > 32)
+    return Corrupt("table {} has {} levels", table, root.levels);
+  return root;
+}
+
+}  // namespace
+
+Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
+                     std::string_view begin, std::string_view end) {
+  ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
+  if (root.levels == 0) return OkStatus();
+  return WithContext(TreeWalk(env, begin, end).Check(root.page, root.levels), env.folder());
+}
+
+StatusOr<std::vector<uint64_t>> LeavesFrom(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
+                                           std::string_view key, size_t most) {
+  ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
+  std::vector<uint64_t> leaves;
+  if (root.levels != 0)
+    RETURN_IF_ERROR(TreeWalk(env, key, "").FindLeaves(root.page, root.levels, most, &leaves));
+  return leaves;
+}
+
+StatusOr<std::vector<std::string>> KeysAcross(const LmdbEnv& env, MDB_txn* txn,
+                                              std::string_view table, size_t least) {
+  ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
+  std::vector<std::string> keys;
+  if (root.levels == 0) return keys;
+  TreeWalk walk(env, "", "");
+  std::vector<TreeWalk::Beginning> level = {{"", root.page}};
+  for (size_t below = root.levels; below > 0 && level.size() <= least; --below) {
+    ASSIGN_OR_RETURN(level, walk.GoDown(level, /*leaves=*/below == 1));
+  }
+  for (size_t i = 1; i < level.size(); ++i) keys.push_back(std::move(level[i].key));
+  return keys;
+}
+
+}  // namespace sixfold::storage

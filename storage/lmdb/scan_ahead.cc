@@ -1,0 +1,52 @@
+#include "storage/lmdb/scan_ahead.h"
+
+#include <sys/mman.h>
+
+#include <algorithm>
+
+#include "storage/lmdb/lmdb_tree.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr uint32_t kWindowLeaves = 1024;  // asked for at once; again when half of them are passed
+constexpr uint32_t kMostUnseen = 4096;    // looked at again after so many, where all is in memory
+constexpr size_t kSamples = 4;
+constexpr uint64_t kGapPages = 8;  // pages in between cost less than a call more
+
+bool IsInMemory(char* page, size_t bytes) {
+  unsigned char there = 0;
+  return ::mincore(page, bytes, &there) != 0 || (there & 1) != 0;
+}
+
+}  // namespace
+
+void ScanAhead::Ask(MDB_txn* txn, std::string_view table, std::string_view key) {
+  next_ = leaves_ + interval_;
+  const LmdbEnv& env = LmdbEnv::Of(txn);
+  auto leaves = LeavesFrom(env, txn, table, key, kWindowLeaves);
+  if (!leaves.ok() || leaves->empty()) return;  // the scan meets what is wrong itself
+  const uint64_t last = leaves->back();
+  if (const auto asked = std::find(leaves->begin(), leaves->end(), asked_to_);
+      asked != leaves->end())
+    leaves->erase(leaves->begin(), asked + 1);
+  asked_to_ = last;
+  char* const map = static_cast<char*>(const_cast<void*>(env.map()));
+  bool all_there = true;
+  for (size_t i = 0; i < kSamples && !leaves->empty(); ++i)
+    all_there &= IsInMemory(map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes,
+                            kPageBytes);
+  interval_ = all_there ? std::min(2 * interval_, kMostUnseen) : kWindowLeaves / 2;
+  next_ = leaves_ + interval_;
+  if (all_there) return;
+  std::sort(leaves->begin(), leaves->end());
+  for (auto from = leaves->begin(); from != leaves->end();) {
+    auto to = std::next(from);
+    while (to != leaves->end() && *to - *std::prev(to) <= kGapPages) ++to;
+    const uint64_t pages = *std::prev(to) - *from + 1;
+    (void)::madvise(map + *from * kPageBytes, pages * kPageBytes, MADV_WILLNEED);
+    from = to;
+  }
+}
+
+}  // namespace sixfold::storage

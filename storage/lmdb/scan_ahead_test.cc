@@ -1,0 +1,84 @@
+#include "storage/lmdb/scan_ahead.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <lmdb.h>
+
+#include "core/base/disk/temporary_folder.h"
+#include "storage/lmdb/lmdb_tree.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr int kRows = 30'000;
+
+std::string KeyOf(int i) { return fmt::format("{:08}", i); }
+
+class ScanAheadTest : public testing::Test {
+ protected:
+  ScanAheadTest() {
+    LmdbOptions options;
+    options.writable = true;
+    env_ = std::move(*LmdbEnv::Open(folder_ / "env", options));
+    const unsigned rows = *env_->OpenTable("rows", KeyOrder::kBytes);
+    LmdbWriteTxn txn = std::move(*LmdbWriteTxn::Begin(env_));
+    // Every other one first: pages are split, and do not follow one another.
+    for (int i = 0; i < kRows; ++i) {
+      std::string key = KeyOf(i < kRows / 2 ? 2 * i : 2 * (i - kRows / 2) + 1), value(200, 'v');
+      MDB_val name{key.size(), key.data()}, content{value.size(), value.data()};
+      EXPECT_EQ(GuardedPut(txn.get(), rows, &name, &content, 0), MDB_SUCCESS);
+    }
+    EXPECT_TRUE(txn.Commit().ok());
+    txn_ = std::move(*LmdbReadTxn::Begin(env_));
+    EXPECT_EQ(GuardedCursorOpen(txn_->get(), rows, &cursor_), MDB_SUCCESS);
+  }
+  ~ScanAheadTest() override { mdb_cursor_close(cursor_); }
+
+  /// The pages a scan comes to, in its order.
+  std::vector<uint64_t> PagesFrom(const std::string& key) {
+    std::vector<uint64_t> pages;
+    MDB_val name{key.size(), const_cast<char*>(key.data())}, value;
+    for (int code = GuardedCursorGet(cursor_, &name, &value, MDB_SET_RANGE); code == MDB_SUCCESS;
+         code = GuardedCursorGet(cursor_, &name, &value, MDB_NEXT)) {
+      const auto page = static_cast<uint64_t>(static_cast<const char*>(name.mv_data) -
+                                              static_cast<const char*>(env_->map())) /
+                        4096;
+      if (pages.empty() || pages.back() != page) pages.push_back(page);
+    }
+    return pages;
+  }
+
+  const TemporaryFolder folder_{"ahead"};
+  std::shared_ptr<LmdbEnv> env_;
+  std::unique_ptr<LmdbReadTxn> txn_;
+  MDB_cursor* cursor_ = nullptr;
+};
+
+TEST_F(ScanAheadTest, LeavesAreThoseAScanComesTo) {
+  for (const std::string& key : {std::string(), KeyOf(0), KeyOf(12'345), KeyOf(kRows - 1)}) {
+    auto leaves = LeavesFrom(*env_, txn_->get(), "rows", key, SIZE_MAX);
+    ASSERT_TRUE(leaves.ok()) << ToString(leaves.status());
+    const std::vector<uint64_t> pages = PagesFrom(key.empty() ? "0" : key);
+    ASSERT_GE(leaves->size(), pages.size());
+    EXPECT_LE(leaves->size(), pages.size() + 4);  // a neighbour for each level
+    leaves->erase(leaves->begin(), leaves->end() - static_cast<ptrdiff_t>(pages.size()));
+    EXPECT_EQ(*leaves, pages);
+  }
+  EXPECT_EQ(LeavesFrom(*env_, txn_->get(), "rows", "", 100)->size(), 100u);
+}
+
+TEST_F(ScanAheadTest, AScanGoesOnWhateverIsAskedFor) {
+  MDB_val key{0, nullptr}, value;
+  ScanAhead ahead;
+  int rows = 0;
+  for (int code = GuardedCursorGet(cursor_, &key, &value, MDB_FIRST); code == MDB_SUCCESS;
+       code = GuardedCursorGet(cursor_, &key, &value, MDB_NEXT)) {
+    const std::string_view name(static_cast<const char*>(key.mv_data), key.mv_size);
+    ahead.At(txn_->get(), "rows", name);
+    EXPECT_EQ(name, KeyOf(rows++));
+  }
+  EXPECT_EQ(rows, kRows);
+}
+
+}  // namespace
+}  // namespace sixfold::storage

@@ -1,0 +1,96 @@
+// A large transaction on its way from the log into the recent layer: how far bases may be drained
+// meanwhile, and what a layer does that one transaction fills.
+#include "storage/node/apply/recent_feeder.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "storage/recent/recent_cursor.h"
+#include "test/lib/fed_layer_fixture.h"
+
+namespace sixfold::storage {
+namespace {
+
+class RecentFeederTest : public FedLayerTest {};
+
+/// Who restarts from a base needs all the parts of what that base has not got.
+TEST_F(RecentFeederTest, NothingIsDrainedPastTheBeginningOfWhatIsNotPublished) {
+  Append(1);
+  const Lsn opened = Append(2, kPart, 0);
+  Append(3);
+  while (Advance()) {
+  }
+  ASSERT_EQ(feeder_->recent().applied(), end());
+  EXPECT_EQ(feeder_->drainable(), opened);
+
+  AppendParts(2, 1, 8);
+  int slices = 0;
+  while (Advance()) {
+    EXPECT_EQ(feeder_->drainable(), opened);
+    slices += feeder_->amid_round() ? 1 : 0;
+  }
+  EXPECT_GT(slices, 1);
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  EXPECT_EQ(feeder_->drainable(), end());
+}
+
+/// For a moment there is no base to look a sequence up in: its record is not passed over.
+TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
+  bool base_is_there = false;
+  feeder_->recent().set_base_lookup([&](std::string_view, std::string* value) -> StatusOr<bool> {
+    if (!base_is_there) return Unavailable("no base is served");
+    *value = "5";
+    return true;
+  });
+  Append(1, 0, 0, 1, MutationKind::kMax);
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(feeder_->Advance(feeder_->amid_round() ? nullptr : host_).status().code(),
+              StatusCode::kUnavailable);
+    EXPECT_LT(feeder_->recent().applied(), end());
+  }
+  const Lsn first_end = end();
+  Append(2);
+  base_is_there = true;
+  for (int i = 0; i < 10 && feeder_->recent().applied() < end(); ++i) Advance();
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  auto txn = LmdbReadTxn::Begin(feeder_->recent().env().tree());
+  auto cursor = RecentCursor::Open(feeder_->recent().env(), **txn);
+  ASSERT_TRUE((*cursor)->Renew(first_end).ok());
+  RecentVersion version;
+  EXPECT_TRUE(*(*cursor)->Get("key 000 of 001", &version));
+}
+
+TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {
+  Append(1);
+  while (Advance()) {
+  }
+  Append(2);
+  std::filesystem::remove_all(folder_ / "recent");
+  std::ofstream(folder_ / "recent") << "a file in the place of the directory";
+  EXPECT_FALSE(feeder_->Reset(end(), "").ok());
+  EXPECT_TRUE(feeder_->recent().corrupt());
+}
+
+TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
+  OpenFeeder(1 << 20);
+  AppendParts(2, 0, 8);
+  for (int i = 0; i < 100 && feeder_->recent().applied() < end(); ++i) {
+    const bool waits = feeder_->MustWait();
+    if (waits) {  // as after a drain
+      ASSERT_TRUE(feeder_->recent().Trim(feeder_->drainable()).ok());
+    }
+    Advance();
+  }
+  EXPECT_EQ(feeder_->recent().applied(), end());
+  EXPECT_TRUE(feeder_->recent().full());
+  // Now a drain can make room: what comes next waits for it.
+  EXPECT_TRUE(feeder_->MustWait());
+  Append(3);
+  EXPECT_FALSE(Advance());
+  EXPECT_LT(feeder_->recent().applied(), end());
+}
+
+}  // namespace
+}  // namespace sixfold::storage

@@ -1,0 +1,69 @@
+// A storage daemon's ownership of its AZ's shared memory: it finds what the previous daemon left,
+// decides whether that may be used, and otherwise starts in a new directory.
+//
+// Row versions are always rebuilt from the log. What can be inherited is the progress page and the
+// snapshot table, so that readers are not interrupted by a restart. That requires all of these:
+//  1. The directory is private, and no other daemon has it locked.
+//  2. The page is intact, names this volume, and nobody has reported corruption.
+//  3. A copy's log has the very batch at which the page stands: same epoch, LSN and checksum.
+//  4. A base store is within the range that the page covers, and none is beyond it.
+// Home thread only.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/base/disk/shared_memory_directories.h"
+#include "storage/node/apply/feed_choice.h"
+#include "storage/node/copy_slot.h"
+#include "storage/recent/recent_layer.h"
+
+namespace sixfold::storage {
+
+struct SharedMemoryOptions {
+  uint64_t recent_bytes = 512 << 20;  // the layer is smaller if shared memory is
+  uint64_t local_azs = 1;             // that share this host's memory and data directory
+  uint64_t memory_share_bytes = 0;    // 0: derived from the size of /dev/shm
+};
+
+class SharedMemory {
+ public:
+  using Slots = std::vector<std::unique_ptr<CopySlot>>;
+
+  SharedMemory(SharedMemoryDirectories directories, const SharedMemoryOptions& options,
+               const Uuid& volume);
+
+  /// Returns how many checkpoints in a row the previous daemons have died in.
+  uint64_t unfinished_checkpoints() const { return unfinished_checkpoints_; }
+
+  /// Opens the AZ's recent layer, positioned at a base store of `sources`, which describe `slots`.
+  StatusOr<std::unique_ptr<RecentLayer>> OpenLayer(const Slots& slots,
+                                                   std::span<const FeedSource> sources,
+                                                   Random& random);
+  /// Returns DataLoss if the layer or its directory can no longer be trusted.
+  Status Verify(RecentLayer& layer) const;
+  /// Removes the directories, so that the next daemon starts without them.
+  void Discard();
+
+  /// Returns a sentence for the operator if shared memory is too small to hold the layer.
+  std::optional<std::string> SizeWarning() const;
+
+ private:
+  RecentOptions LayerOptions(const std::string& folder, Lsn start) const;
+  StatusOr<std::unique_ptr<RecentLayer>> Inherit(const std::string& folder, const Slots& slots,
+                                                 std::span<const FeedSource> sources);
+  StatusOr<std::unique_ptr<RecentLayer>> Create(const std::string& folder, Lsn start);
+
+  const SharedMemoryDirectories directories_;
+  const SharedMemoryOptions options_;
+  const Uuid volume_;
+  RecentSizing sizing_;
+  uint64_t unfinished_checkpoints_ = 0;
+  std::string folder_;
+  UniqueFd lock_;
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,464 @@
+#include "storage/node/checkpoint/drainer.h"
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/base/runtime/worker_thread.h"
+#include "core/base/sim_hooks.h"
+#include "storage/node/checkpoint/drain_turns.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr size_t kTrimEntriesAtOnce = 2'000;  // then commits get their turn
+constexpr size_t kLogPieceBytes = 16 << 20;
+constexpr size_t kFullDiskPieceBytes = 2 << 20;  // of log that a copy on a full disk takes at once
+constexpr uint64_t kLowSpaceIntervalMs = 1'000;
+constexpr uint64_t kFullDiskRetryMs = 500;
+constexpr size_t kBytesATurn = 32 << 20;      // that are copied or removed between drains
+constexpr size_t kLeastBytesATurn = 1 << 20;  // as many it counts for, whatever came of it
+constexpr uint64_t kCopiedAndRemoved = 2;     // times what a drain brings
+
+/// Nothing in these batches can be drained yet: they hold a beginning of a large transaction only.
+bool OpenPartsOnly(std::string_view batches) {
+  RecordAssembler assembler;
+  std::vector<RecordAssembler::Ready> ready;
+  std::vector<std::string> kept;
+  Lsn first;
+  for (std::string_view rest = batches; !rest.empty();) {
+    auto batch = BatchView::Parse(rest);
+    if (!batch.ok() || !assembler.Add(*batch, &ready, &kept).ok()) return false;
+    if (first == Lsn()) first = batch->header().first_lsn;
+    rest.remove_prefix(batch->bytes().size());
+  }
+  return assembler.oldest_open_part() <= first;
+}
+
+/// A turn of a base's splits and merges. How many bytes were copied and removed.
+StatusOr<size_t> TakeRegroupTurn(BaseStore& base) {
+  size_t bytes = 0;
+  do {
+    ASSIGN_OR_RETURN(const size_t more, base.RegroupStep(kBytesATurn - bytes));
+    bytes += more;
+  } while (bytes < kBytesATurn && !base.has_new_map() && base.may_regroup());
+  return bytes;
+}
+
+}  // namespace
+
+Drainer::Drainer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
+                 RecentFeeder& feeder, std::vector<std::unique_ptr<CopySlot>>& slots,
+                 const DrainOptions& options)
+    : loop_(loop),
+      clock_(clock),
+      feeder_(feeder),
+      slots_(slots),
+      options_(options),
+      last_drain_ms_(clock.MonotonicMillis()),
+      worker_(std::move(worker)) {}
+
+Drainer::~Drainer() { *alive_ = false; }
+
+void Drainer::RunAlone(std::function<void()> job, std::function<void()> done) {
+  CHECK(!busy_);
+  busy_ = true;
+  RunInBackground(std::move(job), [this, done = std::move(done)] {
+    done();
+    busy_ = false;
+  });
+}
+
+void Drainer::RunAloneWhenIdle(std::function<void()> job, std::function<void()> done) {
+  when_idle_.push_back(
+      [this, job = std::move(job), done = std::move(done)] { RunAlone(job, done); });
+}
+
+void Drainer::RunInBackground(std::function<void()> job, std::function<void()> done) {
+  worker_->Run(std::move(job), std::move(done));
+}
+
+Lsn Drainer::drained() const {
+  Lsn lowest = kMaxLsn;
+  for (const auto& slot : slots_) {
+    if (slot->serves()) lowest = std::min(lowest, slot->host->base_applied());
+  }
+  return lowest;
+}
+
+void Drainer::DrainSoon() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  NoteApplied(now_ms);
+  // The first request keeps its time, so that a stream of requests cannot postpone it.
+  if (forced_ms_.size() == 2) forced_ms_.pop_back();
+  forced_ms_.push_back(now_ms + options_.age_min_ms);
+}
+
+/// Returns the LSN above which the recent layer must keep its versions. A base that lags because of
+/// a full disk does not count, or it would stop its sibling too. The served base never lags.
+Lsn Drainer::NeededInRecent() const {
+  Lsn lowest = kMaxLsn;
+  for (const auto& slot : slots_) {
+    if (slot->serves() && !slot->space.lagging)
+      lowest = std::min(lowest, slot->host->base_applied());
+  }
+  return lowest == kMaxLsn ? drained() : lowest;
+}
+
+/// Returns true if a copy needs a checkpoint to recycle its log, or to catch up with its sibling.
+bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
+  return std::ranges::any_of(slots_, [&](const auto& slot) {
+    const CopySpace& space = slot->space;
+    if (!slot->serves() || (!space.low() && !space.lagging) || now_ms < space.retry_at_ms)
+      return false;
+    const Lsn from = slot->host->base_applied();
+    const Lsn to = std::min(target, slot->host->state().applicable());
+    if (to <= from) return false;
+    const bool hurry = (space.full() || space.lagging) && to - from >= kFullDiskPieceBytes;
+    return hurry || now_ms >= last_drain_ms_ + kLowSpaceIntervalMs;
+  });
+}
+
+void Drainer::DrainForPeer() {
+  constexpr uint64_t kLeastBetweenMs = 2'000;  // it asks again and again
+  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kLeastBetweenMs)
+    DrainSoon();
+}
+
+void Drainer::NoteApplied(uint64_t now_ms) {
+  const Lsn applied = feeder_.drainable();
+  if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
+}
+
+/// Removes the requests of DrainSoon() that a checkpoint up to `target` satisfies, and returns
+/// whether there were any.
+bool Drainer::TakeForcedRequests(uint64_t now_ms, Lsn target) {
+  const bool covers_all = target >= feeder_.drainable();
+  return std::erase_if(forced_ms_, [&](uint64_t at_ms) { return covers_all || at_ms <= now_ms; }) >
+         0;
+}
+
+void Drainer::Tick(Lsn pin) {
+  pin_ = pin;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  NoteApplied(now_ms);
+  NoteMoment(now_ms, feeder_.drainable());
+  TrimSome();
+  if (busy_) return;
+  // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
+  ran_waiting_job_ = !when_idle_.empty() && !ran_waiting_job_;
+  if (ran_waiting_job_) {
+    when_idle_.front()();
+    return when_idle_.pop_front();
+  }
+  RecycleLogs();  // Retained log is released between checkpoints, too.
+  const Lsn target = OldEnough(now_ms);
+  if (Meets(target)) return;
+  const bool any = target != Lsn() && drained() != kMaxLsn && target > drained();
+  const bool forced = !trim_posted_ && TakeForcedRequests(now_ms, target);
+  const bool due = any && !trim_posted_ && (forced || ShouldDrain(now_ms, target));
+  if (due && (forced || others_bytes_ == 0)) return Start(target);
+  if (!TakeOthersTurn(due)) others_bytes_ = 0;
+}
+
+/// One of those that may go on for long. False: nobody has anything to do.
+bool Drainer::TakeOthersTurn(bool drain_waits) {
+  trimmed_last_ = !trimmed_last_;
+  return trimmed_last_ ? TrimBases() || RegroupSome(drain_waits)
+                       : RegroupSome(drain_waits) || TrimBases();
+}
+
+/// True where drains have to wait for a comparison.
+bool Drainer::Meets(Lsn target) {
+  if (feeder_.recent().full()) meeting_ = Lsn();
+  if (meeting_ == Lsn()) return false;
+  if (target < meeting_ || drained() >= meeting_) return true;
+  Start(meeting_);
+  return true;
+}
+
+/// Removes what dropped tables and old snapshots left, so much at each tick. False: nothing.
+bool Drainer::TrimBases() {
+  for (const auto& slot : slots_) {
+    if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
+    if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
+    const DrainFloors floors = Floors(slot->base->applied_lsn());
+    if (!slot->base->HasUntrimmed(floors)) continue;  // a snapshot still sees it
+    auto status = std::make_shared<Status>();
+    RunAlone([base = slot->base.get(), floors, status,
+              worker = worker_.get()] { *status = base->TrimMore(floors, *worker); },
+             [this, slot = slot.get(), status] {
+               if (slot->serves()) Report(*slot, *status);
+               others_bytes_ -= std::min<uint64_t>(others_bytes_, kBytesATurn);
+             });
+    return true;
+  }
+  return false;
+}
+
+/// Gets on with splits and merges of groups. False: none can.
+bool Drainer::RegroupSome(bool drain_waits) {
+  struct Turn {
+    CopySlot* slot;
+    StatusOr<size_t> bytes = 0;
+  };
+  auto turns = std::make_shared<std::vector<Turn>>();
+  bool regroups = false;
+  for (const auto& slot : slots_) {
+    if (!slot->serves() || clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
+    regroups |= slot->base->may_regroup();
+    if (slot->base->may_regroup() || slot->base->has_spare()) turns->push_back({slot.get()});
+  }
+  if (!regroups) others_bytes_ = 0;  // space is given back where nobody has to wait for it
+  if (turns->empty()) return false;
+  RunAlone(
+      [turns, drain_waits, worker = worker_.get()] {
+        const InTurnAtDisk in_turn(drain_waits);
+        worker->RunParts(turns->size(), [&](size_t i) {
+          (*turns)[i].bytes = TakeRegroupTurn(*(*turns)[i].slot->base);
+        });
+      },
+      [this, turns] {
+        size_t most = kLeastBytesATurn;
+        for (const Turn& turn : *turns) {
+          RegroupTurnDone(*turn.slot, turn.bytes);
+          most = std::max(most, turn.bytes.value_or(kBytesATurn));
+        }
+        others_bytes_ -= std::min<uint64_t>(others_bytes_, most);
+      });
+  return true;
+}
+
+void Drainer::RegroupTurnDone(CopySlot& slot, const StatusOr<size_t>& bytes) {
+  if (!slot.serves()) return;  // taken out meanwhile
+  Report(slot, bytes.status());
+  if (!slot.base->has_new_map()) return;
+  Report(slot, slot.base->InstallMap());
+  log::Info("copy {}: its base has {} groups now", slot.id(), slot.base->map().size());
+  if (on_regrouped_) on_regrouped_(slot);
+}
+
+void Drainer::NoteMoment(uint64_t now_ms, Lsn applied) {
+  if (options_.history_seconds == 0 || now_ms < next_moment_ms_) return;
+  if (!moments_.empty() && moments_.back().lsn >= applied) return;
+  next_moment_ms_ = now_ms + 1'000 * (1 + options_.history_seconds / kMomentsAWindow);
+  std::erase_if(moments_, [lsn = drained()](const Moment& moment) { return moment.lsn < lsn; });
+  moments_.push_back({clock_.WallMicros(), applied});
+}
+
+/// What was applied long enough ago.
+Lsn Drainer::OldEnough(uint64_t now_ms) {
+  while (samples_.size() > 1 && samples_[1].at_ms + options_.age_min_ms <= now_ms)
+    samples_.pop_front();
+  if (samples_.empty() || samples_.front().at_ms + options_.age_min_ms > now_ms) return Lsn();
+  return std::min(samples_.front().applied, feeder_.drainable());
+}
+
+bool Drainer::ShouldDrain(uint64_t now_ms, Lsn target) const {
+  const DrainTurns turns{.interval_ms = options_.interval_ms, .phase_ms = options_.phase_ms};
+  return turns.IsDue(now_ms, last_drain_ms_) || target >= NeededInRecent() + options_.bytes ||
+         feeder_.recent().full() || IsDueForSpace(now_ms, target);
+}
+
+/// What one copy drains this time.
+struct Drainer::Work {
+  CopySlot* slot = nullptr;
+  Lsn to;
+  std::vector<DroppedPrefix> dropped;
+  std::vector<GroupChange> group_changes;
+  std::string log;  // batches, where the recent layer does not reach back to the base
+  Status status;
+  bool disk_failed = false;  // of this copy's own
+  size_t rows_lost = 0;
+
+  Status Run(RecentLayer& recent, const DrainFloors& floors, BackgroundWorker& worker);
+  StatusOr<std::unique_ptr<Stretch>> FromLog(std::vector<std::string>* kept);
+};
+
+StatusOr<std::unique_ptr<Stretch>> Drainer::Work::FromLog(std::vector<std::string>* kept) {
+  auto stretch = std::make_unique<RecordStretch>();
+  RecordAssembler assembler;
+  std::vector<RecordAssembler::Ready> ready;
+  for (std::string_view rest = log; !rest.empty();) {
+    ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(rest));
+    rest.remove_prefix(batch.bytes().size());
+    RETURN_IF_ERROR(assembler.Add(batch, &ready, kept));
+    to = batch.header().end_lsn;
+  }
+  // A large transaction whose end is not in this piece stays for the next.
+  to = std::min(to, assembler.oldest_open_part());
+  for (const RecordAssembler::Ready& each : ready) {
+    if (each.lsn <= to) RETURN_IF_ERROR(stretch->Add(each.lsn, each.record));
+  }
+  for (const GroupChange& change : assembler.TakeGroupChanges()) stretch->AddGroupChange(change);
+  return std::unique_ptr<Stretch>(std::move(stretch));
+}
+
+Status Drainer::Work::Run(RecentLayer& recent, const DrainFloors& floors,
+                          BackgroundWorker& worker) {
+  std::vector<std::string> kept;
+  auto stretch =
+      log.empty() ? StretchFromRecent(recent, slot->base->applied_lsn(), to) : FromLog(&kept);
+  if (!stretch.ok()) return stretch.status();
+  if (to <= slot->base->applied_lsn()) return OkStatus();
+  for (const DroppedPrefix& d : dropped) (*stretch)->AddDropped(d.prefix, d.lsn);
+  for (const GroupChange& change : group_changes) (*stretch)->AddGroupChange(change);
+  const auto drained = slot->base->Drain(**stretch, to, floors, &worker);
+  if (drained.ok()) rows_lost = drained->rows_lost;
+  // A full disk is tried again; a failing one is not.
+  disk_failed = !drained.ok() && drained.status().code() != StatusCode::kResourceExhausted &&
+                !recent.corrupt();
+  return drained.status();
+}
+
+StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
+  Work work;
+  work.slot = &slot;
+  work.to = target;
+  const Lsn from = slot.host->base_applied();
+  // On a full disk small steps let the log be recycled, which pays for the next step.
+  const bool in_steps =
+      slot.space.full() && slot.host->log().start() <= std::max(from, kFirstLogLsn) &&
+      std::min(target, slot.host->state().applicable()) > from + kFullDiskPieceBytes;
+  if (feeder_.complete_from() <= from && !in_steps) {
+    work.dropped = feeder_.Dropped(from, target);
+    work.group_changes = feeder_.GroupChanges(from, target);
+    return work;
+  }
+  // A rebuilt copy: from its own log until it meets the recent layer.
+  SIM_MARK("a base is drained from the log");
+  const Lsn limit = std::min(target, slot.host->state().applicable());
+  for (size_t bytes = in_steps ? kFullDiskPieceBytes : kLogPieceBytes;
+       work.log.empty() || OpenPartsOnly(work.log); bytes *= 2) {
+    const size_t before = work.log.size();
+    work.log.clear();
+    RETURN_IF_ERROR(slot.host->log().Read(std::max(from, kFirstLogLsn), limit, bytes, &work.log));
+    if (work.log.size() == before) break;
+  }
+  if (work.log.empty()) return Status(StatusCode::kOutOfRange, "no log to drain yet");
+  return work;
+}
+
+/// Snapshots beyond the age limit are not kept any more: their next read fails, and whose they are
+/// is said once.
+DrainFloors Drainer::Floors(Lsn target) {
+  const uint64_t now_ns = clock_.MonotonicNanos();
+  const uint64_t oldest_ns = options_.snapshot_age_max_ms * 1'000'000;
+  for (const SnapshotTable::Live& live : feeder_.recent().snapshots().Collect()) {
+    if (now_ns < live.since_ns + oldest_ns) continue;
+    if (!too_old_.emplace(live.pid, live.owner.value(), live.lsn).second) continue;
+    log::Warning(
+        "connection {} of process {} holds a snapshot of LSN {} for {} s: too old, given up",
+        live.owner, live.pid, live.lsn, (now_ns - live.since_ns) / 1'000'000'000);
+  }
+  DrainFloors floors = PrepareDrain(feeder_.recent(), target, now_ns, oldest_ns);
+  if (options_.history_seconds == 0) return floors;
+  floors.window_start_us =
+      clock_.WallMicros() - static_cast<int64_t>(options_.history_seconds * 1'000'000);
+  floors.moments = moments_;
+  return floors;
+}
+
+void Drainer::Start(Lsn target) {
+  busy_ = true;
+  draining_ = true;
+  last_drain_ms_ = clock_.MonotonicMillis();
+  RecentLayer& recent = feeder_.recent();
+  recent.progress().page().drains_unfinished.fetch_add(1);
+  const DrainFloors floors = Floors(target);
+  auto work = std::make_shared<std::vector<Work>>();
+  for (const auto& slot : slots_) {
+    if (!slot->serves() || slot->host->base_applied() >= target) continue;
+    if (last_drain_ms_ < slot->space.retry_at_ms) continue;
+    auto prepared = Prepare(*slot, target);
+    if (prepared.ok()) {
+      work->push_back(std::move(*prepared));
+    } else if (prepared.status().code() != StatusCode::kOutOfRange) {
+      slot->log_suspect = std::max(slot->host->base_applied(), kFirstLogLsn);
+      Report(*slot, prepared.status());
+    }
+  }
+  RunInBackground(
+      [work, floors, &recent, worker = worker_.get()] {
+        worker->RunParts(work->size(), [&](size_t i) {
+          (*work)[i].status = (*work)[i].Run(recent, floors, *worker);
+        });
+      },
+      [this, work] {
+        uint64_t bytes = 0;
+        for (Work& w : *work) {
+          const Lsn applied = w.slot->base->applied_lsn();
+          bytes = std::max(bytes, applied - w.slot->host->base_applied());
+          w.slot->host->set_base_applied(applied);
+          NoteLostRows(*w.slot, w.rows_lost);
+          if (w.disk_failed) {
+            w.slot->base_suspect = true;
+            w.slot->host->Fail(WithContext(w.status, "drain"));
+          } else {
+            Report(*w.slot, w.status);
+          }
+        }
+        others_bytes_ = kCopiedAndRemoved * bytes;
+        Finished();
+      });
+}
+
+void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
+  if (rows == 0) return;
+  slot.damage_found += rows;
+  slot.damage_mended += rows;
+  log::Warning("copy {}: {} damaged rows were replaced by newer ones", slot.id(), rows);
+}
+
+void Drainer::Report(CopySlot& slot, const Status& status) {
+  if (absl::IsResourceExhausted(status)) {
+    slot.space.write_failed = true;
+    slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
+  }
+  slot.waits_for = status.ok() ? "" : fmt::format("drain: {}", MessageOf(status));
+  const std::string news = troubles_.News(slot.id(), slot.folder, status);
+  if (news.empty()) return;
+  log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, news);
+}
+
+void Drainer::Finished() {
+  busy_ = false;
+  draining_ = false;
+  feeder_.recent().progress().page().drains_unfinished.store(0);
+  if (drained() != kMaxLsn) feeder_.ForgetDrained(drained());  // Otherwise no copy serves.
+  RecycleLogs();
+  TrimSome();
+}
+
+void Drainer::RecycleLogs() {
+  for (const auto& slot : slots_) {
+    if (!slot->serves()) continue;
+    const Lsn unneeded = std::min({slot->host->base_applied(), feeder_.log_needed_from(), pin_});
+    const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
+    const Lsn kept_for_peers =
+        end.value() > options_.keep_log_bytes ? end - options_.keep_log_bytes : Lsn();
+    slot->host->RecycleBefore(slot->space.low() ? unneeded : std::min(unneeded, kept_for_peers));
+  }
+}
+
+/// Not beside a drain, which reads the layer in many transactions and must find all in each.
+void Drainer::TrimSome() {
+  if (draining_ || drained() == kMaxLsn) return;
+  const Lsn up_to =
+      std::min(SIM_BROKEN(kTrimmedEarly) ? kMaxLsn : NeededInRecent(), feeder_.recent().applied());
+  if (up_to <= trimmed_) return;
+  auto done = feeder_.recent().TrimStep(up_to, kTrimEntriesAtOnce);
+  if (!done.ok()) {
+    log::Error("recent layer: {}", ToString(done.status()));
+  } else if (*done) {
+    trimmed_ = up_to;
+  } else if (!trim_posted_) {
+    trim_posted_ = true;
+    loop_.Post([this, alive = alive_] {
+      if (!*alive) return;
+      trim_posted_ = false;
+      TrimSome();
+    });
+  }
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,187 @@
+#include "storage/node/checkpoint/drainer.h"
+
+#include <gtest/gtest.h>
+
+#include "test/lib/fed_layer_fixture.h"
+
+namespace sixfold::storage {
+namespace {
+
+class AtOnceWorker final : public BackgroundWorker {
+ public:
+  void Run(std::function<void()> job, std::function<void()> done) override {
+    job();
+    done();
+  }
+};
+
+/// Runs each job at once, but reports its completion only in Finish().
+class DeferredWorker final : public BackgroundWorker {
+ public:
+  void Run(std::function<void()> job, std::function<void()> done) override {
+    job();
+    done_ = std::move(done);
+  }
+  void Finish() {
+    if (done_ != nullptr) std::exchange(done_, nullptr)();
+  }
+
+ private:
+  std::function<void()> done_;
+};
+
+class CheckpointClock final : public Clock {
+ public:
+  uint64_t MonotonicNanos() const override { return now_ms_ * 1'000'000; }
+  int64_t WallMicros() const override { return 0; }
+  void AdvanceMillis(uint64_t ms) { now_ms_ += ms; }
+
+ private:
+  uint64_t now_ms_ = 1'000;
+};
+
+class DrainerTest : public FedLayerTest {};
+
+/// Checkpoints one copy under a clock that the test advances.
+class CheckpointTest : public FedLayerTest {
+ protected:
+  static constexpr std::string_view kFirstKey = "key 000 of 001";
+
+  void Start(const DrainOptions& options) {
+    slot_ = slots_.emplace_back(std::make_unique<CopySlot>()).get();
+    slot_->host = std::move(owned_host_);
+    slot_->base = *BaseStore::Open({.folder = folder_ / "base", .map_bytes = size_t{1} << 30});
+    auto worker = std::make_unique<DeferredWorker>();
+    worker_ = worker.get();
+    drainer_.emplace(loop_, clock_, std::move(worker), *feeder_, slots_, options);
+  }
+  void ApplyAll() {
+    while (Advance()) {
+    }
+  }
+  void Commit() {
+    Append(++txn_);
+    ApplyAll();
+  }
+  void DropFirstKey() {
+    std::string record;
+    EncodeRecord({.txn = TxnId(++txn_), .epoch = Epoch(1)}, {},
+                 std::vector<std::string>{std::string(kFirstKey)}, &record);
+    AppendRecord(record);
+    ApplyAll();
+  }
+  void Pass(uint64_t ms) {
+    for (uint64_t passed = 0; passed < ms; passed += 50) {
+      clock_.AdvanceMillis(50);
+      drainer_->Tick(kMaxLsn);
+      worker_->Finish();
+    }
+  }
+  bool BaseHasFirstKey() {
+    std::string value;
+    return slot_->base->GetNewest(kFirstKey, &value).value();
+  }
+
+  CheckpointClock clock_;
+  std::vector<std::unique_ptr<CopySlot>> slots_;
+  CopySlot* slot_ = nullptr;
+  DeferredWorker* worker_ = nullptr;
+  std::optional<Drainer> drainer_;
+  uint64_t txn_ = 0;
+};
+
+TEST_F(CheckpointTest, ADropSurvivesACheckpointThatEndsWhileNoCopyServes) {
+  Start({.bytes = 1, .age_min_ms = 0});
+  Commit();
+  drainer_->Tick(kMaxLsn);
+  ASSERT_TRUE(BaseHasFirstKey());
+  DropFirstKey();
+  slot_->out = true;
+  worker_->Finish();
+  slot_->out = false;
+  Pass(200);
+  ASSERT_EQ(drainer_->drained(), end());
+  EXPECT_FALSE(BaseHasFirstKey());
+}
+
+TEST_F(CheckpointTest, ACopyThatReturnsTakesAForgottenDropFromItsLog) {
+  Start({.bytes = 1, .age_min_ms = 0});
+  Commit();
+  Pass(50);
+  ASSERT_TRUE(BaseHasFirstKey());
+  DropFirstKey();
+  feeder_->ForgetDrained(end());  // The other copy of the AZ has checkpointed it.
+  Pass(200);
+  ASSERT_EQ(drainer_->drained(), end());
+  EXPECT_FALSE(BaseHasFirstKey());
+}
+
+TEST_F(CheckpointTest, AForcedCheckpointSparesYoungSnapshots) {
+  Start({});
+  Commit();
+  Pass(2'000);
+  const Lsn snapshot = end();
+  Commit();
+  drainer_->DrainSoon();
+  Pass(950);
+  EXPECT_LE(feeder_->recent().progress().page().drain_target.load(), snapshot.value());
+  EXPECT_LE(drainer_->drained(), snapshot);
+  Pass(50);
+  EXPECT_EQ(drainer_->drained(), end());
+}
+
+TEST_F(CheckpointTest, RepeatedRequestsDoNotPostponeAForcedCheckpoint) {
+  Start({});
+  Commit();
+  const Lsn first = end();
+  for (int i = 0; i < 10; ++i) {
+    drainer_->DrainSoon();
+    Pass(100);
+    Commit();
+  }
+  EXPECT_EQ(drainer_->drained(), first);
+}
+
+TEST_F(CheckpointTest, AForcedCheckpointOfOldCommitsStartsAtOnce) {
+  Start({});
+  Commit();
+  Pass(2'000);
+  ASSERT_EQ(drainer_->drained(), Lsn());
+  drainer_->DrainSoon();
+  Pass(50);
+  EXPECT_EQ(drainer_->drained(), end());
+}
+
+TEST_F(DrainerTest, SplitsAGroupThoughADrainIsDueAtEveryTick) {
+  std::vector<std::unique_ptr<CopySlot>> slots;
+  CopySlot& slot = *slots.emplace_back(std::make_unique<CopySlot>());
+  slot.host = std::move(owned_host_);
+  slot.base = *BaseStore::Open({.folder = folder_ / "base", .map_bytes = size_t{1} << 30});
+  const SystemClock clock;
+  Drainer drainer(loop_, clock, std::make_unique<AtOnceWorker>(), *feeder_, slots,
+                  {.bytes = 1, .age_min_ms = 0});
+  uint64_t txn = 0;
+  const auto write_and_tick = [&](int times) {
+    for (int i = 0; i < times; ++i) {
+      Append(++txn);
+      while (Advance()) {
+      }
+      drainer.Tick(kMaxLsn);
+    }
+  };
+  write_and_tick(4);
+  ASSERT_GT(drainer.drained(), Lsn());
+
+  std::string split;
+  EncodeControlRecord({.kind = RecordKind::kGroupSplit, .epoch = Epoch(1)},
+                      GroupSplit{slot.base->group(0).id(), "key 000 of 003"}.Encode(), &split);
+  AppendRecord(split);
+  write_and_tick(10);
+  EXPECT_EQ(slot.base->map().size(), 2u);
+  const Lsn split_at = end();
+  write_and_tick(3);
+  EXPECT_GT(drainer.drained(), split_at);
+}
+
+}  // namespace
+}  // namespace sixfold::storage

@@ -1,0 +1,86 @@
+#include "storage/node/checkpoint/group_growth.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "core/base/log.h"
+#include "storage/copy/split/group_cuts.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kLookAtGroupsMs = 1'000;
+constexpr uint64_t kEmptyBytes = 8192;  // what LMDB takes for a few entries
+constexpr uint64_t kMaxParts = Regroup::kMaxChanges + 1;
+
+}  // namespace
+
+/// A nearly empty one goes whatever the one before it has, for that one hardly grows. Others where
+/// both together are a small group still.
+std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t limit_bytes) {
+  std::vector<size_t> merged;
+  uint64_t before = bytes[0];
+  for (size_t i = 1; i < bytes.size(); ++i) {
+    const bool empty = bytes[i] <= std::max(limit_bytes / 64, kEmptyBytes);
+    if (empty || before + bytes[i] <= limit_bytes / 4) {
+      merged.push_back(i);
+      before += bytes[i];
+    } else {
+      before = bytes[i];
+    }
+  }
+  return merged;
+}
+
+void GroupGrowth::Tick(const CopySlot* served, uint64_t now_ms) {
+  if (drainer_.busy() || served == nullptr || !served->serves()) return;
+  if (now_ms < looked_ms_ + kLookAtGroupsMs || served->base->regrouping()) return;
+  looked_ms_ = now_ms;
+  Look(*served->base);
+}
+
+void GroupGrowth::Look(const BaseStore& base) {
+  const auto bytes = base.BytesOfGroups();
+  if (!bytes.ok()) return log::Warning("look at the groups: {}", ToString(bytes.status()));
+  if (std::ranges::any_of(*bytes, [this](uint64_t each) { return each > limit_bytes_; }))
+    return FindCutsOf(base, *bytes);
+  std::vector<Regroup::Change> merges;
+  for (const size_t i : GroupsToMerge(*bytes, limit_bytes_))
+    merges.push_back({base.group(i).id(), ""});
+  AskFor(base.applied_lsn(), std::move(merges));
+}
+
+void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>& bytes) {
+  struct Outgrown {
+    const BaseGroup& group;
+    size_t parts;
+  };
+  std::vector<Outgrown> outgrown;
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    const uint64_t parts = std::clamp<uint64_t>(2 * bytes[i] / limit_bytes_, 2, kMaxParts);
+    if (bytes[i] > limit_bytes_) outgrown.push_back({base.group(i), parts});
+  }
+  auto changes = std::make_shared<std::vector<Regroup::Change>>();
+  drainer_.RunAlone(
+      [outgrown = std::move(outgrown), changes] {
+        for (const auto& [group, parts] : outgrown) {
+          const auto cuts = FindCuts(group, parts);
+          if (!cuts.ok()) log::Warning("look where to cut a group: {}", ToString(cuts.status()));
+          if (!cuts.ok()) continue;
+          // From the last one on: each row is copied once.
+          for (auto cut = cuts->rbegin(); cut != cuts->rend(); ++cut)
+            changes->push_back({group.id(), *cut});
+        }
+      },
+      [this, known = base.applied_lsn(), changes] { AskFor(known, std::move(*changes)); });
+}
+
+/// Those too many are found again.
+void GroupGrowth::AskFor(Lsn known, std::vector<Regroup::Change> changes) {
+  if (changes.empty()) return;
+  if (changes.size() > Regroup::kMaxChanges) changes.resize(Regroup::kMaxChanges);
+  ask_({.known = known, .changes = std::move(changes)});
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,345 @@
+#include "storage/node/repair/peer_catch_up.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "storage/node/repair/base_fetch.h"
+#include "storage/node/repair/sibling_base.h"
+#include "storage/node/storage_node.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kAnswerTimeoutMs = 10'000;
+// Then a base is asked for, though one peer might have the log.
+constexpr uint64_t kHopeForLogMs = 5'000;
+constexpr int kPatienceTicks = 2;  // the writer brings most of it by itself
+// Of log that is taken in at a tick. Commits wait for what is written at once, but more than comes
+// meanwhile it must be.
+constexpr size_t kStepBytes = 4 << 20;
+constexpr size_t kStepBesideCommitsBytes = 1 << 20;
+constexpr size_t kStepsAhead = 3;
+constexpr uint64_t kLogBytesWorthADrain = 16 << 20;
+constexpr uint64_t kCheckpointStartMs = 200;  // A checkpoint that is due starts within this time.
+
+}  // namespace
+
+/// What a slot is waiting for.
+struct PeerCatchUp::Need {
+  CopySlot* slot = nullptr;
+  Lsn seen;  // acknowledged() at the last tick
+  int ticks_stuck = 0;
+  uint64_t tag = 0;  // of the request under way; 0: none
+  Peer* asked = nullptr;
+  uint64_t asked_at_ms = 0;
+  size_t next_peer = 0;
+  size_t recycled = 0;             // answers in a row that the log it lacks is gone there
+  uint64_t recycled_since_ms = 0;  // the first such answer since it got any, or lacked none
+  bool wants_base = false;
+  std::unique_ptr<BaseRebuild> base;  // under way
+  size_t bases_begun = 0;
+  uint64_t checkpoint_wait_until_ms = 0;  // For the sibling's checkpoint; 0 if none was requested.
+  Lsn log_from = kMaxLsn;  // its base is its sibling's, whose log it needs from here on
+};
+
+PeerCatchUp::PeerCatchUp(StorageNode& node) : node_(node), links_(*node.links_) {
+  links_.AddUser(*this);
+  for (const auto& slot : node_.slots_) {
+    needs_.push_back(std::make_unique<Need>());
+    needs_.back()->slot = slot.get();
+    needs_.back()->wants_base = !slot->out && (slot->host == nullptr || slot->rebuilding);
+  }
+}
+
+PeerCatchUp::~PeerCatchUp() = default;
+
+bool PeerCatchUp::Leave(CopySlot& slot) {
+  // The sibling's, which reads its files.
+  Need &need = *needs_[slot.number], &other = *needs_[1 - slot.number];
+  const bool is_read = other.base != nullptr && other.base->peer() == nullptr;
+  if (need.base != nullptr && need.base->writing()) return false;
+  if (is_read && other.base->writing()) return false;
+  if (is_read) other.base.reset();
+  need.base.reset();
+  need.log_from = kMaxLsn;
+  need.tag = 0;
+  need.wants_base = false;
+  need.ticks_stuck = 0;
+  return true;
+}
+
+void PeerCatchUp::Enter(CopySlot& slot) {
+  needs_[slot.number]->wants_base = slot.host == nullptr || slot.rebuilding;
+}
+
+bool PeerCatchUp::Rebuild(CopySlot& slot) {
+  return !std::exchange(needs_[slot.number]->wants_base, true);
+}
+
+void PeerCatchUp::Tick() {
+  came_bytes_ = node_.heard_vdl_ - heard_vdl_;
+  heard_vdl_ = node_.heard_vdl_;
+  bool wanted = false;
+  for (const auto& need : needs_) {
+    Look(*need->slot);
+    wanted |= need->wants_base || need->ticks_stuck >= kPatienceTicks;
+  }
+  if (!wanted) return;
+  links_.KeepConnected();
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  for (const auto& need : needs_) {
+    if (need->tag != 0 && now_ms - need->asked_at_ms > kAnswerTimeoutMs) need->tag = 0;
+    if (need->base != nullptr) TendBase(*need);
+    if (need->tag != 0 || need->base != nullptr || need->slot->out) continue;
+    if (need->wants_base) {
+      if (now_ms >= need->slot->space.retry_at_ms) BeginBase(*need->slot, *need);
+    } else if (need->ticks_stuck >= kPatienceTicks && !TakeFromSibling(*need->slot)) {
+      AskForLog(*need->slot, *need);
+    }
+  }
+}
+
+/// The log that comes meanwhile has its files ready when the base is.
+void PeerCatchUp::TendBase(Need& need) {
+  const Lsn image = need.base->image();
+  if (image != Lsn() && heard_vdl_ > image && !need.slot->out)
+    need.slot->host->log().MakeRoom(heard_vdl_ - image + node_.options_.log.segment_bytes);
+  if (!need.base->Tick()) need.base.reset();
+}
+
+size_t PeerCatchUp::StepBytes() const {
+  if (came_bytes_ == 0) return kStepBytes;
+  return std::clamp<size_t>(kStepsAhead * came_bytes_, kStepBesideCommitsBytes, kStepBytes);
+}
+
+void PeerCatchUp::Look(CopySlot& slot) {
+  Need& need = *needs_[slot.number];
+  if (!slot.takes_part() || need.wants_base || !slot.host->health().ok()) {
+    need.ticks_stuck = 0;
+    return;
+  }
+  CopyState& state = slot.host->state();
+  const bool lacks = state.acknowledged() < std::max(state.vdl_heard(), node_.heard_vdl_);
+  const bool moves = state.acknowledged() != need.seen || state.writes_under_way();
+  need.seen = state.acknowledged();
+  if (need.log_from != kMaxLsn) need.log_from = lacks ? state.applicable() : kMaxLsn;
+  if (!lacks) {
+    need.ticks_stuck = 0;
+    need.recycled_since_ms = 0;
+  } else if (!moves) {
+    ++need.ticks_stuck;
+  }
+}
+
+void PeerCatchUp::OnGone(Peer& peer) {
+  for (const auto& need : needs_) {
+    if (need->asked == &peer) need->tag = 0;
+    if (need->base != nullptr) need->base->OnGone(peer);
+  }
+}
+
+bool PeerCatchUp::OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::string_view body) {
+  for (const auto& need : needs_) {
+    if (need->base != nullptr && need->base->OnAnswer(peer, tag, body)) return true;
+    if (need->tag != tag || need->asked != &peer) continue;
+    const auto reply = FetchReply::Decode(body);
+    if (reply.ok()) OnLog(*need->slot, *need, *reply);
+    return true;
+  }
+  return false;
+}
+
+/// The other copy of this AZ is the nearest peer.
+bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
+  if (slot.host->state().writes_under_way()) return true;  // of the last step
+  const Lsn from = slot.host->state().applicable();
+  for (const auto& other : node_.slots_) {
+    if (other.get() == &slot || !other->serves()) continue;
+    const Lsn vdl = other->host->state().given_to_peers();
+    if (vdl <= from || other->host->log().start() > from) continue;
+    std::string batches;
+    const Status status = other->host->log().Read(from, vdl, StepBytes(), &batches);
+    if (!status.ok()) {
+      log::Warning("read of the sibling's log: {}", ToString(status));
+      other->log_suspect = from;
+      continue;
+    }
+    if (batches.empty()) continue;
+    SIM_MARK("log from the sibling");
+    TakeBatches(slot, batches, vdl);
+    return true;
+  }
+  return false;
+}
+
+void PeerCatchUp::AskForLog(CopySlot& slot, Need& need) {
+  Peer* const peer = links_.Next(&need.next_peer);
+  if (peer == nullptr) return;
+  need.tag = links_.NewTag();
+  need.asked = peer;
+  need.asked_at_ms = node_.seams_.clock.MonotonicMillis();
+  Fetch fetch;
+  fetch.tag = need.tag;
+  fetch.from = slot.host->state().applicable();
+  PeerLinks::Ask(*peer, MessageType::kFetch, fetch);
+}
+
+void PeerCatchUp::OnLog(CopySlot& slot, Need& need, const FetchReply& reply) {
+  need.tag = 0;
+  if (slot.host == nullptr) return;
+  if (reply.result != FetchResult::kOk && reply.result != FetchResult::kRecycled) return;
+  if (reply.batches.empty()) {
+    if (reply.result == FetchResult::kRecycled) return NoteRecycled(slot, need, reply.log_start);
+    need.recycled = 0;
+    return;
+  }
+  need.recycled = need.recycled_since_ms = 0;
+  const Lsn before = slot.host->state().tail().end;
+  TakeBatches(slot, reply.batches, reply.vdl);
+  // The next piece at once, while this one is being written.
+  if (slot.host->state().tail().end > before) need.ticks_stuck = kPatienceTicks;
+}
+
+/// Another one may have kept it, for this copy even: whoever gave it a base. Or nobody: those that
+/// have not recycled it can be as far behind as this copy is, and then never say more than that.
+void PeerCatchUp::NoteRecycled(CopySlot& slot, Need& need, Lsn log_start) {
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  if (need.recycled_since_ms == 0) need.recycled_since_ms = now_ms;
+  if (++need.recycled < links_.greeted() && now_ms < need.recycled_since_ms + kHopeForLogMs) return;
+  need.recycled = need.recycled_since_ms = 0;
+  log::Info(
+      "copy {}: peers recycled the log it lacks (they start at {}, it ends at {}); rebuilding "
+      "from a base",
+      slot.host->state().copy(), log_start, slot.host->state().applicable());
+  SIM_MARK("peers recycled the log that is missing");
+  need.wants_base = true;
+}
+
+void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl) {
+  while (!batches.empty()) {
+    auto view = BatchView::Parse(batches);
+    if (!view.ok()) return log::Warning("log from a peer: {}", ToString(view.status()));
+    batches.remove_prefix(view->bytes().size());
+    auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
+    padded->Append(view->bytes());
+    padded->PadToBlock();
+    const auto verdict = slot.host->OnPeerBatch({view->header(), std::move(padded)}, vdl);
+    if (verdict > CopyState::AppendVerdict::kDuplicate) break;
+  }
+  node_.seams_.disk.Flush();
+  node_.Changed();
+}
+
+/// An empty disk becomes a copy with an id of its own that counts in no quorum.
+void PeerCatchUp::Adopt(CopySlot& slot) {
+  for (const auto& peer : links_.peers()) {
+    if (!peer->greeted || peer->hello.copies.empty()) continue;
+    const Membership* newest = &peer->hello.copies[0].membership;
+    for (const CopyReport& report : peer->hello.copies) {
+      if (report.membership.NewerThan(*newest)) newest = &report.membership;
+    }
+    if (node_.volume_.IsNil()) node_.volume_ = peer->hello.volume;
+    const CopyId id(1000 + node_.seams_.random.Next64() % (uint64_t{1} << 40));
+    const Status formatted =
+        CopyHost::Format(node_.seams_.disk, slot.folder,
+                         {node_.volume_, node_.options_.cluster_id, node_.options_.az}, id,
+                         CopyStanding::kRebuilding, *newest);
+    if (const Status opened = formatted.ok() ? node_.OpenSlot(slot) : formatted; !opened.ok()) {
+      const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
+      if (std::exchange(slot.waits_for, reason) != reason)
+        log::Error("{}: {}", slot.folder, reason);
+      return;
+    }
+    slot.waits_for.clear();
+    slot.base.reset();
+    slot.rebuilding = true;
+    log::Warning("no copy at {}: copy {} is being rebuilt there", slot.folder, id);
+    // The writer asks for promises when it connects.
+    node_.CloseWriters(Unavailable("a copy joined"));
+    return;
+  }
+}
+
+void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
+  if (slot.host == nullptr) Adopt(slot);
+  if (slot.host == nullptr || node_.drainer_ == nullptr) {
+    if (slot.host != nullptr && node_.feeder_ == nullptr) {
+      const Status started = node_.StartVolume();
+      if (!started.ok()) log::Error("start: {}", ToString(started));
+    }
+    return;
+  }
+  if (!slot.rebuilding) {
+    // Its base is about to be thrown away; nobody may read it or drain into it.
+    if (node_.drainer_->busy()) return;
+    slot.rebuilding = true;
+    node_.ServeOneBase();
+  }
+  need.log_from = kMaxLsn;
+  // By turns: what is damaged there, or older than what this copy had, a peer may have.
+  const CopySlot& sibling = *node_.slots_[1 - slot.number];
+  if (need.bases_begun % 2 == 0 && sibling.serves()) {
+    if (node_.drainer_->busy() || DrainsFirst(sibling, need)) return;
+    ++need.bases_begun;
+    if (CopyFrom(sibling, slot, need)) return;
+  }
+  Peer* const peer = links_.Next(&need.next_peer);
+  if (peer == nullptr) return;
+  ++need.bases_begun;
+  need.base = std::make_unique<BaseFetch>(
+      node_, slot, *peer, [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+}
+
+/// What the sibling's base lacks would go to this copy's log, and from there into its base.
+bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
+  const CopyHost& host = *sibling.host;
+  const bool lacks_much = host.state().applicable() > host.base_applied() + kLogBytesWorthADrain;
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  if (lacks_much && need.checkpoint_wait_until_ms == 0) {
+    node_.drainer_->DrainSoon();
+    need.checkpoint_wait_until_ms = now_ms + node_.options_.drain.age_min_ms + kCheckpointStartMs;
+  }
+  if (lacks_much && now_ms < need.checkpoint_wait_until_ms) return true;
+  need.checkpoint_wait_until_ms = 0;
+  return false;
+}
+
+bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need) {
+  node_.drainer_->DrainForPeer();
+  auto rebuild = SiblingBase::Begin(
+      node_, slot, sibling, [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+  if (rebuild == nullptr) return false;
+  need.log_from = rebuild->image();
+  need.base = std::move(rebuild);
+  return true;
+}
+
+/// Else the next drain would recycle it.
+Lsn PeerCatchUp::LogPin() const {
+  Lsn pin = kMaxLsn;
+  for (const auto& need : needs_) pin = std::min(pin, need->log_from);
+  return pin;
+}
+
+void PeerCatchUp::FinishBase(CopySlot& slot, Need& need, Lsn image) {
+  log::Info("copy {}: base rebuilt up to {}", slot.host->state().copy(), image);
+  slot.host->OnRebuilt(image);
+  slot.rebuilding = false;
+  slot.waits_for.clear();
+  slot.answer = AckState::kGap;  // whatever its writer sent meanwhile passed it by
+  need.wants_base = false;
+  need.ticks_stuck = kPatienceTicks;
+  need.recycled = 0;
+  need.bases_begun = 0;
+  // It keeps the log from its image on, for a while; others may have recycled some of that.
+  for (size_t i = 0; i < links_.peers().size(); ++i) {
+    if (links_.peers()[i].get() == need.base->peer()) need.next_peer = i;
+  }
+  SIM_MARK("a base is rebuilt");
+  node_.ReseatRecent();
+  node_.Changed();
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,121 @@
+#include "storage/node/repair/sibling_base.h"
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr size_t kCopiedBytes = 64 << 20;
+constexpr size_t kCopiedBesideCommitsBytes = 1 << 20;  // then a rest
+// Of keys and values, which fill the better part of the pages.
+constexpr size_t kCheckedBytes = 64 << 20;
+constexpr size_t kCheckedBesideCommitsBytes = 3 << 18;
+
+}  // namespace
+
+std::unique_ptr<SiblingBase> SiblingBase::Begin(StorageNode& node, CopySlot& slot,
+                                                const CopySlot& sibling, Built built) {
+  auto pages = BaseImage::Of(*sibling.base);
+  auto rows = sibling.base->Export();
+  if (!pages.ok() || !rows.ok()) {
+    const Status& why = pages.ok() ? rows.status() : pages.status();
+    log::Warning("read the base of copy {}: {}", sibling.id(), ToString(why));
+    return nullptr;
+  }
+  std::unique_ptr<SiblingBase> rebuild(new SiblingBase(node, slot, sibling, std::move(built),
+                                                       {std::move(*pages), std::move(*rows)}));
+  if (!rebuild->IsOfUse(rebuild->image_)) return nullptr;
+  SIM_MARK("a base is copied from the sibling");
+  slot.base.reset();
+  rebuild->CopySome();
+  return rebuild;
+}
+
+SiblingBase::SiblingBase(StorageNode& node, CopySlot& slot, const CopySlot& sibling, Built built,
+                         Source source)
+    : BaseRebuild(node, slot, sibling.folder, std::move(built)),
+      source_(std::move(source)),
+      copier_(MakeWorker()),
+      checker_(MakeWorker()) {
+  image_ = source_.pages->lsn();
+}
+
+void SiblingBase::Run(BackgroundWorker& worker, std::function<StatusOr<bool>()> job,
+                      std::function<void(bool more)> then) {
+  ++jobs_;
+  auto more = std::make_shared<StatusOr<bool>>(false);
+  worker.Run([job = std::move(job), more] { *more = job(); },
+             [this, more, then = std::move(then), alive = alive_] {
+               if (!*alive) return;
+               --jobs_;
+               if (ended_) return;
+               if (!more->ok() || slot_.out) return End(more->status());
+               then(**more);
+             });
+}
+
+void SiblingBase::CopySome() {
+  BeginPiece();
+  const size_t bytes = beside_commits_ ? kCopiedBesideCommitsBytes : kCopiedBytes;
+  const auto copy = [this, bytes]() -> StatusOr<bool> {
+    if (import_ == nullptr) {
+      ASSIGN_OR_RETURN(import_, BaseImport::Begin(options_, image_));
+    }
+    return import_->Copy(*source_.pages, bytes, *copier_);
+  };
+  Run(*copier_, copy, [this](bool more) {
+    copied_ = !more;
+    beside_commits_ = HeardCommits();
+    CheckSome();
+    if (copied_) return FinishOnceDone();
+    if (!beside_commits_) return CopySome();
+    Rest([this] {
+      if (!ended_) CopySome();
+    });
+  });
+}
+
+void SiblingBase::CheckSome() {
+  if (checking_ || checked_) return;
+  checking_ = true;
+  const bool alone = copied_;
+  if (alone) BeginPiece();
+  const size_t bytes = beside_commits_ ? kCheckedBesideCommitsBytes : kCheckedBytes;
+  Run(
+      *checker_, [this, bytes] { return CheckMore(bytes); },
+      [this, alone](bool more) {
+        checking_ = false;
+        checked_ = !more;
+        if (checked_) return FinishOnceDone();
+        if (alone) beside_commits_ = HeardCommits();
+        if (!beside_commits_) return CheckSome();
+        if (!copied_) return;  // it goes on when the next part was copied
+        Rest([this] {
+          if (!ended_) CheckSome();
+        });
+      });
+}
+
+StatusOr<bool> SiblingBase::CheckMore(size_t bytes) {
+  if (check_ == nullptr) check_ = source_.rows->Check(group_);
+  ASSIGN_OR_RETURN(const bool more, check_->Step(bytes));
+  if (more) return true;
+  check_.reset();
+  return ++group_ < source_.rows->map().size();
+}
+
+void SiblingBase::FinishOnceDone() {
+  if (!copied_ || !checked_) return;
+  const auto finish = [this]() -> StatusOr<bool> {
+    ASSIGN_OR_RETURN(base_, import_->Finish());
+    return false;
+  };
+  Run(*copier_, finish, [this](bool) {
+    slot_.base = std::move(base_);
+    End(OkStatus());
+  });
+}
+
+}  // namespace sixfold::storage

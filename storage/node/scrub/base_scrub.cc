@@ -1,0 +1,292 @@
+#include "storage/node/scrub/base_scrub.h"
+
+#include <algorithm>
+
+#include "core/base/bytes.h"
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/scrub/copy_vote.h"
+#include "storage/node/storage_node.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kStageLimitMs = 3'000;
+constexpr uint64_t kBetweenSessionsMs = 200;
+constexpr uint64_t kAheadMs = 300;  // our bases are past the peer's: until it drains, too
+
+std::string NameOfRange(std::string_view begin) {
+  return begin.empty() ? "rows from the first on" : fmt::format("rows from {} on", ToHex(begin));
+}
+
+}  // namespace
+
+BaseScrub::BaseScrub(StorageNode& node)
+    : node_(node), next_ms_(node.seams_.clock.MonotonicMillis() + node.options_.scrub.FirstMs()) {
+  node_.links_->AddUser(*this);
+}
+
+void BaseScrub::Tick() {
+  if (node_.drainer_ == nullptr || node_.options_.scrub.interval_ms == 0) return;
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const bool works = stage_ == Stage::kReading || stage_ == Stage::kMending;
+  if (stage_ != Stage::kResting && !works && now_ms >= until_ms_) return End();
+  if (stage_ == Stage::kMeeting) return TryMeeting();
+  if (stage_ != Stage::kResting || now_ms < next_ms_) return;
+  session_ == 0 ? Begin() : Ask(CopyId());
+}
+
+void BaseScrub::Begin() {
+  const auto serves = [](const auto& slot) { return slot->serves(); };
+  if (std::none_of(node_.slots_.begin(), node_.slots_.end(), serves)) return;
+  node_.links_->KeepConnected();
+  peer_ = node_.links_->Next(&turn_);
+  if (peer_ == nullptr) return;
+  begun_ms_ = node_.seams_.clock.MonotonicMillis();
+  Ask(CopyId());
+}
+
+/// For hashes of the next range, or for the rows of this one.
+void BaseScrub::Ask(CopyId rows_of) {
+  stage_ = rows_of == CopyId() ? Stage::kAsking : Stage::kFetching;
+  until_ms_ = node_.seams_.clock.MonotonicMillis() + kStageLimitMs;
+  tag_ = node_.links_->NewTag();
+  Compare question;
+  question.tag = tag_;
+  question.session = session_;
+  question.copy = rows_of;
+  question.begin = position_;
+  question.max_bytes = node_.options_.scrub.range_bytes;
+  if (rows_of != CopyId()) question.end = theirs_.end;
+  PeerLinks::Ask(*peer_, MessageType::kCompare, question);
+}
+
+bool BaseScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
+  if (tag != tag_ || &peer != peer_) return false;
+  tag_ = 0;
+  auto reply = CompareReply::Decode(body);
+  if (!reply.ok() || reply->result != FetchResult::kOk) {
+    End();
+  } else if (stage_ == Stage::kAsking) {
+    OnHashes(std::move(*reply));
+  } else if (stage_ == Stage::kFetching) {
+    Mend(std::move(reply->rows), right_);
+  }
+  return true;
+}
+
+void BaseScrub::OnGone(PeerLinks::Peer& peer) {
+  if (&peer != peer_) return;
+  if (stage_ == Stage::kReading || stage_ == Stage::kMending) {
+    peer_ = nullptr;  // its job goes on, and ends the session
+  } else {
+    End();
+  }
+}
+
+void BaseScrub::OnHashes(CompareReply reply) {
+  theirs_ = std::move(reply);
+  session_ = theirs_.session;
+  stage_ = Stage::kMeeting;
+  node_.drainer_->MeetAt(theirs_.at);
+  TryMeeting();
+}
+
+/// Our bases may be behind, and are drained to there; those that are past it are not compared.
+void BaseScrub::TryMeeting() {
+  own_.clear();
+  for (const auto& slot : node_.slots_) {
+    if (!slot->serves()) continue;
+    const Lsn applied = slot->base->applied_lsn();
+    if (applied < theirs_.at) return;
+    if (applied == theirs_.at) own_.push_back({slot.get(), {}});
+  }
+  if (own_.empty()) {
+    End();
+    next_ms_ += kAheadMs;
+  } else if (!node_.drainer_->busy()) {
+    Read();
+  }
+}
+
+void BaseScrub::Read() {
+  stage_ = Stage::kReading;
+  auto status = std::make_shared<Status>();
+  node_.drainer_->RunAlone(
+      [this, status] {
+        std::vector<std::unique_ptr<BaseExport>> bases;
+        std::vector<const BaseExport*> compared;
+        for (const Own& own : own_) {
+          auto base = own.slot->base->Export();
+          status->Update(base.status());
+          if (!base.ok()) return;
+          compared.push_back(base->get());
+          bases.push_back(std::move(*base));
+        }
+        for (size_t i = 0; i < own_.size(); ++i) {
+          auto digests = DigestRange({&compared[i], 1}, position_, theirs_.end, SIZE_MAX);
+          own_[i].digest = digests.ok() ? std::move(digests->front())
+                                        : RangeDigest{theirs_.end, 0, digests.status()};
+        }
+      },
+      [this, status, alive = alive_] {
+        if (!*alive) return;
+        // What follows may want the drain thread for itself, and this job is not over yet.
+        node_.seams_.loop.Post([this, status, alive] {
+          if (*alive) status->ok() && peer_ != nullptr ? Judge() : End();
+        });
+      });
+}
+
+std::vector<BaseScrub::Own*> BaseScrub::Wrong(uint64_t right) {
+  std::vector<Own*> wrong;
+  for (Own& own : own_) {
+    if (!own.slot->serves()) continue;
+    if (!own.digest.damage.ok() || own.digest.hash != right) wrong.push_back(&own);
+  }
+  return wrong;
+}
+
+void BaseScrub::Judge() {
+  std::vector<CopyVote> votes;
+  for (const Own& own : own_) votes.push_back({own.digest.damage.ok(), own.digest.hash});
+  for (const ComparedCopy& copy : theirs_.copies) votes.push_back({copy.sound, copy.hash});
+  const std::optional<uint64_t> right = MostAgreed(votes);
+  if (right.has_value()) {
+    undecided_ = 0;
+    return Wrong(*right).empty() ? GoOn() : Fetch(*right);
+  }
+  if (++undecided_ < node_.links_->peers().size()) return End();  // on with another one
+  log::Error("{} differ between copies at {}, and it is undecided which are right",
+             NameOfRange(position_), theirs_.at);
+  undecided_ = 0;
+  GoOn();
+}
+
+/// The rows that are right: of the sibling, or of the peer.
+void BaseScrub::Fetch(uint64_t right) {
+  for (const Own& own : own_) {
+    if (own.slot->serves() && own.digest.damage.ok() && own.digest.hash == right)
+      return Mend("", right);
+  }
+  for (const ComparedCopy& copy : theirs_.copies) {
+    if (!copy.sound || copy.hash != right) continue;
+    right_ = right;
+    return Ask(copy.copy);
+  }
+  End();
+}
+
+struct BaseScrub::Mending {
+  std::string begin, end;
+  uint64_t right;
+  std::string rows;  // "": the sibling's
+  BaseStore* from = nullptr;
+  struct Patient {
+    CopySlot* slot;
+    Status damage;  // what was wrong
+    Status mended;
+  };
+  std::vector<Patient> patients;
+
+  void Run() {
+    Status source;
+    if (from != nullptr) {
+      auto base = from->Export();
+      auto chunk = base.ok() ? (*base)->ChunkOf(begin, end) : StatusOr<std::string>(base.status());
+      source = chunk.status();
+      if (chunk.ok()) rows = std::move(*chunk);
+    }
+    const auto hash = HashOfChunk(rows);
+    if (source.ok() && (!hash.ok() || *hash != right)) source = Unavailable("other rows came");
+    for (Patient& patient : patients)
+      patient.mended = source.ok() ? MendOne(*patient.slot->base) : source;
+  }
+  Status MendOne(BaseStore& base) const {
+    RETURN_IF_ERROR(base.ReplaceRows(begin, end, rows));
+    ASSIGN_OR_RETURN(const auto now, base.Export());
+    const BaseExport* const copy = now.get();
+    ASSIGN_OR_RETURN(const auto digests, DigestRange({&copy, 1}, begin, end, SIZE_MAX));
+    RETURN_IF_ERROR(digests[0].damage);
+    return digests[0].hash == right ? OkStatus() : Corrupt("rows are not as they were written");
+  }
+};
+
+void BaseScrub::Mend(std::string rows, uint64_t right) {
+  if (node_.drainer_->busy()) return End();  // next time
+  auto mending = std::make_shared<Mending>();
+  mending->begin = position_;
+  mending->end = theirs_.end;
+  mending->right = right;
+  mending->rows = std::move(rows);
+  for (const Own* own : Wrong(right)) {
+    if (own->slot->base->applied_lsn() != theirs_.at) return End();
+    // Its old versions are given up.
+    node_.ServeAnotherThan(*own->slot);
+    mending->patients.push_back({own->slot, own->digest.damage, {}});
+  }
+  for (const Own& own : own_) {
+    const bool is_right = own.digest.damage.ok() && own.digest.hash == right;
+    if (!mending->rows.empty() || !is_right || !own.slot->serves()) continue;
+    if (own.slot->base->applied_lsn() != theirs_.at) return End();
+    mending->from = own.slot->base.get();
+  }
+  stage_ = Stage::kMending;
+  node_.drainer_->RunAlone([mending] { mending->Run(); },
+                           [this, mending, alive = alive_] {
+                             if (*alive) OnMended(*mending);
+                           });
+}
+
+void BaseScrub::OnMended(const Mending& mending) {
+  for (const Mending::Patient& patient : mending.patients) {
+    CopySlot& slot = *patient.slot;
+    const std::string what = fmt::format(
+        "copy {}: {} {}", slot.id(), NameOfRange(mending.begin),
+        patient.damage.ok() ? "were not those of the other copies"
+                            : fmt::format("had damage ({})", MessageOf(patient.damage)));
+    if (patient.mended.ok()) {
+      SIM_MARK("damaged rows are mended");
+      ++slot.damage_found;
+      ++slot.damage_mended;
+      log::Warning("{}; they were replaced", what);
+    } else if (patient.mended.code() == StatusCode::kDataLoss) {
+      ++slot.damage_found;
+      log::Error("{}; its base is rebuilt from peers: {}", what, ToString(patient.mended));
+      node_.catch_up_->Rebuild(slot);
+    } else {
+      log::Warning("{}; they could not be replaced yet: {}", what, ToString(patient.mended));
+    }
+  }
+  peer_ != nullptr ? GoOn() : End();
+}
+
+/// Behind this range.
+void BaseScrub::GoOn() {
+  const ScrubOptions& options = node_.options_.scrub;
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  position_ = theirs_.end;
+  if (position_.empty()) {
+    ++passes_;
+    End();
+    next_ms_ = now_ms + options.interval_ms;
+    return;
+  }
+  if (now_ms >= begun_ms_ + options.session_ms) return End();
+  stage_ = Stage::kResting;
+  next_ms_ = now_ms + options.PauseMs(options.range_bytes);
+}
+
+void BaseScrub::End() {
+  stage_ = Stage::kResting;
+  peer_ = nullptr;
+  session_ = 0;
+  tag_ = 0;
+  own_.clear();
+  node_.drainer_->MeetAt(Lsn());
+  next_ms_ = node_.seams_.clock.MonotonicMillis() + kBetweenSessionsMs;
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,194 @@
+#include "storage/node/scrub/log_scrub.h"
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/storage_node.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr size_t kPieceBytes = 1 << 20;
+constexpr uint64_t kAnswerLimitMs = 5'000;
+
+}  // namespace
+
+LogScrub::LogScrub(StorageNode& node) : node_(node) {
+  node_.links_->AddUser(*this);
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  for (Place& place : places_) place.next_ms = now_ms + node_.options_.scrub.FirstMs();
+}
+
+void LogScrub::Tick() {
+  if (node_.drainer_ == nullptr) return;
+  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  for (const auto& slot : node_.slots_) Look(*slot, places_[slot->number], now_ms);
+}
+
+void LogScrub::Look(CopySlot& slot, Place& place, uint64_t now_ms) {
+  if (place.reading) return;
+  if (!slot.serves()) {
+    place.passing = false;
+    place.damaged.clear();
+    place.tag = 0;
+    return;
+  }
+  if (!place.damaged.empty()) return MendNext(slot, place, now_ms);
+  if (slot.log_suspect != Lsn()) {
+    place.passing = true;
+    place.next = std::exchange(slot.log_suspect, Lsn());
+    place.end = slot.host->state().applicable();
+    place.next_ms = now_ms;
+  }
+  if (now_ms < place.next_ms || !(place.passing || Begin(slot, place, now_ms))) return;
+  ReadNext(slot, place, now_ms);
+}
+
+bool LogScrub::Begin(CopySlot& slot, Place& place, uint64_t now_ms) {
+  if (node_.options_.scrub.interval_ms == 0) return false;
+  place.passing = true;
+  place.next = Lsn();
+  place.end = slot.host->state().applicable();
+  CheckSuperblock(slot);
+  return true;
+}
+
+void LogScrub::CheckSuperblock(CopySlot& slot) {
+  // Counted once it is durable: who reads the count may take the disk's word for it.
+  if (!slot.host->MendSuperblock([&slot] { ++slot.damage_mended; })) return;
+  SIM_MARK("a damaged superblock is written again");
+  ++slot.damage_found;
+  log::Warning("copy {}: its superblock was damaged on the disk, and is written again", slot.id());
+}
+
+void LogScrub::ReadNext(CopySlot& slot, Place& place, uint64_t now_ms) {
+  const ScrubOptions& options = node_.options_.scrub;
+  auto piece =
+      std::make_shared<LogPiece>(slot.host->log().PieceAt(place.next, place.end, kPieceBytes));
+  if (piece->batches.empty()) {
+    place.passing = false;
+    ++place.passes;
+    place.next_ms = now_ms + std::max<uint64_t>(options.interval_ms, 1);
+    return;
+  }
+  place.next = piece->batches.back().end;
+  place.next_ms = now_ms + options.PauseMs(place.next - piece->batches.front().first);
+  place.reading = true;
+  auto damage = std::make_shared<LogDamage>();
+  // The file is let go of at home, whose thread it belongs to.
+  node_.drainer_->RunInBackground([raw = piece.get(), damage] { *damage = FindDamage(*raw); },
+                                  [this, &slot, &place, piece, damage, alive = alive_] {
+                                    if (!*alive) return;
+                                    place.reading = false;
+                                    if (slot.serves()) OnRead(slot, place, *piece, *damage);
+                                  });
+}
+
+void LogScrub::OnRead(CopySlot& slot, Place& place, const LogPiece& piece,
+                      const LogDamage& damage) {
+  for (const BatchEntry& entry : damage.batches) {
+    if (!slot.host->log().Holds(entry)) continue;  // cut or recycled meanwhile
+    ++slot.damage_found;
+    place.damaged.push_back(entry);
+  }
+  place.peers_asked = 0;
+  if (!damage.header || !slot.host->log().Holds(piece.batches.front())) return;
+  SIM_MARK("a damaged segment header is written again");
+  ++slot.damage_found;
+  log::Warning("copy {}: the header of the segment at {} was damaged, and is written again",
+               slot.id(), piece.segment_start);
+  slot.host->log().MendHeader(piece.segment_start, [&slot, host = slot.host.get()](Status written) {
+    if (!written.ok()) return host->Fail(written);
+    ++slot.damage_mended;
+  });
+}
+
+void LogScrub::MendNext(CopySlot& slot, Place& place, uint64_t now_ms) {
+  if (place.tag != 0 && now_ms < place.asked_ms + kAnswerLimitMs) return;
+  place.tag = 0;
+  if (!slot.host->log().Holds(place.damaged.front())) return place.damaged.pop_front();
+  if (MendFromSibling(slot, place)) return;
+  node_.links_->KeepConnected();
+  PeerLinks::Peer* const peer = node_.links_->Next(&turn_);
+  if (peer == nullptr) return;
+  if (place.peers_asked++ >= 2 * node_.links_->peers().size()) return GiveUp(slot, place);
+  place.tag = node_.links_->NewTag();
+  place.asked = peer;
+  place.asked_ms = now_ms;
+  Fetch fetch;
+  fetch.tag = place.tag;
+  fetch.from = place.damaged.front().first;
+  fetch.max_bytes = 1;  // that one
+  PeerLinks::Ask(*peer, MessageType::kFetch, fetch);
+}
+
+/// Where it is still to be applied or drained, a whole base takes its place.
+void LogScrub::GiveUp(CopySlot& slot, Place& place) {
+  const BatchEntry entry = place.damaged.front();
+  const Lsn drained = slot.host->base_applied();
+  const bool needed = node_.feeder_->position() < entry.end ||
+                      (drained < entry.end && drained < node_.feeder_->complete_from());
+  log::Warning("copy {}: the batch at {} is damaged, and nobody who answers has it any more{}",
+               slot.id(), entry.first, needed ? "; its base is rebuilt from peers" : "");
+  place.damaged.pop_front();
+  place.peers_asked = 0;
+  if (needed) node_.catch_up_->Rebuild(slot);
+}
+
+bool LogScrub::MendFromSibling(CopySlot& slot, Place& place) {
+  const BatchEntry& entry = place.damaged.front();
+  for (const auto& other : node_.slots_) {
+    if (other.get() == &slot || !other->serves() || !other->host->log().Holds(entry)) continue;
+    std::string batch;
+    if (!other->host->log().Read(entry.first, entry.end, 1, &batch).ok()) continue;
+    return Mend(slot, place, batch, fmt::format("copy {}", other->id()));
+  }
+  return false;
+}
+
+/// False where these are not the batch that is wanted.
+bool LogScrub::Mend(CopySlot& slot, Place& place, std::string_view batches, std::string_view from) {
+  const BatchEntry entry = place.damaged.front();
+  const auto view = BatchView::Parse(batches);
+  if (!view.ok() || view->header().first_lsn != entry.first ||
+      view->header().checksum != entry.checksum)
+    return false;
+  auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
+  padded->Append(view->bytes());
+  padded->PadToBlock();
+  SIM_MARK("a damaged batch is mended");
+  log::Warning(
+      "copy {}: the batch at {} was damaged on the disk, and is written again as {} has it",
+      slot.id(), entry.first, from);
+  place.damaged.pop_front();
+  place.peers_asked = 0;
+  slot.host->log().MendBatch(std::move(padded), entry,
+                             [&slot, host = slot.host.get()](Status written) {
+                               if (!written.ok()) return host->Fail(written);
+                               ++slot.damage_mended;
+                             });
+  return true;
+}
+
+bool LogScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
+  for (const auto& slot : node_.slots_) {
+    Place& place = places_[slot->number];
+    if (place.tag != tag || place.asked != &peer) continue;
+    place.tag = 0;
+    const auto reply = FetchReply::Decode(body);
+    if (!reply.ok() || !slot->serves() || place.damaged.empty()) return true;
+    if (slot->host->log().Holds(place.damaged.front()))
+      (void)Mend(*slot, place, reply->batches, "az " + peer.hello.az);
+    return true;
+  }
+  return false;
+}
+
+void LogScrub::OnGone(PeerLinks::Peer& peer) {
+  for (Place& place : places_) {
+    if (place.asked == &peer) place.tag = 0;
+  }
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,128 @@
+// A base whose rows change at random while its groups are split and merged. For tests only.
+#pragma once
+
+#include <unistd.h>
+
+#include <map>
+#include <optional>
+
+#include "core/base/random.h"
+#include "test/lib/base_fixture.h"
+
+namespace sixfold::storage {
+
+using Rows = std::map<std::string, std::string>;
+
+/// Changes rows at random, drains, and knows what every snapshot must show.
+class RegroupingTest : public BaseStoreTest {
+ protected:
+  static std::string AnyKey(Random& random) {
+    return std::string(random.Uniform(3) * 245, 'k') + fmt::format("{:03}", random.Uniform(200));
+  }
+  void ChangeSome(int changes) {
+    for (int i = 0; i < changes; ++i) {
+      lsn_ += 1 + random_.Uniform(3);
+      const std::string key = AnyKey(random_);
+      const std::string value = fmt::format("{} of {}", key.substr(0, 5), lsn_);
+      const bool remove = random_.Uniform(4) == 0;
+      Log(Lsn(lsn_), {{remove ? MutationKind::kDelete : MutationKind::kPut, key, value}});
+      if (remove) {
+        rows_.erase(key);
+      } else {
+        rows_[key] = value;
+      }
+    }
+    if (random_.Uniform(3) == 0) HoldNow();
+  }
+  void HoldNow() {
+    registry_.held.insert(Lsn(lsn_));
+    seen_[Lsn(lsn_)] = rows_;
+  }
+  void LogSplit(GroupId group, const std::string& key) {
+    ++lsn_;
+    pending_.push_back({Lsn(lsn_), group, key});
+  }
+  void LogMerge(GroupId group) { LogSplit(group, ""); }
+  bool HasFolder(GroupId group) const {
+    return ::access(GroupFolder(store_->folder(), group).c_str(), F_OK) == 0;
+  }
+  void DrainAll(DrainFloors floors = {}) {
+    RecordStretch stretch;
+    for (const auto& [lsn, bytes] : log_) {
+      std::string_view input = *bytes;
+      auto record = RecordView::Parse(&input, Lsn(0));
+      ASSERT_TRUE(record.ok());
+      ASSERT_TRUE(stretch.Add(lsn, *record).ok());
+    }
+    for (const GroupChange& change : std::exchange(pending_, {})) stretch.AddGroupChange(change);
+    floors.snapshots.assign(registry_.held.begin(), registry_.held.end());
+    const auto drained = store_->Drain(stretch, Lsn(lsn_), floors);
+    ASSERT_TRUE(drained.ok()) << drained.status();
+    log_.clear();
+  }
+  /// True: the map changed.
+  bool Step(size_t bytes) {
+    const auto step = store_->RegroupStep(bytes);
+    EXPECT_TRUE(step.ok()) << step.status();
+    if (!step.ok() || !store_->has_new_map()) return false;
+    EXPECT_TRUE(store_->InstallMap().ok());
+    return true;
+  }
+  void FinishRegrouping() {
+    for (int i = 0; i < 10'000 && store_->regrouping(); ++i) Step(300);
+    ASSERT_FALSE(store_->regrouping());
+  }
+
+  void Tidy() {
+    for (int i = 0; i < 100 && store_->has_spare(); ++i) Step(1000);
+    EXPECT_FALSE(store_->has_spare());
+  }
+
+  static Rows Scan(BaseView& view, bool forward) {
+    Rows rows;
+    BaseCursor cursor(view);
+    Status status = forward ? cursor.SeekForward("") : cursor.SeekBackward("");
+    std::optional<std::string> last;
+    for (; status.ok() && cursor.valid(); status = forward ? cursor.Next() : cursor.Prev()) {
+      const std::string key(cursor.key());
+      if (last.has_value()) {
+        EXPECT_TRUE(forward ? *last < key : key < *last) << key;
+      }
+      last = key;
+      EXPECT_TRUE(rows.emplace(key, cursor.version().value).second) << key << " twice";
+    }
+    EXPECT_TRUE(status.ok()) << status;
+    return rows;
+  }
+  void ExpectAll(BaseView& view) {
+    for (const auto& [lsn, rows] : seen_) {
+      SCOPED_TRACE(lsn.value());
+      view.Renew(lsn, store_->applied_lsn());  // nothing is in a recent layer
+      EXPECT_EQ(Scan(view, true), rows);
+      EXPECT_EQ(Scan(view, false), rows);
+      for (int i = 0; i < 20; ++i) {
+        const std::string key = AnyKey(random_);
+        StoredVersion version;
+        const auto found = view.Get(key, &version);
+        ASSERT_TRUE(found.ok()) << found.status();
+        EXPECT_EQ(*found, rows.contains(key)) << key;
+        if (*found && rows.contains(key)) {
+          EXPECT_EQ(version.value, rows.at(key));
+        }
+      }
+    }
+  }
+  std::unique_ptr<BaseView> NewView() {
+    auto reader = BaseReader::Open(store_->folder());
+    EXPECT_TRUE(reader.ok()) << reader.status();
+    return std::make_unique<BaseView>(*reader, registry_);
+  }
+
+  SeededRandom random_{7};
+  uint64_t lsn_ = 0;
+  Rows rows_;
+  std::map<Lsn, Rows> seen_;
+  std::vector<GroupChange> pending_;
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,54 @@
+// A journal for tests. Its socket has one place, so this thread, and those it starts, get a /run of
+// their own for it; that takes root.
+#pragma once
+
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <sys/un.h>
+
+#include <string>
+
+#include "core/base/disk/unique_fd.h"
+
+namespace sixfold {
+
+class TestJournal {
+ public:
+  TestJournal() {
+    if (::unshare(CLONE_NEWNS) != 0 ||
+        ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+        ::mount("none", "/run", "tmpfs", 0, nullptr) != 0)
+      return;
+    ::mkdir("/run/systemd", 0755);
+    ::mkdir("/run/systemd/journal", 0755);
+    const sockaddr_un address{AF_UNIX, "/run/systemd/journal/socket"};
+    there_ =
+        ::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
+  }
+
+  bool there() const { return there_; }
+  /// Waits for an entry that is on its way; "" if none comes.
+  std::string Next() const {
+    const timeval patience{10, 0};
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+    return Receive(0);
+  }
+  /// "": there is none now.
+  std::string Waiting() const { return Receive(MSG_DONTWAIT); }
+
+ private:
+  std::string Receive(int flags) const {
+    std::string entry(256 << 10, '\0');
+    const ssize_t count = ::recv(socket_.get(), entry.data(), entry.size(), flags);
+    entry.resize(count < 0 ? 0 : static_cast<size_t>(count));
+    return entry;
+  }
+
+  const UniqueFd socket_{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+  bool there_ = false;
+};
+
+}  // namespace sixfold
