@@ -33,7 +33,7 @@ deps-clang: deps-test
 # Without npm, or where it fails, the stories that need its packages are skipped and say so.
 deps-drivers:
 	@packaging/install_packages.sh drivers
-	@mkdir -p build/node && cp test/integration/applications/package.json build/node
+	@mkdir -p build/node && cp test/integration/clients/apps/package.json build/node
 	-@npm install --prefix build/node --ignore-scripts --no-audit --no-fund --no-package-lock --loglevel=error >/dev/null
 
 build: deps ## compile everything into build/release

@@ -8,7 +8,7 @@ unit         every bin/*_test (GoogleTest)
 sim          bin/sim: histories of the simulated cluster, one a seed (docs/testing.md)
 sql          test/sql/**/*.test against a cluster started for it
 mysql        the same files against a real MySQL 8.0 (test/sql/mysql_server.py), which must answer as expected
-integration  every story in test/integration/*.py that defines test cases (unittest)
+integration  every test_file in test/integration/*/*.py that defines test cases (unittest)
 model        the models of the quorum, searched by SPIN (test/model)
 
 A unit test is slow if its name contains "Slow", an integration test if it is marked @slow. The tiers are:
@@ -214,28 +214,28 @@ def run_sql(options, server="sql"):
     return outcome
 
 
-def run_integration(story, options):
+def run_integration(test_file, options):
     outcome = Outcome()
-    log, report = options.logs / f"integration-{story.stem}.log", options.logs / f"integration-{story.stem}.json"
-    command = [sys.executable, str(ROOT / "test/integration/run_story.py"), str(story), "--build", str(options.build),
+    log, report = options.logs / f"integration-{test_file.stem}.log", options.logs / f"integration-{test_file.stem}.json"
+    command = [sys.executable, str(ROOT / "test/integration/run_file.py"), str(test_file), "--build", str(options.build),
                "--tier", options.tier, "--report", str(report)]
     if options.filter:
         command += ["--filter", options.filter]
     status = run(command, log, INTEGRATION_TIMEOUT_S, sanitizer_environment())
     if not report.exists():
-        outcome.fail(f"{story.name}: {describe_exit(status, INTEGRATION_TIMEOUT_S)}", log)
+        outcome.fail(f"{test_file.name}: {describe_exit(status, INTEGRATION_TIMEOUT_S)}", log)
         return outcome
     for case in json.loads(report.read_text()):
         outcome.test_seconds.append((case["seconds"], case["name"]))
         if case["result"] == "passed":
             outcome.passed += 1
-            outcome.notes += [f"        {case['name']}: {line}" for line in case.get("figures", [])]
+            outcome.notes += [f"        {case['name']}: {line}" for line in case.get("measurements", [])]
         elif case["result"] == "skipped":
             outcome.skip(f"{case['name']}: {case['reason']}")
         else:
             outcome.fail(f"{case['name']}: {case['reason'][:400]}", log)
     if status != 0 and outcome.failed == 0:
-        outcome.fail(f"{story.name}: {describe_exit(status, INTEGRATION_TIMEOUT_S)}", log)
+        outcome.fail(f"{test_file.name}: {describe_exit(status, INTEGRATION_TIMEOUT_S)}", log)
     return outcome
 
 
@@ -253,9 +253,9 @@ def run_models(options):
     return outcome
 
 
-def has_cases(story):
-    text = story.read_text()
-    return "def test_" in text and ("unittest" in text or "(Story)" in text)
+def has_cases(test_file):
+    text = test_file.read_text()
+    return "def test_" in text and ("unittest" in text or "(IntegrationTest)" in text)
 
 
 def sim_jobs(options):
@@ -288,8 +288,8 @@ def jobs_of_kind(kind, options):
         return {kind: lambda _: missing_programs(kind)}
     if kind == "sql":
         return {kind: run_sql}
-    return {f"integration {story.stem}": functools.partial(run_integration, story)
-            for story in sorted((ROOT / "test/integration").glob("*.py")) if has_cases(story)}
+    return {f"integration {test_file.stem}": functools.partial(run_integration, test_file)
+            for test_file in sorted((ROOT / "test/integration").glob("*/*.py")) if has_cases(test_file)}
 
 
 def missing_programs(kind):

@@ -12,7 +12,7 @@
 #include "storage/copy/base_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/recent/recent_layer.h"
-#include "test/integration/storage_cluster.h"
+#include "test/integration/lib/storage_cluster.h"
 
 namespace sixfold::storage {
 namespace {

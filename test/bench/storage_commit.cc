@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "test/integration/storage_cluster.h"
+#include "test/integration/lib/storage_cluster.h"
 
 namespace sixfold::storage {
 namespace {

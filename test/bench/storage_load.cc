@@ -17,7 +17,7 @@
 #include "core/base/log.h"
 #include "storage/copy/group/free_pages.h"
 #include "test/bench/raw_writes.h"
-#include "test/integration/storage_cluster.h"
+#include "test/integration/lib/storage_cluster.h"
 
 namespace sixfold::storage {
 namespace {

@@ -18,7 +18,7 @@ import pymysql
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "test/integration"))
-from cluster import Cluster, eventually  # noqa: E402
+from lib.cluster import Cluster, eventually  # noqa: E402
 
 TABLES = 4
 LOST = (2006, 2013)

@@ -1,5 +1,5 @@
 # C++ stories over real processes: one program per *_test.cc, run with the unit tests.
-file(GLOB integration_sources CONFIGURE_DEPENDS test/integration/*_test.cc)
+file(GLOB_RECURSE integration_sources CONFIGURE_DEPENDS test/integration/*_test.cc)
 foreach(source ${integration_sources})
   get_filename_component(name ${source} NAME_WE)
   add_executable(integration_${name} ${source})
@@ -9,9 +9,9 @@ foreach(source ${integration_sources})
   add_dependencies(integration_${name} sixfold-storage)
 endforeach()
 
-# An application on MySQL Connector/C++, run by the story in clients.py (which fails when it was not built).
+# An application on MySQL Connector/C++, run by the story in stock_clients.py (which fails when it was not built).
 find_library(MYSQL_CONNECTOR_CPP mysqlcppconn)
 if(MYSQL_CONNECTOR_CPP)
-  add_executable(connector_client test/integration/connector_client.cc)
+  add_executable(connector_client test/integration/clients/connector_client.cc)
   target_link_libraries(connector_client PRIVATE ${MYSQL_CONNECTOR_CPP})
 endif()

@@ -1,0 +1,135 @@
+"""What keeps strangers and pages of other sites out of the API, and secrets out of every log; certificates that are
+replaced."""
+import contextlib
+import http.client
+import json
+import os
+import re
+import socket
+import ssl
+import subprocess
+
+import pymysql
+import yaml
+
+from lib.cluster import ROOT, eventually
+from control.console import ask
+from lib.test_case import IntegrationTest, check
+
+ROLES = (None, "viewer", "operator", "admin")
+
+
+def tokens(cluster):
+    return {role: cluster.ctl("console", "--role", role).stdout.strip().split("#")[1] for role in ROLES[1:]}
+
+
+@check
+class ApiRights(IntegrationTest):
+    def test_every_operation_wants_its_role(self):
+        described = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["paths"]
+        asked = 0
+        with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
+            address, of = cluster.status()["console"], tokens(cluster)
+            before = cluster.config_path.read_text()
+            for path, operations in described.items():
+                for method, operation in operations.items():
+                    if "x-role" not in operation:  # parameters of all operations
+                        continue
+                    place, asked = re.sub(r"{\w+}", "db-2", path), asked + 1
+                    least = ROLES.index(operation["x-role"])
+                    refused = {role: ask(address, place, of.get(role), method.upper())[0] for role in ROLES[:least]}
+                    self.assertEqual(refused, {role: 403 if role else 401 for role in ROLES[:least]}, f"{method} {path}")
+            self.assertGreater(asked, 25)
+            self.assertEqual(cluster.config_path.read_text(), before)
+
+    def test_pages_of_other_sites_do_nothing(self):
+        """A browser sends their forms, with all that it adds by itself; it lets them read nothing that does not allow it."""
+        with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
+            host, admin = cluster.status()["console"].removeprefix("http://"), tokens(cluster)["admin"]
+
+            def sent(method, path, **headers):
+                with contextlib.closing(http.client.HTTPConnection(host, timeout=20)) as connection:
+                    connection.request(method, path, "{}", {"Origin": "http://other.example", **headers})
+                    answer = connection.getresponse()
+                    answer.read()
+                    self.assertIsNone(answer.headers["Access-Control-Allow-Origin"])
+                    self.assertIsNone(answer.headers["Set-Cookie"])
+                    return answer.status
+
+            for headers in ({}, {"Cookie": f"token={admin}; Authorization=Bearer {admin}"}, {"Authorization": f"Basic {admin}"}):
+                self.assertEqual(sent("POST", "/v1/failover", **{"Content-Type": "text/plain", **headers}), 401)
+                self.assertEqual(sent("POST", f"/v1/failover?token={admin}", **headers), 401)
+            self.assertNotEqual(sent("OPTIONS", "/v1/failover", **{"Access-Control-Request-Headers": "authorization"}), 200)
+            self.assertEqual(sent("GET", "/v1/status", Authorization=f"Bearer {admin}"), 200)
+            self.assertEqual(cluster.writer(), "db-1")
+
+
+class Secrets(IntegrationTest):
+    STATEMENTS = (
+        "CREATE USER a IDENTIFIED BY 'hush-1', b IDENTIFIED WITH caching_sha2_password BY 'hush-2'",
+        "ALTER USER a IDENTIFIED BY 'hush-3' RETAIN CURRENT PASSWORD",
+        "SET PASSWORD FOR a = 'hush-4'",
+        "PREPARE p FROM 'CREATE USER c IDENTIFIED BY ''hush-5'''", "EXECUTE p",
+        "CREATE PROCEDURE d.make() BEGIN CREATE USER e IDENTIFIED BY 'hush-6'; END", "CALL d.make()",
+        "CREATE EVENT d.later ON SCHEDULE AT NOW() + INTERVAL 1 HOUR DO SET PASSWORD FOR a = 'hush-7'",
+        "CREATE USER a IDENTIFIED BY 'hush-8'", "CREATE USER f IDENTIFIED BY 'hush-9' nonsense",
+        "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'h', SOURCE_PASSWORD = 'hush-10'",
+        "CREATE SERVER s FOREIGN DATA WRAPPER mysql OPTIONS (USER 'u', PASSWORD 'hush-11')")
+    TABLES = ("SELECT argument FROM mysql.general_log", "SELECT sql_text FROM mysql.slow_log",
+              "SELECT query_sample_text FROM performance_schema.events_statements_summary_by_digest")
+
+    def test_no_log_has_any(self):
+        with self.cluster(change=lambda c: c.update(master_password="hush-master", console="127.0.0.1:0")) as cluster:
+            with contextlib.closing(cluster.connect(password="hush-master")) as connection, connection.cursor() as cursor:
+                cursor.execute("CREATE DATABASE d")
+                cursor.execute("SET GLOBAL log_output = 'FILE,TABLE', GLOBAL general_log = ON, GLOBAL slow_query_log = ON,"
+                               "SESSION long_query_time = 0, GLOBAL server_audit_events = 'CONNECT,QUERY,TABLE',"
+                               "GLOBAL server_audit_logging = ON")
+                for statement in self.STATEMENTS:
+                    with contextlib.suppress(pymysql.MySQLError):
+                        cursor.execute(statement)
+                cursor.execute("SELECT 'the last'")
+                for table in self.TABLES:
+                    cursor.execute(table)
+                    told = cursor.fetchall()
+                    self.assertGreater(len(told), 5, table)
+                    self.assertNotIn("hush", str(told))
+            with self.assertRaises(pymysql.MySQLError):
+                cluster.connect(password="hush-wrong")
+            logs = cluster.folder / "var/log"
+            for kind in ("general", "slow", "audit"):
+                eventually(lambda: "the last" in (logs / f"db-1-{kind}.log").read_text(), what=f"the {kind} log")
+            token = tokens(cluster)["admin"]
+            address = cluster.status()["console"]
+            self.assertEqual(ask(address, "/v1/status", token)[0], 200)
+            self.assertEqual(ask(address, "/v1/status", token[:-1] + "x")[0], 401)
+            cluster.rewrite(lambda c: c.update(master_password="hush-new", tags={"a": "b"}))
+            applied = cluster.ctl("apply", check=False)
+            told = {"apply": applied.stdout + applied.stderr, "events": json.dumps(cluster.api("GET", "/v1/events")[1]),
+                    "load": cluster.ask("GET", "/v1/load?by=statement")[1], **{log.name: log.read_text() for log in cluster.logs()}}
+            self.assertGreater(len(told), 10)
+            for name, text in told.items():
+                for secret in ("hush", token[:-1]):
+                    self.assertNotIn(secret, text, name)
+
+
+class Certificates(IntegrationTest):
+    def test_new_ones_are_shown_and_nobody_is_cut_off(self):
+        with self.cluster(change=lambda c: c.update(console="0.0.0.0:0")) as cluster:
+            mysql, console = cluster.port(), int(cluster.status()["console"].rsplit(":", 1)[1])
+            folder, pids = cluster.folder / "var/control-tls", cluster.pids()
+            guest = cluster.connect(ssl={"ca": str(folder / "ca.pem")})
+            authority = str(folder / "server-cert.pem")  # the new one is its own
+            subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "9", "-subj", "/CN=renewed",
+                            "-addext", "subjectAltName=DNS:renewed,IP:127.0.0.1", "-keyout", folder / "new-key.pem",
+                            "-out", folder / "new-cert.pem"], check=True, capture_output=True)
+            for part in ("key", "cert"):
+                os.replace(folder / f"new-{part}.pem", folder / f"server-{part}.pem")
+            with contextlib.closing(cluster.connect(port=mysql, ssl={"ca": authority})) as fresh:  # checks name and certificate
+                fresh.ping(reconnect=False)
+            context = ssl.create_default_context(cafile=authority)
+            with socket.create_connection(("127.0.0.1", console), 20) as plain, \
+                    context.wrap_socket(plain, server_hostname="127.0.0.1") as shown:
+                self.assertEqual(dict(pair[0] for pair in shown.getpeercert()["subject"])["commonName"], "renewed")
+            guest.ping(reconnect=False)
+            self.assertEqual(cluster.pids(), pids)

@@ -1,0 +1,205 @@
+"""The API over TCP, with its tokens, and the console's page; what made an instance's load."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import socket
+import ssl
+import subprocess
+import threading
+import time
+import urllib.error
+import urllib.request
+
+from clients.applications import APPLICATIONS, NODE_PATHS
+from lib.cluster import eventually
+from lib.test_case import IntegrationTest, browser, check
+
+
+def ask(address, path, token=None, method="GET", body=None, context=None):
+    """HTTP status, headers and text."""
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    request = urllib.request.Request(address + path, method=method, data=data)
+    if token:
+        request.add_header("Authorization", f"Bearer {token}")
+    try:
+        with urllib.request.urlopen(request, timeout=30, context=context) as answer:
+            return answer.status, answer.headers, answer.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.headers, error.read().decode()
+
+
+@check
+class ConsoleAccess(IntegrationTest):
+    def console(self, host="127.0.0.1"):
+        return self.cluster(fakes=True, change=lambda c: c.update(console=f"{host}:0"))
+
+    def token(self, cluster, role):
+        return cluster.ctl("console", "--role", role).stdout.strip().split("#")[1]
+
+    def test_tokens_say_who_may_do_what(self):
+        with self.console() as cluster:
+            address = cluster.status()["console"]
+            viewer, operator, admin = (self.token(cluster, role) for role in ("viewer", "operator", "admin"))
+            self.assertEqual(ask(address, "/v1/status")[0], 401)
+            self.assertEqual(ask(address, "/v1/status", viewer)[0], 200)
+            for token, may in ((viewer, False), (operator, True)):
+                status, _, text = ask(address, "/v1/instances/db-2/reboot", token, "POST", {"drain_s": 0})
+                self.assertEqual(status, 200 if may else 403, text)
+            for token, may in ((operator, False), (admin, True)):
+                status, _, text = ask(address, "/v1/instances/db-2", token, "PUT", {"tier": 3})
+                self.assertEqual(status, 200 if may else 403, text)
+            self.assertNotEqual(cluster.ctl("console", "--role", "king", check=False).returncode, 0)
+
+    def test_a_deeply_nested_body_is_refused(self):
+        with self.console() as cluster:
+            address, operator = cluster.status()["console"], self.token(cluster, "operator")
+            for nested in ("[" * 32_000 + "]" * 32_000, '{"":' * 12_000 + "1" + "}" * 12_000):
+                body = f'{{"x": {nested}, "cmd": "status"}}'.encode()
+                status, _, text = ask(address, "/v1/storage/az-a", operator, "POST", body)
+                self.assertEqual(status, 400, text)
+            self.assertEqual(ask(address, "/v1/status", operator)[0], 200)
+
+    def test_logs_are_for_operators(self):
+        with self.console() as cluster:
+            address, viewer, operator = cluster.status()["console"], self.token(cluster, "viewer"), self.token(cluster, "operator")
+            long = "".join(f"line {number}\n" for number in range(200_000))  # more than one answer has
+            (cluster.folder / "var/log/long.log").write_text(long)
+            for path in ("/v1/logs", "/v1/logs/long.log"):
+                self.assertEqual(ask(address, path, viewer)[0], 403)
+            listed = {log["name"]: log["bytes"] for log in json.loads(ask(address, "/v1/logs", operator)[2])["logs"]}
+            self.assertEqual(listed["long.log"], len(long))
+            self.assertIn("compute-db-1.log", listed)
+            status, headers, text = ask(address, "/v1/logs/long.log?bytes=20", operator)
+            self.assertEqual((status, text), (200, "line 199999\n"))
+            self.assertTrue(headers["Content-Type"].startswith("text/plain"))
+            for name in ("none.log", "..", "..%2f..%2fsixfold.yaml", "%2e%2e/%2e%2e/sixfold.yaml"):
+                self.assertEqual(ask(address, f"/v1/logs/{name}", operator)[0], 404, name)
+            self.assertEqual(cluster.ctl("logs", "long.log", "--all").stdout, long)
+            self.assertEqual(cluster.ctl("logs", "long.log", "--bytes", "20").stdout, "line 199999\n")
+
+    def test_invalid_tokens_do_not_lock_out_valid_ones(self):
+        with self.console() as cluster:
+            address, good = cluster.status()["console"], self.token(cluster, "admin")
+            forged = good.replace("admin", "viewer")
+            answers = [ask(address, "/v1/status", forged)[0] for _ in range(12)]
+            self.assertEqual(answers[:10] + answers[-1:], [401] * 10 + [429])
+            self.assertEqual(ask(address, "/v1/status", good)[0], 200)
+
+    def test_revoked_tokens_are_refused(self):
+        with self.console() as cluster:
+            address = cluster.status()["console"]
+            lost, kept = self.token(cluster, "admin"), self.token(cluster, "admin")
+            listed = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
+            self.assertEqual(listed, [token.split("-")[3] for token in (lost, kept)])
+            cluster.ctl("token", "revoke", listed[0])
+            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (lost, kept)], [401, 200])
+            self.assertNotIn(listed[0], cluster.ctl("token", "list").stdout)
+            self.assertIn("no valid token", cluster.ctl("token", "revoke", listed[0], check=False).stderr)
+            self.assertEqual(cluster.ctl("token", "revoke", check=False).returncode, 1)
+            cluster.ctl("token", "revoke", "--all")
+            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (kept, self.token(cluster, "viewer"))], [401, 200])
+
+    def test_the_page_is_kept_from_other_sites(self):
+        with self.console() as cluster:
+            address = cluster.status()["console"]
+            for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/console.css", "text/css")):
+                status, headers, text = ask(address, path)
+                self.assertEqual(status, 200)
+                self.assertTrue(headers["Content-Type"].startswith(kind))
+                self.assertIn("frame-ancestors 'none'", headers["Content-Security-Policy"])
+                self.assertGreater(len(text), 1000)
+            self.assertEqual(ask(address, "/../sixfold.yaml")[0], 401)
+
+    def test_beyond_this_machine_it_speaks_tls(self):
+        with self.console("0.0.0.0") as cluster:
+            address = cluster.status()["console"]
+            self.assertTrue(address.startswith("https://0.0.0.0:"))
+            trusting = ssl.create_default_context()
+            trusting.check_hostname, trusting.verify_mode = False, ssl.CERT_NONE
+            here = address.replace("0.0.0.0", "127.0.0.1")
+            self.assertEqual(ask(here, "/v1/health", self.token(cluster, "viewer"), context=trusting)[0], 200)
+            with self.assertRaises((OSError, ValueError)):
+                ask(here.replace("https", "http"), "/")
+
+    def test_idle_clients_do_not_keep_others_out_of_the_cluster(self):
+        with self.console() as cluster:
+            host, port = cluster.status()["console"].removeprefix("http://").rsplit(":", 1)
+            idle = []
+            for _ in range(1500):
+                client = socket.socket()
+                client.settimeout(5)
+                client.connect((host, int(port)))
+                client.sendall(b"GET / HTTP/1.1\r\nX-Slow: ")
+                idle.append(client)
+            self.assertEqual(cluster.api("GET", "/v1/health")[0], 200)  # by its own socket
+            cluster.kill("db-2")
+            cluster.wait()
+            for client in idle:
+                client.close()
+
+
+@check
+class Monitoring(IntegrationTest):
+    folder = pathlib.Path(__file__).resolve().parents[3] / "packaging/monitoring"
+
+    def test_rules_and_dashboard_ask_for_metrics_that_are_there(self):
+        with self.cluster(fakes=True, settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(metrics="127.0.0.1:0")) as cluster:
+            address = "http://" + cluster.status()["metrics"]
+            eventually(lambda: "sixfold_CPUUtilization" in ask(address, "/metrics")[2], 20, "the first figures of the host")
+            text = ask(address, "/metrics")[2]
+        there = set(re.findall(r"^# TYPE (\w+)", text, re.M))
+        for name in ("alerts.yml", "grafana.json"):
+            asked = set(re.findall(r"\bsixfold_\w+", (self.folder / name).read_text()))
+            self.assertTrue(asked)
+            self.assertEqual(asked - there, set(), name)
+
+    def test_the_rules_alert_when_they_should(self):
+        if not shutil.which("promtool"):
+            self.skipTest("prometheus is not installed")
+        done = subprocess.run(["promtool", "test", "rules", self.folder / "alerts_test.yml"], capture_output=True, text=True,
+                              timeout=60)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+
+class Console(IntegrationTest):
+    def test_the_load_is_known_by_wait_and_statement(self):
+        with self.cluster() as cluster:
+            cluster.ctl("parameter", "set", "--instance", "db-2", "sixfold_performance_insights=OFF")
+            sleepers = [threading.Thread(target=cluster.query, args=("SELECT SLEEP(8)", endpoint), kwargs={"timeout_s": 30})
+                        for endpoint in ("db-2", "main")]
+            for sleeper in sleepers:
+                sleeper.start()
+
+            def load(by, instance="db-1"):
+                status, answer = cluster.api("GET", f"/v1/load?minutes=5&by={by}&instance={instance}")
+                self.assertEqual(status, 200)
+                return {one["name"]: one["average"] for one in answer["series"]}
+            waits = eventually(lambda: load("wait"), 20, "the first samples")
+            self.assertEqual(list(waits), ["synch/cond/sql/Item_func_sleep::cond"])
+            self.assertEqual(load("wait", "db-2"), {})  # switched off
+            self.assertEqual(list(load("statement")), ["SELECT `SLEEP` (?)"])
+            self.assertEqual(list(load("user")), ["admin"])
+            self.assertEqual(list(load("statement&user=admin&wait=synch/cond/sql/Item_func_sleep::cond")), ["SELECT `SLEEP` (?)"])
+            self.assertEqual(load("statement&user=nobody"), {})
+            self.assertEqual(load(f"user&to={int(time.time()) - 86400}"), {})
+            self.assertIn("SELECT `SLEEP` (?)", cluster.ctl("load", "--user", "admin", "--minutes", "5").stdout)
+            self.assertNotIn("SLEEP", cluster.ctl("load", "--statement", "SELECT `SLEEP` (?), ?").stdout)
+            self.assertEqual(cluster.api("GET", "/v1/load?by=colour")[0], 400)
+            for sleeper in sleepers:
+                sleeper.join()
+
+    @browser
+    def test_the_page_in_a_browser(self):
+        chromium = shutil.which("chromium")
+        home = next((path for path in NODE_PATHS if (pathlib.Path(path) / "playwright-core").exists()), None)
+        if not (chromium and shutil.which("node") and home):
+            self.skipTest("chromium, nodejs or npm's playwright-core is not installed")
+        with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
+            cluster.query("SELECT SLEEP(6)")
+            link = cluster.ctl("console").stdout.strip()
+            pictures = os.environ.get("SIXFOLD_PICTURES", str(cluster.folder))
+            done = subprocess.run(["node", APPLICATIONS / "console_app.js", link, pictures], capture_output=True, text=True,
+                                  timeout=120, env={**os.environ, "NODE_PATH": home, "CHROMIUM": chromium})
+            self.assertEqual(done.stdout.strip(), "ok", done.stderr)

@@ -1,0 +1,98 @@
+"""A copied, moved or replaced data directory: sixfoldd adopts only its own processes and leaves the original alone."""
+import contextlib
+import os
+import pathlib
+import signal
+import subprocess
+
+from lib.cluster import alive, eventually
+from lib.test_case import IntegrationTest, check
+
+
+def directories(cluster):
+    return [cluster.folder / "var", *sorted(cluster.folder.glob("az-*"))]
+
+
+def is_stopped(pid):
+    tasks = pathlib.Path(f"/proc/{pid}/task").iterdir()
+    return all((task / "stat").read_text().rsplit(")", 1)[1].split()[0] in "TZ" for task in tasks)
+
+
+@contextlib.contextmanager
+def frozen(cluster):
+    """Stops all processes, so that a copy equals a file system snapshot."""
+    pids = [cluster.daemon.pid, *cluster.pids().values()]
+    try:
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+        eventually(lambda: all(map(is_stopped, pids)), what="stopped processes")
+        yield
+    finally:
+        for pid in reversed(pids):
+            os.kill(pid, signal.SIGCONT)
+
+
+@check
+class CopiedDataDirectory(IntegrationTest):
+    SETTINGS = {"hang_after_ms": 60_000}
+
+    def elsewhere(self, original, **options):
+        """Returns a cluster of the same id with other paths, which is not started yet."""
+        other = self.cluster(settings=self.SETTINGS, change=lambda c: c.update(id=original.id), **options)
+        other.id = original.id
+        self.addCleanup(other.clean_up)
+        return other
+
+    def test_a_snapshot_of_a_running_cluster_runs_beside_it(self):
+        with self.cluster(settings=self.SETTINGS) as original:
+            for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (v VARCHAR(20))", "INSERT INTO d.t VALUES ('both')"):
+                original.query(statement)
+            pids, copy = original.pids(), self.elsewhere(original)
+            with frozen(original):
+                subprocess.run(["cp", "-a", *directories(original), copy.folder], check=True)
+            original.query("INSERT INTO d.t VALUES ('original')")
+            sockets = {path: path.stat().st_ino for path in original.run.glob("*.sock")}
+            shared_memory = set(pathlib.Path("/dev/shm").glob(f"sixfold-{original.id}-*"))
+
+            copy.start()
+            self.assertEqual(set(copy.pids().values()) & set(pids.values()), set())
+            copy.query("INSERT INTO d.t VALUES ('copy')", "relay")
+            self.assertEqual(copy.query("SELECT v FROM d.t ORDER BY v"), (("both",), ("copy",)))
+            copy.stop()
+
+            self.assertEqual(original.pids(), pids)
+            self.assertEqual({path: path.stat().st_ino for path in sockets}, sockets)
+            self.assertEqual([path for path in shared_memory if not path.exists()], [])
+            original.query("INSERT INTO d.t VALUES ('still')")
+            self.assertEqual(original.query("SELECT v FROM d.t ORDER BY v"), (("both",), ("original",), ("still",)))
+
+    def test_a_moved_directory_stops_its_former_processes_and_uses_the_new_configuration(self):
+        original = self.cluster(settings=self.SETTINGS)
+        self.addCleanup(original.clean_up)
+        original.start()
+        original.query("CREATE DATABASE kept")
+        pids, moved = original.pids(), self.elsewhere(original)
+        original.kill_daemon()
+        for directory in directories(original):
+            directory.rename(moved.folder / directory.name)
+        moved.allow_error(f"{original.folder}/az-")  # the former daemons lose their mounts
+        moved.rewrite(lambda c: c.update(tags={"place": "new"}))
+        moved.start()
+        self.assertEqual([name for name, pid in pids.items() if alive(pid)], [])
+        self.assertEqual(moved.status()["tags"], {"place": "new"})
+        self.assertEqual(moved.query("SHOW DATABASES LIKE 'kept'"), (("kept",),))
+        moved.stop()
+
+    def test_a_directory_that_was_replaced_under_running_processes_is_refused(self):
+        cluster = self.cluster(fakes=True)
+        self.addCleanup(cluster.clean_up)
+        pids = cluster.start().pids()
+        cluster.kill_daemon()
+        (cluster.folder / "var").rename(cluster.folder / "former")
+        subprocess.run(["cp", "-a", cluster.folder / "former", cluster.folder / "var"], check=True)
+        self.assertEqual(cluster.start_daemon().wait(60), 1)
+        message = cluster.logs()[-1].read_text()
+        self.assertIn("was replaced while its processes were running", message)
+        for pid in pids.values():
+            self.assertIn(str(pid), message)
+            self.assertTrue(alive(pid))

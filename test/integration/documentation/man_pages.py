@@ -1,0 +1,83 @@
+"""What the programs' --help says stands in their manual pages, and for sixfoldctl in the shell's completion, which
+also knows what the cluster has. A command line that makes no sense is told so."""
+import os
+import pathlib
+import re
+import subprocess
+
+from lib.test_case import IntegrationTest, check
+
+PACKAGING = pathlib.Path(__file__).resolve().parents[3] / "packaging"
+
+
+@check
+class Manuals(IntegrationTest):
+    def help(self, *command):
+        """The options and the subcommands that a command has."""
+        done = subprocess.run([self.build / "bin" / command[0], *command[1:], "--help"], capture_output=True, text=True, timeout=20)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        options = set(re.findall(r"^ +(?:-\w,)?(--[\w-]+)", done.stdout, re.M)) - {"--help", "--version"}
+        _, _, listed = done.stdout.partition("Subcommands:\n")
+        return options, re.findall(r"^  ([\w-]+)", listed, re.M)
+
+    def manual(self, program):
+        page = next((PACKAGING / "man").glob(f"{program}.[0-9]"))
+        return re.sub(r"\\f[BIR]", "", page.read_text()).replace("\\-", "-")
+
+    def test_every_option_is_in_the_manual(self):
+        for program in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy"):
+            options, _ = self.help(program)
+            self.assertTrue(options, program)
+            manual = self.manual(program)
+            self.assertEqual({option for option in options if option not in manual}, set(), program)
+
+    def test_every_verb_is_in_the_manual_and_completed(self):
+        completion = (PACKAGING / "completion/sixfoldctl").read_text()
+        everywhere, verbs = self.help("sixfoldctl")
+        self.assertGreater(len(verbs), 10)
+        entries = [re.sub(r"^\.\w+ \"?", "", entry) for entry in self.manual("sixfoldctl").split(".TP\n")[1:]]
+        for verb in verbs:
+            options, under = self.help("sixfoldctl", verb)
+            for each in under:
+                options |= self.help("sixfoldctl", verb, each)[0]
+            entry = "".join(entry for entry in entries if entry.startswith(f"{verb} ") or entry.startswith(f"{verb}\n"))
+            self.assertTrue(entry, f"{verb} has no entry in the manual")
+            choices = re.search(rf"^ +{verb}\)\s+choices\+=\" ?(.*?)\"", completion, re.M | re.S)
+            completed = set(choices.group(1).split()) if choices else set()
+            self.assertEqual((options | set(under)) - everywhere - completed, set(), f"{verb} is not completed")
+            for word in options | set(under):
+                self.assertIn(word, entry, f"{verb} {word} is not in the manual")
+            self.assertRegex(completion, rf"\"\"\) choices\+=\".*\b{verb}\b", verb)
+
+    def test_the_shell_completes_names_of_the_cluster(self):
+        script = """
+            _init_completion() { words=($LINE "$CURSOR"); cword=$((${#words[@]} - 1)); cur=$CURSOR; prev=${words[cword - 1]}; }
+            sixfoldctl() { "$PROGRAM" "$@"; }
+            . "$COMPLETION" && _sixfoldctl && echo "${COMPREPLY[@]}" """
+        with self.cluster(fakes=True) as cluster:
+            def completed(line, cursor=""):
+                line = f"sixfoldctl --config {cluster.config_path} {line}"
+                return subprocess.run(["bash", "-c", script], capture_output=True, text=True, timeout=60, check=True, env={
+                    **os.environ, "LINE": line, "CURSOR": cursor, "PROGRAM": str(self.build / "bin/sixfoldctl"),
+                    "COMPLETION": str(PACKAGING / "completion/sixfoldctl")}).stdout.split()
+            self.assertEqual(completed("instance remove"), ["db-1", "db-2", "db-3"])
+            self.assertEqual(completed("endpoint change", "main"), ["main", "main-ro"])
+            self.assertEqual(completed("copy detach"), ["1", "2"])
+            self.assertEqual(completed("instance add db-4 --az"), ["az-a", "az-b", "az-c"])
+            self.assertIn("proxy.log", completed("logs"))
+            self.assertEqual(completed("reboot", "--d"), ["--drain"])
+            self.assertEqual(completed("", "failo"), ["failover"])
+
+    def test_a_wrong_command_line_is_told_so(self):
+        for line, expected in (
+                ("", "sixfoldctl: say which command: wait, status, "),
+                ("sttaus", "sixfoldctl: there is no command sttaus\n"),
+                ("endpoint", "sixfoldctl endpoint: say which command: add, change, remove\n"),
+                ("endpoint romove x", "sixfoldctl endpoint: there is no command romove\n"),
+                ("instance add", "sixfoldctl instance add: name is required\n"),
+                ("instance add db-4 --zone az-b", "sixfoldctl instance add: "),
+                ("wait --timeout soon", "sixfoldctl wait: ")):
+            done = subprocess.run([self.build / "bin/sixfoldctl", *line.split()], capture_output=True, text=True, timeout=20)
+            self.assertEqual((done.returncode, done.stdout), (1, ""), line)
+            self.assertTrue(done.stderr.startswith(expected), f"{line}: {done.stderr}")
+            self.assertIn("--help` tells more", done.stderr)

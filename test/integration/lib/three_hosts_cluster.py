@@ -1,0 +1,364 @@
+"""A cluster on three hosts for a test: network namespaces of one machine, joined by a bridge, each with its own
+etcd, sixfoldd and folder. What conf/three-hosts.yaml says is used as it stands, but for the cluster's id and smaller
+files. Hosts are killed, cut off (both ways or one) and slowed; everything is gone with the processes.
+
+The test's process moves to a namespace of its own, which holds the bridge: the network of the clients.
+"""
+import contextlib
+import ctypes
+import datetime
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+
+import yaml
+
+from lib.cluster import ROOT, Failure, alive, eventually, leave_nothing
+
+CLONE_NEWNET = 0x40000000
+HOSTS = ("host-a", "host-b", "host-c")
+NOBODY = "02:00:00:00:0f:ff"  # a link address no host has
+
+
+def run(*command, check=True):
+    done = subprocess.run(command, capture_output=True, text=True)
+    if check and done.returncode != 0:
+        raise Failure(f"{' '.join(command)}: {done.stderr.strip()}")
+    return done
+
+
+def why_not_here():
+    """Why this machine cannot play three hosts; None when it can."""
+    for program in ("ip", "nsenter", "unshare", "openssl", "etcd"):
+        if shutil.which(program) is None:
+            return f"there is no {program}"
+    probe = "ip link set lo up && ip link add switch type bridge && ip link add end1 type veth peer name end2"
+    done = run("unshare", "--net", "sh", "-c", probe, check=False)
+    return None if done.returncode == 0 else f"no network namespaces: {done.stderr.strip()}"
+
+
+class Switch:
+    """The bridge between the hosts, in a namespace that this process moves to. One in a process."""
+    made = False
+
+    @classmethod
+    def make(cls):
+        if cls.made:
+            return
+        if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+            raise Failure(f"unshare: {os.strerror(ctypes.get_errno())}")
+        run("ip", "link", "set", "lo", "up")
+        run("ip", "link", "add", "br0", "type", "bridge")
+        run("ip", "address", "add", "10.77.0.254/24", "dev", "br0")
+        run("ip", "link", "set", "br0", "up")
+        cls.made = True
+
+
+class Host:
+    """A namespace, and what runs in it."""
+
+    def __init__(self, cluster, number, name, address):
+        self.cluster, self.name, self.address = cluster, name, address
+        self.port = f"port{number}"  # its end at the bridge
+        self.link = f"02:00:00:00:00:{number:02x}"
+        self.folder = cluster.folder / name
+        self.daemon = self.etcd = None
+        self.starts = 0
+        self.killed_at = []
+        (self.folder / "tls").mkdir(parents=True)
+        for source, target in (("ca.pem", "ca.pem"), (f"{name}.pem", "host.pem"), (f"{name}.key", "host.key")):
+            shutil.copy2(cluster.folder / "certificates" / source, self.folder / "tls" / target)
+        self.holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
+        own = os.readlink("/proc/self/ns/net")
+        eventually(lambda: os.readlink(self.namespace()) != own, 5, "a namespace")
+        run("ip", "link", "add", self.port, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
+        run("ip", "link", "set", self.port, "master", "br0", "up")
+        for command in ("link set lo up", f"link set eth0 address {self.link}", f"address add {address}/24 dev eth0",
+                        "link set eth0 up"):
+            self.ip(*command.split())
+
+    def namespace(self):
+        return f"/proc/{self.holder.pid}/ns/net"
+
+    def inside(self, *command):
+        return ["nsenter", f"--net={self.namespace()}", *map(str, command)]
+
+    def ip(self, *arguments, check=True):
+        return run(*self.inside("ip", *arguments), check=check)
+
+    # -- processes
+
+    def spawn(self, name, *command):
+        self.starts += 1
+        with open(self.folder / f"{name}-{self.starts}.log", "wb") as log:
+            return subprocess.Popen(self.inside(*command), cwd=self.folder, stdout=log, stderr=log)
+
+    def start_etcd(self):
+        tls = self.folder / "tls"
+        members = ",".join(f"{host.name}=https://{host.address}:2380" for host in self.cluster.hosts.values())
+        self.etcd = self.spawn(
+            "etcd", "etcd", "--name", self.name, "--data-dir", self.folder / "etcd", "--pre-vote",
+            "--listen-client-urls", "http://127.0.0.1:2379", "--advertise-client-urls", "http://127.0.0.1:2379",
+            "--listen-peer-urls", f"https://{self.address}:2380", "--initial-advertise-peer-urls", f"https://{self.address}:2380",
+            "--initial-cluster", members, "--initial-cluster-token", self.cluster.id,
+            "--peer-client-cert-auth", "--peer-trusted-ca-file", tls / "ca.pem",
+            "--peer-cert-file", tls / "host.pem", "--peer-key-file", tls / "host.key")
+
+    def start_daemon(self):
+        self.daemon = self.spawn("sixfoldd", self.cluster.build / "bin/sixfoldd", "--config", self.cluster.config_path,
+                                 "--host", self.name)
+
+    def start(self):
+        self.start_etcd()
+        self.start_daemon()
+
+    def processes(self):
+        """All in the namespace but its holder."""
+        own, found = os.readlink(self.namespace()), []
+        for entry in pathlib.Path("/proc").iterdir():
+            with contextlib.suppress(OSError):
+                if entry.name.isdigit() and os.readlink(entry / "ns/net") == own and int(entry.name) != self.holder.pid:
+                    found.append(int(entry.name))
+        return found
+
+    def kill(self):
+        """Every process at once, as when the host loses its power."""
+        self.killed_at.append(time.time())
+        killed = set()
+        for number in (signal.SIGSTOP, signal.SIGKILL):
+            for pid in self.processes():
+                killed.add(pid)
+                with contextlib.suppress(OSError):
+                    os.kill(pid, number)
+        # A process that ends leaves its namespaces before it closes its sockets.
+        eventually(lambda: not any(alive(pid) for pid in killed), 20, f"{self.name} to be dead")
+        for child in (self.daemon, self.etcd):
+            if child is not None:
+                child.wait()
+        self.daemon = self.etcd = None
+
+    def wait_for_end(self):
+        status = self.daemon.wait(60 * self.cluster.slow)
+        self.daemon = None
+        if status != 0:
+            raise Failure(f"sixfoldd of {self.name} stopped with exit status {status}")
+
+    # -- the network
+
+    def cut_off(self):
+        """From everybody, both ways."""
+        run("ip", "link", "set", self.port, "down")
+
+    def mute_towards(self, other):
+        """What this host sends the other is lost; what comes from there arrives."""
+        self.ip("neighbour", "replace", other.address, "lladdr", NOBODY, "nud", "permanent", "dev", "eth0")
+
+    def slow_down(self):
+        """A thin line in both directions; longer ways too where the kernel can."""
+        shape = ["netem", "delay", "40ms", "rate", "20mbit"]
+        if run("tc", "qdisc", "replace", "dev", self.port, "root", *shape, check=False).returncode != 0:
+            shape = ["tbf", "rate", "2mbit", "burst", "8kbit", "latency", "300ms"]
+            run("tc", "qdisc", "replace", "dev", self.port, "root", *shape)
+        run(*self.inside("tc", "qdisc", "replace", "dev", "eth0", "root", *shape))
+        return shape[0]
+
+    def heal(self):
+        run("ip", "link", "set", self.port, "up")
+        for other in self.cluster.hosts.values():
+            if other is not self:
+                self.ip("neighbour", "del", other.address, "dev", "eth0", check=False)
+        run("tc", "qdisc", "del", "dev", self.port, "root", check=False)
+        run(*self.inside("tc", "qdisc", "del", "dev", "eth0", "root"), check=False)
+
+    # -- looking
+
+    def ctl(self, *arguments, check=True, timeout_s=90):
+        done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.cluster.config_path, *arguments],
+                              capture_output=True, text=True, timeout=timeout_s, cwd=self.folder)
+        if check and done.returncode != 0:
+            raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")
+        return done
+
+    def status(self):
+        return json.loads(self.ctl("status", "--json").stdout)
+
+    def writer(self):
+        return next((entry["id"] for entry in self.status()["instances"] if entry["role"] == "writer"), None)
+
+    def decides(self):
+        """Which host decides, as this one knows."""
+        return next((entry["name"] for entry in self.status()["hosts"] if entry["decides"]), None)
+
+    def logs(self):
+        return sorted((self.folder / "var/log").glob("*.log")) + sorted(self.folder.glob("*.log"))
+
+
+class ThreeHosts:
+    def __init__(self, build, settings=None, change=lambda cluster: None):
+        Switch.make()
+        self.build = pathlib.Path(build)
+        self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
+        self.id = "h" + self.folder.name.rsplit("-", 1)[1]
+        self.allowed = []
+        config = yaml.safe_load((ROOT / "conf/three-hosts.yaml").read_text())
+        cluster = config["clusters"][0]
+        cluster["id"] = self.id
+        self.user, self.password = cluster["master_user"], cluster["master_password"]
+        cluster["settings"] = {"segment_bytes": 4 << 20, "recent_bytes": 64 << 20, "refuse_after_ms": 4000,
+                               "hang_after_ms": 2000 * self.slow, **(settings or {})}
+        change(cluster)
+        self.config_path = self.folder / "three-hosts.yaml"
+        self.config_path.write_text(yaml.safe_dump(config))
+        self.instance_hosts = {instance["id"]: next(az["host"] for az in cluster["azs"] if az["name"] == instance["az"])
+                               for instance in cluster["instances"]}
+        run("sh", str(ROOT / "packaging/make_certificates.sh"), str(self.folder / "certificates"),
+            *(f"{host['name']}={host['address']}" for host in cluster["hosts"]))
+        self.hosts = {}
+        for number, host in enumerate(cluster["hosts"], 1):
+            self.hosts[host["name"]] = Host(self, number, host["name"], host["address"])
+
+    def __enter__(self):
+        try:
+            for host in self.hosts.values():
+                host.start()
+            self.wait()
+        except BaseException:
+            self.give_up()
+            raise
+        return self
+
+    def __exit__(self, kind, error, trace):
+        if kind is not None:
+            return self.give_up()
+        try:
+            for host in self.hosts.values():
+                host.daemon.terminate()
+            for host in self.hosts.values():
+                host.wait_for_end()
+            self.check_logs()
+            self.check_deciders()
+        except BaseException:
+            self.give_up()
+            raise
+        self.clean_up()
+
+    def give_up(self):
+        print(f"--- logs of {self.folder}")
+        for host in self.hosts.values():
+            print(f"--- status of {host.name}")
+            print(host.ctl("status", check=False, timeout_s=10).stdout)
+            for log in host.logs():
+                lines = log.read_text(errors="replace").rstrip().split("\n")
+                print(f"--- {host.name} {log.name}")
+                print("\n".join(line[:300] for line in lines[-(15 if "etcd" in log.name else 60):]))
+        self.clean_up()
+
+    def clean_up(self):
+        for host in self.hosts.values():
+            with contextlib.suppress(Exception):
+                host.kill()
+            host.holder.kill()
+            host.holder.wait()
+            run("ip", "link", "del", host.port, check=False)  # the namespace itself ends when the kernel likes
+        for host in self.hosts.values():
+            with contextlib.suppress(Failure):  # it ends with the namespace, soon
+                eventually(lambda: run("ip", "link", "show", host.port, check=False).returncode != 0, 10)
+        leave_nothing(self.id, self.folder)
+
+    def wait(self, timeout_s=90):
+        """Until every host finds everything up."""
+        for host in self.hosts.values():
+            done = host.ctl("wait", "--timeout", str(timeout_s * self.slow), check=False, timeout_s=timeout_s * self.slow + 10)
+            if done.returncode != 0:
+                raise Failure(f"{host.name} did not come up: {done.stderr.strip()}")
+
+    def rewrite(self, change):
+        """Edits the YAML, which all hosts read; none knows of it yet."""
+        config = yaml.safe_load(self.config_path.read_text())
+        change(config["clusters"][0])
+        self.config_path.write_text(yaml.safe_dump(config))
+
+    # -- looking
+
+    def host_of(self, instance):
+        return self.hosts[self.instance_hosts[instance]]
+
+    def others(self, *hosts):
+        return [host for host in self.hosts.values() if host not in hosts]
+
+    def connect(self, host=None, port=3306, timeout_s=8, **options):
+        """Through the proxy of that host, or of any; one that is cut off is soon given up."""
+        import pymysql
+        address = (host or random.choice(list(self.hosts.values()))).address
+        return pymysql.connect(host=address, port=port, user=self.user, password=self.password, autocommit=True,
+                               connect_timeout=min(timeout_s, 3) * self.slow, read_timeout=timeout_s * self.slow,
+                               write_timeout=timeout_s * self.slow, **options)
+
+    def query(self, sql, host=None, port=3306, timeout_s=20):
+        with contextlib.closing(self.connect(host, port, timeout_s)) as connection, connection.cursor() as cursor:
+            cursor.execute(sql)
+            return cursor.fetchall()
+
+    def copies_equal(self):
+        host = next(iter(self.hosts.values()))
+        copies = host.status()["copies"]
+        return (len(copies) == 6 and all(copy["state"] == "ok" for copy in copies) and
+                host.ctl("compare", "--json", check=False).returncode == 0)
+
+    # -- logs
+
+    def allow_error(self, pattern):
+        self.allowed.append(re.compile(pattern))
+
+    def check_logs(self):
+        found = []
+        for host in self.hosts.values():
+            for log in host.logs():
+                if log.name.startswith("etcd"):
+                    continue
+                for line in log.read_text(errors="replace").split("\n"):
+                    marked = " error [" in line or "CHECK failed" in line or "Sanitizer" in line or "runtime error:" in line
+                    if marked and not any(pattern.search(line) for pattern in self.allowed):
+                        found.append(f"{host.name} {log.name}: {line}")
+        if found:
+            raise Failure("unlisted ERROR lines:\n" + "\n".join(found[:20]))
+
+    def leaderships(self):
+        """(from, until, host) of every time a host decided, as the daemons logged it (one machine, one clock)."""
+        found = []
+        for host in self.hosts.values():
+            for log in sorted(host.folder.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
+                began = None
+                lines = log.read_text(errors="replace").split("\n")
+                for line in lines:
+                    if "decides from now on" in line:
+                        began = seconds_of(line)
+                    elif "decides no more" in line and began is not None:
+                        found.append((began, seconds_of(line), host.name))
+                        began = None
+                    elif "] promoting " in line and began is None:
+                        raise Failure(f"{host.name} promotes though it does not decide: {line}")
+                if began is not None:  # killed
+                    ends = [at for at in host.killed_at if at >= began]
+                    found.append((began, ends[0] if ends else float("inf"), host.name))
+        return sorted(found)
+
+    def check_deciders(self):
+        """No two sixfoldds ever decided at one time."""
+        times = self.leaderships()
+        for (_, until, one), (begin, _, other) in zip(times, times[1:]):
+            if begin < until:
+                raise Failure(f"{one} and {other} decided at one time: {times}")
+
+
+def seconds_of(line):
+    """Since 1970, from a log line's time."""
+    return datetime.datetime.fromisoformat(line[:23]).timestamp()

@@ -1,0 +1,147 @@
+// Stories of copies whose disks give back other bytes than were written, over three real storage
+// daemons: what is wrong is found and mended while the copy goes on being there.
+#include <atomic>
+
+#include "test/integration/lib/storage_cluster.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr const char* kOftenScrubbed =
+    "segment_bytes: 1048576, drain_interval_ms: 200, keep_log_bytes: 4194304, "
+    "scrub_interval_ms: 200, scrub_bytes_per_s: 67108864";
+constexpr uint64_t kStillRows = 2'000;  // written once
+
+std::string StillKey(uint64_t row) { return fmt::format("still/{:08}", row); }
+std::string StillValue(uint64_t row) { return fmt::format("<value of still row {:08}>", row); }
+
+/// A byte of each place where these bytes are in the files below a folder; how many there are.
+size_t Damage(const std::string& folder, const std::string& bytes) {
+  size_t found = 0;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+    if (!entry.is_regular_file()) continue;
+    std::ifstream in(entry.path(), std::ios::binary);
+    const std::string all((std::istreambuf_iterator<char>(in)), {});
+    const int file = open(entry.path().c_str(), O_WRONLY | O_CLOEXEC);
+    for (size_t at = all.find(bytes); at != std::string::npos; at = all.find(bytes, at + 1))
+      found += pwrite(file, "?", 1, static_cast<off_t>(at)) == 1;
+    fsync(file);
+    close(file);
+  }
+  return found;
+}
+
+struct DamageCounts {
+  uint64_t found = 0, mended = 0;
+  bool all_well = true;
+};
+DamageCounts CountDamage(const StorageCluster& cluster, char az) {
+  const nlohmann::json status = cluster.Status(az);
+  DamageCounts counts;
+  if (status.is_null()) return {0, 0, false};
+  for (const auto& copy : status["copies"]) {
+    counts.found += copy["damage_found"].get<uint64_t>();
+    counts.mended += copy["damage_mended"].get<uint64_t>();
+    counts.all_well &= copy["state"] == "ok" || copy["state"] == "behind";
+  }
+  return counts;
+}
+
+TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
+  StorageCluster cluster(kOftenScrubbed);
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  ASSERT_TRUE(writer.ok()) << writer.status();
+  Lsn still;
+  for (uint64_t row = 0; row < kStillRows; row += 100) {
+    std::vector<std::string> bytes;
+    for (uint64_t i = row; i < row + 100; ++i) {
+      bytes.push_back(StillKey(i));
+      bytes.push_back(StillValue(i));
+    }
+    std::vector<Mutation> mutations;
+    for (size_t i = 0; i < bytes.size(); i += 2)
+      mutations.push_back({MutationKind::kPut, bytes[i], bytes[i + 1]});
+    still = CommitLater(**writer, TxnId(row + 1), mutations).get().lsn;
+  }
+  std::atomic<bool> stop = false;
+  std::atomic<uint64_t> commits = 0;
+  std::thread load([&] {
+    for (uint64_t i = 0; !stop; ++i) {
+      const std::string key = fmt::format("busy/{:03}", i % 500);
+      if (PutRow(**writer, 1'000'000 + i, key, std::to_string(i)).outcome ==
+          CommitOutcome::kDurable)
+        ++commits;
+    }
+  });
+  const auto drained = [&](char az) {
+    const nlohmann::json status = cluster.Status(az);
+    return !status.is_null() && status["copies"][0]["base_lsn"].get<uint64_t>() >= still.value() &&
+           status["copies"][1]["base_lsn"].get<uint64_t>() >= still.value();
+  };
+  for (char az : StorageCluster::kAzs) EXPECT_TRUE(WaitFor([&] { return drained(az); }));
+  // One copy of each AZ, elsewhere in each; both of one AZ at once, in the same row. None lies in a
+  // page with rows that change: a drain could just have written it anew, elsewhere.
+  const std::string a = cluster.CopyFolder('a', 0), b = cluster.CopyFolder('b', 1);
+  EXPECT_GT(Damage(a + "/base", StillValue(500)), 0u);
+  const std::string late = "<a row that is in the log yet>";
+  (void)PutRow(**writer, 999'999, "late", late);
+  EXPECT_GT(Damage(a + "/log", late), 0u);
+  EXPECT_GT(Damage(b + "/base", StillValue(1'000)), 0u);
+  for (uint32_t copy : {0, 1})
+    EXPECT_GT(Damage(cluster.CopyFolder('c', copy) + "/base", StillValue(1'999)), 0u);
+  const std::pair<char, uint64_t> expected[] = {{'a', 2}, {'b', 1}, {'c', 2}};
+  for (const auto& [az, count] : expected) {
+    EXPECT_TRUE(WaitFor([&, az = az, count = count] {
+      const DamageCounts counts = CountDamage(cluster, az);
+      EXPECT_TRUE(counts.all_well) << cluster.Status(az).dump(1);
+      return counts.mended >= count && counts.mended == counts.found;
+    })) << az
+        << cluster.Status(az).dump(1);
+  }
+  const uint64_t before = commits;
+  EXPECT_TRUE(WaitFor([&] { return commits > before + 100; }));
+  stop = true;
+  load.join();
+  EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
+  for (char az : StorageCluster::kAzs)
+    EXPECT_EQ(cluster.Log(az).find("takes no part any more"), std::string::npos) << cluster.Log(az);
+  auto reader = OpenVolumeReader(cluster.Options('c'));
+  ASSERT_TRUE(reader.ok()) << reader.status();
+  auto view = (*reader)->OpenView((*reader)->Progress().applied);
+  ASSERT_TRUE(view.ok()) << view.status();
+  auto cursor = (*view)->NewCursor("still/", "still0");
+  ASSERT_TRUE(cursor->SeekForward("still/").ok());
+  for (uint64_t row = 0; row < kStillRows; ++row) {
+    ASSERT_TRUE(cursor->Valid()) << row;
+    ASSERT_EQ(cursor->row().value, StillValue(row));
+    ASSERT_TRUE(cursor->Next().ok());
+  }
+}
+
+TEST(Healing, a_disk_that_stays_away_is_replaced_in_the_membership) {
+  StorageCluster cluster("drain_interval_ms: 200, replace_after_s: 2");
+  cluster.StartAll();
+  auto writer = OpenVolumeWriter(cluster.Options());
+  ASSERT_TRUE(writer.ok()) << writer.status();
+  for (uint64_t i = 0; i < 200; ++i) (void)PutRow(**writer, i + 1, StillKey(i), StillValue(i));
+  const uint64_t lost = cluster.Status('b')["copies"][1]["id"];
+  const std::string mount = cluster.Mount('b', '2');
+  std::filesystem::rename(mount, mount + "-away");
+  const auto replaced = [&] {
+    const nlohmann::json status = cluster.Status('b');
+    return !status.is_null() && status["copies"][1]["id"] != lost &&
+           status["copies"][1]["state"] == "ok";
+  };
+  EXPECT_TRUE(WaitFor(replaced, 60)) << cluster.Status('b').dump(1);
+  // The old one is a stranger when its disk is back, over a restart too.
+  std::filesystem::rename(mount + "-away", mount);
+  cluster.Kill('b');
+  cluster.Start('b');
+  const Lsn last = PutRow(**writer, 1'000, "last", "row").lsn;
+  EXPECT_TRUE(WaitFor([&] { return replaced() && cluster.CaughtUp('b', last); }));
+  EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
+}
+
+}  // namespace
+}  // namespace sixfold::storage

@@ -1,0 +1,150 @@
+// Stories of what a volume keeps of its past, over three real storage daemons: archived log, and
+// the history window.
+#include "storage/copy/history/past_view.h"
+#include "storage/copy/small_file.h"
+#include "storage/log/archive_file.h"
+#include "test/integration/lib/storage_cluster.h"
+
+namespace sixfold::storage {
+namespace {
+
+class LongLife : public testing::Test {
+ protected:
+  void Start(const std::string& settings) {
+    cluster_.emplace("segment_bytes: 262144, drain_interval_ms: 100, keep_log_bytes: 1048576, " +
+                     settings);
+    cluster_->StartAll();
+    writer_ = *OpenVolumeWriter(cluster_->Options());
+  }
+  /// A batch each, which is mostly padding.
+  Lsn Commit(int count) {
+    for (int i = 0; i < count; ++i)
+      commits_.push_back(
+          PutRow(*writer_, commits_.size() + 1, "row", std::to_string(commits_.size())).lsn);
+    return commits_.back();
+  }
+  Lsn OfCopy(const char* field) const {
+    const nlohmann::json status = cluster_->Status('a');
+    return status.is_null() ? Lsn() : Lsn(status["copies"][0].value(field, uint64_t{0}));
+  }
+  void WaitDrained(Lsn lsn) {
+    ASSERT_TRUE(WaitFor([&] { return OfCopy("base_lsn") >= lsn; }));
+  }
+
+  /// The commits in AZ a's archive, whose batches must chain from the beginning of the log.
+  std::vector<Lsn> Archived() const {
+    const std::string volume = cluster_->Status('b')["volume_id"];
+    const auto files = ListArchive(archive_ + "/" + volume + "-az-a");
+    std::vector<Lsn> commits;
+    Lsn end = kFirstLogLsn;
+    for (const ArchiveFile& file : *files) {
+      EXPECT_EQ(file.from, end);
+      const std::string bytes = *ReadSmallFile(file.path);
+      EXPECT_LT(bytes.size(), (file.to - file.from) / 10);
+      for (std::string_view rest = bytes; !rest.empty();) {
+        const BatchView batch = BatchView::Parse(rest).value();
+        rest.remove_prefix(batch.bytes().size());
+        EXPECT_EQ(batch.header().prev_end, std::exchange(end, batch.header().end_lsn));
+        EXPECT_TRUE(batch
+                        .ForEachRecord([&](const RecordView& record) {
+                          if (record.kind() == RecordKind::kCommit) commits.push_back(record.lsn());
+                          return OkStatus();
+                        })
+                        .ok());
+      }
+    }
+    return commits;
+  }
+  void ExpectAllSealedArchived() {
+    constexpr size_t kBatchesASegment = 63;
+    ASSERT_TRUE(
+        WaitFor([&] { return Archived().size() + kBatchesASegment >= commits_.size(); }, 60));
+    const std::vector<Lsn> archived = Archived();
+    ASSERT_LE(archived.size(), commits_.size());
+    EXPECT_TRUE(std::equal(archived.begin(), archived.end(), commits_.begin()));
+  }
+
+  /// "none": there was no row.
+  StatusOr<std::string> ValueAt(int64_t wall_us) const {
+    ASSIGN_OR_RETURN(const auto past,
+                     PastView::Open(cluster_->CopyFolder('a', 0) + "/base", wall_us));
+    std::string found = "none";
+    RETURN_IF_ERROR(past->Visit("", [&](std::string_view key, std::string_view value, Lsn) {
+      if (key == "kept") found = value;
+      return true;
+    }));
+    return found;
+  }
+  /// Commits go on until the window shows this value. Since when it does.
+  int64_t WaitForMomentWith(const std::string& value) {
+    int64_t wall_us = 0;
+    EXPECT_TRUE(WaitFor([&] {
+      Commit(1);
+      const auto moments = LoadMoments(cluster_->CopyFolder('a', 0) + "/base");
+      return std::ranges::any_of(*moments, [&](const Moment& moment) {
+        wall_us = moment.wall_us;
+        return ValueAt(wall_us).value_or("") == value;
+      });
+    }));
+    return wall_us;
+  }
+
+  const TemporaryFolder folder_{"archive"};
+  const std::string archive_ = folder_ / "mount";
+  std::optional<StorageCluster> cluster_;
+  std::unique_ptr<VolumeWriter> writer_;
+  std::vector<Lsn> commits_;
+};
+
+TEST_F(LongLife, the_archive_has_each_commit_once_through_kills_and_epochs) {
+  std::filesystem::create_directory(archive_);
+  Start("archive_dir: " + archive_);
+  for (int round = 0; round < 3; ++round) {
+    const Lsn last = Commit(200);
+    ASSERT_TRUE(WaitFor([&] { return cluster_->CaughtUp('a', last); }));
+    cluster_->Kill('a');
+    cluster_->Start('a');
+    ASSERT_TRUE(WaitFor([&] { return cluster_->CaughtUp('a', last); }));
+    writer_ = *OpenVolumeWriter(cluster_->Options());
+  }
+  ExpectAllSealedArchived();
+}
+
+TEST_F(LongLife, log_is_recycled_only_when_the_archive_is_back) {
+  Start("archive_dir: " + archive_);
+  WaitDrained(Commit(600));
+  EXPECT_EQ(OfCopy("log_start_lsn"), kFirstLogLsn);
+  EXPECT_TRUE(
+      WaitFor([&] { return cluster_->Log('a').find("archive " + archive_) != std::string::npos; }));
+  std::filesystem::create_directory(archive_);
+  ExpectAllSealedArchived();
+  WaitDrained(Commit(1));
+  EXPECT_GT(OfCopy("log_start_lsn"), commits_.front());
+}
+
+TEST_F(LongLife, a_deleted_row_is_read_as_it_was_after_a_reboot) {
+  Start("history_seconds: 3600");
+  PutRow(*writer_, 1'000'000, "kept", "then");
+  const int64_t then = WaitForMomentWith("then");
+  WaitDrained(
+      CommitLater(*writer_, TxnId(1'000'001), {{MutationKind::kDelete, "kept", ""}}).get().lsn);
+  cluster_->Kill('a');
+  ASSERT_TRUE(cluster_->SharedMemoryOf('a').Remove().ok());
+  cluster_->Start('a');
+  PutRow(*writer_, 1'000'002, "kept", "again");
+  WaitForMomentWith("again");
+  EXPECT_EQ(ValueAt(then).value_or("no answer"), "then");
+}
+
+TEST_F(LongLife, the_window_moves_on) {
+  Start("history_seconds: 3");
+  PutRow(*writer_, 1'000'000, "kept", "then");
+  const int64_t then = WaitForMomentWith("then");
+  EXPECT_TRUE(WaitFor([&] {
+    Commit(1);
+    return absl::IsOutOfRange(ValueAt(then).status());
+  }));
+}
+
+}  // namespace
+}  // namespace sixfold::storage

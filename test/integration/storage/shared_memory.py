@@ -1,0 +1,343 @@
+"""Shared memory is an untrusted, disposable cache: stale, planted, deleted, corrupt or too small, it costs no data."""
+import contextlib
+import json
+import os
+import pathlib
+import random
+import shutil
+import signal
+import stat
+import subprocess
+import threading
+
+import pymysql
+
+from lib.cluster import alive, eventually
+from lib.test_case import IntegrationTest, check, own_mounts, slow
+
+SHM = pathlib.Path("/dev/shm")
+NOBODY = 65534
+ENDPOINTS = ("db-1", "db-2", "db-3")
+REBUILD_ERRORS = r"shared memory|recent layer|ended|exit|restart|started again"
+MARKER = b"row-marker-"
+
+
+def directories(cluster, az="*"):
+    return sorted(SHM.glob(f"sixfold-{cluster.id}-*-{az}"))
+
+
+def files(cluster, name="*", az="*"):
+    return [path for directory in directories(cluster, az) for path in directory.rglob(name) if path.is_file()]
+
+
+def used_part(path):
+    """Returns a sparse file up to the end of its data."""
+    with open(path, "rb") as file:
+        end = 0
+        with contextlib.suppress(OSError):
+            while True:
+                end = os.lseek(file.fileno(), os.lseek(file.fileno(), end, os.SEEK_DATA), os.SEEK_HOLE)
+        return os.pread(file.fileno(), end, 0)
+
+
+def overwrite(path, offset, data):
+    """The file may have been discarded meanwhile."""
+    with contextlib.suppress(FileNotFoundError), open(path, "r+b") as file:
+        os.pwrite(file.fileno(), data, offset)
+
+
+def kill_everything(cluster):
+    pids = [cluster.daemon.pid, *cluster.pids().values()]
+    for number in (signal.SIGSTOP, signal.SIGKILL):
+        for pid in pids:
+            os.kill(pid, number)
+    cluster.daemon.wait()
+    cluster.daemon = None
+    eventually(lambda: not any(alive(pid) for pid in pids))
+
+
+def value_of(row):
+    """Every third value is too large for the tree, and is stored in the value file."""
+    return f"{MARKER.decode()}{row}" + "." * (400 if row % 3 == 0 else 0)
+
+
+def insert(cluster, rows):
+    cluster.query("INSERT INTO d.t VALUES " + ",".join(f"({row}, '{value_of(row)}')" for row in rows))
+
+
+def create_table(cluster):
+    cluster.query("CREATE DATABASE d")
+    cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v VARCHAR(500))")
+
+
+class SharedMemoryCase(IntegrationTest):
+    def expect_rows(self, cluster, rows, before_last_commit=None):
+        """A read may fail for a while, and a reader may lag by the last commit. Any other answer must be right."""
+        def as_result(numbers):
+            return tuple((row, value_of(row)) for row in numbers)
+
+        def read(endpoint):
+            with contextlib.closing(cluster.connect(endpoint)) as connection, connection.cursor() as cursor:
+                cursor.execute("SELECT @@innodb_read_only")
+                is_reader, = cursor.fetchone()
+                cursor.execute("SELECT id, v FROM d.t ORDER BY id")
+                found = cursor.fetchall()
+            lags = is_reader and before_last_commit is not None and found == as_result(before_last_commit)
+            return None if lags else [found]
+        for endpoint in ENDPOINTS:
+            found, = eventually(lambda: read(endpoint), 60, f"a read at {endpoint}")
+            self.assertEqual(found, as_result(rows), endpoint)
+
+    def expect_rows_on_disk(self, cluster, rows):
+        """Checkpoints all copies, and reads them without any of the shared memory of before."""
+        cluster.wait(60)
+        vdl = cluster.status()["volume"]["vdl"]
+        compared = json.loads(cluster.ctl("compare", "--json").stdout)
+        self.assertGreaterEqual(min(copy["base_lsn"] for copy in compared["copies"]), vdl)
+        cluster.stop()
+        self.assertEqual(directories(cluster), [])
+        cluster.start()
+        self.expect_rows(cluster, rows)
+
+
+class StaleSharedMemory(SharedMemoryCase):
+    @check
+    def test_it_is_private_and_an_orderly_stop_removes_it(self):
+        cluster = self.cluster()
+        cluster.launcher = ["sh", "-c", 'umask 0; exec "$@"', "sh"]
+        with cluster:
+            create_table(cluster)
+            insert(cluster, range(10))
+            self.assertEqual(len(directories(cluster)), 3)
+            for directory in directories(cluster):
+                for path in (directory, *directory.rglob("*")):
+                    self.assertEqual(stat.S_IMODE(path.stat().st_mode), 0o700 if path.is_dir() else 0o600, path)
+            cluster.stop()
+            self.assertEqual(directories(cluster), [])
+            cluster.start()
+            self.expect_rows(cluster, range(10))
+
+    def test_restored_directories_give_exactly_the_data_that_was_copied(self):
+        with self.cluster() as cluster:
+            create_table(cluster)
+            insert(cluster, [1])
+            cluster.stop()
+            names = ("var", "az-a", "az-b", "az-c")
+            (cluster.folder / "backup").mkdir()
+            subprocess.run(["cp", "-a", *names, "backup"], cwd=cluster.folder, check=True)
+            cluster.start()
+            for row in range(2, 50):
+                insert(cluster, [row])
+            kill_everything(cluster)
+            stale = directories(cluster)
+            self.assertEqual(len(stale), 3)
+            for name in names:
+                shutil.rmtree(cluster.folder / name)
+                (cluster.folder / "backup" / name).rename(cluster.folder / name)
+            cluster.start()
+            self.assertFalse(any(directory.exists() for directory in stale))
+            self.expect_rows(cluster, [1])
+            insert(cluster, [1000])
+            self.expect_rows_on_disk(cluster, [1, 1000])
+
+    def test_directories_that_another_user_has_planted_are_ignored(self):
+        if os.geteuid() != 0:
+            self.skipTest("giving files to another user needs root")
+        with self.cluster() as cluster:
+            create_table(cluster)
+            insert(cluster, range(10))
+            kill_everything(cluster)
+            # The best forgery: the names, contents and modes that the daemons would inherit.
+            planted = directories(cluster)
+            for directory in planted:
+                for path in (directory, *directory.rglob("*")):
+                    os.chown(path, NOBODY, NOBODY)
+            before = {path: used_part(path) for path in files(cluster)}
+            cluster.start()
+            insert(cluster, range(10, 20))
+            self.expect_rows(cluster, range(20), range(10))
+            self.assertEqual(len(directories(cluster)), 6)
+            self.assertTrue(all(used_part(path) == data for path, data in before.items()), "a planted file was written")
+            for pid in cluster.pids().values():
+                maps = pathlib.Path(f"/proc/{pid}/maps").read_text()
+                self.assertFalse(any(str(directory) in maps for directory in planted), "a planted file is mapped")
+
+    def test_a_snapshot_survives_the_restart_of_every_storage_daemon(self):
+        with self.cluster() as cluster:
+            cluster.allow_error(REBUILD_ERRORS)
+            create_table(cluster)
+            insert(cluster, range(10))
+            with contextlib.closing(cluster.connect()) as connection, connection.cursor() as snapshot:
+                snapshot.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
+                snapshot.execute("SELECT COUNT(*) FROM d.t")
+                insert(cluster, range(10, 20))
+                cluster.ctl("compare")
+                before = directories(cluster)
+                for az in ("az-a", "az-b", "az-c"):
+                    killed = cluster.kill(az)
+                    eventually(lambda: cluster.pids()[az] != killed)
+                    cluster.wait()
+                self.assertEqual(directories(cluster), before)
+                snapshot.execute("SELECT COUNT(*) FROM d.t")
+                self.assertEqual(snapshot.fetchall(), ((10,),))
+
+
+class TamperedSharedMemory(SharedMemoryCase):
+    def survives(self, *faults):
+        """Applies each fault to all three AZs of a running cluster, whose rows are in shared memory only."""
+        with self.cluster() as cluster:
+            cluster.allow_error(".")  # processes may crash and restart
+            create_table(cluster)
+            rows = 0
+            for fault in faults:
+                eventually(lambda: insert(cluster, range(rows, rows + 300)) or True, 60, "a commit")
+                rows += 300
+                self.expect_rows(cluster, range(rows), range(rows - 300))
+                before = set(directories(cluster))
+                fault(cluster)
+                self.expect_rows(cluster, range(rows), range(rows - 300))
+                # A checkpoint notices what no statement has read.
+                eventually(lambda: cluster.ctl("compare", "--timeout", "5") and not before & set(directories(cluster)),
+                           60, f"the rebuild after {fault.__name__}")
+                cluster.wait(60)
+            self.expect_rows_on_disk(cluster, range(rows))
+
+    def test_corrupt_rows_reach_neither_a_client_nor_a_base_store(self):
+        def change_rows_in(name):
+            def change_rows(cluster):
+                for path in files(cluster, name):
+                    data, at = used_part(path), -1
+                    while (at := data.find(MARKER, at + 1)) >= 0:
+                        overwrite(path, at, b"R")
+            return change_rows
+        self.survives(change_rows_in("data.mdb"), change_rows_in("values"))
+
+    def test_deleted_truncated_and_overwritten_files_are_rebuilt(self):
+        def delete(cluster):
+            for directory in directories(cluster):
+                shutil.rmtree(directory, ignore_errors=True)
+
+        def truncate(cluster):
+            for path in files(cluster):
+                with contextlib.suppress(FileNotFoundError):
+                    os.truncate(path, 0)
+
+        def fill_with_noise(cluster):
+            noise = random.Random(1)
+            for path in files(cluster):
+                overwrite(path, 0, noise.randbytes(4096 if path.name == "progress" else 65536))
+        self.survives(delete, truncate, fill_with_noise)
+
+    def test_old_meta_pages_and_a_corrupt_lock_file_lose_no_update(self):
+        increment = "UPDATE d.counter SET n = n + 1"
+        with self.cluster() as cluster:
+            cluster.allow_error(".")
+            create_table(cluster)
+            cluster.query("CREATE TABLE d.counter AS SELECT 0 AS n")
+            old = {path: used_part(path)[:8192] for path in files(cluster, "data.mdb")}
+            acknowledged = 0
+            for fault in (lambda: None,
+                          lambda: [overwrite(path, 0, data) for path, data in old.items()],
+                          lambda: [overwrite(path, 0, random.Random(2).randbytes(4096)) for path in files(cluster, "lock.mdb")]):
+                with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
+                    fault()
+                    with contextlib.suppress(pymysql.Error):
+                        for _ in range(3):
+                            cursor.execute(increment)
+                            acknowledged += 1
+                eventually(lambda: cluster.query(increment) == (), 60, "a commit")
+                acknowledged += 1
+                cluster.ctl("wait", "--healthy")
+            count, = eventually(lambda: cluster.query("SELECT n FROM d.counter")[0], 60)
+            self.assertGreaterEqual(count, acknowledged)  # a statement that failed may have committed
+
+    def test_it_is_rebuilt_when_the_last_batch_opened_an_epoch(self):
+        with self.cluster() as cluster:
+            cluster.allow_error(".")
+            create_table(cluster)
+            insert(cluster, range(10))
+            cluster.ctl("failover")
+            cluster.wait()
+            before = set(directories(cluster))
+            for directory in before:
+                shutil.rmtree(directory, ignore_errors=True)
+            eventually(lambda: len(set(directories(cluster)) - before) == 3, 60, "new shared memory")
+            eventually(lambda: all(copy["state"] == "ok" for copy in cluster.status()["copies"]), 60, "six current copies")
+            self.expect_rows(cluster, range(10))
+
+    def test_no_commit_is_lost_when_it_is_deleted_under_load(self):
+        with self.cluster() as cluster:
+            cluster.allow_error(".")
+            create_table(cluster)
+            acknowledged, done = [], threading.Event()
+
+            def write():
+                port = cluster.port()
+                for row in range(1_000_000):
+                    if done.is_set():
+                        return
+                    with contextlib.suppress(pymysql.Error):
+                        cluster.query(f"INSERT INTO d.t VALUES ({row}, '')", port=port)
+                        acknowledged.append(row)
+            writer = threading.Thread(target=write)
+            writer.start()
+            try:
+                for _ in range(3):
+                    before = set(directories(cluster))
+                    for directory in before:
+                        shutil.rmtree(directory, ignore_errors=True)
+                    eventually(lambda: len(set(directories(cluster)) - before) == 3, 60, "new shared memory")
+                    count = len(acknowledged)
+                    eventually(lambda: len(acknowledged) > count + 20, 60, "commits")
+            finally:
+                done.set()
+                writer.join()
+            cluster.wait(60)
+            found = {row for row, in cluster.query("SELECT id FROM d.t")}
+            self.assertLessEqual(set(acknowledged), found)
+            cluster.ctl("compare")
+
+
+class SmallSharedMemory(IntegrationTest):
+    def with_shm(self, size, settings):
+        """Returns a cluster with default settings but for `settings`, and a /dev/shm of its own."""
+        own_mounts()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", SHM], check=True)
+        self.addCleanup(subprocess.run, ["umount", "-l", SHM], check=True)
+        return self.cluster(change=lambda config: config.update(settings={"hang_after_ms": 20_000, **settings}))
+
+    def load(self, cluster, megabytes, transaction_megabytes):
+        """Commits the first in transactions of 1 MB, then the second in one, and counts the rows after a restart."""
+        insert_megabyte = "INSERT INTO d.big (b) SELECT RANDOM_BYTES(1000) FROM d.t"
+        create_table(cluster)
+        insert(cluster, range(1000))
+        cluster.query("CREATE TABLE d.big (id INT AUTO_INCREMENT PRIMARY KEY, b VARBINARY(1000))")
+        with contextlib.closing(cluster.connect(timeout_s=300)) as connection, connection.cursor() as cursor:
+            for statement in [*[insert_megabyte] * megabytes, "BEGIN", *[insert_megabyte] * transaction_megabytes, "COMMIT"]:
+                cursor.execute(statement)
+        count = "SELECT COUNT(*), SUM(LENGTH(b)) DIV 1000 FROM d.big"
+        rows = 1000 * (megabytes + transaction_megabytes)
+        self.assertEqual(cluster.query(count, timeout_s=300), ((rows, rows),))
+        cluster.stop()
+        self.assertEqual(list(SHM.iterdir()) + list(cluster.run.glob("sixfold-*")), [])
+        cluster.start(300)
+        self.assertEqual(cluster.query(count, timeout_s=300), ((rows, rows),))
+
+    def test_a_transaction_that_is_larger_than_shared_memory_moves_the_layer_to_disk(self):
+        with self.with_shm("96m", {"recent_bytes": 4 << 20}) as cluster:
+            self.load(cluster, 2, 36)
+            self.assertIn("has moved to the data directory", (cluster.folder / "var/log/storage-az-a.log").read_text())
+
+    def test_a_full_dev_shm_does_not_keep_the_cluster_from_starting(self):
+        with self.with_shm("64k", {}) as cluster:
+            self.load(cluster, 1, 1)
+
+    def test_a_containers_default_is_reported(self):
+        with self.with_shm("64m", {}) as cluster:
+            self.assertIn("/dev/shm is too small", cluster.ctl("status").stdout)
+            self.load(cluster, 1, 1)
+
+    @slow
+    def test_a_containers_default_takes_a_gigabyte_and_a_transaction_of_200_mb(self):
+        with self.with_shm("64m", {}) as cluster:
+            self.load(cluster, 1000, 200)
