@@ -3,7 +3,7 @@ clusters:
   - id: demo
     master_user: admin
     master_password: sixfold          # or master_password_file
-    data_dir: ./var                   # sockets, temporary files, control state. Relative paths count from the folder in which sixfoldd is started
+    data_dir: ./var                   # sockets, temporary files, control state. Relative paths count from the directory in which sixfoldd is started
     console: "127.0.0.1:8306"         # a page for people: `sixfoldctl --config conf/sixfold.yaml console` prints the link
     azs:
       - {name: az-a, mounts: [./var/az-a/disk1, ./var/az-a/disk2]}

@@ -4,7 +4,7 @@ clusters:
   - id: demo
     master_user: admin
     master_password: sixfold          # or master_password_file
-    data_dir: ./var                   # relative paths count from the folder in which sixfoldd is started
+    data_dir: ./var                   # relative paths count from the directory in which sixfoldd is started
     hosts:
       - {name: host-a, address: 10.77.0.1}       # port: 7400, where the other sixfoldds reach this one
       - {name: host-b, address: 10.77.0.2}

@@ -1241,7 +1241,7 @@ components:
 
     CopyStatus:
       type: object
-      required: [id, az, path, state, reason, durable_lsn, applied_lsn, damage_found, damage_mended]
+      required: [id, az, path, state, reason, durable_lsn, applied_lsn, corruptions_found, corruptions_repaired]
       properties:
         id: {type: integer}
         az: {type: string}
@@ -1250,5 +1250,5 @@ components:
         reason: {type: string, description: "Of a copy that is not well: why."}
         durable_lsn: {type: integer, format: int64}
         applied_lsn: {type: integer, format: int64}
-        damage_found: {type: integer}
-        damage_mended: {type: integer}
+        corruptions_found: {type: integer}
+        corruptions_repaired: {type: integer}

@@ -7,6 +7,6 @@ if [ -r /var/lib/sixfold/format ]; then
 fi
 if [ "$format" -gt @DATA_FORMAT@ ] 2>/dev/null; then
     echo "Sixfold $release wrote the data in /var/lib/sixfold, and @VERSION@ cannot read it." >&2
-    echo "Install $release or a newer one, or move that folder away first. Nothing was changed." >&2
+    echo "Install $release or a newer one, or move that directory away first. Nothing was changed." >&2
     exit 1
 fi

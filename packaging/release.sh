@@ -10,6 +10,6 @@ umask 022
 # Fills in the templates: what stands between @, and the check that both kinds of package make.
 fill_in() {
   sed -e "/^@CHECK_DATA_FORMAT@$/{r packaging/check_data_format.sh
-    d}" "$1" | sed -e "s/@VERSION@/$version/g; s/@DATA_FORMAT@/$data_format/g; s|@FOLDER@|$PWD|g" \
+    d}" "$1" | sed -e "s/@VERSION@/$version/g; s/@DATA_FORMAT@/$data_format/g; s|@DIRECTORY@|$PWD|g" \
     -e "s/@MAIL_DATE@/$(date -R -d "@$SOURCE_DATE_EPOCH")/; s/@DATE@/$(date -d "@$SOURCE_DATE_EPOCH" '+%a %b %d %Y')/"
 }

@@ -3,7 +3,7 @@
 #
 # As installed: a writer and two readers on this machine, reachable from this machine only. To let
 # others in, replace 127.0.0.1 by 0.0.0.0. To survive the loss of a disk, mount one disk for each AZ
-# and name its folder below before the first start.
+# and name its directory below before the first start.
 clusters:
   - id: main
     master_user: admin

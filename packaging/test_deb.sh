@@ -1,6 +1,6 @@
 #!/bin/sh
-# Has lintian look the Debian packages of a folder over, installs them into a fresh Debian, runs the cluster they bring,
-# installs them again, removes and purges them: test_deb.sh FOLDER. What lintian finds and does not hold here stands,
+# Has lintian look the Debian packages of a directory over, installs them into a fresh Debian, runs the cluster they bring,
+# installs them again, removes and purges them: test_deb.sh DIRECTORY. What lintian finds and does not hold here stands,
 # with its reason, in debian/*.lintian-overrides.
 set -eu
 packages="$(realpath "$1")"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Are packages the same to the byte wherever they are built? test_reproducible.sh DEB RPM: the folders with those that
-# were built here. They are built again of the same sources in another folder, which has compiled nothing yet, and
+# Are packages the same to the byte wherever they are built? test_reproducible.sh DEB RPM: the directories with those that
+# were built here. They are built again of the same sources in another directory, which has compiled nothing yet, and
 # in other surroundings. What differs is named.
 set -eu
 deb="$(realpath "$1")"
@@ -18,7 +18,7 @@ git ls-files -co --exclude-standard -z | tar -c --null --files-from - | tar -x -
   make -C "$copy" deb rpm >"$work/log" 2>&1
 ) || { tail -40 "$work/log"; exit 1; }
 
-# unpack PACKAGE FOLDER
+# unpack PACKAGE DIRECTORY
 unpack() {
   mkdir -p "$2"
   case "$1" in

@@ -1,4 +1,4 @@
-# For test_deb.sh and test_rpm.sh: a fresh Debian in a folder, and the cluster of the packages installed there.
+# For test_deb.sh and test_rpm.sh: a fresh Debian in a directory, and the cluster of the packages installed there.
 # Needs root, debootstrap and a Debian mirror (that of this machine).
 # shellcheck shell=sh
 root="$(mktemp -d)"

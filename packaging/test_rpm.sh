@@ -1,6 +1,6 @@
 #!/bin/sh
-# Installs the rpm packages of a folder, runs the cluster they bring, installs them again and removes them:
-# test_rpm.sh FOLDER. The system is a fresh Debian with an rpm database; what the packages require is looked for
+# Installs the rpm packages of a directory, runs the cluster they bring, installs them again and removes them:
+# test_rpm.sh DIRECTORY. The system is a fresh Debian with an rpm database; what the packages require is looked for
 # in a package that provides what RHEL 9 does (rpm/rhel-9.txt), so nothing is forced.
 set -eu
 packages="$(realpath "$1")"
@@ -22,7 +22,7 @@ rpmbuild -bb --quiet --define "_topdir $root/packages" "$root/packages/rhel-9.sp
 on_rpm -i "$root"/packages/RPMS/noarch/rhel-9-*.rpm
 
 on_rpm -i "$packages"/sixfold-server-*.rpm "$packages"/sixfold-client-*.rpm || fail "installing"
-[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "700 sixfold:sixfold" ] || fail "the folder of the data is another's"
+[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "700 sixfold:sixfold" ] || fail "the directory of the data is another's"
 echo "# changed here" >>"$root/etc/sixfold/sixfold.yaml"
 start
 query "CREATE DATABASE kept; CREATE TABLE kept.t (id INT PRIMARY KEY); INSERT INTO kept.t VALUES (42)"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Boots a Debian that has the Debian packages of a folder as a machine of its own: test_systemd.sh FOLDER. There systemd
+# Boots a Debian that has the Debian packages of a directory as a machine of its own: test_systemd.sh DIRECTORY. There systemd
 # runs the cluster, the kernel deals out memory and processors, and systemd_checks.py looks at both. The kernel is User
 # Mode Linux, an ordinary program: it needs no KVM, and other programs run in it at the processor's own speed.
 set -eu

@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/protocol/proxy_header.h"
 #include "core/topology/handoff.h"
 #include "core/topology/instance_status.h"
@@ -129,7 +129,7 @@ class ProxyTest : public testing::Test {
  protected:
   ProxyTest() {
     config_.id = "demo";
-    config_.data_dir = folder_.path();
+    config_.data_dir = directory_.path();
     config_.settings.confirm_handoff_ms = 100;
     config_.settings.wait_for_writer_ms = 20'000;
     std::filesystem::create_directories(config_.RunDir());
@@ -152,7 +152,7 @@ class ProxyTest : public testing::Test {
     EndpointConfig endpoint;
     endpoint.name = name;
     endpoint.type = type;
-    endpoint.listen.unix_path = folder_ / name;
+    endpoint.listen.unix_path = directory_ / name;
     return config_.endpoints.emplace_back(endpoint);
   }
 
@@ -186,7 +186,7 @@ class ProxyTest : public testing::Test {
   }
 
   UniqueFd Connect(const std::string& endpoint) {
-    auto fd = topology::ConnectUnix(folder_ / endpoint, SOCK_STREAM);
+    auto fd = topology::ConnectUnix(directory_ / endpoint, SOCK_STREAM);
     EXPECT_TRUE(fd.ok());
     return std::move(*fd);
   }
@@ -199,7 +199,7 @@ class ProxyTest : public testing::Test {
   }
   std::string Ask(const std::string& endpoint) { return ReadSome(Connect(endpoint).get()); }
 
-  const TemporaryFolder folder_{"proxy"};
+  const TemporaryDirectory directory_{"proxy"};
   ClusterConfig config_;
   EventLoop loop_;
   SystemClock clock_;

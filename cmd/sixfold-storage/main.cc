@@ -72,7 +72,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.tls_address = cluster.StorageTlsAddress(*az);
   options.control_socket = cluster.StorageControlSocket(az->name);
   options.mounts = az->mounts;
-  options.copy_folders = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
+  options.copy_directories = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
   options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
                                    CopiesOnFileSystemOf(cluster, az->mounts.back())};
   for (const AzConfig& other : cluster.azs) {
@@ -92,8 +92,8 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   const ClusterSettings& settings = cluster.settings;
   options.allow_network_filesystem = settings.allow_network_filesystem;
   options.log.segment_bytes = RoundUpToBlock(settings.segment_bytes);
-  options.drain.interval_ms = settings.drain_interval_ms;
-  options.drain.bytes = settings.drain_bytes;
+  options.drain.interval_ms = settings.checkpoint_interval_ms;
+  options.drain.bytes = settings.checkpoint_bytes;
   options.drain.keep_log_bytes = settings.keep_log_bytes;
   options.retain_log_bytes = settings.retain_log_bytes;
   options.drain.history_seconds = settings.history_seconds;
@@ -102,7 +102,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.replace_after_ms = settings.replace_after_s * 1'000;
   options.scrub.interval_ms = settings.scrub_interval_ms;
   options.scrub.bytes_per_s = settings.scrub_bytes_per_s;
-  options.archive.folder = settings.archive_dir;
+  options.archive.directory = settings.archive_dir;
   options.shared_memory.recent_bytes = settings.recent_bytes;
   options.shared_memory.local_azs = std::ranges::count_if(
       cluster.azs, [&](const AzConfig& each) { return cluster.IsLocal(each); });
@@ -144,7 +144,7 @@ Status Run(const Arguments& arguments) {
   PosixNetwork network(loop, tls.get());
   SystemClock clock;
   SystemRandom random;
-  RETURN_IF_ERROR(disk.MakeFolders(cluster.RunDir()));
+  RETURN_IF_ERROR(disk.MakeDirectories(cluster.RunDir()));
   ASSIGN_OR_RETURN(const UniqueFd lock, LockAz(cluster, arguments.az));
   Status outcome;
   const auto restart = [&](const Status& cause) {

@@ -214,7 +214,7 @@ int main(int argc, char** argv) {
   bool force = false;
   detach->add_flag("--force", force, "Detach the copy even if that breaks the write quorum");
   auto* const attach = copy->add_subcommand(
-      "attach", "back in: it catches up, or is built anew where its folder is empty");
+      "attach", "back in: it catches up, or is built anew where its directory is empty");
   for (auto* const each : {detach, attach})
     each->add_option("id", copy_id, "as `status` shows it")->required();
   std::string replaced_az, replaced_mount;

@@ -54,9 +54,10 @@ void PrintForPeople(const Json& document) {
                                     {"WRITES/S", "writeIOsPS"},
                                     {"KIB/S", "writeKbPS"},
                                     {"MS EACH", "await"}});
-  PrintEach(
-      document.at("fileSys"),
-      {{"FOLDER OF", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
+  PrintEach(document.at("fileSys"), {{"DIRECTORY OF", "name"},
+                                     {"USED %", "usedPercent"},
+                                     {"KIB", "total"},
+                                     {"PATH", "mountPoint"}});
   PrintEach(document.at("network"),
             {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
 }

@@ -15,7 +15,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kReadLimitMs = 10'000;
-constexpr uint64_t kMostBytes = 1 << 20;  // of one answer
+constexpr uint64_t kMaxBytes = 1 << 20;  // of one answer
 
 std::string LocalTime(int64_t ms) {
   return absl::FormatTime("%Y-%m-%d %H:%M:%S", absl::FromUnixMillis(ms), absl::LocalTimeZone());
@@ -29,7 +29,7 @@ LogCommands::LogCommands(CLI::App& app)
   logs_->add_option("name", name_, "the log to read");
   logs_->add_option("--bytes", bytes_, "so much of its end")
       ->capture_default_str()
-      ->check(CLI::Range(uint64_t{1}, kMostBytes));
+      ->check(CLI::Range(uint64_t{1}, kMaxBytes));
   logs_->add_flag("--all", all_, "the whole log");
 }
 

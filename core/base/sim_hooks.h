@@ -52,9 +52,9 @@ struct Mark {
 class CommitWatch {
  public:
   virtual ~CommitWatch() = default;
-  virtual void Before(const std::string& folder) = 0;
+  virtual void Before(const std::string& directory) = 0;
   /// False: the power went amid this commit, its process has ended.
-  virtual bool After(const std::string& folder) = 0;
+  virtual bool After(const std::string& directory) = 0;
 };
 inline CommitWatch* commit_watch = nullptr;
 

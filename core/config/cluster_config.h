@@ -3,8 +3,8 @@
 // LoadConfig reads and checks the whole file. An error names the file, the line, the key and what
 // was expected; a key nobody knows is an error too, so that a misspelt setting is never ignored.
 // What is allowed but worth saying (an AZ with one mount) comes back as warnings.
-// Paths in the result are absolute: relative ones count from the folder the program started in,
-// which for everything sixfoldd starts is the folder sixfoldd was started in.
+// Paths in the result are absolute: relative ones count from the directory the program started in,
+// which for everything sixfoldd starts is the directory sixfoldd was started in.
 //
 // ClusterConfig also knows where the files and sockets of a cluster are (RunDir(), StorageSocket()
 // and so on), so that no two programs spell a path differently.
@@ -129,11 +129,11 @@ struct ClusterSettings {
   uint64_t segment_bytes = 64ull << 20;  // of one log segment file
   uint64_t recent_bytes = 1ull << 30;    // limit of an AZ's recent layer in shared memory
   uint64_t group_bytes = 10ull << 30;    // limit of a protection group
-  uint64_t drain_interval_ms = 300'000;
-  uint64_t drain_bytes = 512ull << 20;     // drain earlier when this much log waits
-  uint64_t keep_log_bytes = 256ull << 20;  // Of checkpointed log, always kept.
-  uint64_t retain_log_bytes = 4ull << 30;  // The limit of log retained for absent copies.
-  uint64_t history_seconds = 0;            // how far back the rows can be read
+  uint64_t checkpoint_interval_ms = 300'000;
+  uint64_t checkpoint_bytes = 512ull << 20;  // drain earlier when this much log waits
+  uint64_t keep_log_bytes = 256ull << 20;    // Of checkpointed log, always kept.
+  uint64_t retain_log_bytes = 4ull << 30;    // The limit of log retained for absent copies.
+  uint64_t history_seconds = 0;              // how far back the rows can be read
   uint64_t snapshot_age_max_s = 86'400;
   uint64_t read_hold_max_s = 3'600;         // an LMDB read transaction
   uint64_t scrub_interval_ms = 86'400'000;  // between passes over all logs and rows; 0: none
@@ -142,8 +142,8 @@ struct ClusterSettings {
   std::string archive_dir;  // where sealed log segments are copied; "": nowhere
   bool direct_io = true;    // O_DIRECT|O_DSYNC through io_uring; false: pwrite + fdatasync
   // Commits.
-  uint64_t refuse_after_ms = 10'000;  // VolumeOptions::refuse_after_ms
-  uint64_t unknown_after_ms = 30'000;
+  uint64_t quorum_loss_timeout_ms = 10'000;  // VolumeOptions::quorum_loss_timeout_ms
+  uint64_t commit_timeout_ms = 30'000;
   // Compute.
   uint64_t workers = 0;              // 0: as many as cores
   uint64_t max_connections = 2'000;  // of one instance

@@ -93,7 +93,7 @@ StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
     for (const ClusterConfig& other : config.clusters) {
       if (other.id == cluster.id) return Expected(Key(entry, "id"), "an id no other cluster has");
       if (other.data_dir == cluster.data_dir)
-        return Expected(Key(entry, "data_dir"), "a folder no other cluster has");
+        return Expected(Key(entry, "data_dir"), "a directory no other cluster has");
     }
     config.clusters.push_back(std::move(cluster));
   }
@@ -114,10 +114,10 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Place& place) {
   if (cluster.master_user.size() > 32)
     return Expected(Key(place, "master_user"), "a user name of at most 32 characters");
   ASSIGN_OR_RETURN(const std::string data_dir,
-                   Text(place, "data_dir", "a folder for sockets, logs and control state"));
+                   Text(place, "data_dir", "a directory for sockets, logs and control state"));
   cluster.data_dir = Absolute(data_dir);
   if (Key(place, "log_dir").node.IsDefined()) {
-    ASSIGN_OR_RETURN(const std::string log_dir, Text(place, "log_dir", "a folder for logs"));
+    ASSIGN_OR_RETURN(const std::string log_dir, Text(place, "log_dir", "a directory for logs"));
     cluster.log_dir = Absolute(log_dir);
   }
   if (Key(place, "metrics").node.IsDefined()) {
@@ -314,17 +314,18 @@ StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& clu
     return Error(host, "expected only where there are hosts");
   }
   ASSIGN_OR_RETURN(az.port, Port(place, cluster, kFirstStoragePort + cluster.azs.size()));
-  ASSIGN_OR_RETURN(const auto entries, List(place, "mounts", "a list of one or two folders"));
+  ASSIGN_OR_RETURN(const auto entries, List(place, "mounts", "a list of one or two directories"));
   if (entries.empty() || entries.size() > 2)
-    return Error(Key(place, "mounts"), "expected one or two folders, found {}", entries.size());
+    return Error(Key(place, "mounts"), "expected one or two directories, found {}", entries.size());
   for (const Place& entry : entries) {
-    if (!entry.node.IsScalar() || entry.node.Scalar().empty()) return Expected(entry, "a folder");
+    if (!entry.node.IsScalar() || entry.node.Scalar().empty())
+      return Expected(entry, "a directory");
     const std::string mount = Absolute(entry.node.Scalar());
     bool taken = std::find(az.mounts.begin(), az.mounts.end(), mount) != az.mounts.end();
     for (const AzConfig& other : cluster.azs)
       taken |= other.host == az.host &&
                std::find(other.mounts.begin(), other.mounts.end(), mount) != other.mounts.end();
-    if (taken) return Expected(entry, "a folder no other mount names");
+    if (taken) return Expected(entry, "a directory no other mount names");
     az.mounts.push_back(mount);
   }
   return az;

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold {
 namespace {
@@ -237,24 +237,24 @@ TEST(ClusterConfig, WarnsOfOneMountAndWantsThreeAzs) {
       ErrorOf(With("      - {name: az-b, mounts: [./var/az-b/disk1, ./var/az-b/disk2]}\n", "")),
       HasSubstr("expected exactly 3 AZs"));
   EXPECT_THAT(ErrorOf(With("az-b/disk2", "az-b/disk1")),
-              HasSubstr("a folder no other mount names"));
+              HasSubstr("a directory no other mount names"));
 }
 
 TEST(ClusterConfig, MakesUpAPasswordOnceWhereItMay) {
-  const TemporaryFolder folder("config");
+  const TemporaryDirectory directory("config");
   const std::string text =
-      With("master_password: sixfold", "master_password_file: " + folder / "password");
+      With("master_password: sixfold", "master_password_file: " + directory / "password");
   EXPECT_THAT(ErrorOf(text), HasSubstr("c.yaml:4: "));
   EXPECT_TRUE(ParseConfig(text, "c.yaml", "/base", MissingPassword::kIgnore).ok());
   const auto first = ParseConfig(text, "c.yaml", "/base", MissingPassword::kCreate);
   ASSERT_TRUE(first.ok()) << ToString(first.status());
   ASSERT_THAT(first->warnings, SizeIs(1));
-  EXPECT_THAT(first->warnings[0], HasSubstr("wrote it to " + folder / "password"));
+  EXPECT_THAT(first->warnings[0], HasSubstr("wrote it to " + directory / "password"));
   const std::string password = first->clusters[0].master_password;
   EXPECT_THAT(password, SizeIs(24));
   EXPECT_THAT(first->warnings[0], Not(HasSubstr(password)));
   struct stat info {};
-  ASSERT_EQ(::stat((folder / "password").c_str(), &info), 0);
+  ASSERT_EQ(::stat((directory / "password").c_str(), &info), 0);
   EXPECT_EQ(info.st_mode & 0777, 0600u);
   for (const auto missing : {MissingPassword::kCreate, MissingPassword::kRefuse}) {
     const auto again = ParseConfig(text, "c.yaml", "/base", missing);

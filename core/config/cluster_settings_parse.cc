@@ -19,8 +19,8 @@ constexpr NumberSetting kNumberSettings[] = {
     {"segment_bytes", &ClusterSettings::segment_bytes, 64 << 10, 4ull << 30},
     {"recent_bytes", &ClusterSettings::recent_bytes, 4 << 20},
     {"group_bytes", &ClusterSettings::group_bytes, 1 << 20, 10ull << 30},
-    {"drain_interval_ms", &ClusterSettings::drain_interval_ms, 1, 600'000},
-    {"drain_bytes", &ClusterSettings::drain_bytes, 4096},
+    {"checkpoint_interval_ms", &ClusterSettings::checkpoint_interval_ms, 1, 600'000},
+    {"checkpoint_bytes", &ClusterSettings::checkpoint_bytes, 4096},
     {"keep_log_bytes", &ClusterSettings::keep_log_bytes, 1 << 20},
     {"retain_log_bytes", &ClusterSettings::retain_log_bytes, 0},
     {"history_seconds", &ClusterSettings::history_seconds, 0, 259'200},
@@ -29,8 +29,9 @@ constexpr NumberSetting kNumberSettings[] = {
     {"scrub_interval_ms", &ClusterSettings::scrub_interval_ms, 0},
     {"replace_after_s", &ClusterSettings::replace_after_s, 0},
     {"scrub_bytes_per_s", &ClusterSettings::scrub_bytes_per_s, 1 << 10},
-    {"refuse_after_ms", &ClusterSettings::refuse_after_ms, 1, UINT64_MAX, false, true},
-    {"unknown_after_ms", &ClusterSettings::unknown_after_ms, 1, UINT64_MAX, false, true},
+    {"quorum_loss_timeout_ms", &ClusterSettings::quorum_loss_timeout_ms, 1, UINT64_MAX, false,
+     true},
+    {"commit_timeout_ms", &ClusterSettings::commit_timeout_ms, 1, UINT64_MAX, false, true},
     {"workers", &ClusterSettings::workers, 0, 1024, false, true},
     {"max_connections", &ClusterSettings::max_connections, 1, 1'000'000, false, true},
     {"memory_bytes", &ClusterSettings::memory_bytes, 0, UINT64_MAX, false, true},
@@ -61,12 +62,12 @@ constexpr BoolSetting kBoolSettings[] = {
     {"allow_network_filesystem", &ClusterSettings::allow_network_filesystem},
 };
 
-struct FolderSetting {
+struct DirectorySetting {
   const char* name;
   std::string ClusterSettings::*member;
   bool instances = false;
 };
-constexpr FolderSetting kFolderSettings[] = {
+constexpr DirectorySetting kDirectorySettings[] = {
     {"archive_dir", &ClusterSettings::archive_dir},
     {"secure_file_priv", &ClusterSettings::secure_file_priv, true},
 };
@@ -76,7 +77,7 @@ std::vector<std::string_view> SettingNames() {
   for (const auto& setting : kNumberSettings) names.push_back(setting.name);
   for (const auto& setting : kBoolSettings) names.push_back(setting.name);
   names.push_back("log_level");
-  for (const auto& setting : kFolderSettings) names.push_back(setting.name);
+  for (const auto& setting : kDirectorySettings) names.push_back(setting.name);
   return names;
 }
 
@@ -114,11 +115,11 @@ Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
     return yaml.Expected(yaml.Key(place, "os_metrics_interval_s"), "0, 1, 5, 10, 15, 30 or 60");
   if (const auto at = yaml.Key(place, "log_level"); at.node.IsDefined())
     RETURN_IF_ERROR(ParseLogLevel(yaml, at, &settings->log_level));
-  for (const FolderSetting& setting : kFolderSettings) {
+  for (const DirectorySetting& setting : kDirectorySettings) {
     const auto at = yaml.Key(place, setting.name);
     if (!at.node.IsDefined()) continue;
     if (!at.node.IsScalar() || !at.node.Scalar().starts_with('/'))
-      return yaml.Expected(at, "the absolute path of a folder");
+      return yaml.Expected(at, "the absolute path of a directory");
     settings->*setting.member = at.node.Scalar();
   }
   if (settings->restart_delay_ms_max < settings->restart_delay_ms_min)
@@ -151,7 +152,7 @@ std::vector<SettingChange> ChangedSettings(const ClusterSettings& from, const Cl
     if (from.*setting.member != to.*setting.member)
       changes.push_back({setting.name, setting.at_once});
   if (from.log_level != to.log_level) changes.push_back({"log_level", false, true});
-  for (const FolderSetting& setting : kFolderSettings)
+  for (const DirectorySetting& setting : kDirectorySettings)
     if (from.*setting.member != to.*setting.member)
       changes.push_back({setting.name, false, setting.instances});
   return changes;

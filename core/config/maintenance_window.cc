@@ -12,7 +12,7 @@ namespace {
 constexpr std::array<std::string_view, 7> kDays = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
 constexpr uint32_t kDayMinutes = 24 * 60;
 constexpr uint32_t kWeekMinutes = 7 * kDayMinutes;
-constexpr uint32_t kLeastWindowMinutes = 30;
+constexpr uint32_t kMinWindowMinutes = 30;
 
 /// Two digits below `end`.
 std::optional<uint32_t> TwoDigits(std::string_view text, uint32_t end) {
@@ -57,7 +57,7 @@ std::optional<MaintenanceWindow> ParseMaintenanceWindow(std::string_view text) {
   const auto begin = MinuteOfWeek(text.substr(0, dash)), end = MinuteOfWeek(text.substr(dash + 1));
   if (!begin || !end) return std::nullopt;
   const uint32_t minutes = (*end + kWeekMinutes - *begin) % kWeekMinutes;
-  if (minutes < kLeastWindowMinutes) return std::nullopt;
+  if (minutes < kMinWindowMinutes) return std::nullopt;
   return MaintenanceWindow{*begin, minutes};
 }
 

@@ -2,7 +2,7 @@
 // the volume at the very first start, keeps all of them running, lets Election decide on the
 // writer, serves the HTTP API, and stops everything in order.
 //
-//   start: folders checked -> listening sockets (fetched from a running proxy, else opened) ->
+//   start: directories checked -> listening sockets (fetched from a running proxy, else opened) ->
 //          storage and proxy -> instances, once storage answers -> a writer
 //   stop:  proxy -> instances -> storage, each SIGTERM first and SIGKILL after a limit
 //

@@ -6,7 +6,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMostBytes = 16 << 20;
+constexpr size_t kMaxBytes = 16 << 20;
 constexpr std::string_view kProcessPrefix = "process/";
 
 std::string BootId() {
@@ -18,8 +18,8 @@ std::string BootId() {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<ControlState>> ControlState::Open(const std::string& folder) {
-  ASSIGN_OR_RETURN(auto store, KeyStore::Open(folder, "control state", kMostBytes));
+StatusOr<std::unique_ptr<ControlState>> ControlState::Open(const std::string& directory) {
+  ASSIGN_OR_RETURN(auto store, KeyStore::Open(directory, "control state", kMaxBytes));
   return std::unique_ptr<ControlState>(new ControlState(std::move(store)));
 }
 

@@ -31,8 +31,8 @@ struct ProcessIdentity {
 
 class ControlState {
  public:
-  /// Creates the folder and the environment where needed.
-  static StatusOr<std::unique_ptr<ControlState>> Open(const std::string& folder);
+  /// Creates the directory and the environment where needed.
+  static StatusOr<std::unique_ptr<ControlState>> Open(const std::string& directory);
 
   StatusOr<std::optional<std::string>> Get(std::string_view key) const { return store_->Get(key); }
   /// Durable when it returns.

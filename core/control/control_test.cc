@@ -8,7 +8,7 @@
 #include <fstream>
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/log_files.h"
@@ -27,21 +27,21 @@ using testing::HasSubstr;
 
 class ControlTest : public testing::Test {
  protected:
-  ControlTest() { state_ = std::move(*ControlState::Open(folder_ / "state")); }
+  ControlTest() { state_ = std::move(*ControlState::Open(directory_ / "state")); }
 
   ProcessSpec Shell(const std::string& script) {
     ProcessSpec spec;
     spec.name = "child";
     spec.arguments = {"/bin/sh", "-c", script};
-    spec.log_file = folder_ / "log";
+    spec.log_file = directory_ / "log";
     return spec;
   }
   std::string LogText() {
-    std::ifstream stream(folder_ / "log");
+    std::ifstream stream(directory_ / "log");
     return {std::istreambuf_iterator<char>(stream), {}};
   }
 
-  const TemporaryFolder folder_{"control"};
+  const TemporaryDirectory directory_{"control"};
   EventLoop loop_;
   SystemClock clock_;
   std::unique_ptr<ControlState> state_;
@@ -55,7 +55,7 @@ TEST_F(ControlTest, StateOutlivesItsEnvironment) {
   ASSERT_TRUE(state_->ForgetProcess("db-2").ok());
   ASSERT_TRUE(state_->Put("process/of-another-boot", "some-boot 1 2").ok());
   state_.reset();
-  state_ = std::move(*ControlState::Open(folder_ / "state"));
+  state_ = std::move(*ControlState::Open(directory_ / "state"));
   EXPECT_EQ(*state_->Get("volume/id"), "x");
   EXPECT_EQ(*state_->Get("volume/created"), std::nullopt);
   const auto processes = state_->Processes();
@@ -65,9 +65,9 @@ TEST_F(ControlTest, StateOutlivesItsEnvironment) {
 }
 
 TEST_F(ControlTest, AChildInheritsWhatItIsGivenAndNothingElse) {
-  std::ofstream(folder_ / "given") << "given";
-  const UniqueFd given(::open((folder_ / "given").c_str(), O_RDONLY | O_CLOEXEC));
-  const UniqueFd other(::open((folder_ / "given").c_str(), O_RDONLY));
+  std::ofstream(directory_ / "given") << "given";
+  const UniqueFd given(::open((directory_ / "given").c_str(), O_RDONLY | O_CLOEXEC));
+  const UniqueFd other(::open((directory_ / "given").c_str(), O_RDONLY));
   ProcessSpec spec = Shell("cat <&3; echo $NAME; ls /proc/self/fd | wc -l; exit 7");
   spec.inherited = {given.get()};
   spec.environment = {"NAME=value"};
@@ -160,7 +160,7 @@ TEST_F(ControlTest, AProgramThatIsNotThereIsALogLine) {
 TEST_F(ControlTest, TheApiAnswersAtOnceAndLater) {
   ApiReply kept;
   const ClusterSettings settings;
-  const std::string path = folder_ / "api";
+  const std::string path = directory_ / "api";
   auto server =
       ApiServer::Open(loop_, settings, path, [&](const ApiRequest& request, ApiReply reply) {
         if (request.path == "/later") {
@@ -190,11 +190,11 @@ TEST_F(ControlTest, TheApiAnswersAtOnceAndLater) {
 }
 
 TEST_F(ControlTest, LogsAreReadInPartsAndNothingElseIs) {
-  const std::string logs = folder_ / "logs";
-  std::filesystem::create_directories(logs + "/folder");
+  const std::string logs = directory_ / "logs";
+  std::filesystem::create_directories(logs + "/directory");
   std::ofstream(logs + "/a.log") << "first\nsecond\nthird\n";
-  std::ofstream(folder_ / "secret") << "secret";
-  std::filesystem::create_symlink(folder_ / "secret", logs + "/link");
+  std::ofstream(directory_ / "secret") << "secret";
+  std::filesystem::create_symlink(directory_ / "secret", logs + "/link");
   const auto listed = ListLogFiles(logs);
   ASSERT_EQ(listed.size(), 1u);
   EXPECT_EQ(listed[0].name, "a.log");
@@ -204,15 +204,15 @@ TEST_F(ControlTest, LogsAreReadInPartsAndNothingElseIs) {
   EXPECT_EQ(*ReadLogFile(logs, "a.log", 0, 8), "first\nse");
   EXPECT_EQ(*ReadLogFile(logs, "a.log", 8, 100), "cond\nthird\n");
   EXPECT_EQ(*ReadLogFile(logs, "a.log", 1000, 100), "");
-  for (const char* name : {"", ".", "..", "../secret", "link", "folder", "none"})
+  for (const char* name : {"", ".", "..", "../secret", "link", "directory", "none"})
     EXPECT_EQ(ReadLogFile(logs, name, 0, 100).status().code(), StatusCode::kNotFound) << name;
 }
 
-TEST_F(ControlTest, FoldersAreMadeAndForeignVolumesRefused) {
+TEST_F(ControlTest, DirectoriesAreMadeAndForeignVolumesRefused) {
   ClusterConfig config;
   config.id = "demo";
-  config.data_dir = folder_ / "var";
-  config.azs = {{"az-a", {folder_ / "a"}}, {"az-b", {folder_ / "b"}}};
+  config.data_dir = directory_ / "var";
+  config.azs = {{"az-a", {directory_ / "a"}}, {"az-b", {directory_ / "b"}}};
   EXPECT_TRUE(CheckDataDir(config).ok());
   EXPECT_TRUE(CheckMounts(config).ok());
   EXPECT_TRUE(std::filesystem::is_directory(config.RunDir()));
@@ -220,7 +220,7 @@ TEST_F(ControlTest, FoldersAreMadeAndForeignVolumesRefused) {
   std::filesystem::create_directories(config.CopyDir(config.azs[1], 0) + "/log");
   EXPECT_TRUE(CheckMounts(config).ok());
   EXPECT_TRUE(*AnyCopyExists(config));
-  std::filesystem::create_directories(folder_ / "a/sixfold-other");
+  std::filesystem::create_directories(directory_ / "a/sixfold-other");
   EXPECT_THAT(std::string(MessageOf(CheckMounts(config))),
               HasSubstr("volume of another cluster (other)"));
   EXPECT_TRUE(IsNetworkFilesystem("nfs4"));
@@ -233,16 +233,16 @@ TEST_F(ControlTest, FoldersAreMadeAndForeignVolumesRefused) {
 TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
   ClusterConfig config;
   config.id = "demo";
-  config.data_dir = folder_.path();
+  config.data_dir = directory_.path();
   const auto write = [&](const std::string& text) {
-    std::ofstream(folder_ / "format") << text;
+    std::ofstream(directory_ / "format") << text;
     return CheckDataFormat(config);
   };
   EXPECT_TRUE(CheckDataFormat(config).ok());
   EXPECT_TRUE(NoteDataFormat(config).ok());
   EXPECT_TRUE(CheckDataFormat(config).ok());
   std::string noted;
-  std::getline(std::ifstream(folder_ / "format"), noted);
+  std::getline(std::ifstream(directory_ / "format"), noted);
   EXPECT_EQ(noted, fmt::format("{} {}", kDataFormat, kVersion));
 
   const Status refused = write(fmt::format("{} 9.8.7\n", kDataFormat + 1));

@@ -30,16 +30,16 @@ int InTransaction(MDB_env* environment, unsigned flags, Body body) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<KeyStore>> KeyStore::Open(const std::string& folder, std::string_view what,
-                                                   size_t most_bytes) {
-  RETURN_IF_ERROR(WithContext(CreatePrivateDirectories(folder), what));
+StatusOr<std::unique_ptr<KeyStore>> KeyStore::Open(const std::string& directory,
+                                                   std::string_view what, size_t most_bytes) {
+  RETURN_IF_ERROR(WithContext(CreatePrivateDirectories(directory), what));
   MDB_env* environment = nullptr;
   if (const int error = mdb_env_create(&environment); error != 0)
     return Internal("{}: create environment: {}", what, mdb_strerror(error));
   std::unique_ptr<KeyStore> store(new KeyStore(environment, what));
   int error = mdb_env_set_mapsize(environment, most_bytes);
-  if (error == 0) error = mdb_env_open(environment, folder.c_str(), 0, 0600);
-  if (error != 0) return store->Failure(error, "open " + folder);
+  if (error == 0) error = mdb_env_open(environment, directory.c_str(), 0, 0600);
+  if (error != 0) return store->Failure(error, "open " + directory);
   return store;
 }
 

@@ -18,9 +18,9 @@ namespace sixfold::control {
 
 class KeyStore {
  public:
-  /// Creates the folder and the environment where needed. `what` names it in errors.
-  static StatusOr<std::unique_ptr<KeyStore>> Open(const std::string& folder, std::string_view what,
-                                                  size_t most_bytes);
+  /// Creates the directory and the environment where needed. `what` names it in errors.
+  static StatusOr<std::unique_ptr<KeyStore>> Open(const std::string& directory,
+                                                  std::string_view what, size_t most_bytes);
   ~KeyStore();
   KeyStore(const KeyStore&) = delete;
 

@@ -27,15 +27,15 @@ constexpr std::array<std::string_view, 15> kNetworkFilesystems = {
     "nfs",  "nfs4",   "cifs",      "smb3",  "smbfs",  "9p",       "afs", "ceph",
     "coda", "lustre", "glusterfs", "ncpfs", "beegfs", "orangefs", "gpfs"};
 
-Status MakeWritable(const std::string& folder, std::string_view what) {
-  if (const Status created = CreatePrivateDirectories(folder); !created.ok())
-    return FailedPrecondition("{} {}: cannot be created: {}. Create it, or name another folder",
-                              what, folder, MessageOf(created));
-  if (::access(folder.c_str(), W_OK | X_OK) != 0)
+Status MakeWritable(const std::string& directory, std::string_view what) {
+  if (const Status created = CreatePrivateDirectories(directory); !created.ok())
+    return FailedPrecondition("{} {}: cannot be created: {}. Create it, or name another directory",
+                              what, directory, MessageOf(created));
+  if (::access(directory.c_str(), W_OK | X_OK) != 0)
     return FailedPrecondition(
-        "{} {}: cannot be written by user {}: {}. Give that user the folder (chown), or name "
+        "{} {}: cannot be written by user {}: {}. Give that user the directory (chown), or name "
         "another one",
-        what, folder, ::geteuid(), std::strerror(errno));
+        what, directory, ::geteuid(), std::strerror(errno));
   return OkStatus();
 }
 
@@ -45,14 +45,14 @@ Status CheckMount(const ClusterConfig& config, const AzConfig& az, const std::st
   if (IsNetworkFilesystem(type) && !config.settings.allow_network_filesystem)
     return FailedPrecondition(
         "AZ {}: mount {} is on a network file system ({}). Copies need a local one (ext4, xfs): "
-        "name a folder on a local disk",
+        "name a directory on a local disk",
         az.name, mount, type);
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(mount, error)) {
     const std::string name = entry.path().filename().string();
     if (name.starts_with("sixfold-") && name != "sixfold-" + config.id)
       return FailedPrecondition(
-          "AZ {}: mount {} holds a volume of another cluster ({}). Name another folder, or move "
+          "AZ {}: mount {} holds a volume of another cluster ({}). Name another directory, or move "
           "{} away; nothing was touched",
           az.name, mount, name.substr(8), entry.path().string());
   }
@@ -179,9 +179,9 @@ StatusOr<bool> IsFirstStart(const ClusterConfig& config) {
 }
 
 Status CheckDataDir(const ClusterConfig& config) {
-  for (const std::string& folder :
+  for (const std::string& directory :
        {config.data_dir, config.RunDir(), config.LogDir(), config.ControlDir(), config.TmpDir()})
-    RETURN_IF_ERROR(MakeWritable(folder, "data_dir"));
+    RETURN_IF_ERROR(MakeWritable(directory, "data_dir"));
   return OkStatus();
 }
 

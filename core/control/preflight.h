@@ -1,6 +1,6 @@
-// What is checked before anything is started or touched: folders can be written, mounts of copies
-// are local file systems and hold no other cluster's volume. Each error names the thing and the way
-// out.
+// What is checked before anything is started or touched: directories can be written, mounts of
+// copies are local file systems and hold no other cluster's volume. Each error names the thing and
+// the way out.
 #pragma once
 
 #include <string>

@@ -12,11 +12,11 @@ struct Row {
   std::string state;
 };
 
-// The checkout the test is run in: its build folder is inside.
+// The checkout the test is run in: its build directory is inside.
 std::filesystem::path DocumentPath() {
-  for (auto folder = std::filesystem::current_path();; folder = folder.parent_path()) {
-    if (exists(folder / "docs/functions.md")) return folder / "docs/functions.md";
-    if (folder == folder.root_path()) return {};
+  for (auto directory = std::filesystem::current_path();; directory = directory.parent_path()) {
+    if (exists(directory / "docs/functions.md")) return directory / "docs/functions.md";
+    if (directory == directory.root_path()) return {};
   }
 }
 

@@ -15,7 +15,7 @@ namespace sixfold::exec {
 namespace {
 
 /// Of more ranges so many are counted, evenly spread.
-constexpr size_t kMostDives = 16;
+constexpr size_t kMaxDives = 16;
 
 bool HasAllValues(const AccessPath& path, size_t parameter_count) {
   bool has_all = true;
@@ -45,7 +45,7 @@ std::optional<double> IndexDives::Rows(const catalog::TableDef& table, const Acc
     if (!IsStatementError(error.code())) throw;
     return std::nullopt;
   }
-  const size_t dives = std::min(ranges.size(), kMostDives);
+  const size_t dives = std::min(ranges.size(), kMaxDives);
   double rows = 0;
   for (size_t dive = 0; dive < dives; ++dive) {
     const KeyRange& range = ranges[dive * ranges.size() / dives];

@@ -49,15 +49,15 @@ std::string ServerFilePath(SessionContext& session, std::string_view written) {
   const std::filesystem::path path(written);
   const auto from_data = canonical(data / path);
   if (allowed.empty()) return from_data.string();
-  // MySQL counts from the data folder, a name alone from the current database's there: so does who
-  // has these folders made, within the allowed one.
+  // MySQL counts from the data directory, a name alone from the current database's there: so does
+  // who has these directories made, within the allowed one.
   const auto from_schema = path.has_parent_path() || session.current_schema().empty()
                                ? from_data
                                : canonical(data / (session.current_schema() / path));
-  const std::string folder = (canonical(allowed) / "").string();
+  const std::string directory = (canonical(allowed) / "").string();
   std::string any;
   for (const auto& found : {from_schema, canonical(allowed / path), from_data}) {
-    if (!found.string().starts_with(folder)) continue;
+    if (!found.string().starts_with(directory)) continue;
     std::error_code ignored;
     if (std::filesystem::is_directory(found.parent_path(), ignored)) return found.string();
     if (any.empty()) any = found.string();

@@ -1,9 +1,10 @@
 // Files on the server that statements name: SELECT … INTO OUTFILE, LOAD DATA INFILE,
 // LOAD_FILE().
 //
-// They have to be in the folder of secure_file_priv (empty: anywhere; NULL: nowhere, 1290), and the
-// account needs FILE. Relative paths count from that folder, but where MySQL would look (in the
-// data folder, for a name alone in the current database's there) if it exists and is allowed.
+// They have to be in the directory of secure_file_priv (empty: anywhere; NULL: nowhere, 1290), and
+// the account needs FILE. Relative paths count from that directory, but where MySQL would look (in
+// the data directory, for a name alone in the current database's there) if it exists and is
+// allowed.
 #pragma once
 
 #include <string>

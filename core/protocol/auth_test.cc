@@ -9,7 +9,7 @@
 #include <fstream>
 #include <memory>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
 #include "core/protocol/handshake.h"
 #include "core/protocol/key_pair.h"
@@ -47,14 +47,14 @@ std::string EncryptPassword(std::string password, std::string_view challenge,
 class Auth : public ::testing::Test {
  protected:
   static void SetUpTestSuite() {
-    folder_ = std::make_unique<TemporaryFolder>("auth");
-    auto keys = KeyPair::LoadOrCreate(folder_->path());
+    directory_ = std::make_unique<TemporaryDirectory>("auth");
+    auto keys = KeyPair::LoadOrCreate(directory_->path());
     ASSERT_TRUE(keys.ok()) << ToString(keys.status());
     keys_ = std::move(*keys).release();
   }
   static void TearDownTestSuite() {
     delete keys_;
-    folder_.reset();
+    directory_.reset();
   }
 
   AuthAccount Account(std::string_view plugin, std::string_view password) {
@@ -65,7 +65,7 @@ class Auth : public ::testing::Test {
     return ServerAuth(std::move(account), challenge_, secure, keys_, &cache_);
   }
 
-  static inline std::unique_ptr<TemporaryFolder> folder_;
+  static inline std::unique_ptr<TemporaryDirectory> directory_;
   static inline KeyPair* keys_ = nullptr;
   SystemRandom random_;
   Sha2Cache cache_;
@@ -144,7 +144,7 @@ TEST_F(Auth, UnknownUserGoesThroughTheSameExchange) {
 }
 
 TEST_F(Auth, KeysSurviveARestart) {
-  auto again = KeyPair::LoadOrCreate(folder_->path());
+  auto again = KeyPair::LoadOrCreate(directory_->path());
   ASSERT_TRUE(again.ok());
   EXPECT_EQ((*again)->public_key_pem(), keys_->public_key_pem());
 }
@@ -170,7 +170,7 @@ bool ShowsCertificateOf(const std::string& authority, const KeyPair& keys) {
 }
 
 TEST_F(Auth, ACertificateThatIsReplacedIsShownAtOnce) {
-  const TemporaryFolder here("tls"), other("tls");
+  const TemporaryDirectory here("tls"), other("tls");
   const auto keys = KeyPair::LoadOrCreate(here.path());
   ASSERT_TRUE(keys.ok() && KeyPair::LoadOrCreate(other.path()).ok());
   EXPECT_TRUE(ShowsCertificateOf(here / "ca.pem", **keys));

@@ -119,14 +119,14 @@ Status WriteKey(const std::string& path, EVP_PKEY* key) {
 
 /// A key and a certificate for it by an authority that is made, too. A ca.pem without its key is a
 /// person's, for the clients' certificates: then this one signs itself.
-Status CreateFiles(const std::string& folder) {
+Status CreateFiles(const std::string& directory) {
   const UniqueKey key(EVP_RSA_gen(kKeyBits));
   if (key == nullptr) return OpenSslError("generate an RSA key");
   const std::vector<Extension> of_server = {{NID_subject_key_identifier, "hash"},
                                             {NID_subject_alt_name, OwnNames()}};
   UniqueCertificate certificate;
-  if (access((folder + kAuthorityFile).c_str(), F_OK) == 0 &&
-      access((folder + kAuthorityKeyFile).c_str(), F_OK) != 0) {
+  if (access((directory + kAuthorityFile).c_str(), F_OK) == 0 &&
+      access((directory + kAuthorityKeyFile).c_str(), F_OK) != 0) {
     ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), of_server));
   } else {
     const UniqueKey authority_key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
@@ -140,12 +140,12 @@ Status CreateFiles(const std::string& folder) {
     signed_ones.push_back({NID_authority_key_identifier, "keyid:always"});
     ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), signed_ones,
                                           authority.get(), authority_key.get()));
-    RETURN_IF_ERROR(WriteKey(folder + kAuthorityKeyFile, authority_key.get()));
-    RETURN_IF_ERROR(WriteCertificate(folder + kAuthorityFile, authority.get()));
+    RETURN_IF_ERROR(WriteKey(directory + kAuthorityKeyFile, authority_key.get()));
+    RETURN_IF_ERROR(WriteCertificate(directory + kAuthorityFile, authority.get()));
   }
   // The key goes last: its presence says that all are there.
-  RETURN_IF_ERROR(WriteCertificate(folder + kCertificateFile, certificate.get()));
-  return WriteKey(folder + kKeyFile, key.get());
+  RETURN_IF_ERROR(WriteCertificate(directory + kCertificateFile, certificate.get()));
+  return WriteKey(directory + kKeyFile, key.get());
 }
 
 StatusOr<std::string> PublicPem(EVP_PKEY* key) {
@@ -157,11 +157,12 @@ StatusOr<std::string> PublicPem(EVP_PKEY* key) {
 }
 
 /// The certificate and its key, with the certificates between it and its authority.
-StatusOr<TlsRenewal::Context> ReadCertificate(const std::string& folder) {
+StatusOr<TlsRenewal::Context> ReadCertificate(const std::string& directory) {
   TlsRenewal::Context read(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
   if (read == nullptr) return OpenSslError("make a TLS context");
-  if (SSL_CTX_use_certificate_chain_file(read.get(), (folder + kCertificateFile).c_str()) != 1 ||
-      SSL_CTX_use_PrivateKey_file(read.get(), (folder + kKeyFile).c_str(), SSL_FILETYPE_PEM) != 1 ||
+  if (SSL_CTX_use_certificate_chain_file(read.get(), (directory + kCertificateFile).c_str()) != 1 ||
+      SSL_CTX_use_PrivateKey_file(read.get(), (directory + kKeyFile).c_str(), SSL_FILETYPE_PEM) !=
+          1 ||
       SSL_CTX_check_private_key(read.get()) != 1)
     return OpenSslError("use server-cert.pem and server-key.pem");
   return read;
@@ -181,13 +182,14 @@ int ShowNewest(SSL* session, void* renewal) {
 }
 
 /// The context, which may live longer than its KeyPair, owns the renewal.
-void Renew(SSL_CTX* context, const std::string& folder) {
+void Renew(SSL_CTX* context, const std::string& directory) {
   static const int kPlace = SSL_CTX_get_ex_new_index(
       0, nullptr, nullptr, nullptr, [](void*, void* owned, CRYPTO_EX_DATA*, int, long, void*) {
         delete static_cast<TlsRenewal*>(owned);
       });
-  auto* const renewal = new TlsRenewal({folder + kCertificateFile, folder + kKeyFile}, folder,
-                                       "clients", [folder] { return ReadCertificate(folder); });
+  auto* const renewal =
+      new TlsRenewal({directory + kCertificateFile, directory + kKeyFile}, directory, "clients",
+                     [directory] { return ReadCertificate(directory); });
   SSL_CTX_set_ex_data(context, kPlace, renewal);
   SSL_CTX_set_cert_cb(context, ShowNewest, renewal);
 }
@@ -206,16 +208,16 @@ Status AskForCertificates(SSL_CTX* context, const std::string& authority_path) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& folder) {
-  const std::string key_path = folder + kKeyFile;
-  const std::string certificate_path = folder + kCertificateFile;
-  mkdir(folder.c_str(), 0700);
+StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& directory) {
+  const std::string key_path = directory + kKeyFile;
+  const std::string certificate_path = directory + kCertificateFile;
+  mkdir(directory.c_str(), 0700);
   {
-    UniqueFd lock(open((folder + "/tls.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-    if (!lock.valid()) return ErrnoStatus(errno, "create " + folder + "/tls.lock");
-    if (flock(lock.get(), LOCK_EX) != 0) return ErrnoStatus(errno, "lock " + folder);
+    UniqueFd lock(open((directory + "/tls.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    if (!lock.valid()) return ErrnoStatus(errno, "create " + directory + "/tls.lock");
+    if (flock(lock.get(), LOCK_EX) != 0) return ErrnoStatus(errno, "lock " + directory);
     if (access(key_path.c_str(), R_OK) != 0) {
-      RETURN_IF_ERROR(CreateFiles(folder));
+      RETURN_IF_ERROR(CreateFiles(directory));
     }
   }
   std::unique_ptr<KeyPair> pair(new KeyPair);
@@ -228,12 +230,12 @@ StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& fold
   if (pair->tls_context_ == nullptr) return OpenSslError("make a TLS context");
   SSL_CTX_set_min_proto_version(pair->tls_context_, TLS1_2_VERSION);
   SSL_CTX_set_mode(pair->tls_context_, SSL_MODE_RELEASE_BUFFERS);
-  Renew(pair->tls_context_, folder);  // before the files are read: it misses no change
+  Renew(pair->tls_context_, directory);  // before the files are read: it misses no change
   if (SSL_CTX_use_certificate_chain_file(pair->tls_context_, certificate_path.c_str()) != 1 ||
       SSL_CTX_use_PrivateKey(pair->tls_context_, pair->key_) != 1) {
     return OpenSslError("use " + certificate_path);
   }
-  RETURN_IF_ERROR(AskForCertificates(pair->tls_context_, folder + kAuthorityFile));
+  RETURN_IF_ERROR(AskForCertificates(pair->tls_context_, directory + kAuthorityFile));
   return pair;
 }
 

@@ -2,7 +2,7 @@
 // at the first start. The key serves TLS and caching_sha2_password's exchange without it (the
 // client sends its password XORed with the challenge, OAEP-encrypted to this key). Clients may show
 // a certificate, too; one that ca.pem did not sign counts for nothing. A certificate that is
-// replaced in the folder is shown to who connects from then on, without a restart.
+// replaced in the directory is shown to who connects from then on, without a restart.
 #pragma once
 
 #include <memory>
@@ -18,9 +18,9 @@ namespace sixfold::protocol {
 
 class KeyPair {
  public:
-  /// Loads server-key.pem and server-cert.pem of the folder, making them (mode 0600, renamed into
-  /// place) when absent. Several processes may race here: the first one's files win.
-  static StatusOr<std::unique_ptr<KeyPair>> LoadOrCreate(const std::string& folder);
+  /// Loads server-key.pem and server-cert.pem of the directory, making them (mode 0600, renamed
+  /// into place) when absent. Several processes may race here: the first one's files win.
+  static StatusOr<std::unique_ptr<KeyPair>> LoadOrCreate(const std::string& directory);
   ~KeyPair();
   KeyPair(const KeyPair&) = delete;
   KeyPair& operator=(const KeyPair&) = delete;

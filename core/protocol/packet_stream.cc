@@ -12,7 +12,7 @@ namespace {
 constexpr size_t kFirstStreamBytes = 8 * 1024;
 constexpr size_t kKeepStreamBytes = 256 * 1024;
 // Twice what any client may send: who sends more does not deserve an answer.
-constexpr uint64_t kMostSkippedBytes = uint64_t{2} << 30;
+constexpr uint64_t kMaxSkippedBytes = uint64_t{2} << 30;
 
 size_t PayloadLength(const char* header) { return LoadFixed<uint32_t>(header) & 0xffffff; }
 
@@ -83,7 +83,7 @@ bool PacketStream::Skip() {
     begin_ += here;
     piece_left_ -= here;
     skipped_ += here;
-    if (skipped_ > kMostSkippedBytes) return true;
+    if (skipped_ > kMaxSkippedBytes) return true;
     if (piece_left_ > 0) return false;
     if (last_piece_) return true;
     if (end_ - begin_ < kPacketHeaderBytes) return false;

@@ -24,11 +24,11 @@ class TextRow {
   /// A value of at most 250 characters written by `format(char* to, char* end) -> char* stop`.
   template <typename Format>
   void Formatted(Format&& format) {
-    constexpr size_t kMost = 250;
-    char* at = out_.Reserve(1 + kMost);
-    const char* stop = format(at + 1, at + 1 + kMost);
+    constexpr size_t kMax = 250;
+    char* at = out_.Reserve(1 + kMax);
+    const char* stop = format(at + 1, at + 1 + kMax);
     const auto length = static_cast<size_t>(stop - (at + 1));
-    DCHECK(length <= kMost);
+    DCHECK(length <= kMax);
     *at = static_cast<char>(length);
     out_.Advance(1 + length);
   }

@@ -17,7 +17,7 @@ class PacketStream;
 
 /// The client's certificate; names as "/C=SE/O=Example/CN=ann".
 struct PeerCertificate {
-  bool verified = false;  // there is one, signed by the folder's ca.pem
+  bool verified = false;  // there is one, signed by the directory's ca.pem
   std::string subject, issuer;
 };
 

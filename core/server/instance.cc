@@ -31,8 +31,8 @@ storage::VolumeOptions Instance::Options() const {
     options.storage_sockets.push_back(cluster_.StorageAddress(az));
   }
   options.tls = tls_.get();
-  options.refuse_after_ms = cluster_.settings.refuse_after_ms;
-  options.unknown_after_ms = cluster_.settings.unknown_after_ms;
+  options.quorum_loss_timeout_ms = cluster_.settings.quorum_loss_timeout_ms;
+  options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
   return options;
 }
 

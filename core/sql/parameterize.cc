@@ -8,7 +8,7 @@ namespace sixfold::sql {
 namespace {
 
 constexpr size_t kLongestText = 16 * 1024;
-constexpr size_t kMostLiterals = 512;
+constexpr size_t kMaxLiterals = 512;
 constexpr size_t kDeepestNesting = 64;
 
 // What the tokens between two parentheses are.
@@ -297,7 +297,7 @@ bool Scan::Run() {
     if (token_.keyword != K::kAnd) and_of_between_ = false;
     Advance();
   }
-  if (depth_ != 0 || result_->literals.size() > kMostLiterals) return false;
+  if (depth_ != 0 || result_->literals.size() > kMaxLiterals) return false;
   result_->key.append(text_, copied_);
   result_->cacheable = true;
   return true;

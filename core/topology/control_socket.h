@@ -1,4 +1,4 @@
-// The control sockets of the run folder: newline-delimited JSON over a Unix stream socket. A
+// The control sockets of the run directory: newline-delimited JSON over a Unix stream socket. A
 // request is one line, its reply is one line; replies come in the order of the requests of a
 // connection. This file moves the lines; what they say is docs/formats/control-api.md.
 //

@@ -4,7 +4,7 @@
 
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/runtime/event_loop.h"
 
 namespace sixfold::topology {
@@ -12,7 +12,7 @@ namespace {
 
 class ControlSocket : public testing::Test {
  protected:
-  ControlSocket() { path_ = folder_ / "c.sock"; }
+  ControlSocket() { path_ = directory_ / "c.sock"; }
 
   /// Serves until the test's client thread is done with `client`.
   void Serve(ControlHandler handler, const std::function<void()>& client) {
@@ -27,7 +27,7 @@ class ControlSocket : public testing::Test {
   }
 
   EventLoop loop_;
-  const TemporaryFolder folder_{"control"};
+  const TemporaryDirectory directory_{"control"};
   std::string path_;
 };
 

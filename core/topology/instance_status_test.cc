@@ -6,15 +6,15 @@
 
 #include <fstream>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::topology {
 namespace {
 
 class InstanceStatusPageTest : public testing::Test {
  protected:
-  InstanceStatusPageTest() { path_ = folder_ / "db-1.status"; }
-  const TemporaryFolder folder_{"status"};
+  InstanceStatusPageTest() { path_ = directory_ / "db-1.status"; }
+  const TemporaryDirectory directory_{"status"};
   std::string path_;
 };
 

@@ -6,7 +6,7 @@
 
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::topology {
 namespace {
@@ -32,13 +32,13 @@ TEST(Listeners, PortZeroPicksOneAndATakenPortIsNamed) {
 }
 
 TEST(Listeners, ComeBackFromTheProcessThatHoldsThem) {
-  const TemporaryFolder folder("listeners");
+  const TemporaryDirectory directory("listeners");
   Listeners listeners;
   listeners.emplace("a", std::move(*OpenListener(Loopback(0))));
   listeners.emplace("b", std::move(*OpenListener(Loopback(0))));
   const std::string address = ListenerAddress(Loopback(0), listeners.at("b").get());
   EventLoop loop;
-  const std::string path = folder / "l.sock";
+  const std::string path = directory / "l.sock";
   EXPECT_EQ(FetchListeners(path, 100).status().code(), StatusCode::kUnavailable);
   auto server = ListenerServer::Open(loop, path, listeners);
   ASSERT_TRUE(server.ok());

@@ -134,9 +134,9 @@ TopologyWatcher::TopologyWatcher(EventLoop& loop, std::string path,
 Status TopologyWatcher::Start() {
   inotify_.Reset(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
   if (!inotify_.valid()) return ErrnoStatus(errno, "inotify_init");
-  const std::string folder = path_.substr(0, path_.rfind('/'));
-  if (::inotify_add_watch(inotify_.get(), folder.c_str(), IN_MOVED_TO) < 0)
-    return ErrnoStatus(errno, "watch folder " + folder);
+  const std::string directory = path_.substr(0, path_.rfind('/'));
+  if (::inotify_add_watch(inotify_.get(), directory.c_str(), IN_MOVED_TO) < 0)
+    return ErrnoStatus(errno, "watch directory " + directory);
   readable_ = loop_.WatchFd(inotify_.get(), EventLoop::kRead, [this](unsigned) {
     char buffer[4096];
     while (::read(inotify_.get(), buffer, sizeof(buffer)) > 0) {

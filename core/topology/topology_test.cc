@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::topology {
 namespace {
@@ -22,8 +22,8 @@ Topology Sample(uint64_t epoch, uint64_t revision) {
 
 class TopologyTest : public testing::Test {
  protected:
-  TopologyTest() { path_ = folder_ / "topology"; }
-  const TemporaryFolder folder_{"topology"};
+  TopologyTest() { path_ = directory_ / "topology"; }
+  const TemporaryDirectory directory_{"topology"};
   std::string path_;
 };
 

@@ -1,5 +1,6 @@
-// Unix sockets of the run folder: listening ones are created under a temporary name's protection of
-// an unlink, so a stale file of a dead process is replaced, and connecting never blocks for long.
+// Unix sockets of the run directory: listening ones are created under a temporary name's protection
+// of an unlink, so a stale file of a dead process is replaced, and connecting never blocks for
+// long.
 #pragma once
 
 #include <string>

@@ -43,7 +43,7 @@ groups:
           description: "Its disk may have failed: see Disks in docs/operations.md."
 
       - alert: SixfoldDiskLosesData
-        expr: increase(sixfold_copy_damage_found_total[1d]) > 0
+        expr: increase(sixfold_copy_corruptions_found_total[1d]) > 0
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: the disk of copy {{ $labels.copy }} in {{ $labels.az }} lost what it took"

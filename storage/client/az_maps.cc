@@ -43,10 +43,10 @@ void ReadState::Release() {
   base->Release();
 }
 
-StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& folder) {
-  ASSIGN_OR_RETURN(Progress progress, Progress::Open(folder));
-  ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(folder, false));
-  ASSIGN_OR_RETURN(WatchedFile file, WatchedFile::At(folder + "/snapshots"));
+StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& directory) {
+  ASSIGN_OR_RETURN(Progress progress, Progress::Open(directory));
+  ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(directory, false));
+  ASSIGN_OR_RETURN(WatchedFile file, WatchedFile::At(directory + "/snapshots"));
   std::unique_ptr<AzMaps> maps(
       new AzMaps(std::move(progress), std::move(snapshots), std::move(file)));
   std::lock_guard lock(maps->mutex_);
@@ -84,10 +84,10 @@ void AzMaps::ReleaseStalePlaces() {
 }
 
 StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places& named) const {
-  if (named.base_folder.empty()) return Unavailable("the AZ serves no copy yet");
+  if (named.base_directory.empty()) return Unavailable("the AZ serves no copy yet");
   // Once the AZ's directory has been removed, any user can create another one of the same name.
   if (Abandoned()) return BeingRebuilt();
-  auto recent = RecentEnv::OpenToRead(named.recent_folder);
+  auto recent = RecentEnv::OpenToRead(named.recent_directory);
   if (Abandoned()) return BeingRebuilt();
   const bool unusable =
       absl::IsDataLoss(recent.status()) || absl::IsFailedPrecondition(recent.status());
@@ -95,7 +95,7 @@ StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places&
   auto places = std::make_shared<ReadPlaces>();
   places->generation = named.generation;
   ASSIGN_OR_RETURN(places->recent, std::move(recent));
-  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_folder));
+  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_directory));
   return places;
 }
 

@@ -47,8 +47,9 @@ struct ReadState {
 
 class AzMaps final : public SnapshotRegistry {
  public:
-  /// `folder` is the recent layer's. Unavailable while no daemon has made it or it serves no copy.
-  static StatusOr<std::unique_ptr<AzMaps>> Open(const std::string& folder);
+  /// `directory` is the recent layer's. Unavailable while no daemon has made it or it serves no
+  /// copy.
+  static StatusOr<std::unique_ptr<AzMaps>> Open(const std::string& directory);
   ~AzMaps() override;
 
   const ProgressPage& page() const { return progress_.page(); }

@@ -12,7 +12,7 @@
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/log/record.h"
@@ -31,7 +31,7 @@ struct QueuedCommit {
 }  // namespace
 
 struct InProcessVolume::State {
-  std::optional<TemporaryFolder> folder;  // gone last
+  std::optional<TemporaryDirectory> directory;  // gone last
   SystemClock clock;
   std::unique_ptr<RecentLayer> recent;
   std::unique_ptr<BaseStore> base;
@@ -125,27 +125,28 @@ StatusOr<std::unique_ptr<InProcessVolume>> InProcessVolume::Create(
   auto state = std::make_unique<State>();
   // In memory where it goes: nothing of it is worth a disk's time.
   bool in_memory = ::access("/dev/shm", W_OK) == 0;
-  ASSIGN_OR_RETURN(auto folder, TemporaryFolder::Create("volume", in_memory ? "/dev/shm" : "/tmp"));
-  state->folder.emplace(std::move(folder));
+  ASSIGN_OR_RETURN(auto directory,
+                   TemporaryDirectory::Create("volume", in_memory ? "/dev/shm" : "/tmp"));
+  state->directory.emplace(std::move(directory));
   RecentOptions options;
-  options.folder = *state->folder / "recent";
+  options.directory = *state->directory / "recent";
   options.map_bytes = size_t{8} << 30;
   ASSIGN_OR_RETURN(state->recent, RecentLayer::Open(options));
   RETURN_IF_ERROR(state->recent->Apply({}, Lsn(kFirstLsn)));
   BaseOptions base_options;
-  base_options.folder = *state->folder / "base";
+  base_options.directory = *state->directory / "base";
   base_options.map_bytes = size_t{8} << 30;
   base_options.split_keys = std::move(split_keys);
   ASSIGN_OR_RETURN(state->base, BaseStore::Open(base_options));
   State* raw = state.get();
   state->recent->set_base_lookup(
       [raw](std::string_view key, std::string* value) { return raw->base->GetNewest(key, value); });
-  state->recent->ServeBase(base_options.folder);
+  state->recent->ServeBase(base_options.directory);
   ProgressPage& page = state->recent->progress().page();
   page.epoch.store(1);
   page.durable.store(kFirstLsn);
   page.heard_ns.store(state->clock.MonotonicNanos());
-  ASSIGN_OR_RETURN(state->reader, MappedVolumeReader::Open({options.folder}, state->clock));
+  ASSIGN_OR_RETURN(state->reader, MappedVolumeReader::Open({options.directory}, state->clock));
   state->thread = std::thread([raw] { raw->Run(); });
   return std::unique_ptr<InProcessVolume>(new InProcessVolume(std::move(state)));
 }

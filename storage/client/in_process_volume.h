@@ -1,4 +1,4 @@
-// A whole volume in one process and one temporary folder, for tests of the layers above: a real
+// A whole volume in one process and one temporary directory, for tests of the layers above: a real
 // recent layer and base read through the real read path, and a writer whose commits are applied at
 // once by a thread of its own. No log, no daemons, no quorum; nothing is durable.
 #pragma once

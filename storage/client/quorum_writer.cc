@@ -101,7 +101,7 @@ void QuorumWriter::Start(const OpenedCallback& opened) {
                                              OnOpened(std::move(result), opened);
                                            });
   // Replaced by the writer's tick once open.
-  tick_ = loop_.After(options_.refuse_after_ms * 1000, [this, opened] {
+  tick_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
     log::Warning("opening the volume: {}", ToString(opener_->WhyNotYet()));
     opened(opener_->WhyNotYet());
     StopLoop();
@@ -524,18 +524,18 @@ void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
     return fenced() || now_ms >= std::max(since_ms, progress_ms_) + limit_ms;
   };
   while (!waiting_.empty() && !waiting_.front().handed_over() &&
-         waited(waiting_.front().since_ms, options_.refuse_after_ms)) {
+         waited(waiting_.front().since_ms, options_.quorum_loss_timeout_ms)) {
     SIM_MARK("a commit is refused");
     RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), Following()).value_or(""));
   }
   // A large transaction of which some parts have an LSN: the rest must still go, the client need
   // not wait.
   if (!waiting_.empty() && waiting_.front().handed_over() && waiting_.front().done &&
-      waited(waiting_.front().since_ms, options_.unknown_after_ms)) {
+      waited(waiting_.front().since_ms, options_.commit_timeout_ms)) {
     std::exchange(waiting_.front().done, nullptr)(CommitOutcome::kUnknown, Lsn());
   }
   for (InFlight& commit : in_flight_) {
-    if (!waited(commit.since_ms, options_.unknown_after_ms)) break;
+    if (!waited(commit.since_ms, options_.commit_timeout_ms)) break;
     if (commit.done) std::exchange(commit.done, nullptr)(CommitOutcome::kUnknown, commit.lsn);
   }
 }
@@ -581,7 +581,7 @@ bool QuorumWriter::NeedsCopiesOfARival() const {
 void QuorumWriter::LeaveASharedEpoch(uint64_t now_ms) {
   if (!NeedsCopiesOfARival()) {
     shared_since_ms_ = now_ms;
-  } else if (now_ms - shared_since_ms_ >= options_.refuse_after_ms) {
+  } else if (now_ms - shared_since_ms_ >= options_.quorum_loss_timeout_ms) {
     log::Warning("epoch {} ends: copies that it needs have promised it to another candidate",
                  epoch_);
     GiveUpEpoch();

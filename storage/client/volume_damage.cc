@@ -7,11 +7,11 @@ namespace sixfold::storage {
 
 StatusOr<VolumeDamage> ReadVolumeDamage(std::string_view cluster_id, std::string_view data_dir,
                                         std::string_view az) {
-  for (const std::string& folder : SharedMemoryDirectories(cluster_id, data_dir, az).List()) {
-    const auto progress = Progress::Open(folder);
+  for (const std::string& directory : SharedMemoryDirectories(cluster_id, data_dir, az).List()) {
+    const auto progress = Progress::Open(directory);
     if (!progress.ok()) continue;
-    return VolumeDamage{progress->page().damage_found.load(),
-                        progress->page().damage_mended.load()};
+    return VolumeDamage{progress->page().corruptions_found.load(),
+                        progress->page().corruptions_repaired.load()};
   }
   return Unavailable("the storage daemon of {} is not running", az);
 }

@@ -57,19 +57,19 @@ StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::OpenAzs(
   for (const SharedMemoryDirectories& directories : azs) {
     Az& az = *reader->azs_.emplace_back(std::make_unique<Az>());
     az.name = directories.az();
-    az.list_folders = [directories] { return directories.List(); };
+    az.list_directories = [directories] { return directories.List(); };
   }
   RETURN_IF_ERROR(reader->AttachAll());
   return reader;
 }
 
 StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::Open(
-    const std::vector<std::string>& folders, const Clock& clock) {
+    const std::vector<std::string>& directories, const Clock& clock) {
   std::unique_ptr<MappedVolumeReader> reader(new MappedVolumeReader(clock));
-  for (const std::string& folder : folders) {
+  for (const std::string& directory : directories) {
     Az& az = *reader->azs_.emplace_back(std::make_unique<Az>());
-    az.name = folder;
-    az.list_folders = [folder] { return std::vector<std::string>{folder}; };
+    az.name = directory;
+    az.list_directories = [directory] { return std::vector<std::string>{directory}; };
   }
   RETURN_IF_ERROR(reader->AttachAll());
   return reader;
@@ -91,8 +91,8 @@ Status MappedVolumeReader::AttachAll() {
 
 StatusOr<std::unique_ptr<AzMaps>> MappedVolumeReader::Az::OpenMaps() const {
   Status first_error;
-  for (const std::string& folder : list_folders()) {
-    auto opened = AzMaps::Open(folder);
+  for (const std::string& directory : list_directories()) {
+    auto opened = AzMaps::Open(directory);
     if (opened.ok()) return opened;
     first_error.Update(opened.status());
   }

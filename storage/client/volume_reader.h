@@ -38,8 +38,8 @@ class MappedVolumeReader final : public VolumeReader {
   static StatusOr<std::unique_ptr<MappedVolumeReader>> OpenAzs(
       const std::vector<SharedMemoryDirectories>& azs, const Clock& clock);
   /// Works like OpenAzs() for recent layers whose directories have fixed names.
-  static StatusOr<std::unique_ptr<MappedVolumeReader>> Open(const std::vector<std::string>& folders,
-                                                            const Clock& clock);
+  static StatusOr<std::unique_ptr<MappedVolumeReader>> Open(
+      const std::vector<std::string>& directories, const Clock& clock);
   ~MappedVolumeReader() override;
 
   VolumeProgress Progress() const override;
@@ -63,7 +63,7 @@ class MappedVolumeReader final : public VolumeReader {
     StatusOr<std::unique_ptr<AzMaps>> OpenMaps() const;
 
     std::string name;
-    std::function<std::vector<std::string>()> list_folders;
+    std::function<std::vector<std::string>()> list_directories;
     // The last one is current. The others are retired, but threads may still point to them.
     std::vector<std::unique_ptr<AzMaps>> owned;  // guarded by mutex_
     std::atomic<AzMaps*> maps = nullptr;         // null: not open yet

@@ -28,7 +28,7 @@ class ManualClock final : public Clock {
 class TwoAzTest : public testing::Test {
  protected:
   struct TestAz {
-    std::string folder;
+    std::string directory;
     std::unique_ptr<BaseStore> base;
     std::unique_ptr<RecentLayer> recent;
   };
@@ -50,19 +50,19 @@ class TwoAzTest : public testing::Test {
   }
   void Start(int i) {
     TestAz& az = azs_[i];
-    az.folder = root_ + "/recent-" + std::to_string(i);
+    az.directory = root_ + "/recent-" + std::to_string(i);
     BaseOptions base;
-    base.folder = root_ + "/base-" + std::to_string(i);
+    base.directory = root_ + "/base-" + std::to_string(i);
     base.map_bytes = size_t{1} << 30;
     az.base = *BaseStore::Open(base);
     RecentOptions recent;
-    recent.folder = az.folder;
+    recent.directory = az.directory;
     recent.map_bytes = size_t{1} << 30;
     az.recent = *RecentLayer::Open(recent);
-    az.recent->ServeBase(base.folder);
+    az.recent->ServeBase(base.directory);
   }
   void OpenReader() {
-    auto reader = MappedVolumeReader::Open({azs_[0].folder, azs_[1].folder}, clock_);
+    auto reader = MappedVolumeReader::Open({azs_[0].directory, azs_[1].directory}, clock_);
     ASSERT_TRUE(reader.ok()) << reader.status();
     reader_ = std::move(*reader);
   }
@@ -210,7 +210,7 @@ TEST_F(TwoAzTest, APageWhoseDaemonIsDeadIsNotOpened) {
   Put(1, Lsn(10), "2");
   ProgressPage& page = azs_[0].recent->progress().page();
   page.daemon_start.store(page.daemon_start.load() - 1);  // another process had this number
-  EXPECT_EQ(AzMaps::Open(azs_[0].folder).status().code(), StatusCode::kUnavailable);
+  EXPECT_EQ(AzMaps::Open(azs_[0].directory).status().code(), StatusCode::kUnavailable);
   OpenReader();
   EXPECT_EQ(Get(Lsn(10)), "2");
 }
@@ -237,7 +237,7 @@ TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
   EXPECT_EQ(Get(Lsn(10)), "old");
   azs_[0].recent.reset();
   azs_[0].base.reset();
-  std::filesystem::remove_all(azs_[0].folder);
+  std::filesystem::remove_all(azs_[0].directory);
   Start(0);
   Put(0, Lsn(10), "new");
   clock_.now_ns += 1'000'000'000;
@@ -248,29 +248,29 @@ TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
 }
 
 TEST_F(TwoAzTest, FilesThatReplaceARemovedDirectoryAreNotOpened) {
-  const auto maps = *AzMaps::Open(azs_[0].folder);
+  const auto maps = *AzMaps::Open(azs_[0].directory);
   ASSERT_TRUE(azs_[0].recent->Reset(Lsn(10), root_ + "/base-0").ok());
   maps->ReleaseStalePlaces();
-  const std::string planted = azs_[0].folder + "-planted";
+  const std::string planted = azs_[0].directory + "-planted";
   std::filesystem::create_directory(planted);
-  for (const auto& entry : std::filesystem::directory_iterator(azs_[0].folder)) {
+  for (const auto& entry : std::filesystem::directory_iterator(azs_[0].directory)) {
     if (entry.is_directory()) std::filesystem::rename(entry, planted / entry.path().filename());
   }
-  std::filesystem::remove_all(azs_[0].folder);
-  std::filesystem::rename(planted, azs_[0].folder);
+  std::filesystem::remove_all(azs_[0].directory);
+  std::filesystem::rename(planted, azs_[0].directory);
   EXPECT_EQ(maps->TakeState().status().code(), StatusCode::kUnavailable);
 }
 
 /// A checkpoint that misses a snapshot discards its versions, and would leave it with older ones.
 TEST_F(TwoAzTest, ARegistrationThatTheDaemonCannotSeeDoesNotCount) {
-  const auto maps = *AzMaps::Open(azs_[0].folder);
+  const auto maps = *AzMaps::Open(azs_[0].directory);
   ASSERT_TRUE(maps->Register(Lsn(10), ConnectionId(1), 1).ok());
   ASSERT_TRUE(maps->Register(Lsn(20), ConnectionId(2), 1).ok());
-  const auto table = *SharedMapping::Open(azs_[0].folder + "/snapshots", 4096, false);
+  const auto table = *SharedMapping::Open(azs_[0].directory + "/snapshots", 4096, false);
   std::memset(static_cast<char*>(table.data()) + 64, 0, sizeof(SnapshotSlot));
   EXPECT_FALSE(maps->Holds(Lsn(10)));
   EXPECT_TRUE(maps->Holds(Lsn(20)));
-  std::filesystem::remove(azs_[0].folder + "/snapshots");
+  std::filesystem::remove(azs_[0].directory + "/snapshots");
   EXPECT_FALSE(maps->Holds(Lsn(20)));
 }
 
@@ -435,7 +435,7 @@ TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
   Put(0, Lsn(10), std::string(GetParam().value_bytes, 'v'));
   // A reader of another process maps the file for reading only; here the daemon's map is in the
   // way.
-  const std::string folder = azs_[0].recent->env().tree()->folder();
+  const std::string directory = azs_[0].recent->env().tree()->directory();
   azs_[0].recent.reset();
   OpenReader();
   auto view = reader_->OpenView(Lsn(10));
@@ -443,7 +443,7 @@ TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
   RowView row;
   ASSERT_TRUE(*(*view)->Get("k", &row));
   EXPECT_TRUE((*view)->Verify().ok());
-  std::filesystem::resize_file(folder + GetParam().name, 8192);
+  std::filesystem::resize_file(directory + GetParam().name, 8192);
   EXPECT_EQ(row.value[50'000], '\0');
   EXPECT_EQ((*view)->Verify().code(), StatusCode::kDataLoss);
   EXPECT_FALSE((*view)->Get("k", &row).ok());

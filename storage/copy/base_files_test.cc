@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::storage {
 namespace {
@@ -25,11 +25,12 @@ class BaseFilesTest : public testing::Test {
     ASSERT_TRUE((*base)->Drain(nothing, Lsn(20), {}).ok());
     ASSERT_EQ((*base)->map().size(), 3u);
   }
-  std::string Path(const std::string& name) const { return options_.folder + "/" + name; }
+  std::string Path(const std::string& name) const { return options_.directory + "/" + name; }
   Status OpenStatus() const { return BaseStore::Open(options_).status(); }
 
-  const TemporaryFolder root_{"base-files"};
-  const BaseOptions options_{.folder = root_ / "base", .map_bytes = 1 << 30, .split_keys = {"m"}};
+  const TemporaryDirectory root_{"base-files"};
+  const BaseOptions options_{
+      .directory = root_ / "base", .map_bytes = 1 << 30, .split_keys = {"m"}};
 };
 
 TEST_F(BaseFilesTest, AMissingFileIsDataLossAndIsNotCreatedAgain) {
@@ -60,7 +61,7 @@ TEST_F(BaseFilesTest, AMapThatCannotBeExaminedIsNotReplaced) {
 }
 
 TEST_F(BaseFilesTest, AnInterruptedCreationStartsOver) {
-  std::filesystem::rename(options_.folder, options_.folder + ".new");
+  std::filesystem::rename(options_.directory, options_.directory + ".new");
   const auto base = BaseStore::Open(options_);
   ASSERT_TRUE(base.ok()) << base.status();
   EXPECT_EQ((*base)->applied_lsn(), Lsn());

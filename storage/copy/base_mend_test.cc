@@ -36,7 +36,9 @@ class BaseMendTest : public BaseStoreTest {
     other_ = Open("b");
     ASSERT_TRUE(Drain(*other_, Lsn(100)).ok());
   }
-  static std::string DataFile(const BaseStore& store) { return store.folder() + "/pg-1/data.mdb"; }
+  static std::string DataFile(const BaseStore& store) {
+    return store.directory() + "/pg-1/data.mdb";
+  }
   /// Wherever these bytes are in a base's file, the first of them becomes another one.
   int Damage(const BaseStore& store, const std::string& bytes) {
     std::ifstream in(DataFile(store), std::ios::binary);
@@ -163,7 +165,7 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
 #endif
   InstallMapGuard();
   const auto check = [&] {
-    const auto env = LmdbEnv::Open(store_->folder() + "/pg-1", {});
+    const auto env = LmdbEnv::Open(store_->directory() + "/pg-1", {});
     const auto txn = LmdbReadTxn::Begin(*env);
     return CheckLmdbTree(**env, (*txn)->get(), "rows", "", "");
   };

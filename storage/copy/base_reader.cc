@@ -17,10 +17,10 @@ bool SameHistoryKey(std::string_view stored, std::string_view wanted) {
 
 }  // namespace
 
-StatusOr<std::shared_ptr<BaseReader>> BaseReader::Open(const std::string& folder) {
+StatusOr<std::shared_ptr<BaseReader>> BaseReader::Open(const std::string& directory) {
   auto reader = std::make_shared<BaseReader>();
-  reader->folder_ = folder;
-  ASSIGN_OR_RETURN(reader->map_, GroupMap::Load(folder));
+  reader->directory_ = directory;
+  ASSIGN_OR_RETURN(reader->map_, GroupMap::Load(directory));
   reader->groups_.resize(reader->map_.size());
   return reader;
 }
@@ -38,7 +38,8 @@ StatusOr<BaseReader::Group> BaseReader::OpenGroup(size_t index) {
   Group& group = groups_[index];
   if (group.env == nullptr) {
     LmdbOptions options;
-    ASSIGN_OR_RETURN(auto env, LmdbEnv::Open(GroupFolder(folder_, map_.group(index).id), options));
+    ASSIGN_OR_RETURN(auto env,
+                     LmdbEnv::Open(GroupDirectory(directory_, map_.group(index).id), options));
     ASSIGN_OR_RETURN(group.tables, GroupTables::Open(*env));
     group.env = std::move(env);
   }
@@ -48,9 +49,9 @@ StatusOr<BaseReader::Group> BaseReader::OpenGroup(size_t index) {
 StatusOr<std::shared_ptr<BaseReader>> BaseReader::Newer(uint64_t changes) {
   std::lock_guard lock(mutex_);
   if (newer_ == nullptr || newer_->map().changes() < changes) {
-    ASSIGN_OR_RETURN(auto reader, Open(folder_));
+    ASSIGN_OR_RETURN(auto reader, Open(directory_));
     if (reader->map().changes() < changes)
-      return Unavailable("{}: the group map has {} changes, its groups follow {}", folder_,
+      return Unavailable("{}: the group map has {} changes, its groups follow {}", directory_,
                          reader->map().changes(), changes);
     newer_ = std::move(reader);
   }

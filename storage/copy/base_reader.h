@@ -40,7 +40,7 @@ class BaseReader {
  public:
   /// A page of a group could not be read and shows zeros.
   bool faulted() const;
-  static StatusOr<std::shared_ptr<BaseReader>> Open(const std::string& folder);
+  static StatusOr<std::shared_ptr<BaseReader>> Open(const std::string& directory);
 
   struct Group {
     std::shared_ptr<LmdbEnv> env;
@@ -52,7 +52,7 @@ class BaseReader {
   StatusOr<std::shared_ptr<BaseReader>> Newer(uint64_t changes);
 
  private:
-  std::string folder_;
+  std::string directory_;
   GroupMap map_;
   mutable std::mutex mutex_;
   std::vector<Group> groups_;          // env null: not open yet; guarded by mutex_

@@ -23,10 +23,10 @@ namespace sixfold::storage {
 namespace {
 
 /// The present does not depend on them.
-StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& folder) {
-  auto moments = LoadMoments(folder);
+StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& directory) {
+  auto moments = LoadMoments(directory);
   if (!absl::IsDataLoss(moments.status())) return moments;
-  log::Warning("{}: its history window begins anew: {}", folder, ToString(moments.status()));
+  log::Warning("{}: its history window begins anew: {}", directory, ToString(moments.status()));
   return std::vector<Moment>();
 }
 
@@ -47,19 +47,19 @@ DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns, uint64_t 
 StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options) {
   std::unique_ptr<BaseStore> store(new BaseStore(options));
   RETURN_IF_ERROR(CreateBaseIfAbsent(options));
-  ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.folder));
-  RETURN_IF_ERROR(CheckBaseFiles(options.folder, store->map_));
-  ASSIGN_OR_RETURN(store->group_changes_, LoadGroupChanges(options.folder));
+  ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.directory));
+  RETURN_IF_ERROR(CheckBaseFiles(options.directory, store->map_));
+  ASSIGN_OR_RETURN(store->group_changes_, LoadGroupChanges(options.directory));
   while (!store->group_changes_.empty() && !store->map_.Allows(store->group_changes_.front()))
     store->group_changes_.erase(store->group_changes_.begin());  // done
-  ASSIGN_OR_RETURN(store->moments_, MomentsOrNone(options.folder));
+  ASSIGN_OR_RETURN(store->moments_, MomentsOrNone(options.directory));
   RETURN_IF_ERROR(store->FindGone());
   for (size_t i = 0; i < store->map_.size(); ++i) {
     GroupId id = store->map_.group(i).id;
-    ASSIGN_OR_RETURN(auto group, BaseGroup::Open(GroupFolder(options.folder, id), id,
+    ASSIGN_OR_RETURN(auto group, BaseGroup::Open(GroupDirectory(options.directory, id), id,
                                                  options.volume, options.map_bytes));
     if (group->stored_map_changes() > store->map_.changes())
-      return Corrupt("{}/groups is older than group {}", options.folder, id);
+      return Corrupt("{}/groups is older than group {}", options.directory, id);
     store->groups_.push_back(std::move(group));
   }
   store->PlaceGroups();
@@ -70,19 +70,19 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
 /// What a crash left of groups that were merged, or were to be made by a split, and of an import.
 Status BaseStore::FindGone() {
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(options_.folder, error)) {
+  for (const auto& entry : std::filesystem::directory_iterator(options_.directory, error)) {
     const std::string path = entry.path();
     std::error_code unknown;
     bool known = !entry.is_directory(unknown);
     for (size_t i = 0; !known && i < map_.size(); ++i)
-      known = path == GroupFolder(options_.folder, map_.group(i).id);
+      known = path == GroupDirectory(options_.directory, map_.group(i).id);
     if (!known) gone_.push_back(path);
   }
-  const std::string import = ImportFolder(options_.folder);
+  const std::string import = ImportDirectory(options_.directory);
   ASSIGN_OR_RETURN(const bool has_import, PathExists(import));
   if (has_import) gone_.push_back(import);
   std::sort(gone_.begin(), gone_.end());
-  return error ? Internal("read {}: {}", options_.folder, error.message()) : OkStatus();
+  return error ? Internal("read {}: {}", options_.directory, error.message()) : OkStatus();
 }
 
 void BaseStore::PlaceGroups() {
@@ -96,10 +96,10 @@ void BaseStore::SetLowOnSpace(bool low) {
   for (const auto& group : groups_) group->set_low_on_space(low);
 }
 
-Status BaseStore::Wipe(const std::string& folder) {
+Status BaseStore::Wipe(const std::string& directory) {
   std::error_code error;
-  std::filesystem::remove_all(folder, error);
-  if (error) return Internal("remove {}: {}", folder, error.message());
+  std::filesystem::remove_all(directory, error);
+  if (error) return Internal("remove {}: {}", directory, error.message());
   return OkStatus();
 }
 
@@ -169,7 +169,7 @@ DrainFloors BaseStore::WithWindow(DrainFloors floors) const {
 StatusOr<DrainFloors> BaseStore::StoreWindow(const DrainFloors& floors) {
   DrainFloors moved = WithWindow(floors);
   if (moved.moments == moments_) return moved;
-  RETURN_IF_ERROR(StoreMoments(options_.folder, moved.moments));
+  RETURN_IF_ERROR(StoreMoments(options_.directory, moved.moments));
   moments_ = moved.moments;
   return moved;
 }

@@ -29,7 +29,7 @@ namespace sixfold::storage {
 DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns = 0, uint64_t oldest_ns = 0);
 
 struct BaseOptions {
-  std::string folder;  // made where missing
+  std::string directory;  // made where missing
   Uuid volume;
   // Of each group: address space, of which a process has 128 TiB for all of them. Far beyond the
   // largest limit that a group may have, so that one that waits for its split goes on growing.
@@ -47,11 +47,11 @@ class BaseStore {
   /// some of its files are missing or corrupt.
   static StatusOr<std::unique_ptr<BaseStore>> Open(const BaseOptions& options);
   /// Removes a base from its disk. Nobody may have it open for writing.
-  static Status Wipe(const std::string& folder);
+  static Status Wipe(const std::string& directory);
   /// Where a copy of another base lies until it takes the place of this one (base_image.h).
-  static std::string ImportFolder(const std::string& folder) { return folder + ".import"; }
+  static std::string ImportDirectory(const std::string& directory) { return directory + ".import"; }
 
-  const std::string& folder() const { return options_.folder; }
+  const std::string& directory() const { return options_.directory; }
   Lsn applied_lsn() const;
   /// Returns the applied LSN of the group that holds `key`. It is above applied_lsn() if a
   /// checkpoint was interrupted after it had committed that group.
@@ -142,7 +142,7 @@ class BaseStore {
   mutable std::mutex changes_mutex_;
   // Guarded by changes_mutex_:
   std::vector<GroupChange> group_changes_;  // the first one is under way
-  std::vector<std::string> gone_;           // folders of groups that are in no map any more
+  std::vector<std::string> gone_;           // directories of groups that are in no map any more
   std::unique_ptr<Regrouping> regrouping_;
   std::optional<GroupMap> next_map_;  // by RegroupStep, for InstallMap
 };

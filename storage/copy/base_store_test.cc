@@ -24,8 +24,8 @@ std::string ReadAll(const std::string& path) {
 }
 
 /// In the file of a base's first group; how often.
-int Replace(const std::string& base_folder, const std::string& from, const std::string& to) {
-  const std::string path = base_folder + "/pg-1/data.mdb";
+int Replace(const std::string& base_directory, const std::string& from, const std::string& to) {
+  const std::string path = base_directory + "/pg-1/data.mdb";
   std::string bytes = ReadAll(path);
   int found = 0;
   for (size_t at = bytes.find(from); at != std::string::npos; at = bytes.find(from, at + 1)) {
@@ -139,7 +139,8 @@ TEST_F(BaseStoreTest, AWrongByteInTheStateOfAGroupIsFound) {
   store_.reset();
   std::string applied;
   PutFixed(&applied, uint64_t{0x1234567890abcd});
-  ASSERT_GT(Replace(Options("a").folder, applied + applied, applied + std::string(8, '\x7f')), 0);
+  ASSERT_GT(Replace(Options("a").directory, applied + applied, applied + std::string(8, '\x7f')),
+            0);
   EXPECT_EQ(BaseStore::Open(Options("a")).status().code(), StatusCode::kDataLoss);
 }
 
@@ -341,11 +342,12 @@ TEST_F(BaseStoreTest, ADrainIntoABaseThatIsCutFails) {
   for (uintmax_t pages = 0; pages < 40; ++pages) {
     SCOPED_TRACE(pages);
     store_.reset();
-    std::filesystem::remove_all(Options("a").folder);
+    std::filesystem::remove_all(Options("a").directory);
     store_ = Open("a");
     change_all(1, Lsn(100));
     MustDrain(Lsn(100));
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(Options("a").folder)) {
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator(Options("a").directory)) {
       if (entry.path().filename() != "data.mdb") continue;
       if (entry.file_size() > pages * 4096) {
         std::filesystem::resize_file(entry.path(), pages * 4096);

@@ -66,9 +66,9 @@ EnvRegistry& Registry() {
 
 /// Of the data file: while an environment has it open its number is not given to another file. ""
 /// where there is none yet.
-StatusOr<std::string> FileIdentity(const std::string& folder) {
+StatusOr<std::string> FileIdentity(const std::string& directory) {
   struct stat info;
-  std::string path = folder + "/data.mdb";
+  std::string path = directory + "/data.mdb";
   if (::stat(path.c_str(), &info) == 0) return fmt::format("{}:{}", info.st_dev, info.st_ino);
   if (errno == ENOENT) return std::string();
   return ErrnoStatus(errno, "stat " + path);
@@ -105,10 +105,10 @@ int GuardedWrite(const Call& call) {
 
 /// LMDB maps its reader table as a sparse file, and touching a hole on a full disk raises SIGBUS.
 /// The environment must not be open in this process: closing the file would release its locks.
-Status AllocateReaderTable(const std::string& folder, unsigned max_readers) {
+Status AllocateReaderTable(const std::string& directory, unsigned max_readers) {
   constexpr off_t kReaderBytes = 64, kHeaderBytes = 128;
   const off_t bytes = kHeaderBytes + kReaderBytes * max_readers;
-  const std::string path = folder + "/lock.mdb";
+  const std::string path = directory + "/lock.mdb";
   const UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   struct stat info;
   if (!file.valid() || ::fstat(file.get(), &info) != 0) return ErrnoStatus(errno, "open " + path);
@@ -150,30 +150,30 @@ Status LmdbStatus(int code, std::string_view attempted) {
   }
 }
 
-StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
+StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
                                                  const LmdbOptions& wanted) {
   LmdbOptions options = wanted;
 #if defined(SIXFOLD_SIM)
   // A simulated daemon and its readers are one process: whoever opens first opens for all of them.
-  options.writable |= ::access((folder + "/data.mdb").c_str(), F_OK) == 0;
+  options.writable |= ::access((directory + "/data.mdb").c_str(), F_OK) == 0;
   // It has few readers, and clearing a large table at each of its many opens is slow.
   options.max_readers = std::min(options.max_readers, 126u);
 #endif
-  if (options.writable && ::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
-    return ErrnoStatus(errno, "create " + folder);
+  if (options.writable && ::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST) {
+    return ErrnoStatus(errno, "create " + directory);
   }
   EnvRegistry& registry = Registry();
   std::unique_lock lock(registry.mutex);
-  ASSIGN_OR_RETURN(std::string identity, FileIdentity(folder));
+  ASSIGN_OR_RETURN(std::string identity, FileIdentity(directory));
   if (auto found = registry.Find(identity, lock)) {
     lock.unlock();  // this may have become its last owner
     if (options.writable && !found->writable()) {
-      return FailedPrecondition("open {}: this process has it open for reading only", folder);
+      return FailedPrecondition("open {}: this process has it open for reading only", directory);
     }
-    if (found->faulted()) return Unavailable("open {}: a page cannot be read", folder);
+    if (found->faulted()) return Unavailable("open {}: a page cannot be read", directory);
     return found;
   }
-  std::shared_ptr<LmdbEnv> env(new LmdbEnv(folder, options));
+  std::shared_ptr<LmdbEnv> env(new LmdbEnv(directory, options));
   if (int code = mdb_env_create(&env->env_)) return LmdbStatus(code, "create environment");
   mdb_env_set_mapsize(env->env_, options.map_bytes);
   mdb_env_set_maxdbs(env->env_, options.max_tables);
@@ -181,9 +181,9 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
   mdb_env_set_assert(env->env_, OnLmdbAssertion);
   mdb_env_set_userctx(env->env_, env.get());
   if (options.writable && !options.memory_only)
-    RETURN_IF_ERROR(CheckLmdbMetas(folder + "/data.mdb", options.map_bytes));
+    RETURN_IF_ERROR(CheckLmdbMetas(directory + "/data.mdb", options.map_bytes));
   if (options.writable && !options.memory_only && !sim::kSimulated)
-    RETURN_IF_ERROR(AllocateReaderTable(folder, options.max_readers));
+    RETURN_IF_ERROR(AllocateReaderTable(directory, options.max_readers));
   unsigned flags = MDB_NOTLS;
   if (!options.writable) flags |= MDB_RDONLY;
   if (options.memory_only) {
@@ -191,15 +191,15 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& folder,
   } else {
     flags |= MDB_NORDAHEAD | (options.sync_later ? MDB_NOSYNC : 0);
   }
-  if (int code = mdb_env_open(env->env_, folder.c_str(), flags, 0600)) {
-    return LmdbStatus(code, "open " + folder);
+  if (int code = mdb_env_open(env->env_, directory.c_str(), flags, 0600)) {
+    return LmdbStatus(code, "open " + directory);
   }
   CHECK_EQ(mdb_env_get_maxkeysize(env->env_), 511);
   // What is not used yet is reserved; holes in what was used stay.
   if (!options.memory_only) env->reserved_bytes_ = env->used_bytes();
-  ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(folder));
+  ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(directory));
   // What is written through the map must not go to a page of zeros.
-  const std::span<char> map = MapOf(folder + "/data.mdb");
+  const std::span<char> map = MapOf(directory + "/data.mdb");
   env->map_ = map.data();
   if ((flags & MDB_WRITEMAP) == 0 && !map.empty()) env->range_.Set(map.data(), map.size());
   registry.open[env->registry_key_] = env;
@@ -247,9 +247,9 @@ StatusOr<unsigned> LmdbEnv::OpenTable(const char* name, KeyOrder order) {
   // damage, and nothing is to be built upon that.
   const bool fresh = writable() && last_txn_id() < options_.max_tables;
   if (code == MDB_NOTFOUND && fresh) code = OpenTableIn(0, name, order, &table);
-  if (code == MDB_NOTFOUND) return NotFound("open table {} of {}: none", name, folder_);
+  if (code == MDB_NOTFOUND) return NotFound("open table {} of {}: none", name, directory_);
   if (code != MDB_SUCCESS)
-    return LmdbStatus(code, fmt::format("open table {} of {}", name, folder_));
+    return LmdbStatus(code, fmt::format("open table {} of {}", name, directory_));
   tables_[name] = table;
   return table;
 }
@@ -277,14 +277,14 @@ Status LmdbEnv::Reserve(size_t bytes) {
   if (wanted <= reserved_bytes_) return OkStatus();
   size_t target = (wanted / kReserveStepBytes + 1) * kReserveStepBytes;
   if (target > options_.map_bytes) {
-    return ResourceExhausted("reserve {} bytes for {}: beyond its map", bytes, folder_);
+    return ResourceExhausted("reserve {} bytes for {}: beyond its map", bytes, directory_);
   }
   if (sim::kSimulated) return OkStatus();
   // KEEP_SIZE: LMDB takes the file's size as the end of what it wrote.
   const auto from = static_cast<off_t>(reserved_bytes_);
   if (::fallocate(file(), FALLOC_FL_KEEP_SIZE, from, static_cast<off_t>(target) - from) != 0) {
     if (errno == EOPNOTSUPP) return OkStatus();
-    return ErrnoStatus(errno, "reserve space for " + folder_);
+    return ErrnoStatus(errno, "reserve space for " + directory_);
   }
   if (options_.memory_only && map_ != nullptr)
     MapAhead({map_ + std::max(reserved_bytes_, used_bytes()), map_ + target});
@@ -293,7 +293,7 @@ Status LmdbEnv::Reserve(size_t bytes) {
 }
 
 Status LmdbEnv::SyncFromNowOn() {
-  if (int code = mdb_env_sync(env_, 1)) return LmdbStatus(code, "sync " + folder_);
+  if (int code = mdb_env_sync(env_, 1)) return LmdbStatus(code, "sync " + directory_);
   if (int code = mdb_env_set_flags(env_, MDB_NOSYNC, 0)) return LmdbStatus(code, "set flags");
   return OkStatus();
 }
@@ -371,11 +371,11 @@ Status LmdbEnv::Probe() const {
     if (map != nullptr) TouchPages(map, kMetaBytes);
     return 0;
   });
-  return code == 0 && !faulted() ? OkStatus() : LmdbStatus(EIO, "read " + folder_);
+  return code == 0 && !faulted() ? OkStatus() : LmdbStatus(EIO, "read " + directory_);
 }
 
 StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
-  CHECK(env->writable(), "{}", env->folder());
+  CHECK(env->writable(), "{}", env->directory());
   // Left in the middle, mdb_txn_begin would keep LMDB's lock.
   RETURN_IF_ERROR(env->Probe());
   MDB_txn* txn = nullptr;
@@ -397,10 +397,10 @@ Status LmdbWriteTxn::Commit() {
   OrderBefore(mdb_txn_env(txn_));
   if (env->faulted()) {
     mdb_txn_abort(std::exchange(txn_, nullptr));
-    return LmdbStatus(EIO, "commit to " + env->folder());
+    return LmdbStatus(EIO, "commit to " + env->directory());
   }
 #if defined(SIXFOLD_SIM)
-  if (sim::commit_watch != nullptr) sim::commit_watch->Before(env->folder());
+  if (sim::commit_watch != nullptr) sim::commit_watch->Before(env->directory());
 #endif
   volatile bool returned = false;
   const int code = GuardedWrite([this, &returned] {
@@ -411,10 +411,10 @@ Status LmdbWriteTxn::Commit() {
   MDB_txn* const txn = std::exchange(txn_, nullptr);
   if (!returned) mdb_txn_abort(txn);
 #if defined(SIXFOLD_SIM)
-  if (sim::commit_watch != nullptr && !sim::commit_watch->After(env->folder()))
+  if (sim::commit_watch != nullptr && !sim::commit_watch->After(env->directory()))
     return Unavailable("the power is gone");
 #endif
-  return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env->folder());
+  return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env->directory());
 }
 
 StatusOr<std::unique_ptr<LmdbReadTxn>> LmdbReadTxn::Begin(std::shared_ptr<LmdbEnv> env) {
@@ -428,7 +428,7 @@ StatusOr<std::unique_ptr<LmdbReadTxn>> LmdbReadTxn::Begin(std::shared_ptr<LmdbEn
     read->env_->ClearDeadReaders();
     code = begin();
   }
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "begin read of " + read->env_->folder());
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "begin read of " + read->env_->directory());
   OrderAfter(read->env_->get());
   read->active_ = true;
   return read;
@@ -441,13 +441,13 @@ LmdbReadTxn::~LmdbReadTxn() {
 }
 
 StatusOr<bool> LmdbReadTxn::Renew() {
-  if (env_->faulted()) return LmdbStatus(EIO, "read of " + env_->folder());
+  if (env_->faulted()) return LmdbStatus(EIO, "read of " + env_->directory());
   if (active_) {
     if (env_->last_txn_id() == mdb_txn_id(txn_)) return false;
     Release();
   }
   if (int code = GuardedMapCall([this] { return mdb_txn_renew(txn_); })) {
-    return LmdbStatus(code, "renew read of " + env_->folder());
+    return LmdbStatus(code, "renew read of " + env_->directory());
   }
   OrderAfter(env_->get());
   active_ = true;

@@ -70,9 +70,9 @@ struct LmdbReader {
 
 class LmdbEnv {
  public:
-  /// Opens the environment in `folder` (data.mdb, lock.mdb), or gives the one this process has
+  /// Opens the environment in `directory` (data.mdb, lock.mdb), or gives the one this process has
   /// open. A writable one creates what is missing.
-  static StatusOr<std::shared_ptr<LmdbEnv>> Open(const std::string& folder,
+  static StatusOr<std::shared_ptr<LmdbEnv>> Open(const std::string& directory,
                                                  const LmdbOptions& options);
   ~LmdbEnv();
   LmdbEnv(const LmdbEnv&) = delete;
@@ -81,7 +81,7 @@ class LmdbEnv {
   MDB_env* get() const { return env_; }
   /// Where a transaction takes place.
   static const LmdbEnv& Of(MDB_txn* txn);
-  const std::string& folder() const { return folder_; }
+  const std::string& directory() const { return directory_; }
   bool writable() const { return options_.writable; }
   /// Opens table `name` ("" is the unnamed one), creating it where the environment is writable and
   /// new: max_tables is how many it gets, in its first transactions.
@@ -111,10 +111,10 @@ class LmdbEnv {
 
  private:
   int OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, unsigned* table);
-  LmdbEnv(std::string folder, LmdbOptions options)
-      : folder_(std::move(folder)), options_(options) {}
+  LmdbEnv(std::string directory, LmdbOptions options)
+      : directory_(std::move(directory)), options_(options) {}
 
-  std::string folder_;
+  std::string directory_;
   LmdbOptions options_;
   MDB_env* env_ = nullptr;
   GuardedRange range_;

@@ -6,7 +6,7 @@
 #include <atomic>
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/disk/unique_fd.h"
 
 namespace sixfold::storage {
@@ -19,15 +19,15 @@ bool IsInUse(int lock_file) {
 }
 
 TEST(LmdbEnvTest, KeepsItsLocksWhenItIsOpenedWhileAnotherThreadClosesIt) {
-  const TemporaryFolder folder("env");
+  const TemporaryDirectory directory("env");
   const LmdbOptions options{.writable = true, .map_bytes = 1 << 20, .max_readers = 8};
-  ASSERT_TRUE(LmdbEnv::Open(folder.path(), options).ok());
-  const UniqueFd lock_file(::open((folder / "lock.mdb").c_str(), O_RDWR | O_CLOEXEC));
+  ASSERT_TRUE(LmdbEnv::Open(directory.path(), options).ok());
+  const UniqueFd lock_file(::open((directory / "lock.mdb").c_str(), O_RDWR | O_CLOEXEC));
   ASSERT_FALSE(IsInUse(lock_file.get()));
   std::atomic<int> unprotected = 0;
   const auto open_and_close = [&] {
     for (int i = 0; i < 2'000; ++i) {
-      const auto env = LmdbEnv::Open(folder.path(), options);
+      const auto env = LmdbEnv::Open(directory.path(), options);
       if (i % 2 == 0) std::this_thread::yield();
       unprotected += !env.ok() || !IsInUse(lock_file.get());
     }

@@ -66,10 +66,10 @@ StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   const auto at = static_cast<off_t>(number * kMetaPageBytes);
   const ssize_t got = ::pread(env.file(), meta, kMetaPageBytes, at);
   if (got != static_cast<ssize_t>(kMetaPageBytes))
-    return ErrnoStatus(errno, "read " + env.folder());
+    return ErrnoStatus(errno, "read " + env.directory());
   // The second transaction after it writes there again, and begins when the first has ended.
   if (env.last_txn_id() != txn || LoadFixed<uint64_t>(meta + kTxnAt) != txn)
-    return Unavailable("{}: it has changed meanwhile", env.folder());
+    return Unavailable("{}: it has changed meanwhile", env.directory());
   char* const copy = pages.data() + other * kMetaPageBytes;
   std::memcpy(copy, meta, kMetaPageBytes);
   StoreFixed(copy, other);

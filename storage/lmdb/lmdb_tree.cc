@@ -180,7 +180,7 @@ struct TreeRoot {
 };
 
 StatusOr<TreeRoot> RootOf(const LmdbEnv& env, MDB_txn* txn, std::string_view table) {
-  if (env.map() == nullptr) return Unavailable("{}: its map was not found", env.folder());
+  if (env.map() == nullptr) return Unavailable("{}: its map was not found", env.directory());
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn, kTableOfTables, &cursor))
     return LmdbStatus(code, "open the table of tables");
@@ -205,7 +205,7 @@ Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
                      std::string_view begin, std::string_view end) {
   ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
   if (root.levels == 0) return OkStatus();
-  return WithContext(TreeWalk(env, begin, end).Check(root.page, root.levels), env.folder());
+  return WithContext(TreeWalk(env, begin, end).Check(root.page, root.levels), env.directory());
 }
 
 StatusOr<std::vector<uint64_t>> LeavesFrom(const LmdbEnv& env, MDB_txn* txn, std::string_view table,

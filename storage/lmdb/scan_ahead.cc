@@ -10,7 +10,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint32_t kWindowLeaves = 1024;  // asked for at once; again when half of them are passed
-constexpr uint32_t kMostUnseen = 4096;    // looked at again after so many, where all is in memory
+constexpr uint32_t kMaxUnseen = 4096;     // looked at again after so many, where all is in memory
 constexpr size_t kSamples = 4;
 constexpr uint64_t kGapPages = 8;  // pages in between cost less than a call more
 
@@ -36,7 +36,7 @@ void ScanAhead::Ask(MDB_txn* txn, std::string_view table, std::string_view key) 
   for (size_t i = 0; i < kSamples && !leaves->empty(); ++i)
     all_there &= IsInMemory(map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes,
                             kPageBytes);
-  interval_ = all_there ? std::min(2 * interval_, kMostUnseen) : kWindowLeaves / 2;
+  interval_ = all_there ? std::min(2 * interval_, kMaxUnseen) : kWindowLeaves / 2;
   next_ = leaves_ + interval_;
   if (all_there) return;
   std::sort(leaves->begin(), leaves->end());

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <lmdb.h>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/lmdb/lmdb_tree.h"
 
 namespace sixfold::storage {
@@ -19,7 +19,7 @@ class ScanAheadTest : public testing::Test {
   ScanAheadTest() {
     LmdbOptions options;
     options.writable = true;
-    env_ = std::move(*LmdbEnv::Open(folder_ / "env", options));
+    env_ = std::move(*LmdbEnv::Open(directory_ / "env", options));
     const unsigned rows = *env_->OpenTable("rows", KeyOrder::kBytes);
     LmdbWriteTxn txn = std::move(*LmdbWriteTxn::Begin(env_));
     // Every other one first: pages are split, and do not follow one another.
@@ -48,7 +48,7 @@ class ScanAheadTest : public testing::Test {
     return pages;
   }
 
-  const TemporaryFolder folder_{"ahead"};
+  const TemporaryDirectory directory_{"ahead"};
   std::shared_ptr<LmdbEnv> env_;
   std::unique_ptr<LmdbReadTxn> txn_;
   MDB_cursor* cursor_ = nullptr;

@@ -27,26 +27,26 @@ Lsn LsnInName(std::string_view name, size_t at) {
 
 }  // namespace
 
-StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& folder) {
+StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& directory) {
   std::vector<ArchiveFile> files;
   std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
+  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
     const std::string name = entry->path().filename();
     ArchiveFile file{LsnInName(name, 0), LsnInName(name, kLsnDigits + 1), entry->path()};
     if (name == ArchiveName(file.from, file.to)) files.push_back(std::move(file));
   }
-  if (error && error.value() != ENOENT) return ErrnoStatus(error.value(), "list " + folder);
+  if (error && error.value() != ENOENT) return ErrnoStatus(error.value(), "list " + directory);
   std::ranges::sort(files, {}, &ArchiveFile::to);
   return files;
 }
 
-Status WriteArchiveFile(const std::string& folder, const LogPiece& piece) {
+Status WriteArchiveFile(const std::string& directory, const LogPiece& piece) {
   CHECK(!piece.batches.empty());
-  if (::mkdir(folder.c_str(), 0700) == 0) {
-    RETURN_IF_ERROR(SyncFolder(folder + "/.."));
+  if (::mkdir(directory.c_str(), 0700) == 0) {
+    RETURN_IF_ERROR(SyncDirectory(directory + "/.."));
   } else if (errno != EEXIST) {
-    return ErrnoStatus(errno, "create " + folder);
+    return ErrnoStatus(errno, "create " + directory);
   }
   std::string bytes;
   WindowReader reader(*piece.file);
@@ -57,7 +57,7 @@ Status WriteArchiveFile(const std::string& folder, const LogPiece& piece) {
     bytes += batch->bytes();
   }
   const std::string name = ArchiveName(piece.batches.front().prev_end, piece.batches.back().end);
-  return ReplaceFile(folder + "/" + name, bytes);
+  return ReplaceFile(directory + "/" + name, bytes);
 }
 
 }  // namespace sixfold::storage

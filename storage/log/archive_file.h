@@ -18,11 +18,11 @@ struct ArchiveFile {
   std::string path;
 };
 
-/// Those of a folder, in the order of the log; none where there is no such folder.
-StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& folder);
+/// Those of a directory, in the order of the log; none where there is no such directory.
+StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& directory);
 
-/// Makes the folder where it is missing, but not its parent, which may be a mount that is away.
+/// Makes the directory where it is missing, but not its parent, which may be a mount that is away.
 /// Durable when it returns. DataLoss, and no file, where the piece's disk has lost a batch.
-Status WriteArchiveFile(const std::string& folder, const LogPiece& piece);
+Status WriteArchiveFile(const std::string& directory, const LogPiece& piece);
 
 }  // namespace sixfold::storage

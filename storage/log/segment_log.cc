@@ -181,20 +181,20 @@ class SegmentLog::Scanner {
       by_name_;  // position, checksum -> run, batch
 };
 
-StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::string& folder,
+StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::string& directory,
                                                        const Uuid& volume,
                                                        const SegmentLogOptions& options,
                                                        std::optional<Lsn> needed_from) {
   CHECK_EQ(options.segment_bytes % kBlockBytes, 0u);
-  RETURN_IF_ERROR(disk.MakeFolders(folder));
-  std::unique_ptr<SegmentLog> log(new SegmentLog(disk, folder, volume, options));
-  ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.List(folder));
+  RETURN_IF_ERROR(disk.MakeDirectories(directory));
+  std::unique_ptr<SegmentLog> log(new SegmentLog(disk, directory, volume, options));
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.List(directory));
   AlignedBuffer block(kBlockBytes);
   std::vector<Segment> files;
   bool lost = false;  // a file may have held a part of the log, and does not say which
   for (const std::string& name : names) {
     if (!name.starts_with(kSegmentPrefix)) continue;
-    const std::string path = folder + "/" + name;
+    const std::string path = directory + "/" + name;
     if (name.ends_with(".partial")) {
       disk.RemoveInBackground(path);
       continue;
@@ -223,7 +223,7 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
 }
 
 std::string SegmentLog::NewPath() {
-  return fmt::format("{}/{}{:08}", folder_, kSegmentPrefix, next_number_++);
+  return fmt::format("{}/{}{:08}", directory_, kSegmentPrefix, next_number_++);
 }
 
 void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const BatchHeader& header,
@@ -359,7 +359,7 @@ uint64_t SegmentLog::NextSegmentBytes() const {
   uint64_t largest = 0;
   for (const auto& [start, segment] : segments_) largest = std::max(largest, segment.file->size());
   for (const Segment& spare : spares_) largest = std::max(largest, spare.file->size());
-  const StatusOr<DiskSpace> space = disk_.Space(folder_);
+  const StatusOr<DiskSpace> space = disk_.Space(directory_);
   const uint64_t share = (space.ok() ? space->available_bytes : UINT64_MAX) / kFreeSpaceShare;
   return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, kSegmentGrowth * largest),
                    std::max(kSmallSegmentBytes, RoundUpToBlock(share))});
@@ -394,10 +394,10 @@ void SegmentLog::NoteRoom(const Status& made) {
   SIM_MARK("no room for a segment, or again");
   if (!made.ok()) {
     const bool full = made.code() == StatusCode::kResourceExhausted;
-    log::Error("log {}: no {} for what comes{}: {}", folder_, full ? "room" : "file",
+    log::Error("log {}: no {} for what comes{}: {}", directory_, full ? "room" : "file",
                full ? ", it waits" : "", ToString(made));
   } else {
-    log::Info("log {}: there is room again", folder_);
+    log::Info("log {}: there is room again", directory_);
   }
 }
 

@@ -65,7 +65,7 @@ class SegmentLog {
 
   /// Scans what is there. `needed_from`: the log below is not missed (the base holds it). Nothing:
   /// there is no base, it is to be rebuilt; what was acknowledged is kept, wherever it starts.
-  static StatusOr<std::unique_ptr<SegmentLog>> Open(Disk& disk, const std::string& folder,
+  static StatusOr<std::unique_ptr<SegmentLog>> Open(Disk& disk, const std::string& directory,
                                                     const Uuid& volume,
                                                     const SegmentLogOptions& options,
                                                     std::optional<Lsn> needed_from);
@@ -138,7 +138,7 @@ class SegmentLog {
   size_t writes_under_way() const { return writes_under_way_; }
   /// Bytes of batches that wait or are at the disk.
   size_t unwritten_bytes() const { return unwritten_bytes_; }
-  const std::string& folder() const { return folder_; }
+  const std::string& directory() const { return directory_; }
 
  private:
   struct Segment {
@@ -155,8 +155,9 @@ class SegmentLog {
   };
   class Scanner;
 
-  SegmentLog(Disk& disk, std::string folder, const Uuid& volume, const SegmentLogOptions& options)
-      : disk_(disk), folder_(std::move(folder)), volume_(volume), options_(options) {}
+  SegmentLog(Disk& disk, std::string directory, const Uuid& volume,
+             const SegmentLogOptions& options)
+      : disk_(disk), directory_(std::move(directory)), volume_(volume), options_(options) {}
   std::string NewPath();
   void WriteBatch(Waiting write);
   bool FitsCurrent(const Waiting& write) const;
@@ -177,7 +178,7 @@ class SegmentLog {
   Lsn PlacedEnd() const { return waiting_.empty() ? tail_.end : waiting_.front().first; }
 
   Disk& disk_;
-  std::string folder_;
+  std::string directory_;
   Uuid volume_;
   SegmentLogOptions options_;
   std::map<Lsn, Segment> segments_;  // by start

@@ -6,7 +6,7 @@
 #include "core/base/checksum.h"
 #include "core/base/disk/forwarding_disk.h"
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
 #include "storage/log/record.h"
 #include "storage/log/superblock.h"
@@ -68,7 +68,7 @@ class SegmentLogTest : public testing::Test {
   void Reopen(Lsn needed_from = Lsn()) {
     log_.reset();
     disk_ = std::make_unique<PosixDisk>(loop_);
-    auto log = SegmentLog::Open(*disk_, folder_ / "log", kVolume, {.segment_bytes = 32 << 10},
+    auto log = SegmentLog::Open(*disk_, directory_ / "log", kVolume, {.segment_bytes = 32 << 10},
                                 needed_from);
     ASSERT_TRUE(log.ok()) << log.status();
     log_ = std::move(*log);
@@ -108,10 +108,10 @@ class SegmentLogTest : public testing::Test {
 
   /// Changes a byte of the batch there, or of its segment's header.
   void Damage(Lsn lsn, char with, size_t offset = 150, bool in_header = false) {
-    const auto names = disk_->List(folder_ / "log");
+    const auto names = disk_->List(directory_ / "log");
     for (const auto& name : *names) {
       if (name.ends_with(".partial")) continue;  // the next file, still being written
-      const std::string path = folder_ / "log/" + name;
+      const std::string path = directory_ / "log/" + name;
       auto file = disk_->Open(path);
       AlignedBuffer whole((*file)->size());
       whole.Resize((*file)->size());
@@ -126,7 +126,7 @@ class SegmentLogTest : public testing::Test {
     }
   }
 
-  const TemporaryFolder folder_{"log"};
+  const TemporaryDirectory directory_{"log"};
   EventLoop loop_;
   std::unique_ptr<PosixDisk> disk_;
   std::unique_ptr<SegmentLog> log_;
@@ -271,7 +271,7 @@ TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
   LateRemovals late(*disk_);
   const auto reopen = [&](Lsn needed_from) {
     log_.reset();
-    log_ = std::move(*SegmentLog::Open(late, folder_ / "log", kVolume,
+    log_ = std::move(*SegmentLog::Open(late, directory_ / "log", kVolume,
                                        {.segment_bytes = 32 << 10, .max_spare_segments = 2},
                                        needed_from));
   };
@@ -295,9 +295,9 @@ TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
 TEST_F(SegmentLogTest, DeletedSegmentsAreNotReused) {
   for (int i = 0; i < 50; ++i) Append(10);
   const Lsn keep = log_->tail().last_lsn;
-  auto names = *disk_->List(folder_ / "log");
+  auto names = *disk_->List(directory_ / "log");
   std::ranges::sort(names);
-  for (int i = 0; i < 3; ++i) ASSERT_TRUE(disk_->Remove(folder_ / "log/" + names[i]).ok());
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(disk_->Remove(directory_ / "log/" + names[i]).ok());
   log_->RecycleBefore(keep);
   for (int i = 0; i < 50; ++i) Append(10);
   const LogTail tail = log_->tail();
@@ -308,7 +308,7 @@ TEST_F(SegmentLogTest, DeletedSegmentsAreNotReused) {
 TEST_F(SegmentLogTest, RecycledSegmentsClearAFullDiskError) {
   FillingDisk disk(*disk_);
   log_ = std::move(
-      *SegmentLog::Open(disk, folder_ / "new", kVolume, {.segment_bytes = 32 << 10}, Lsn()));
+      *SegmentLog::Open(disk, directory_ / "new", kVolume, {.segment_bytes = 32 << 10}, Lsn()));
   for (int i = 0; i < 50; ++i) Append(10);
   disk.full = true;
   const auto timer = loop_.Every(1'000, [&] {
@@ -328,7 +328,7 @@ TEST_F(SegmentLogTest, RecycledSegmentsClearAFullDiskError) {
 TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   CountedFiles disk(*disk_);
   log_ = std::move(
-      *SegmentLog::Open(disk, folder_ / "new", kVolume, {.segment_bytes = 16 << 20}, Lsn()));
+      *SegmentLog::Open(disk, directory_ / "new", kVolume, {.segment_bytes = 16 << 20}, Lsn()));
   for (int i = 0; i < 30; ++i) Append(1'000'000);
   EXPECT_EQ(disk.mib, (std::vector<uint64_t>{2, 4, 8, 16, 16}));
   log_.reset();
@@ -337,7 +337,7 @@ TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
 TEST_F(SegmentLogTest, FilesAreMadeAheadForWhatIsToCome) {
   CountedFiles disk(*disk_);
   log_ = std::move(
-      *SegmentLog::Open(disk, folder_ / "new", kVolume, {.segment_bytes = 4 << 20}, Lsn()));
+      *SegmentLog::Open(disk, directory_ / "new", kVolume, {.segment_bytes = 4 << 20}, Lsn()));
   const auto timer = loop_.Every(1'000, [&] {
     log_->MakeRoom(9 << 20);
     if (log_->bytes_on_disk() >= 9 << 20) loop_.Stop();
@@ -350,15 +350,15 @@ TEST_F(SegmentLogTest, FilesAreMadeAheadForWhatIsToCome) {
 /// What it acknowledged counts, also while the base it went on from is being rebuilt.
 TEST_F(SegmentLogTest, WithoutABaseTheLogIsKeptWhereverItStarts) {
   for (int i = 0; i < 30; ++i) Append(3000);
-  const auto names = disk_->List(folder_ / "log");
-  ASSERT_TRUE(disk_->Remove(folder_ / "log/" + names->front()).ok());
+  const auto names = disk_->List(directory_ / "log");
+  ASSERT_TRUE(disk_->Remove(directory_ / "log/" + names->front()).ok());
   Reopen(log_->index().back().prev_end);  // the base has it
   ASSERT_GT(log_->start(), kFirstLogLsn);
   const LogTail tail = log_->tail();
   const Lsn start = log_->start();
   log_.reset();
-  auto log =
-      SegmentLog::Open(*disk_, folder_ / "log", kVolume, {.segment_bytes = 32 << 10}, std::nullopt);
+  auto log = SegmentLog::Open(*disk_, directory_ / "log", kVolume, {.segment_bytes = 32 << 10},
+                              std::nullopt);
   ASSERT_TRUE(log.ok()) << log.status();
   EXPECT_EQ((*log)->tail(), tail);
   EXPECT_EQ((*log)->start(), start);
@@ -404,7 +404,7 @@ TEST_F(SegmentLogTest, AfterARestartTheHighestEpochCountsNotTheLongestLog) {
 TEST_F(SegmentLogTest, AFirstBatchLargerThanTheFirstSegment) {
   log_.reset();
   auto log =
-      SegmentLog::Open(*disk_, folder_ / "other", kVolume, {.segment_bytes = 8 << 20}, Lsn());
+      SegmentLog::Open(*disk_, directory_ / "other", kVolume, {.segment_bytes = 8 << 20}, Lsn());
   ASSERT_TRUE(log.ok()) << log.status();
   log_ = std::move(*log);
   Append(100);
@@ -436,7 +436,7 @@ TEST_F(SegmentLogTest, RefusesALogOfAnotherVolume) {
   Append(10);
   disk_ = std::make_unique<PosixDisk>(loop_);
   auto other =
-      SegmentLog::Open(*disk_, folder_ / "log", Uuid{}, {.segment_bytes = 32 << 10}, Lsn());
+      SegmentLog::Open(*disk_, directory_ / "log", Uuid{}, {.segment_bytes = 32 << 10}, Lsn());
   EXPECT_EQ(other.status().code(), StatusCode::kFailedPrecondition);
   log_.reset();
 }
@@ -467,7 +467,7 @@ TEST(SuperblockSlot, ANewerFormatIsRefused) {
 }
 
 TEST_F(SegmentLogTest, SuperblockKeepsTheLastDurableSlot) {
-  const std::string path = folder_ / "superblock";
+  const std::string path = directory_ / "superblock";
   {
     auto file = SuperblockFile::Create(
         *disk_, path, {.volume = kVolume, .copy = CopyId(3), .cluster_id = "demo", .az = "az-a"});
@@ -496,7 +496,7 @@ TEST_F(SegmentLogTest, SuperblockKeepsTheLastDurableSlot) {
 
 /// Also the second one goes beside it: a torn write of it leaves the first.
 TEST_F(SegmentLogTest, TheFirstSuperblockIsNotOverwrittenByTheNext) {
-  const std::string path = folder_ / "superblock";
+  const std::string path = directory_ / "superblock";
   {
     auto file = SuperblockFile::Create(
         *disk_, path,

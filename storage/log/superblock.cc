@@ -101,7 +101,7 @@ StatusOr<std::unique_ptr<SuperblockFile>> SuperblockFile::Open(Disk& disk,
     found = true;
   }
   if (!found)
-    return Corrupt("{}: no valid slot; move the copy's folder away and it is rebuilt", path);
+    return Corrupt("{}: no valid slot; move the copy's directory away and it is rebuilt", path);
   return opened;
 }
 

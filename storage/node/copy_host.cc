@@ -8,8 +8,8 @@ namespace sixfold::storage {
 
 namespace {
 
-std::string SuperblockPath(const std::string& folder) { return folder + "/superblock"; }
-std::string LogFolder(const std::string& folder) { return folder + "/log"; }
+std::string SuperblockPath(const std::string& directory) { return directory + "/superblock"; }
+std::string LogDirectory(const std::string& directory) { return directory + "/log"; }
 
 /// What may wait for a copy's disk: twice what the writer sends ahead of the durable LSN.
 constexpr size_t kUnwrittenBytesMax = 2 * kMaxAheadBytes;
@@ -31,9 +31,9 @@ Status ReadMemberships(const SharedBatch& batch, Membership* newest) {
 
 }  // namespace
 
-Status CopyHost::Format(Disk& disk, const std::string& folder, const Identity& identity,
+Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity& identity,
                         CopyId copy, CopyStanding standing, const Membership& membership) {
-  RETURN_IF_ERROR(disk.MakeFolders(folder));
+  RETURN_IF_ERROR(disk.MakeDirectories(directory));
   Superblock first;
   first.sequence = 1;
   first.volume = identity.volume;
@@ -42,27 +42,27 @@ Status CopyHost::Format(Disk& disk, const std::string& folder, const Identity& i
   first.cluster_id = identity.cluster_id;
   first.az = identity.az;
   first.membership = membership.Encode();
-  return SuperblockFile::Create(disk, SuperblockPath(folder), first).status();
+  return SuperblockFile::Create(disk, SuperblockPath(directory), first).status();
 }
 
-StatusOr<bool> CopyHost::Exists(Disk& disk, const std::string& folder) {
-  return disk.Exists(SuperblockPath(folder));
+StatusOr<bool> CopyHost::Exists(Disk& disk, const std::string& directory) {
+  return disk.Exists(SuperblockPath(directory));
 }
 
-StatusOr<Superblock> CopyHost::Peek(Disk& disk, const std::string& folder) {
-  ASSIGN_OR_RETURN(const auto file, SuperblockFile::Open(disk, SuperblockPath(folder)));
+StatusOr<Superblock> CopyHost::Peek(Disk& disk, const std::string& directory) {
+  ASSIGN_OR_RETURN(const auto file, SuperblockFile::Open(disk, SuperblockPath(directory)));
   return file->current();
 }
 
-StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string& folder,
+StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string& directory,
                                                    const SegmentLogOptions& options,
                                                    std::optional<Lsn> base_applied,
                                                    std::function<void()> changed) {
-  std::unique_ptr<CopyHost> host(new CopyHost(folder, std::move(changed)));
-  ASSIGN_OR_RETURN(host->superblock_, SuperblockFile::Open(disk, SuperblockPath(folder)));
+  std::unique_ptr<CopyHost> host(new CopyHost(directory, std::move(changed)));
+  ASSIGN_OR_RETURN(host->superblock_, SuperblockFile::Open(disk, SuperblockPath(directory)));
   const Superblock& superblock = host->superblock_->current();
-  ASSIGN_OR_RETURN(host->log_, SegmentLog::Open(disk, LogFolder(folder), superblock.volume, options,
-                                                base_applied));
+  ASSIGN_OR_RETURN(host->log_, SegmentLog::Open(disk, LogDirectory(directory), superblock.volume,
+                                                options, base_applied));
   host->base_applied_ = base_applied.value_or(Lsn());
   CopyState::Found found;
   found.copy = superblock.copy;
@@ -272,7 +272,8 @@ void CopyHost::Fail(const Status& status) {
   if (!health_.ok()) return;
   SIM_MARK("a copy fails");
   health_ = status;
-  log::Error("copy {} at {} takes no part any more: {}", state_->copy(), folder_, ToString(status));
+  log::Error("copy {} at {} takes no part any more: {}", state_->copy(), directory_,
+             ToString(status));
   PersistPromises();
   changed_();
 }

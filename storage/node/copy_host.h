@@ -5,7 +5,7 @@
 // was written is told back to the state. `changed` is called whenever acknowledged() or
 // applicable() may have moved. Home thread only.
 //
-// Folder: superblock, log/, base/ (storage/copy).
+// Directory: superblock, log/, base/ (storage/copy).
 #pragma once
 
 #include <functional>
@@ -36,15 +36,15 @@ class CopyHost {
     std::string az;
   };
 
-  /// Makes a new copy in the (empty) folder.
-  static Status Format(Disk& disk, const std::string& folder, const Identity& identity, CopyId copy,
-                       CopyStanding standing, const Membership& membership);
+  /// Makes a new copy in the (empty) directory.
+  static Status Format(Disk& disk, const std::string& directory, const Identity& identity,
+                       CopyId copy, CopyStanding standing, const Membership& membership);
   /// Returns whether the directory has a superblock.
-  static StatusOr<bool> Exists(Disk& disk, const std::string& folder);
+  static StatusOr<bool> Exists(Disk& disk, const std::string& directory);
   /// What the superblock says, without touching anything.
-  static StatusOr<Superblock> Peek(Disk& disk, const std::string& folder);
+  static StatusOr<Superblock> Peek(Disk& disk, const std::string& directory);
   /// `base_applied`: the log below it is not needed. Nothing: there is no base.
-  static StatusOr<std::unique_ptr<CopyHost>> Open(Disk& disk, const std::string& folder,
+  static StatusOr<std::unique_ptr<CopyHost>> Open(Disk& disk, const std::string& directory,
                                                   const SegmentLogOptions& options,
                                                   std::optional<Lsn> base_applied,
                                                   std::function<void()> changed);
@@ -81,7 +81,7 @@ class CopyHost {
   const CopyState& state() const { return *state_; }
   SegmentLog& log() { return *log_; }
   const Superblock& superblock() const { return superblock_->current(); }
-  const std::string& folder() const { return folder_; }
+  const std::string& directory() const { return directory_; }
   CopyReport Report() const;
   void set_place(uint8_t place) { place_ = place; }
   void set_base_applied(Lsn applied) { base_applied_ = applied; }
@@ -97,8 +97,8 @@ class CopyHost {
   const Status& health() const { return health_; }
 
  private:
-  CopyHost(std::string folder, std::function<void()> changed)
-      : folder_(std::move(folder)), changed_(std::move(changed)) {}
+  CopyHost(std::string directory, std::function<void()> changed)
+      : directory_(std::move(directory)), changed_(std::move(changed)) {}
   bool IsChoked(Epoch sender) const;
   void Write(const SharedBatch& batch, CopyState::AppendVerdict verdict);
   void TakeMembership(const SharedBatch& batch);
@@ -112,7 +112,7 @@ class CopyHost {
     Uuid writer;
     ReportDone done;
   };
-  std::string folder_;
+  std::string directory_;
   std::function<void()> changed_;
   std::unique_ptr<SuperblockFile> superblock_;
   std::unique_ptr<SegmentLog> log_;

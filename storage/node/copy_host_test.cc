@@ -7,7 +7,7 @@
 
 #include "core/base/disk/forwarding_disk.h"
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "test/lib/test_uuids.h"
 
 namespace sixfold::storage {
@@ -87,10 +87,10 @@ class CopyHostTest : public testing::Test {
     std::vector<CopyId> ids;
     for (uint64_t id = 1; id <= kCopies; ++id) ids.emplace_back(id);
     six_ = Membership::Founding(ids);
-    ASSERT_TRUE(CopyHost::Format(*disk_, folder_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
+    ASSERT_TRUE(CopyHost::Format(*disk_, directory_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
                                  CopyStanding::kMember, six_)
                     .ok());
-    auto host = CopyHost::Open(*disk_, folder_ / "copy", {.segment_bytes = 64 << 10}, Lsn(),
+    auto host = CopyHost::Open(*disk_, directory_ / "copy", {.segment_bytes = 64 << 10}, Lsn(),
                                [this] { loop_.Stop(); });
     ASSERT_TRUE(host.ok()) << host.status();
     host_ = std::move(*host);
@@ -153,7 +153,7 @@ class CopyHostTest : public testing::Test {
 
   EventLoop loop_;
   std::unique_ptr<HeldDisk> disk_ = std::make_unique<HeldDisk>(loop_);
-  const TemporaryFolder folder_{"host"};
+  const TemporaryDirectory directory_{"host"};
   Membership six_;
   std::unique_ptr<CopyHost> host_;
 };
@@ -168,7 +168,7 @@ TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
   disk_->Release();
   ASSERT_TRUE(Until([&] { return reply.has_value(); }));
   EXPECT_TRUE(reply->accepted);
-  const auto found = CopyHost::Peek(*disk_, folder_ / "copy");
+  const auto found = CopyHost::Peek(*disk_, directory_ / "copy");
   EXPECT_EQ(found->promised, Epoch(1));
   EXPECT_EQ(found->writer, kWriter);
 }
@@ -239,7 +239,7 @@ TEST_F(CopyHostTest, AMembershipRecordIsInTheSuperblockBeforeItIsAcknowledged) {
   EXPECT_FALSE(host_->state().acknowledged() > before);
   disk_->Release();
   ASSERT_TRUE(Until([&] { return host_->state().acknowledged() > before; }));
-  const auto found = CopyHost::Peek(*disk_, folder_ / "copy");
+  const auto found = CopyHost::Peek(*disk_, directory_ / "copy");
   EXPECT_EQ(*Membership::Decode(found->membership), changed);
 }
 
@@ -261,7 +261,7 @@ TEST_F(CopyHostTest, AMembershipRecordFromAPeerDoesNotUndoAPromiseThatIsBeingWri
   ASSERT_TRUE(Until([&] { return host_->idle(); }));
 
   EXPECT_TRUE(reply->accepted);
-  const auto found = CopyHost::Peek(*disk_, folder_ / "copy");
+  const auto found = CopyHost::Peek(*disk_, directory_ / "copy");
   EXPECT_EQ(found->promised, Epoch(2));
   EXPECT_EQ(*Membership::Decode(found->membership), changed);
 }
@@ -356,7 +356,7 @@ TEST_F(CopyHostTest, AFailedCopyIsNotIdleWhileItsDiskStillWrites) {
   disk_->held = "/log/";
   ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
   ASSERT_TRUE(Until([&] { return disk_->waiting() > 0; }));
-  host_->Fail(Unavailable("its folder is gone"));
+  host_->Fail(Unavailable("its directory is gone"));
   EXPECT_FALSE(host_->idle());
   disk_->Release();
   EXPECT_TRUE(Until([&] { return host_->idle(); }));

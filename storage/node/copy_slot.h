@@ -1,4 +1,4 @@
-// A place of an AZ where a copy lives: its folder, and the copy with its base once there is one.
+// A place of an AZ where a copy lives: its directory, and the copy with its base once there is one.
 #pragma once
 
 #include <memory>
@@ -30,7 +30,7 @@ struct CopySpace {
 
 struct CopySlot {
   uint32_t number = 0;  // 0 or 1 in its AZ
-  std::string folder;
+  std::string directory;
   std::unique_ptr<DirectoryLock> lock;     // held while any file of the copy is open
   std::unique_ptr<CopyHost> host;          // null while an empty disk waits for its rebuild
   std::unique_ptr<BaseStore> base;         // while it is being rebuilt: the drain thread's
@@ -47,8 +47,8 @@ struct CopySlot {
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
   // Batches, headers, and ranges or single rows, since the daemon started:
-  uint64_t damage_found = 0;
-  uint64_t damage_mended = 0;
+  uint64_t corruptions_found = 0;
+  uint64_t corruptions_repaired = 0;
 
   CopyId id() const { return out ? out_id : host != nullptr ? host->state().copy() : CopyId(); }
   bool detached() const { return out && host == nullptr; }
@@ -65,7 +65,7 @@ struct CopySlot {
     space = {};
     deleted_segment.clear();
   }
-  std::string base_folder() const { return folder + "/base"; }
+  std::string base_directory() const { return directory + "/base"; }
 };
 
 }  // namespace sixfold::storage

@@ -50,11 +50,11 @@ void CopySwitch::Detach(CopyId copy, Done done) {
 void CopySwitch::Attach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
   if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", node_.options_.az, copy));
-  const std::string folder = FolderOfCopy(node_.seams_.disk, node_.options_, slot->number);
-  const Status mounted = CheckDiskIsMounted(node_.seams_.disk, node_.options_, folder);
+  const std::string directory = DirectoryOfCopy(node_.seams_.disk, node_.options_, slot->number);
+  const Status mounted = CheckDiskIsMounted(node_.seams_.disk, node_.options_, directory);
   if (!mounted.ok()) return done(mounted);
   if (slot->detached()) {
-    slot->folder = folder;
+    slot->directory = directory;
     return done(Open(*slot, /*base_sound=*/true));
   }
   if (!slot->out && slot->host->health().ok()) return done(OkStatus());
@@ -73,10 +73,10 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
   }
   bool accepted = false;
   for (const auto& slot : node_.slots_) {
-    if (MountOf(options, slot->folder) != mount || !slot->detached()) continue;
-    ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, options, slot->folder));
+    if (MountOf(options, slot->directory) != mount || !slot->detached()) continue;
+    ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, options, slot->directory));
     if (found.has_value()) continue;
-    RETURN_IF_ERROR(AcceptEmptyDisk(node_.seams_.disk, slot->folder));
+    RETURN_IF_ERROR(AcceptEmptyDisk(node_.seams_.disk, slot->directory));
     RETURN_IF_ERROR(Open(*slot, /*base_sound=*/true));
     accepted = true;
   }
@@ -89,7 +89,7 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
 
 void CopySwitch::Leave(CopySlot& slot) {
   if (!slot.out) {
-    log::Info("copy {} at {} leaves", slot.id(), slot.folder);
+    log::Info("copy {} at {} leaves", slot.id(), slot.directory);
     slot.out_id = slot.id();
     slot.out = true;
     node_.ForgetCompared(true);
@@ -101,7 +101,7 @@ void CopySwitch::Leave(CopySlot& slot) {
 }
 
 Status CopySwitch::ReplaceLostCopy(CopySlot& slot) {
-  RETURN_IF_ERROR(node_.seams_.disk.MakeFolders(slot.folder));
+  RETURN_IF_ERROR(node_.seams_.disk.MakeDirectories(slot.directory));
   return Open(slot, /*base_sound=*/true);
 }
 
@@ -143,10 +143,10 @@ void CopySwitch::CheckLogFiles(CopySlot& slot) {
   if (!slot.deleted_segment.empty()) node_.drainer_->DrainSoon();
 }
 
-/// Writes to files of a folder that was removed or unmounted may still succeed, into nowhere.
+/// Writes to files of a directory that was removed or unmounted may still succeed, into nowhere.
 void CopySwitch::LookForItsDisk(CopySlot& slot) {
   if (slot.host == nullptr || slot.out || !slot.host->health().ok()) return;
-  if (CopyHost::Exists(node_.seams_.disk, slot.folder).value_or(false)) return;
+  if (CopyHost::Exists(node_.seams_.disk, slot.directory).value_or(false)) return;
   const Status there = CheckItIsThere(slot);
   if (!there.ok()) slot.host->Fail(there);
 }
@@ -167,22 +167,22 @@ bool CopySwitch::MayReturn(const CopySlot& slot) const {
   return slot.detached() && !slot.trouble.ok();
 }
 
-/// The very copy that failed: an empty folder may be what lies under a mount that is missing, so
+/// The very copy that failed: an empty directory may be what lies under a mount that is missing, so
 /// none is made there without an operator's word. That is, moving away what could not be read is
 /// one.
 Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
-  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.folder));
+  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.directory));
   if (!found.has_value() && slot.id() == CopyId())
-    return CheckDiskIsMounted(node_.seams_.disk, node_.options_, slot.folder);
+    return CheckDiskIsMounted(node_.seams_.disk, node_.options_, slot.directory);
   if (!found.has_value()) {
     return Unavailable(
         "{} is gone; it goes on once that is back, and on an empty disk after: sixfoldctl copy "
         "attach {}",
-        slot.folder, slot.id());
+        slot.directory, slot.id());
   }
   const bool same = slot.id() == CopyId() || found->copy == slot.id();
   if (!same || (found->volume != node_.volume_ && !node_.volume_.IsNil())) {
-    return FailedPrecondition("{} holds copy {} of volume {}, not copy {}", slot.folder,
+    return FailedPrecondition("{} holds copy {} of volume {}, not copy {}", slot.directory,
                               found->copy, found->volume.ToString(), slot.id());
   }
   return OkStatus();
@@ -193,15 +193,16 @@ void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
   if (!MayReturn(slot) || order.looking || now_ms < order.look_at_ms) return;
   // A substitute may lie on the sibling's disk, which was not mounted either.
   if (HasEmptyMount(slot))
-    slot.folder = FolderOfCopy(node_.seams_.disk, node_.options_, slot.number);
+    slot.directory = DirectoryOfCopy(node_.seams_.disk, node_.options_, slot.number);
   if (const Status there = CheckItIsThere(slot); !there.ok()) {
     if (MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
     return StayOut(slot, there);
   }
-  if (!CopyHost::Exists(node_.seams_.disk, slot.folder).value_or(true)) return Return(slot, true);
+  if (!CopyHost::Exists(node_.seams_.disk, slot.directory).value_or(true))
+    return Return(slot, true);
   if (const Status locked = node_.LockSlot(slot); !locked.ok()) return StayOut(slot, locked);
   order.looking = true;
-  const std::string probe = slot.folder + "/probe";
+  const std::string probe = slot.directory + "/probe";
   node_.seams_.disk.CreateZeroedInBackground(
       probe, kBlockBytes,
       [this, &slot, probe, alive = alive_](StatusOr<std::unique_ptr<File>> made) {
@@ -214,25 +215,25 @@ void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
       });
 }
 
-/// Not by an empty folder's word alone, and only where the other one has room for twice as much.
+/// Not by an empty directory's word alone, and only where the other one has room for twice as much.
 bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
   const NodeOptions& options = node_.options_;
   const CopySlot& other = *node_.slots_[1 - slot.number];
   if (options.replace_after_ms == 0 || options.mounts.size() < 2 || !other.serves()) return false;
   if (now_ms < orders_[slot.number].failed_ms + options.replace_after_ms) return false;
-  if (slot.folder != options.copy_folders[slot.number]) return false;
+  if (slot.directory != options.copy_directories[slot.number]) return false;
   struct statvfs room;
   const auto bytes = other.base->Bytes();
-  return bytes.ok() && ::statvfs(other.folder.c_str(), &room) == 0 &&
+  return bytes.ok() && ::statvfs(other.directory.c_str(), &room) == 0 &&
          room.f_bavail * room.f_frsize > 2 * (*bytes + other.host->log().bytes_on_disk());
 }
 
 void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
-  const std::string folder = SubstituteFolder(node_.options_, slot.number);
+  const std::string directory = SubstituteDirectory(node_.options_, slot.number);
   log::Warning("copy {} at {} has been away for {} s: a new one is built at {}", slot.id(),
-               slot.folder, (now_ms - orders_[slot.number].failed_ms) / 1'000, folder);
+               slot.directory, (now_ms - orders_[slot.number].failed_ms) / 1'000, directory);
   slot.Close();
-  slot.folder = folder;
+  slot.directory = directory;
   slot.out_id = CopyId();
   if (const Status opened = Open(slot, /*base_sound=*/true); !opened.ok()) StayOut(slot, opened);
 }
@@ -245,9 +246,9 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
   if (!status.ok()) return StayOut(slot, status);
   if (!slot.base_suspect || node_.drainer_ == nullptr) return Return(slot, true);
   orders_[slot.number].looking = true;
-  log::Info("copy {} at {}: its base is read through", slot.id(), slot.folder);
+  log::Info("copy {} at {}: its base is read through", slot.id(), slot.directory);
   auto sound = std::make_shared<Status>();
-  const BaseOptions options{.folder = slot.base_folder(), .volume = node_.volume_};
+  const BaseOptions options{.directory = slot.base_directory(), .volume = node_.volume_};
   node_.drainer_->RunInBackground(
       [options, sound] {
         auto base = BaseStore::Open(options);
@@ -258,8 +259,8 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
         orders_[slot.number].looking = false;
         if (!MayReturn(slot)) return;
         if (!sound->ok()) {
-          log::Warning("copy {} at {}: its base is rebuilt from peers: {}", slot.id(), slot.folder,
-                       ToString(*sound));
+          log::Warning("copy {} at {}: its base is rebuilt from peers: {}", slot.id(),
+                       slot.directory, ToString(*sound));
         }
         Return(slot, sound->ok());
       });
@@ -268,7 +269,7 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
 void CopySwitch::Return(CopySlot& slot, bool base_sound) {
   const CopyId id = slot.id();
   if (const Status opened = Open(slot, base_sound); !opened.ok()) return StayOut(slot, opened);
-  log::Info("copy {} at {} is back", id, slot.folder);
+  log::Info("copy {} at {} is back", id, slot.directory);
 }
 
 void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
@@ -278,7 +279,7 @@ void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
   order.look_at_ms = node_.seams_.clock.MonotonicMillis() + order.pause_ms;
   slot.Close();
   if (ToString(why) != ToString(slot.trouble))
-    log::Info("copy {} at {} stays out: {}", slot.id(), slot.folder, ToString(why));
+    log::Info("copy {} at {} stays out: {}", slot.id(), slot.directory, ToString(why));
   slot.trouble = why;
 }
 
@@ -301,7 +302,7 @@ void CopySwitch::Closed(CopySlot& slot) {
   Order& order = orders_[slot.number];
   slot.Close();
   order.closing = false;
-  log::Info("copy {} at {} is {}: its files are closed", slot.out_id, slot.folder,
+  log::Info("copy {} at {} is {}: its files are closed", slot.out_id, slot.directory,
             slot.trouble.ok() ? "detached" : "out");
   const Status status = order.attach ? Open(slot, /*base_sound=*/true) : OkStatus();
   order.attach = false;
@@ -310,11 +311,11 @@ void CopySwitch::Closed(CopySlot& slot) {
 
 Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
   CHECK(slot.detached());
-  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.folder));
+  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.directory));
   // A daemon that started without either of its disks does not know the volume yet.
   if (found.has_value() && node_.volume_.IsNil()) node_.volume_ = found->volume;
   if (found.has_value() && found->volume != node_.volume_) {
-    return FailedPrecondition("{} holds volume {}, but {} is expected", slot.folder,
+    return FailedPrecondition("{} holds volume {}, but {} is expected", slot.directory,
                               found->volume.ToString(), node_.volume_.ToString());
   }
   slot.rebuilding = false;

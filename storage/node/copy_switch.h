@@ -7,9 +7,9 @@
 //
 // A copy that leaves acknowledges nothing from that moment on and serves neither reads nor peers.
 // Detached means that all its files are closed: its disk may be unmounted or replaced. It stays a
-// member; attached again it catches up, and where the folder is empty a new copy is rebuilt there.
-// A failed one is looked for again and again, ever more seldom: it returns by itself only where
-// that very copy lies on a disk that takes writes. One whose base failed has it read through
+// member; attached again it catches up, and where the directory is empty a new copy is rebuilt
+// there. A failed one is looked for again and again, ever more seldom: it returns by itself only
+// where that very copy lies on a disk that takes writes. One whose base failed has it read through
 // first, and rebuilt from its peers where that finds anything.
 // One that stays away for `replace_after_ms` is replaced: a new copy is built beside the other one
 // of the AZ, where there is room, and takes its place in the membership.

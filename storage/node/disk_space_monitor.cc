@@ -10,7 +10,7 @@ namespace {
 
 constexpr uint64_t kMeasureEveryMs = 100;
 constexpr uint64_t kFullAfterFailureMs = 1'000;  // longer than the pause between two attempts
-constexpr uint64_t kLeastReserveBytes = 4 << 20;
+constexpr uint64_t kMinReserveBytes = 4 << 20;
 constexpr uint64_t kLastReserveStepBytes = 1 << 20;
 constexpr uint64_t kMarginBytes = 2 << 20;  // of free space for each copy, never given to commits
 // A copy becomes full below the first amount of room, and stays full below the second.
@@ -41,7 +41,7 @@ std::string DescribeFullDisk(const CopySlot& slot) {
   return fmt::format(
       "No space left on the disk of {}. Free some space, enlarge the disk, or drop or truncate a "
       "table; the copy resumes by itself",
-      slot.folder);
+      slot.directory);
 }
 
 DiskSpaceMonitor::DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr<CopySlot>>& slots,
@@ -67,8 +67,7 @@ bool DiskSpaceMonitor::Tick(uint64_t now_ms, const CopySlot* served) {
 Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_ms) {
   SegmentLog& segments = slot.host->log();
   // Log is recycled by whole segments, so that much may have to be checkpointed to free any.
-  const uint64_t wanted =
-      kLeastReserveBytes + std::min(segments.bytes_on_disk(), 2 * segment_bytes_);
+  const uint64_t wanted = kMinReserveBytes + std::min(segments.bytes_on_disk(), 2 * segment_bytes_);
   if (!account.reserve_known) RETURN_IF_ERROR(ResizeReserve(slot, account, wanted));
   if (std::exchange(slot.space.write_failed, false) || absl::IsResourceExhausted(segments.room())) {
     account.last_failure_ms = now_ms;
@@ -79,7 +78,7 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
   const bool failing =
       account.last_failure_ms != 0 && now_ms < account.last_failure_ms + kFullAfterFailureMs;
 
-  ASSIGN_OR_RETURN(const DiskSpace space, disk_.Space(slot.folder));
+  ASSIGN_OR_RETURN(const DiskSpace space, disk_.Space(slot.directory));
   const uint64_t backlog = CheckpointBacklogBytes(*slot.host);
   const uint64_t missing = SaturatingMinus(wanted, account.reserve_bytes);
   const uint64_t room =
@@ -96,7 +95,7 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
 }
 
 Status DiskSpaceMonitor::ResizeReserve(const CopySlot& slot, Account& account, uint64_t bytes) {
-  ASSIGN_OR_RETURN(account.reserve_bytes, disk_.ResizeReserve(slot.folder + "/reserve", bytes));
+  ASSIGN_OR_RETURN(account.reserve_bytes, disk_.ResizeReserve(slot.directory + "/reserve", bytes));
   account.reserve_known = true;
   return OkStatus();
 }
@@ -108,7 +107,7 @@ void DiskSpaceMonitor::SetLevel(CopySlot& slot, CopySpace::Level level) {
   if (slot.serves()) slot.base->SetLowOnSpace(slot.space.low());
   if (slot.space.full() == was_full) return;
   if (was_full) {
-    log::Info("copy {} at {}: its disk has free space again", slot.id(), slot.folder);
+    log::Info("copy {} at {}: its disk has free space again", slot.id(), slot.directory);
   } else {
     log::Warning("copy {}: {}", slot.id(), DescribeFullDisk(slot));
   }
@@ -133,7 +132,7 @@ SpaceReport DiskSpaceMonitor::Report() const {
   SpaceReport report;
   for (const auto& slot : slots_) {
     if (slot->id() != CopyId())
-      report.copies.push_back({slot->id(), accounts_[slot->number].room_bytes, slot->folder});
+      report.copies.push_back({slot->id(), accounts_[slot->number].room_bytes, slot->directory});
   }
   return report;
 }

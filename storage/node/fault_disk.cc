@@ -64,7 +64,7 @@ size_t FaultDisk::held_writes() const { return held_.size(); }
 void FaultDisk::Inject(const Fault& fault) {
   CHECK_LE(fault.min_us, fault.max_us);
   const uint64_t now_us = NowUs();
-  std::erase_if(faults_, [&](const Fault& each) { return each.folder == fault.folder; });
+  std::erase_if(faults_, [&](const Fault& each) { return each.directory == fault.directory; });
   if (fault.until_us > now_us) faults_.push_back(fault);
   for (HeldWrite& write : held_) {
     if (!IsIn(fault, write.file->path())) continue;

@@ -1,7 +1,7 @@
 // A Disk over another one that can be told to be bad for a while: what ALTER SYSTEM SIMULATE … DISK
-// FAILURE and DISK CONGESTION do. Writes to files of a folder with a fault are held back, until the
-// fault is over or for a random while; then they go to the disk as they came. Reads and files that
-// are made go through. Without a fault a write takes one more call. Home thread.
+// FAILURE and DISK CONGESTION do. Writes to files of a directory with a fault are held back, until
+// the fault is over or for a random while; then they go to the disk as they came. Reads and files
+// that are made go through. Without a fault a write takes one more call. Home thread.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace sixfold::storage {
 class FaultDisk final : public ForwardingDisk {
  public:
   struct Fault {
-    std::string folder;
+    std::string directory;
     bool blocks = false;  // each write waits for the end …
     uint64_t min_us = 0;  // … or for a while between these
     uint64_t max_us = 0;
@@ -30,7 +30,7 @@ class FaultDisk final : public ForwardingDisk {
   FaultDisk(Disk& disk, TaskLoop& loop, const Clock& clock, Random& random);
   ~FaultDisk() override;
 
-  /// In place of what its folder has; one that is over already ends it.
+  /// In place of what its directory has; one that is over already ends it.
   void Inject(const Fault& fault);
   size_t held_writes() const;
 
@@ -46,7 +46,7 @@ class FaultDisk final : public ForwardingDisk {
   /// How long a write to this file is to be held back.
   uint64_t DelayUs(const std::string& path, uint64_t now_us);
   static bool IsIn(const Fault& fault, const std::string& path) {
-    return path.starts_with(fault.folder + "/");
+    return path.starts_with(fault.directory + "/");
   }
   void Hold(HeldWrite write, uint64_t now_us);
   void SubmitDue();

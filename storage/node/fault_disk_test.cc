@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::storage {
 namespace {
@@ -14,8 +14,8 @@ namespace {
 class FaultDiskTest : public testing::Test {
  protected:
   void SetUp() override {
-    std::filesystem::create_directories(folder_ / "bad");
-    std::filesystem::create_directories(folder_ / "good");
+    std::filesystem::create_directories(directory_ / "bad");
+    std::filesystem::create_directories(directory_ / "good");
     block_.Resize(kBlockBytes);
   }
   void TearDown() override {
@@ -23,8 +23,8 @@ class FaultDiskTest : public testing::Test {
     good_.reset();
   }
   void Make() {
-    bad_ = *disk_.CreateZeroed(folder_ / "bad/file", kBlockBytes);
-    good_ = *disk_.CreateZeroed(folder_ / "good/file", kBlockBytes);
+    bad_ = *disk_.CreateZeroed(directory_ / "bad/file", kBlockBytes);
+    good_ = *disk_.CreateZeroed(directory_ / "good/file", kBlockBytes);
   }
   void Write(File& file, bool* done) {
     file.SubmitWrite(0, block_.view(), [done](Status status) {
@@ -48,15 +48,15 @@ class FaultDiskTest : public testing::Test {
   SystemClock clock_;
   SeededRandom random_{1};
   FaultDisk disk_{posix_, loop_, clock_, random_};
-  const TemporaryFolder folder_{"fault"};
+  const TemporaryDirectory directory_{"fault"};
   std::unique_ptr<File> bad_, good_;
   AlignedBuffer block_{kBlockBytes};
 };
 
-TEST_F(FaultDiskTest, AFailureHoldsTheWritesOfItsFolderUntilItIsOver) {
+TEST_F(FaultDiskTest, AFailureHoldsTheWritesOfItsDirectoryUntilItIsOver) {
   Make();
   const uint64_t until_us = NowUs() + 300'000;
-  disk_.Inject({.folder = folder_ / "bad", .blocks = true, .until_us = until_us});
+  disk_.Inject({.directory = directory_ / "bad", .blocks = true, .until_us = until_us});
   bool bad = false, good = false;
   Write(*bad_, &bad);
   Write(*good_, &good);
@@ -72,7 +72,7 @@ TEST_F(FaultDiskTest, AFailureHoldsTheWritesOfItsFolderUntilItIsOver) {
 
 TEST_F(FaultDiskTest, CongestionDelaysEachWrite) {
   Make();
-  disk_.Inject({.folder = folder_ / "bad",
+  disk_.Inject({.directory = directory_ / "bad",
                 .min_us = 20'000,
                 .max_us = 30'000,
                 .until_us = NowUs() + 60'000'000});
@@ -87,19 +87,19 @@ TEST_F(FaultDiskTest, CongestionDelaysEachWrite) {
 
 TEST_F(FaultDiskTest, ALaterOneTakesTheEarliersPlaceAndMayEndIt) {
   Make();
-  const std::string bad = folder_ / "bad";
-  disk_.Inject({.folder = bad, .blocks = true, .until_us = NowUs() + 60'000'000});
+  const std::string bad = directory_ / "bad";
+  disk_.Inject({.directory = bad, .blocks = true, .until_us = NowUs() + 60'000'000});
   bool done = false;
   Write(*bad_, &done);
   EXPECT_EQ(disk_.held_writes(), 1u);
-  disk_.Inject({.folder = bad, .blocks = true, .until_us = NowUs()});
+  disk_.Inject({.directory = bad, .blocks = true, .until_us = NowUs()});
   EXPECT_EQ(disk_.held_writes(), 0u);
   EXPECT_TRUE(Until([&] { return done; }));
 }
 
 TEST_F(FaultDiskTest, AFileThatIsClosedTakesItsHeldWritesAlong) {
   Make();
-  disk_.Inject({.folder = folder_ / "bad", .blocks = true, .until_us = NowUs() + 10'000});
+  disk_.Inject({.directory = directory_ / "bad", .blocks = true, .until_us = NowUs() + 10'000});
   bool done = false;
   Write(*bad_, &done);
   bad_.reset();

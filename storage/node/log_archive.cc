@@ -16,7 +16,7 @@ constexpr uint64_t kArchiveAgainMsMax = 30'000;
 LogArchive::LogArchive(const ArchiveOptions& options, std::string_view name,
                        const std::vector<std::unique_ptr<CopySlot>>& slots,
                        std::unique_ptr<BackgroundWorker> worker)
-    : folder_(fmt::format("{}/{}", options.folder, name)),
+    : directory_(fmt::format("{}/{}", options.directory, name)),
       backlog_bytes_max_(options.backlog_bytes_max),
       slots_(slots),
       worker_(std::move(worker)) {}
@@ -52,7 +52,7 @@ CopySlot* LogArchive::Source() const {
 void LogArchive::FindEnd() {
   busy_ = true;
   auto files = std::make_shared<StatusOr<std::vector<ArchiveFile>>>();
-  worker_->Run([this, files] { *files = ListArchive(folder_); },
+  worker_->Run([this, files] { *files = ListArchive(directory_); },
                [this, files, alive = alive_] {
                  if (!*alive) return;
                  if (files->ok()) archived_ = (*files)->empty() ? Lsn() : (*files)->back().to;
@@ -67,13 +67,14 @@ void LogArchive::ArchiveNext(CopySlot& slot) {
   if (piece->batches.empty()) return;
   busy_ = true;
   auto written = std::make_shared<Status>();
-  worker_->Run([this, raw = piece.get(), written] { *written = WriteArchiveFile(folder_, *raw); },
-               [this, &slot, piece, written, alive = alive_] {
-                 if (!*alive) return;
-                 if (absl::IsDataLoss(*written)) slot.log_suspect = piece->batches.front().first;
-                 if (written->ok()) OnArchived(*piece);
-                 Finished(*written);
-               });
+  worker_->Run(
+      [this, raw = piece.get(), written] { *written = WriteArchiveFile(directory_, *raw); },
+      [this, &slot, piece, written, alive = alive_] {
+        if (!*alive) return;
+        if (absl::IsDataLoss(*written)) slot.log_suspect = piece->batches.front().first;
+        if (written->ok()) OnArchived(*piece);
+        Finished(*written);
+      });
 }
 
 void LogArchive::OnArchived(const LogPiece& piece) {
@@ -81,16 +82,16 @@ void LogArchive::OnArchived(const LogPiece& piece) {
   if (archived() != Lsn() && from > archived()) {
     SIM_MARK("an archive has a gap");
     log::Warning("archive {}: it lacks the log from {} to {}; those of other AZs may have it",
-                 folder_, archived(), from);
+                 directory_, archived(), from);
   }
   archived_ = piece.batches.back().end;
 }
 
 void LogArchive::Finished(const Status& status) {
   busy_ = false;
-  if (status.ok() && failures_ > 0) log::Info("archive {}: it goes on", folder_);
+  if (status.ok() && failures_ > 0) log::Info("archive {}: it goes on", directory_);
   if (!status.ok() && failures_ == 0) {
-    log::Error("archive {}: {}; up to {} MiB of log are kept until that is put right", folder_,
+    log::Error("archive {}: {}; up to {} MiB of log are kept until that is put right", directory_,
                ToString(status), backlog_bytes_max_ >> 20);
   }
   failures_ = status.ok() ? 0 : failures_ + 1;

@@ -1,8 +1,9 @@
-// Copies the sealed segments of an AZ's log to a folder (log/archive_file.h) before they are
+// Copies the sealed segments of an AZ's log to a directory (log/archive_file.h) before they are
 // recycled.
 //
 // Invariants:
-//  1. Only what is known durable is archived, in order, each batch once. The folder's newest file
+//  1. Only what is known durable is archived, in order, each batch once. The directory's newest
+//  file
 //     says where to go on after a restart.
 //  2. What is not archived is not recycled, up to backlog_bytes_max: an archive that fails must not
 //     fill the copies' disks. Log that this AZ lost so, or never had, is a gap between two files'
@@ -21,13 +22,13 @@
 namespace sixfold::storage {
 
 struct ArchiveOptions {
-  std::string folder;  // each volume and AZ has one of its own in it; "": there is no archive
+  std::string directory;  // each volume and AZ has one of its own in it; "": there is no archive
   uint64_t backlog_bytes_max = 8ull << 30;
 };
 
 class LogArchive {
  public:
-  /// `name`: of this AZ's folder.
+  /// `name`: of this AZ's directory.
   LogArchive(const ArchiveOptions& options, std::string_view name,
              const std::vector<std::unique_ptr<CopySlot>>& slots,
              std::unique_ptr<BackgroundWorker> worker);
@@ -47,7 +48,7 @@ class LogArchive {
   void OnArchived(const LogPiece& piece);
   void Finished(const Status& status);
 
-  const std::string folder_;
+  const std::string directory_;
   const uint64_t backlog_bytes_max_;
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   std::optional<Lsn> archived_;

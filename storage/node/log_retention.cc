@@ -36,7 +36,7 @@ void LogRetention::Poll() {
   links_.KeepConnected();
   links_.RefreshReports();
   for (const auto& slot : slots_) {
-    const StatusOr<DiskSpace> space = disk_.Space(slot->folder);
+    const StatusOr<DiskSpace> space = disk_.Space(slot->directory);
     if (space.ok()) budget_bytes_[slot->number] = RetentionBudget(limit_bytes_, *space);
   }
 }

@@ -26,7 +26,8 @@ class LogRetentionTest : public FedLayerTest {
     for (uint64_t txn = 1; txn <= 16; ++txn) batches_.push_back(Append(txn, 0, 0, 512 << 10));
     slots_.push_back(std::make_unique<CopySlot>());
     slots_[0]->host = std::move(owned_host_);
-    slots_[0]->base = *BaseStore::Open({.folder = folder_ / "base", .map_bytes = size_t{1} << 30});
+    slots_[0]->base =
+        *BaseStore::Open({.directory = directory_ / "base", .map_bytes = size_t{1} << 30});
   }
   void TearDown() override { slots_.clear(); }
 
@@ -47,7 +48,7 @@ class LogRetentionTest : public FedLayerTest {
   SizedDisk sized_disk_{disk_};
   SystemClock clock_;
   PosixNetwork network_{loop_};
-  PeerLinks links_{network_, clock_, {}, [] { return kVolume; }, {"unix:" + folder_ / "absent"}};
+  PeerLinks links_{network_, clock_, {}, [] { return kVolume; }, {"unix:" + directory_ / "absent"}};
   LogRetention retention_{64 << 20, sized_disk_, links_, slots_};
   uint64_t now_ms_ = 0;
 };

@@ -165,11 +165,11 @@ std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
     const size_t place = 2 * options_.az_index + slot->number;
     if (!operation_->declaration.membership.IsVacant(place)) continue;
     if (!slot->detached() || slot->trouble.ok()) continue;
-    const auto found = FindCopy(seams_.disk, options_, slot->folder);
+    const auto found = FindCopy(seams_.disk, options_, slot->directory);
     if (found.ok() && found->has_value()) continue;  // it may still return
     const bool replace = found.ok() && operation_->request.confirmed;
     replacements.push_back(
-        {slot->folder, replace ? copy_switch_.ReplaceLostCopy(*slot) : found.status()});
+        {slot->directory, replace ? copy_switch_.ReplaceLostCopy(*slot) : found.status()});
   }
   return replacements;
 }

@@ -23,72 +23,72 @@ Status CheckNotAnotherClusters(Disk& disk, const std::string& mount,
   if (other.empty()) return OkStatus();
   return FailedPrecondition(
       "mount {} holds a volume of another cluster ({}/{}); give cluster {} a mount of its own, or "
-      "remove that folder",
+      "remove that directory",
       mount, mount, other, cluster_id);
 }
 
 Status CheckBelongsHere(const Superblock& superblock, const NodeOptions& options,
-                        const std::string& folder) {
+                        const std::string& directory) {
   if (superblock.cluster_id != options.cluster_id) {
     return FailedPrecondition(
         "{} holds a copy of cluster {}, not of {}; correct the mount in the YAML or move it away",
-        folder, superblock.cluster_id, options.cluster_id);
+        directory, superblock.cluster_id, options.cluster_id);
   }
   if (superblock.az != options.az) {
     return FailedPrecondition("{} holds a copy of AZ {}, not of {}; correct the mounts in the YAML",
-                              folder, superblock.az, options.az);
+                              directory, superblock.az, options.az);
   }
   return OkStatus();
 }
 
 Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mount) {
-  Status local = CheckLocalWritableFolder(mount);
+  Status local = CheckLocalWritableDirectory(mount);
   if (!local.ok() && !(options.allow_network_filesystem && IsMisconfigured(local))) return local;
   return CheckNotAnotherClusters(disk, mount, options.cluster_id);
 }
 
-std::string ClusterDirectoryOf(const std::string& folder) {
-  return folder.substr(0, folder.rfind('/'));
+std::string ClusterDirectoryOf(const std::string& directory) {
+  return directory.substr(0, directory.rfind('/'));
 }
 
 /// A copy gets its superblock before any other part, so these cannot exist without one.
-Status CheckHasNoData(Disk& disk, const std::string& folder) {
+Status CheckHasNoData(Disk& disk, const std::string& directory) {
   for (const char* part : {"log", "base"}) {
-    ASSIGN_OR_RETURN(const bool exists, disk.Exists(fmt::format("{}/{}", folder, part)));
+    ASSIGN_OR_RETURN(const bool exists, disk.Exists(fmt::format("{}/{}", directory, part)));
     if (!exists) continue;
     return NotFound(
         "{}/superblock is missing, although the directory holds data. Move the directory away, "
         "and a new copy is built from the other copies",
-        folder);
+        directory);
   }
   return OkStatus();
 }
 
 }  // namespace
 
-std::string MountOf(const NodeOptions& options, const std::string& folder) {
+std::string MountOf(const NodeOptions& options, const std::string& directory) {
   std::string longest;
   for (const std::string& mount : options.mounts) {
-    if (folder.starts_with(mount + "/") && mount.size() > longest.size()) longest = mount;
+    if (directory.starts_with(mount + "/") && mount.size() > longest.size()) longest = mount;
   }
   return longest;
 }
 
-Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& folder) {
-  ASSIGN_OR_RETURN(const bool mounted, disk.Exists(ClusterDirectoryOf(folder)));
+Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& directory) {
+  ASSIGN_OR_RETURN(const bool mounted, disk.Exists(ClusterDirectoryOf(directory)));
   if (mounted) return OkStatus();
   return Unavailable(
       "mount {0} is empty. If its disk is not mounted, mount it. If the disk was replaced, build a "
       "new copy on it with: sixfoldctl copy replace {1} {0}",
-      MountOf(options, folder), options.az);
+      MountOf(options, directory), options.az);
 }
 
 bool HasEmptyMount(const CopySlot& slot) {
   return slot.detached() && slot.id() == CopyId() && absl::IsUnavailable(slot.trouble);
 }
 
-Status AcceptEmptyDisk(Disk& disk, const std::string& folder) {
-  return disk.MakeFolders(ClusterDirectoryOf(folder));
+Status AcceptEmptyDisk(Disk& disk, const std::string& directory) {
+  return disk.MakeDirectories(ClusterDirectoryOf(directory));
 }
 
 bool IsAbsentOrCorrupt(const Status& trouble) {
@@ -102,29 +102,29 @@ bool IsMisconfigured(const Status& status) {
 }
 
 StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& options,
-                                             const std::string& folder) {
+                                             const std::string& directory) {
   for (const std::string& mount : options.mounts) {
-    if (folder.starts_with(mount + "/")) RETURN_IF_ERROR(CheckMount(disk, options, mount));
+    if (directory.starts_with(mount + "/")) RETURN_IF_ERROR(CheckMount(disk, options, mount));
   }
-  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, folder));
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, directory));
   if (!exists) {
-    RETURN_IF_ERROR(CheckHasNoData(disk, folder));
+    RETURN_IF_ERROR(CheckHasNoData(disk, directory));
     return std::optional<Superblock>();
   }
-  ASSIGN_OR_RETURN(Superblock superblock, CopyHost::Peek(disk, folder));
-  RETURN_IF_ERROR(CheckBelongsHere(superblock, options, folder));
+  ASSIGN_OR_RETURN(Superblock superblock, CopyHost::Peek(disk, directory));
+  RETURN_IF_ERROR(CheckBelongsHere(superblock, options, directory));
   return std::optional<Superblock>(std::move(superblock));
 }
 
-std::string SubstituteFolder(const NodeOptions& options, size_t number) {
-  return fmt::format("{}-in-place-of-{}", options.copy_folders[1 - number], number);
+std::string SubstituteDirectory(const NodeOptions& options, size_t number) {
+  return fmt::format("{}-in-place-of-{}", options.copy_directories[1 - number], number);
 }
 
 /// A substitute that was admitted to the membership took the place of whoever lies in the copy's
-/// own folder. One that was still being built when that came back is of no use.
-std::string FolderOfCopy(Disk& disk, const NodeOptions& options, size_t number) {
-  std::string own = options.copy_folders[number];
-  const std::string other = SubstituteFolder(options, number);
+/// own directory. One that was still being built when that came back is of no use.
+std::string DirectoryOfCopy(Disk& disk, const NodeOptions& options, size_t number) {
+  std::string own = options.copy_directories[number];
+  const std::string other = SubstituteDirectory(options, number);
   const auto substitute = CopyHost::Peek(disk, other);
   if (!substitute.ok()) return own;
   const auto original = CopyHost::Peek(disk, own);
@@ -137,14 +137,14 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
   found.volume = options.volume;
   std::string where;
   size_t usable = 0;
-  for (size_t n = 0; n < options.copy_folders.size(); ++n) {
+  for (size_t n = 0; n < options.copy_directories.size(); ++n) {
     FoundCopy& copy = found.copies.emplace_back();
-    const std::string folder = FolderOfCopy(disk, options, n);
-    const auto superblock = FindCopy(disk, options, folder);
+    const std::string directory = DirectoryOfCopy(disk, options, n);
+    const auto superblock = FindCopy(disk, options, directory);
     if (IsMisconfigured(superblock.status())) return superblock.status();
     copy.trouble = superblock.status();
     if (superblock.ok() && !superblock->has_value() && !options.create)
-      copy.trouble = CheckDiskIsMounted(disk, options, folder);
+      copy.trouble = CheckDiskIsMounted(disk, options, directory);
     usable += copy.trouble.ok() || IsAbsentOrCorrupt(copy.trouble);
     if (!superblock.ok() || !superblock->has_value()) continue;
     copy.id = (*superblock)->copy;
@@ -153,11 +153,11 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
       return FailedPrecondition(
           "{} holds volume {}, but {} is expected{}; move the wrong one away, it is rebuilt from "
           "peers",
-          folder, volume.ToString(), found.volume.ToString(),
+          directory, volume.ToString(), found.volume.ToString(),
           where.empty() ? "" : " as in " + where);
     }
     found.volume = volume;
-    where = folder;
+    where = directory;
   }
   for (const FoundCopy& copy : found.copies) {
     if (!copy.trouble.ok() && (options.create || usable == 0)) return copy.trouble;

@@ -19,7 +19,7 @@
 namespace sixfold::storage {
 
 struct FoundCopy {
-  CopyId id;       // none: an empty folder, or its superblock cannot be read
+  CopyId id;       // none: an empty directory, or its superblock cannot be read
   Status trouble;  // not OK: its disk cannot be used as it is
 };
 
@@ -28,25 +28,25 @@ struct FoundMounts {
   std::vector<FoundCopy> copies;
 };
 
-/// Returns the superblock of the copy in `folder`, or nothing if no copy has been there. Returns
+/// Returns the superblock of the copy in `directory`, or nothing if no copy has been there. Returns
 /// FailedPrecondition if the copy is not this AZ's, and NotFound if it has lost its superblock.
 StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& options,
-                                             const std::string& folder);
+                                             const std::string& directory);
 
-/// Returns the configured mount that contains `folder`.
-std::string MountOf(const NodeOptions& options, const std::string& folder);
-/// Returns OK if the mount of `folder` has the cluster's directory, which shows that its disk is
+/// Returns the configured mount that contains `directory`.
+std::string MountOf(const NodeOptions& options, const std::string& directory);
+/// Returns OK if the mount of `directory` has the cluster's directory, which shows that its disk is
 /// mounted. Otherwise returns an error that tells the operator what to do.
-Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& folder);
+Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::string& directory);
 /// Returns true if the copy is out of service because CheckDiskIsMounted() failed.
 bool HasEmptyMount(const CopySlot& slot);
-/// Creates the cluster's directory on the mount of `folder`, so that a copy may be built there.
-Status AcceptEmptyDisk(Disk& disk, const std::string& folder);
+/// Creates the cluster's directory on the mount of `directory`, so that a copy may be built there.
+Status AcceptEmptyDisk(Disk& disk, const std::string& directory);
 
 /// Where a copy is built whose own disk stays away: beside the other one.
-std::string SubstituteFolder(const NodeOptions& options, size_t number);
-/// Where copy `number` is: its own folder, unless a substitute took its place.
-std::string FolderOfCopy(Disk& disk, const NodeOptions& options, size_t number);
+std::string SubstituteDirectory(const NodeOptions& options, size_t number);
+/// Where copy `number` is: its own directory, unless a substitute took its place.
+std::string DirectoryOfCopy(Disk& disk, const NodeOptions& options, size_t number);
 
 /// Not OK: the configuration is wrong, the disks of both copies fail, or any cannot be used and the
 /// copies are to be made (`create`).

@@ -352,8 +352,8 @@ Status StorageNode::OnFault(Session& session, std::string_view body) {
   for (const auto& slot : slots_) {
     const uint32_t place = 2 * options_.az_index + slot->number;
     if ((order.copies >> place & 1) == 0) continue;
-    fault_disk_.Inject({slot->folder, blocks, order.min_us, order.max_us, until_us});
-    log::Warning("simulated: the disk of copy {} at {} {} for {} ms", slot->id(), slot->folder,
+    fault_disk_.Inject({slot->directory, blocks, order.min_us, order.max_us, until_us});
+    log::Warning("simulated: the disk of copy {} at {} {} for {} ms", slot->id(), slot->directory,
                  blocks ? "fails" : "is congested", order.for_us / 1000);
   }
   return OkStatus();

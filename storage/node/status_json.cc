@@ -66,7 +66,7 @@ std::string DescribeIncompleteLog(const CopyHost& host) {
   return fmt::format(
       "files in {}/log are missing or corrupt: the log ends at LSN {}, but had reached {}. The "
       "rest is fetched from the other copies; if none has it, restore the files",
-      host.folder(), host.state().durable(), host.superblock().log_extent);
+      host.directory(), host.state().durable(), host.superblock().log_extent);
 }
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
@@ -76,15 +76,15 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
   size_t groups = 0;
   for (const CopySlot* slot : status.slots) {
     nlohmann::json copy = {{"az", status.az},
-                           {"path", slot->folder},
+                           {"path", slot->directory},
                            {"state", StateOf(*slot, status.vdl)},
                            {"reason", ReasonOf(*slot)},
                            {"id", slot->id().value()},
                            {"durable_lsn", 0},
                            {"applied_lsn", 0},
                            {"base_lsn", 0},
-                           {"damage_found", slot->damage_found},
-                           {"damage_mended", slot->damage_mended}};
+                           {"corruptions_found", slot->corruptions_found},
+                           {"corruptions_repaired", slot->corruptions_repaired}};
     if (slot->host != nullptr) {
       const CopyState& state = slot->host->state();
       copy["durable_lsn"] = state.acknowledged().value();
@@ -118,7 +118,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"apply_lag_ms", status.apply.lag_ms},
                                {"apply_stalled_ms", status.apply.stalled_ms},
                                {"apply_error", status.apply.error},
-                               {"held_back_ms", status.apply.held_back_ms},
+                               {"backpressure_ms", status.apply.backpressure_ms},
                                {"readable", status.readable},
                                {"archived_lsn", status.archived.value()},
                                {"recent_bytes", status.recent_bytes},

@@ -42,7 +42,7 @@ StorageNode::~StorageNode() {
 
 StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
                                                          const NodeOptions& options) {
-  CHECK_EQ(options.copy_folders.size(), 2u);
+  CHECK_EQ(options.copy_directories.size(), 2u);
   std::unique_ptr<StorageNode> node(new StorageNode(seams, options));
   ASSIGN_OR_RETURN(const FoundMounts found, CheckMounts(seams.disk, options));
   node->volume_ = found.volume;
@@ -74,15 +74,15 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
 /// A copy whose disk cannot be used stays out; the other one goes on (CopySwitch).
 Status StorageNode::OpenSlots(const FoundMounts& found) {
   size_t usable = 0;
-  for (uint32_t n = 0; n < options_.copy_folders.size(); ++n) {
+  for (uint32_t n = 0; n < options_.copy_directories.size(); ++n) {
     auto slot = std::make_unique<CopySlot>();
     slot->number = n;
-    slot->folder = FolderOfCopy(seams_.disk, options_, n);
+    slot->directory = DirectoryOfCopy(seams_.disk, options_, n);
     slot->trouble = found.copies[n].trouble;
     if (slot->trouble.ok()) slot->trouble = OpenOrFormat(*slot);
     if (!slot->trouble.ok()) {
       if (options_.create || IsMisconfigured(slot->trouble)) return slot->trouble;
-      log::Error("copy {} at {} takes no part any more: {}", found.copies[n].id, slot->folder,
+      log::Error("copy {} at {} takes no part any more: {}", found.copies[n].id, slot->directory,
                  ToString(slot->trouble));
       slot->Close();
       slot->out = true;
@@ -96,43 +96,43 @@ Status StorageNode::OpenSlots(const FoundMounts& found) {
 
 Status StorageNode::OpenOrFormat(CopySlot& slot) {
   if (options_.create) {
-    RETURN_IF_ERROR(seams_.disk.MakeFolders(slot.folder));
+    RETURN_IF_ERROR(seams_.disk.MakeDirectories(slot.directory));
     RETURN_IF_ERROR(LockSlot(slot));
   }
-  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(seams_.disk, slot.folder));
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(seams_.disk, slot.directory));
   if (!exists && !options_.create) return OkStatus();
   if (!exists) {
     std::vector<CopyId> founding;
     for (uint64_t id = 1; id <= kCopies; ++id) founding.emplace_back(id);
     const CopyId id(2 * options_.az_index + slot.number + 1);
     RETURN_IF_ERROR(
-        CopyHost::Format(seams_.disk, slot.folder, {volume_, options_.cluster_id, options_.az}, id,
-                         CopyStanding::kMember, Membership::Founding(std::move(founding))));
-    log::Info("formatted copy {} at {}", id, slot.folder);
+        CopyHost::Format(seams_.disk, slot.directory, {volume_, options_.cluster_id, options_.az},
+                         id, CopyStanding::kMember, Membership::Founding(std::move(founding))));
+    log::Info("formatted copy {} at {}", id, slot.directory);
   }
   return OpenSlot(slot);
 }
 
 Status StorageNode::LockSlot(CopySlot& slot) {
   if (slot.lock != nullptr) return OkStatus();
-  ASSIGN_OR_RETURN(slot.lock, seams_.disk.Lock(slot.folder, options_.data_dir));
+  ASSIGN_OR_RETURN(slot.lock, seams_.disk.Lock(slot.directory, options_.data_dir));
   return OkStatus();
 }
 
 Status StorageNode::OpenSlot(CopySlot& slot) {
   RETURN_IF_ERROR(LockSlot(slot));
-  auto base = BaseStore::Open({.folder = slot.base_folder(), .volume = volume_});
+  auto base = BaseStore::Open({.directory = slot.base_directory(), .volume = volume_});
   slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
   if (!base.ok() && !slot.rebuilding) return base.status();
   if (!base.ok()) {
     slot.waits_for = fmt::format("its base store is rebuilt from the other copies: {}",
                                  MessageOf(base.status()));
-    log::Warning("copy at {}: {}", slot.folder, slot.waits_for);
+    log::Warning("copy at {}: {}", slot.directory, slot.waits_for);
   }
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
   std::optional<Lsn> needed_from;
   if (applied != Lsn()) needed_from = applied;
-  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(seams_.disk, slot.folder, options_.log, needed_from,
+  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(seams_.disk, slot.directory, options_.log, needed_from,
                                              [this] { Changed(); }));
   // A log that went on from a base that is gone (a rebuild was cut short as it began).
   slot.rebuilding |= !needed_from.has_value() && slot.host->log().start() > kFirstLogLsn;
@@ -142,11 +142,11 @@ Status StorageNode::OpenSlot(CopySlot& slot) {
   if (slot.host->state().standing() == CopyStanding::kRebuilding && applied == Lsn())
     slot.rebuilding = true;
   log::Info("copy {} at {}: log {}-{}, durable up to {} for sure, base up to {}{}",
-            slot.host->state().copy(), slot.folder, slot.host->log().start(),
+            slot.host->state().copy(), slot.directory, slot.host->log().start(),
             slot.host->state().tail().end, slot.host->state().vdl(), applied,
             slot.host->state().uncertain() ? ", something damaged behind its end" : "");
   if (slot.host->log_is_incomplete())
-    log::Warning("copy {} at {}: {}", slot.host->state().copy(), slot.folder,
+    log::Warning("copy {} at {}: {}", slot.host->state().copy(), slot.directory,
                  DescribeIncompleteLog(*slot.host));
   return OkStatus();
 }
@@ -179,7 +179,7 @@ Status StorageNode::StartVolume() {
   });
   growth_ = std::make_unique<GroupGrowth>(*drainer_, options_.group_bytes,
                                           [this](const Regroup& wanted) { AskToRegroup(wanted); });
-  if (!options_.archive.folder.empty()) {
+  if (!options_.archive.directory.empty()) {
     archive_ = std::make_unique<LogArchive>(options_.archive,
                                             fmt::format("{}-{}", volume_.ToString(), options_.az),
                                             slots_, MakeWorker());
@@ -206,10 +206,10 @@ void StorageNode::VerifyBases() {
   for (const auto& slot : slots_) {
     if (slot->base == nullptr) continue;
     log::Warning("copy {} at {}: the daemon died amid drains, its base is read through", slot->id(),
-                 slot->folder);
+                 slot->directory);
     const Status sound = slot->base->Verify();
     if (sound.ok()) continue;
-    log::Error("copy {} at {}: its base is rebuilt from peers: {}", slot->id(), slot->folder,
+    log::Error("copy {} at {}: its base is rebuilt from peers: {}", slot->id(), slot->directory,
                ToString(sound));
     slot->base.reset();
     slot->rebuilding = true;
@@ -325,7 +325,7 @@ StatusOr<bool> StorageNode::NewestInBase(std::string_view key, std::string* valu
   for (const auto& slot : slots_) {
     if (slot.get() != asked || catch_up_ == nullptr || !catch_up_->Rebuild(*slot)) continue;
     log::Error("copy {}: its base is rebuilt from peers: {}", slot->id(), ToString(found.status()));
-    ++slot->damage_found;
+    ++slot->corruptions_found;
   }
   return found;
 }
@@ -370,7 +370,7 @@ bool StorageNode::KeepsSnapshots(CopySlot& slot) {
     return false;
   }
   if (!raised.ok()) {
-    log::Error("base of {}: {}", slot.folder, ToString(raised));
+    log::Error("base of {}: {}", slot.directory, ToString(raised));
     return false;
   }
   keeps.store(slot.id().value());
@@ -378,7 +378,7 @@ bool StorageNode::KeepsSnapshots(CopySlot& slot) {
 }
 
 /// Names the served base store to readers.
-void StorageNode::Publish() { feeder_->recent().ServeBase(served_->base->folder()); }
+void StorageNode::Publish() { feeder_->recent().ServeBase(served_->base->directory()); }
 
 /// Readers are told before they could meet what it no longer has, and read elsewhere.
 void StorageNode::PublishFloor() {
@@ -389,12 +389,12 @@ void StorageNode::PublishFloor() {
 void StorageNode::PublishDamage() {
   uint64_t found = 0, mended = 0;
   for (const auto& slot : slots_) {
-    found += slot->damage_found;
-    mended += slot->damage_mended;
+    found += slot->corruptions_found;
+    mended += slot->corruptions_repaired;
   }
   ProgressPage& page = feeder_->recent().progress().page();
-  page.damage_found.store(found);
-  page.damage_mended.store(mended);
+  page.corruptions_found.store(found);
+  page.corruptions_repaired.store(mended);
 }
 
 void StorageNode::AskToRegroup(const Regroup& wanted) {

@@ -47,11 +47,11 @@ struct NodeOptions {
   std::string az;
   uint32_t az_index = 0;  // in the YAML: founding copies are 2*index+1 and 2*index+2
   std::string data_dir;
-  std::string address;                    // "unix:/…/storage-az-a.sock"
-  std::string tls_address;                // for other hosts: "tls:host:port"; "" for none
-  std::string control_socket;             // "" for none
-  std::vector<std::string> mounts;        // checked; copy n lies under mounts[n % size]
-  std::vector<std::string> copy_folders;  // of copies 0 and 1
+  std::string address;                        // "unix:/…/storage-az-a.sock"
+  std::string tls_address;                    // for other hosts: "tls:host:port"; "" for none
+  std::string control_socket;                 // "" for none
+  std::vector<std::string> mounts;            // checked; copy n lies under mounts[n % size]
+  std::vector<std::string> copy_directories;  // of copies 0 and 1
   /// For each copy, the number of this host's copies on its file system, itself included.
   std::array<uint32_t, 2> copies_on_file_system = {1, 1};
   std::vector<std::string> peers;  // addresses of the other AZs' daemons

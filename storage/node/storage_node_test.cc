@@ -8,7 +8,7 @@
 #include <map>
 
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/net/posix_network.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/repair/peer_catch_up.h"
@@ -92,12 +92,12 @@ class StorageNodeTest : public testing::Test {
     NodeOptions& options = options_;
     options.cluster_id = "n" + std::to_string(::getpid());
     options.az = "az-a";
-    options.data_dir = folder_.path();
-    options.address = "unix:" + folder_ / "storage.sock";
-    options.mounts = {folder_ / "d1", folder_ / "d2"};
+    options.data_dir = directory_.path();
+    options.address = "unix:" + directory_ / "storage.sock";
+    options.mounts = {directory_ / "d1", directory_ / "d2"};
     for (const std::string& mount : options.mounts) {
       std::filesystem::create_directories(mount);
-      options.copy_folders.push_back(mount + "/sixfold-" + options.cluster_id + "/copy");
+      options.copy_directories.push_back(mount + "/sixfold-" + options.cluster_id + "/copy");
     }
     options.create = true;
     options.volume = kVolume;
@@ -127,7 +127,7 @@ class StorageNodeTest : public testing::Test {
     for (size_t i = 0; i < bytes; ++i) file.put(static_cast<char>(random_.Next64()));
   }
   BaseOptions BaseOf(size_t copy) const {
-    return {.folder = options_.copy_folders[copy] + "/base", .volume = kVolume};
+    return {.directory = options_.copy_directories[copy] + "/base", .volume = kVolume};
   }
   /// While no daemon runs: a row that the copy has drained, the only one.
   void DrainRow(size_t copy, const std::string& key, const std::string& value,
@@ -142,7 +142,7 @@ class StorageNodeTest : public testing::Test {
     ASSERT_TRUE((*store)->Drain(stretch, lsn, {}).ok());
   }
   void DamageRow(size_t copy, const std::string& value) {
-    const std::string data = BaseOf(copy).folder + "/pg-1/data.mdb";
+    const std::string data = BaseOf(copy).directory + "/pg-1/data.mdb";
     std::ifstream file(data, std::ios::binary);
     const std::string bytes((std::istreambuf_iterator<char>(file)), {});
     const size_t at = bytes.rfind(value);
@@ -180,7 +180,7 @@ class StorageNodeTest : public testing::Test {
     writers_.push_back(std::make_unique<TestWriter>());
     TestWriter& writer = *writers_.back();
     writer.id = Uuid::Generate(random_);
-    network_.Connect("unix:" + folder_ / "storage.sock", [&](auto made) {
+    network_.Connect("unix:" + directory_ / "storage.sock", [&](auto made) {
       ASSERT_TRUE(made.ok()) << made.status();
       writer.connection = std::move(*made);
       writer.connection->Start(
@@ -211,7 +211,7 @@ class StorageNodeTest : public testing::Test {
   /// The copy's file that batches were written to.
   std::string SegmentInUse(size_t copy) const {
     for (const auto& entry :
-         std::filesystem::directory_iterator(options_.copy_folders[copy] + "/log")) {
+         std::filesystem::directory_iterator(options_.copy_directories[copy] + "/log")) {
       std::ifstream file(entry.path(), std::ios::binary);
       const std::string bytes((std::istreambuf_iterator<char>(file)), {});
       if (bytes.find("SXFBATCH") != std::string::npos) return entry.path();
@@ -224,7 +224,7 @@ class StorageNodeTest : public testing::Test {
   PosixNetwork network_{loop_};
   SystemClock clock_;
   SystemRandom random_;
-  const TemporaryFolder folder_{"node"};
+  const TemporaryDirectory directory_{"node"};
   std::string cluster_;
   NodeOptions options_;
   std::unique_ptr<StorageNode> node_;
@@ -281,7 +281,7 @@ TEST_F(StorageNodeTest, OnlyItsCandidateReadsALogBeyondWhatIsDurable) {
 
 TEST_F(StorageNodeTest, ACopyWhoseSuperblockIsNoiseLeavesTheOtherOneServing) {
   node_.reset();
-  const std::string lost = options_.copy_folders[0];
+  const std::string lost = options_.copy_directories[0];
   Overwrite(lost + "/superblock", 0, 8192);
   Restart();
   EXPECT_EQ(CopiesInState("failed"), 1u);
@@ -299,7 +299,7 @@ TEST_F(StorageNodeTest, ACopyWhoseMountIsGoneReturnsByItself) {
   std::filesystem::rename(mount, mount + "-away");
   EXPECT_TRUE(Until([&] { return CopiesInState("failed") == 1; }));
   EXPECT_EQ(CopiesInState("ok"), 1u);
-  // What lies under a mount is an empty folder: no copy is made there by itself.
+  // What lies under a mount is an empty directory: no copy is made there by itself.
   std::filesystem::create_directories(mount);
   PassTicks(30);
   EXPECT_EQ(CopiesInState("failed"), 1u);
@@ -348,7 +348,7 @@ TEST_F(StorageNodeTest, EmptyMountsAreLeftAloneUntilTheirDisksAppear) {
 
 TEST_F(StorageNodeTest, ACopyWithoutItsSuperblockIsNotAnEmptyDirectory) {
   node_.reset();
-  std::filesystem::remove(options_.copy_folders[0] + "/superblock");
+  std::filesystem::remove(options_.copy_directories[0] + "/superblock");
   EXPECT_FALSE(StorageNode::Open({loop_, *disk_, network_, clock_, random_}, options_).ok());
   Restart();
   EXPECT_EQ(CopiesInState("failed"), 1u);
@@ -363,8 +363,8 @@ TEST_F(StorageNodeTest, ALogThatLostItsNewestSegmentStillKnowsWhatWasDurable) {
   const Lsn durable = writer.tail.end;
   writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, durable, 0}.Encode());
   ASSERT_TRUE(Until([&] {
-    return std::ranges::all_of(options_.copy_folders, [&](const std::string& folder) {
-      return CopyHost::Peek(*disk_, folder)->log_extent == durable;
+    return std::ranges::all_of(options_.copy_directories, [&](const std::string& directory) {
+      return CopyHost::Peek(*disk_, directory)->log_extent == durable;
     });
   }));
   node_.reset();
@@ -380,8 +380,8 @@ TEST_F(StorageNodeTest, ALogThatLostItsNewestSegmentStillKnowsWhatWasDurable) {
 TEST_F(StorageNodeTest, ASecondDaemonIsRefusedOnTheSameCopies) {
   NodeOptions second = options_;
   second.create = false;
-  second.data_dir = folder_ / "second";
-  second.address = "unix:" + folder_ / "second.sock";
+  second.data_dir = directory_ / "second";
+  second.address = "unix:" + directory_ / "second.sock";
   const Status opened =
       StorageNode::Open({loop_, *disk_, network_, clock_, random_}, second).status();
   EXPECT_NE(ToString(opened).find("in use by another storage daemon"), std::string::npos) << opened;
@@ -541,7 +541,7 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
       << node_->StatusJson();
   const Progress progress = *Progress::Open(Directories().List().at(0));
   EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
-  const auto env = *RecentEnv::OpenToRead(progress.ReadPlaces()->recent_folder);
+  const auto env = *RecentEnv::OpenToRead(progress.ReadPlaces()->recent_directory);
   const auto read = LmdbReadTxn::Begin(env->tree());
   const auto cursor = RecentCursor::Open(*env, **read);
   RecentVersion version;
@@ -612,18 +612,18 @@ TEST_F(StorageNodeTest, WhatADiskLostOfALogIsWrittenAgain) {
   ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
   const VdlNotice durable{writer.epoch, writer.tail.end, 0};
   writer.Send(MessageType::kVdl, durable.Encode());
-  const std::string folder = options_.copy_folders[1];
+  const std::string directory = options_.copy_directories[1];
   const std::string segment = SegmentInUse(1);
   ASSERT_NE(segment, "");
   const auto mended = [&](int count) {
-    return node_->StatusJson().find(fmt::format("\"damage_mended\":{}", count)) !=
+    return node_->StatusJson().find(fmt::format("\"corruptions_repaired\":{}", count)) !=
            std::string::npos;
   };
   Overwrite(segment, 2 * 4096 + 140, 8);
   EXPECT_TRUE(Until([&] { return mended(1); })) << node_->StatusJson();
   Overwrite(segment, 0, 4096);
   EXPECT_TRUE(Until([&] { return mended(2); })) << node_->StatusJson();
-  Overwrite(folder + "/superblock", 0, 8192);
+  Overwrite(directory + "/superblock", 0, 8192);
   EXPECT_TRUE(Until([&] { return mended(3); })) << node_->StatusJson();
   EXPECT_EQ(CopiesInState("ok"), 2u);
   Restart();
@@ -638,8 +638,8 @@ TEST_F(StorageNodeTest, ACopyThatStaysAwayIsReplacedBesideTheOtherOne) {
   std::filesystem::rename(mount, mount + "-away");
   EXPECT_TRUE(Until([&] { return CopiesInState("failed") == 1; }));
   EXPECT_TRUE(Until([&] { return CopiesInState("empty") == 1; }));  // no peer to build it from
-  const std::string folder = options_.copy_folders[0] + "-in-place-of-1";
-  EXPECT_NE(node_->StatusJson().find(folder), std::string::npos) << node_->StatusJson();
+  const std::string directory = options_.copy_directories[0] + "-in-place-of-1";
+  EXPECT_NE(node_->StatusJson().find(directory), std::string::npos) << node_->StatusJson();
   EXPECT_EQ(CopiesInState("ok"), 1u);
 }
 

@@ -110,9 +110,9 @@ bool HasCurrentFormat(const ProgressPage& page) {
   return page.magic.load() == ProgressPage::kMagic && page.version == ProgressPage::kVersion;
 }
 
-uint64_t PlacesChecksum(uint64_t generation, std::string_view recent_folder,
-                        std::string_view base_folder) {
-  return Checksum64(base_folder, Checksum64(recent_folder, generation));
+uint64_t PlacesChecksum(uint64_t generation, std::string_view recent_directory,
+                        std::string_view base_directory) {
+  return Checksum64(base_directory, Checksum64(recent_directory, generation));
 }
 
 bool DaemonLives(const ProgressPage& page) {
@@ -122,9 +122,9 @@ bool DaemonLives(const ProgressPage& page) {
 
 }  // namespace
 
-StatusOr<Progress> Progress::Create(const std::string& folder, const Uuid& volume) {
+StatusOr<Progress> Progress::Create(const std::string& directory, const Uuid& volume) {
   ASSIGN_OR_RETURN(SharedMapping mapping,
-                   SharedMapping::Open(folder + "/progress", sizeof(ProgressPage), true));
+                   SharedMapping::Open(directory + "/progress", sizeof(ProgressPage), true));
   Progress progress(std::move(mapping));
   ProgressPage& page = progress.page();
   page.daemon_start.store(0);
@@ -136,9 +136,9 @@ StatusOr<Progress> Progress::Create(const std::string& folder, const Uuid& volum
   return progress;
 }
 
-StatusOr<Progress> Progress::OpenAbandoned(const std::string& folder) {
+StatusOr<Progress> Progress::OpenAbandoned(const std::string& directory) {
   ASSIGN_OR_RETURN(SharedMapping mapping,
-                   SharedMapping::Open(folder + "/progress", sizeof(ProgressPage), false));
+                   SharedMapping::Open(directory + "/progress", sizeof(ProgressPage), false));
   Progress progress(std::move(mapping));
   if (!HasCurrentFormat(progress.page())) return Corrupt("its progress page has another format");
   bool plausible = true;
@@ -174,16 +174,16 @@ Status Progress::Verify(const Uuid& volume) const {
   return intact ? OkStatus() : Corrupt("the progress page was overwritten");
 }
 
-StatusOr<Progress> Progress::Open(const std::string& folder) {
+StatusOr<Progress> Progress::Open(const std::string& directory) {
   ASSIGN_OR_RETURN(SharedMapping mapping,
-                   SharedMapping::Open(folder + "/progress", sizeof(ProgressPage), false));
+                   SharedMapping::Open(directory + "/progress", sizeof(ProgressPage), false));
   Progress progress(std::move(mapping));
   ProgressPage& page = progress.page();
-  if (page.magic.load() == 0) return Unavailable("open {}/progress: not ready", folder);
+  if (page.magic.load() == 0) return Unavailable("open {}/progress: not ready", directory);
   if (!HasCurrentFormat(page)) {
-    return FailedPrecondition("open {}/progress: of another version ({})", folder, page.version);
+    return FailedPrecondition("open {}/progress: of another version ({})", directory, page.version);
   }
-  if (!DaemonLives(page)) return Unavailable("open {}/progress: its daemon is gone", folder);
+  if (!DaemonLives(page)) return Unavailable("open {}/progress: its daemon is gone", directory);
   return progress;
 }
 
@@ -221,14 +221,14 @@ bool Progress::WaitApplied(Lsn lsn, uint64_t timeout_us) const {
   return reached;
 }
 
-void Progress::PublishPlaces(std::string_view recent_folder, std::string_view base_folder) {
+void Progress::PublishPlaces(std::string_view recent_directory, std::string_view base_directory) {
   ProgressPage& p = page();
   uint64_t before = p.generation.load();
   p.generation.store(before | 1);  // odd already: the daemon died in here
-  StorePath(p.recent_folder, recent_folder);
-  StorePath(p.base_folder, base_folder);
+  StorePath(p.recent_directory, recent_directory);
+  StorePath(p.base_directory, base_directory);
   const uint64_t generation = (before | 1) + 1;
-  p.places_checksum.store(PlacesChecksum(generation, recent_folder, base_folder));
+  p.places_checksum.store(PlacesChecksum(generation, recent_directory, base_directory));
   p.generation.store(generation);
 }
 
@@ -240,16 +240,16 @@ StatusOr<Progress::Places> Progress::ReadPlaces() const {
     return Unavailable("the storage daemon is changing what it serves");
   }
   char text[ProgressPage::kPathBytes];
-  std::memcpy(text, p.recent_folder, sizeof(text));
-  places.recent_folder.assign(text, strnlen(text, sizeof(text)));
-  std::memcpy(text, p.base_folder, sizeof(text));
-  places.base_folder.assign(text, strnlen(text, sizeof(text)));
+  std::memcpy(text, p.recent_directory, sizeof(text));
+  places.recent_directory.assign(text, strnlen(text, sizeof(text)));
+  std::memcpy(text, p.base_directory, sizeof(text));
+  places.base_directory.assign(text, strnlen(text, sizeof(text)));
   const uint64_t checksum = p.places_checksum.load();
   std::atomic_thread_fence(std::memory_order_seq_cst);
   if (p.generation.load() != places.generation) {
     return Unavailable("the storage daemon is changing what it serves");
   }
-  if (checksum != PlacesChecksum(places.generation, places.recent_folder, places.base_folder))
+  if (checksum != PlacesChecksum(places.generation, places.recent_directory, places.base_directory))
     return Corrupt("the progress page in shared memory is corrupt");
   return places;
 }

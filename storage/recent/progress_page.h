@@ -1,11 +1,11 @@
 // The page of shared memory in which an AZ's storage daemon tells every compute of its host how far
-// the AZ is. A file of 4096 bytes, `progress`, in the recent layer's folder;
+// the AZ is. A file of 4096 bytes, `progress`, in the recent layer's directory;
 // docs/formats/progress.md has the layout. Written by the daemon alone (but for `waiters` and
 // `corrupt`), read by all, atomics only.
 //
 // Order of publication: what a number promises is readable before the number is stored.
 // `generation` is odd while the daemon swaps the recent environment or the copy it serves; readers
-// reopen both when it changed. The file itself is never replaced while its folder lives.
+// reopen both when it changed. The file itself is never replaced while its directory lives.
 //
 // The page is not trusted. The numbers that decide what a reader returns are mirrored, and the
 // paths have a checksum. The daemon verifies the page periodically (RecentLayer::Verify).
@@ -53,8 +53,8 @@ struct ProgressPage {
   MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC; 0: none
   std::atomic<uint64_t> fault_percent_millis;    // 100'000: all
   std::atomic<uint64_t> fault_reader;            // InstanceHash (quorum/messages.h); 0: every one
-  std::atomic<uint64_t> damage_found;            // in this AZ's copies, since the daemon started
-  std::atomic<uint64_t> damage_mended;
+  std::atomic<uint64_t> corruptions_found;       // in this AZ's copies, since the daemon started
+  std::atomic<uint64_t> corruptions_repaired;
   // By disk: the copy whose base keeps what the snapshots registered here see. A copy that was away
   // when they were registered, and had drained further before, does not.
   std::atomic<uint64_t> keeps_snapshots[2];
@@ -66,8 +66,8 @@ struct ProgressPage {
   std::atomic<uint64_t> places_checksum;  // of the generation and the two paths
   std::atomic<uint64_t> corrupt;          // not 0: a process has found corruption; nobody may read
   uint64_t reserved[24];
-  char recent_folder[kPathBytes];  // of the environment of this generation
-  char base_folder[kPathBytes];    // base of the copy served
+  char recent_directory[kPathBytes];  // of the environment of this generation
+  char base_directory[kPathBytes];    // base of the copy served
   char unused[1536];
 };
 static_assert(sizeof(ProgressPage) == 4096);
@@ -95,10 +95,10 @@ class SharedMapping {
 class Progress {
  public:
   /// Daemon: creates the page, or clears the one that is there.
-  static StatusOr<Progress> Create(const std::string& folder, const Uuid& volume);
+  static StatusOr<Progress> Create(const std::string& directory, const Uuid& volume);
   /// Daemon: maps the page that an earlier daemon left, without changing it. Fails with DataLoss if
   /// it is corrupt or has another format.
-  static StatusOr<Progress> OpenAbandoned(const std::string& folder);
+  static StatusOr<Progress> OpenAbandoned(const std::string& directory);
   /// Daemon: takes over a page from OpenAbandoned(), so that readers can open it again.
   void TakeOver();
   /// Daemon: returns DataLoss if anything that it has stored in the page was overwritten.
@@ -107,7 +107,7 @@ class Progress {
   bool NumbersAreIntact() const;
   /// A reader's. Unavailable while no daemon has made it, or the one that did is dead: the page may
   /// be of an earlier life, or of another volume.
-  static StatusOr<Progress> Open(const std::string& folder);
+  static StatusOr<Progress> Open(const std::string& directory);
 
   ProgressPage& page() const { return *static_cast<ProgressPage*>(mapping_.data()); }
 
@@ -118,11 +118,11 @@ class Progress {
 
   struct Places {
     uint64_t generation = 0;
-    std::string recent_folder;
-    std::string base_folder;  // empty: none is served
+    std::string recent_directory;
+    std::string base_directory;  // empty: none is served
   };
   /// Daemon: names the environments of the next generation.
-  void PublishPlaces(std::string_view recent_folder, std::string_view base_folder);
+  void PublishPlaces(std::string_view recent_directory, std::string_view base_directory);
   /// Returns a consistent copy. Unavailable while the daemon is changing them; DataLoss if corrupt.
   StatusOr<Places> ReadPlaces() const;
   /// Reader: waits for a change to end, which takes microseconds unless the daemon loses its

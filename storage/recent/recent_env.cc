@@ -33,39 +33,39 @@ StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload) {
   return DecodeRecentValue(payload.substr(8), Lsn(LoadFixed<uint64_t>(payload.data())));
 }
 
-StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Open(const std::string& folder,
+StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Open(const std::string& directory,
                                                      LmdbOptions options) {
   auto env = std::make_unique<RecentEnv>();
-  env->checksum_seed_ = Checksum64(folder);
+  env->checksum_seed_ = Checksum64(directory);
   options.memory_only = true;
-  ASSIGN_OR_RETURN(env->tree_, LmdbEnv::Open(folder, options));
+  ASSIGN_OR_RETURN(env->tree_, LmdbEnv::Open(directory, options));
   if (options.writable) RETURN_IF_ERROR(env->tree_->Reserve(size_t{1} << 20));
   ASSIGN_OR_RETURN(env->table_, env->tree_->OpenTable("", KeyOrder::kVersioned));
-  ASSIGN_OR_RETURN(env->values_, ValueFile::Open(folder, options.writable));
+  ASSIGN_OR_RETURN(env->values_, ValueFile::Open(directory, options.writable));
   return env;
 }
 
-StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Create(const std::string& folder,
+StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::Create(const std::string& directory,
                                                        size_t map_bytes) {
-  RETURN_IF_ERROR(Remove(folder));
-  ASSIGN_OR_RETURN(auto env, Open(folder, {.writable = true, .map_bytes = map_bytes}));
+  RETURN_IF_ERROR(Remove(directory));
+  ASSIGN_OR_RETURN(auto env, Open(directory, {.writable = true, .map_bytes = map_bytes}));
   RETURN_IF_ERROR(env->PutStateEntry());
   return env;
 }
 
-StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::OpenToRead(const std::string& folder) {
-  ASSIGN_OR_RETURN(auto env, Open(folder, {}));
+StatusOr<std::unique_ptr<RecentEnv>> RecentEnv::OpenToRead(const std::string& directory) {
+  ASSIGN_OR_RETURN(auto env, Open(directory, {}));
   RETURN_IF_ERROR(env->VerifyStateEntry());
   return env;
 }
 
-Status RecentEnv::Remove(const std::string& folder) {
+Status RecentEnv::Remove(const std::string& directory) {
   for (const std::string& path :
-       {folder + "/data.mdb", folder + "/lock.mdb", ValueFile::PathIn(folder)}) {
+       {directory + "/data.mdb", directory + "/lock.mdb", ValueFile::PathIn(directory)}) {
     if (::unlink(path.c_str()) != 0 && errno != ENOENT) return ErrnoStatus(errno, "remove " + path);
   }
-  if (::rmdir(folder.c_str()) != 0 && errno != ENOENT)
-    return ErrnoStatus(errno, "remove " + folder);
+  if (::rmdir(directory.c_str()) != 0 && errno != ENOENT)
+    return ErrnoStatus(errno, "remove " + directory);
   return OkStatus();
 }
 
@@ -92,7 +92,7 @@ Status RecentEnv::VerifyStateEntry() const {
 Status RecentEnv::Failed(const Status& error) const {
   if (absl::IsResourceExhausted(error)) return error;
   corrupt_.store(true, std::memory_order_relaxed);
-  return Corrupt("the recent layer in {} is corrupt: {}", tree_->folder(), MessageOf(error));
+  return Corrupt("the recent layer in {} is corrupt: {}", tree_->directory(), MessageOf(error));
 }
 
 uint32_t RecentEnv::EntryChecksum(std::string_view stored_key, std::string_view payload) const {

@@ -35,12 +35,13 @@ StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 
 class RecentEnv {
  public:
-  /// Creates an environment that holds only its state entry. Replaces whatever is at `folder`.
-  static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& folder, size_t map_bytes);
+  /// Creates an environment that holds only its state entry. Replaces whatever is at `directory`.
+  static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& directory,
+                                                     size_t map_bytes);
   /// Fails with DataLoss if the state entry is corrupt or belongs to another environment.
-  static StatusOr<std::unique_ptr<RecentEnv>> OpenToRead(const std::string& folder);
+  static StatusOr<std::unique_ptr<RecentEnv>> OpenToRead(const std::string& directory);
   /// Removes the files. Processes that have them open can continue to read them.
-  static Status Remove(const std::string& folder);
+  static Status Remove(const std::string& directory);
 
   const std::shared_ptr<LmdbEnv>& tree() const { return tree_; }
   unsigned table() const { return table_; }
@@ -61,7 +62,8 @@ class RecentEnv {
   Status Decode(std::string_view payload, Lsn lsn, RecentVersion* version) const;
 
  private:
-  static StatusOr<std::unique_ptr<RecentEnv>> Open(const std::string& folder, LmdbOptions options);
+  static StatusOr<std::unique_ptr<RecentEnv>> Open(const std::string& directory,
+                                                   LmdbOptions options);
   Status PutStateEntry() const;
   Status VerifyStateEntry() const;
 

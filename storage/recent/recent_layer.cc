@@ -25,16 +25,16 @@ Medium OtherThan(Medium medium) {
   return medium == Medium::kMemory ? Medium::kDisk : Medium::kMemory;
 }
 
-Status CreateIfMissing(const std::string& folder) {
-  const Status created = SharedMemoryDirectories::Create(folder);
+Status CreateIfMissing(const std::string& directory) {
+  const Status created = SharedMemoryDirectories::Create(directory);
   return absl::IsAlreadyExists(created) ? OkStatus() : created;
 }
 
 /// Removes the environments that earlier daemons left in a directory, except `to_keep`.
-Status RemoveEnvironments(const std::string& folder, const std::string& to_keep) {
+Status RemoveEnvironments(const std::string& directory, const std::string& to_keep) {
   std::vector<std::string> found;
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
     if (entry.path().filename().string().starts_with("recent-") && entry.path() != to_keep)
       found.push_back(entry.path().string());
   }
@@ -54,8 +54,8 @@ RecentLayer::~RecentLayer() = default;
 // ---- starting ----
 
 StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Open(const RecentOptions& options) {
-  RETURN_IF_ERROR(CreateIfMissing(options.folder));
-  ASSIGN_OR_RETURN(Progress progress, Progress::Create(options.folder, options.volume));
+  RETURN_IF_ERROR(CreateIfMissing(options.directory));
+  ASSIGN_OR_RETURN(Progress progress, Progress::Create(options.directory, options.volume));
   return Assemble(options, std::move(progress));
 }
 
@@ -71,21 +71,21 @@ StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Assemble(const RecentOptions
                                                              Progress progress) {
   ASSIGN_OR_RETURN(const Progress::Places places, progress.ReadPlaces());
   const Lsn applied(progress.page().applied.load());
-  ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(options.folder, true));
+  ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(options.directory, true));
   std::unique_ptr<RecentLayer> layer(
       new RecentLayer(options, std::move(progress), std::move(snapshots)));
   for (const char* name : {"/progress", "/snapshots"}) {
-    ASSIGN_OR_RETURN(layer->files_.emplace_back(), WatchedFile::At(options.folder + name));
+    ASSIGN_OR_RETURN(layer->files_.emplace_back(), WatchedFile::At(options.directory + name));
   }
-  layer->published_ = {places.recent_folder, places.base_folder, applied,
-                       /*inherited=*/!places.recent_folder.empty()};
-  for (const std::string& folder : {options.folder, options.space.disk_folder})
-    RETURN_IF_ERROR(RemoveEnvironments(folder, places.recent_folder));
-  RETURN_IF_ERROR(layer->Reset(options.start, places.base_folder));
+  layer->published_ = {places.recent_directory, places.base_directory, applied,
+                       /*inherited=*/!places.recent_directory.empty()};
+  for (const std::string& directory : {options.directory, options.space.disk_directory})
+    RETURN_IF_ERROR(RemoveEnvironments(directory, places.recent_directory));
+  RETURN_IF_ERROR(layer->Reset(options.start, places.base_directory));
   return layer;
 }
 
-Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
+Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
   Medium medium = options_.space.preferred;
   if (!HasRoom(medium, 0, kReserveBytes) && HasRoom(OtherThan(medium), 0, kReserveBytes))
     medium = OtherThan(medium);
@@ -101,13 +101,13 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_folder) {
   if (published_.inherited && from < published_.applied) {
     SIM_MARK("readers use an inherited recent layer");
     page.covered_from.store(from.value());
-    ServeBase(base_folder);
+    ServeBase(base_directory);
     return OkStatus();
   }
   // With the old places nothing above either may be read, with the new ones nothing below `from`.
   page.applied.store(std::min(published_.applied, from).value());
   page.covered_from.store(from.value());
-  published_.base_folder = base_folder;
+  published_.base_directory = base_directory;
   SwitchReaders();
   if (page.catalog.load() < from.value()) page.catalog.store(from.value());
   page.applied.store(from.value());
@@ -254,17 +254,17 @@ Status RecentLayer::WriteTrimStep(Lsn up_to, size_t entries, bool* done) {
 bool RecentLayer::HasRoom(Medium medium, uint64_t held_bytes, uint64_t more_bytes) const {
   const RecentSpace& space = options_.space;
   if (medium == Medium::kDisk)
-    return !space.disk_folder.empty() && SpaceAt(space.disk_folder).free_bytes >= more_bytes;
+    return !space.disk_directory.empty() && SpaceAt(space.disk_directory).free_bytes >= more_bytes;
   // Touching a page that shared memory cannot supply is a signal and not an error: keep a margin.
   return held_bytes + more_bytes <= space.memory_limit_bytes &&
-         SpaceAt(options_.folder).free_bytes >= more_bytes + kReserveBytes;
+         SpaceAt(options_.directory).free_bytes >= more_bytes + kReserveBytes;
 }
 
 /// Moves the layer to its other location if it cannot grow where it is. If neither has room, the
 /// write is tried all the same, and fails with ResourceExhausted if it must.
 void RecentLayer::MakeRoom(uint64_t more_bytes) {
   const uint64_t held_bytes = writer_->file_bytes();
-  if (held_bytes + more_bytes <= approved_bytes_ || options_.space.disk_folder.empty()) return;
+  if (held_bytes + more_bytes <= approved_bytes_ || options_.space.disk_directory.empty()) return;
   more_bytes += kRoomCheckStepBytes;
   if (HasRoom(medium_, held_bytes, more_bytes)) {
     approved_bytes_ = held_bytes + more_bytes;
@@ -291,9 +291,9 @@ void RecentLayer::MoveTo(Medium medium) {
   auto target = NewEnvironment(medium);
   const Status copied = target.ok() ? writer_->CopyTo(**target) : target.status();
   if (!copied.ok()) {
-    if (target.ok()) RecentEnv::Remove((*target)->folder()).IgnoreError();
+    if (target.ok()) RecentEnv::Remove((*target)->directory()).IgnoreError();
     if (env().faulted()) return MarkCorrupt(copied);
-    log::Warning("cannot move the recent layer; it stays in {}: {}", writer_->folder(),
+    log::Warning("cannot move the recent layer; it stays in {}: {}", writer_->directory(),
                  MessageOf(copied));
     // Try again only when the layer has grown, or when a write fails.
     approved_bytes_ = 2 * writer_->file_bytes() + 2 * kReserveBytes;
@@ -309,19 +309,19 @@ void RecentLayer::MoveTo(Medium medium) {
 
 StatusOr<std::unique_ptr<RecentWriter>> RecentLayer::NewEnvironment(Medium medium) {
   const std::string& parent =
-      medium == Medium::kDisk ? options_.space.disk_folder : options_.folder;
+      medium == Medium::kDisk ? options_.space.disk_directory : options_.directory;
   RETURN_IF_ERROR(CreateIfMissing(parent));
   // With the generation in it, a name that readers have been told is never used again.
-  const std::string folder = fmt::format("{}/recent-{}-{}", parent,
-                                         progress_.page().generation.load() / 2, ++environments_);
-  auto writer = RecentWriter::Create(folder, options_.map_bytes);
-  if (!writer.ok()) RecentEnv::Remove(folder).IgnoreError();
+  const std::string directory = fmt::format(
+      "{}/recent-{}-{}", parent, progress_.page().generation.load() / 2, ++environments_);
+  auto writer = RecentWriter::Create(directory, options_.map_bytes);
+  if (!writer.ok()) RecentEnv::Remove(directory).IgnoreError();
   return writer;
 }
 
 void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
-  if (writer_ != nullptr && writer_->folder() != published_.recent_folder)
-    RecentEnv::Remove(writer_->folder()).IgnoreError();
+  if (writer_ != nullptr && writer_->directory() != published_.recent_directory)
+    RecentEnv::Remove(writer_->directory()).IgnoreError();
   writer_ = std::move(writer);
   medium_ = medium;
   approved_bytes_ = 0;
@@ -335,20 +335,20 @@ void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
 /// Sends readers to the writer's environment, and removes the one that they have used. Its memory
 /// is freed when the last of them has moved on.
 void RecentLayer::SwitchReaders() {
-  const std::string old = std::exchange(published_.recent_folder, writer_->folder());
+  const std::string old = std::exchange(published_.recent_directory, writer_->directory());
   published_.inherited = false;
   ProgressPage& page = progress_.page();
   page.recent_txn.store(0);
-  progress_.PublishPlaces(published_.recent_folder, published_.base_folder);
+  progress_.PublishPlaces(published_.recent_directory, published_.base_directory);
   page.recent_txn.store(writer_->last_txn_id());
   if (old.empty()) return;
   if (const Status removed = RecentEnv::Remove(old); !removed.ok())
     log::Warning("cannot remove an old recent layer: {}", MessageOf(removed));
 }
 
-void RecentLayer::ServeBase(std::string_view base_folder) {
-  published_.base_folder = base_folder;
-  progress_.PublishPlaces(published_.recent_folder, published_.base_folder);
+void RecentLayer::ServeBase(std::string_view base_directory) {
+  published_.base_directory = base_directory;
+  progress_.PublishPlaces(published_.recent_directory, published_.base_directory);
 }
 
 std::shared_ptr<const RecentEnv> RecentLayer::ShareEnv() const {
@@ -375,8 +375,8 @@ Status RecentLayer::VerifyFiles() const {
   ASSIGN_OR_RETURN(const Progress::Places places, progress_.ReadPlaces());
   if (Lsn(page.applied.load()) != published_.applied ||
       Lsn(page.covered_from.load()) != covered_from() ||
-      places.recent_folder != published_.recent_folder ||
-      places.base_folder != published_.base_folder) {
+      places.recent_directory != published_.recent_directory ||
+      places.base_directory != published_.base_directory) {
     return Corrupt("the progress page is stale");
   }
   return OkStatus();

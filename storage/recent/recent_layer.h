@@ -43,7 +43,7 @@ struct DurableRecord {
 };
 
 struct RecentOptions {
-  std::string folder;
+  std::string directory;
   Uuid volume;
   size_t full_bytes = size_t{512} << 20;  // full() beyond it
   size_t map_bytes = size_t{16} << 30;
@@ -64,10 +64,10 @@ class RecentLayer {
   ~RecentLayer();
 
   /// Throws all versions away and starts a new environment that covers from `from` on, to be read
-  /// with the base in `base_folder` ("": none is served yet). A reader never finds the new applied
-  /// LSN with the old environment. Definitions cached below `from` count as changed: a change of
-  /// the catalog may be among what was not applied here.
-  Status Reset(Lsn from, std::string_view base_folder);
+  /// with the base in `base_directory` ("": none is served yet). A reader never finds the new
+  /// applied LSN with the old environment. Definitions cached below `from` count as changed: a
+  /// change of the catalog may be among what was not applied here.
+  Status Reset(Lsn from, std::string_view base_directory);
 
   /// Finds the value of a key's newest version in the base; false: no row. Needed by kMax.
   using BaseLookup = std::function<StatusOr<bool>(std::string_view key, std::string* value)>;
@@ -92,7 +92,7 @@ class RecentLayer {
 
   /// Names the base of the copy that readers shall use with this layer; they reopen it, since
   /// another base may lie where one of the same name was.
-  void ServeBase(std::string_view base_folder);
+  void ServeBase(std::string_view base_directory);
 
   Progress& progress() { return progress_; }
   SnapshotTable& snapshots() { return snapshots_; }
@@ -154,8 +154,8 @@ class RecentLayer {
 
   // What readers have been told. It is ahead of applied() while they use an inherited environment.
   struct Published {
-    std::string recent_folder;
-    std::string base_folder;
+    std::string recent_directory;
+    std::string base_directory;
     Lsn applied;
     bool inherited = false;
   } published_;

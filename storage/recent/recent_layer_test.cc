@@ -7,7 +7,7 @@
 #include <map>
 #include <thread>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
 #include "storage/recent/recent_cursor.h"
 #include "storage/recent/value_heap.h"
@@ -19,7 +19,7 @@ class RecentLayerTest : public testing::Test {
  protected:
   void SetUp() override { Open(); }
   RecentOptions Options(Lsn start = Lsn()) const {
-    return {.folder = folder_, .map_bytes = size_t{1} << 30, .start = start, .space = space_};
+    return {.directory = directory_, .map_bytes = size_t{1} << 30, .start = start, .space = space_};
   }
   void Open() {
     layer_.reset();
@@ -30,11 +30,13 @@ class RecentLayerTest : public testing::Test {
   /// Restarts as a daemon does that has found the directory to match its log.
   void Inherit(Lsn start) {
     layer_.reset();
-    auto layer = RecentLayer::Inherit(Options(start), *Progress::OpenAbandoned(folder_));
+    auto layer = RecentLayer::Inherit(Options(start), *Progress::OpenAbandoned(directory_));
     ASSERT_TRUE(layer.ok()) << layer.status();
     layer_ = std::move(*layer);
   }
-  std::string PublishedFolder() const { return layer_->progress().ReadPlaces()->recent_folder; }
+  std::string PublishedDirectory() const {
+    return layer_->progress().ReadPlaces()->recent_directory;
+  }
   void Apply(Lsn lsn, std::vector<Mutation> mutations) {
     std::sort(mutations.begin(), mutations.end(),
               [](const Mutation& a, const Mutation& b) { return a.key < b.key; });
@@ -51,7 +53,7 @@ class RecentLayerTest : public testing::Test {
     Apply(lsn, {{MutationKind::kPut, key, value}});
   }
   std::string Get(Lsn lsn, std::string_view key) {
-    const auto env = *RecentEnv::OpenToRead(PublishedFolder());
+    const auto env = *RecentEnv::OpenToRead(PublishedDirectory());
     auto txn = LmdbReadTxn::Begin(env->tree());
     auto cursor = RecentCursor::Open(*env, **txn);
     EXPECT_TRUE((*cursor)->Renew(lsn).ok());
@@ -95,8 +97,8 @@ class RecentLayerTest : public testing::Test {
       map[at + index] ^= 0x20;
   }
 
-  const TemporaryFolder root_{"recent"};
-  const std::string folder_ = root_ / "memory";
+  const TemporaryDirectory root_{"recent"};
+  const std::string directory_ = root_ / "memory";
   RecentSpace space_;
   std::unique_ptr<RecentLayer> layer_;
 };
@@ -135,7 +137,7 @@ TEST_F(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
 TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "b", "2");
-  const std::string inherited = PublishedFolder();
+  const std::string inherited = PublishedDirectory();
   Inherit(Lsn(5));
   EXPECT_EQ(layer_->applied(), Lsn(5));
   Put(Lsn(10), "a", "1 from the log");
@@ -153,7 +155,7 @@ TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaught
 }
 
 TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
-  space_ = {.disk_folder = root_ / "disk", .memory_limit_bytes = 20 << 20};
+  space_ = {.disk_directory = root_ / "disk", .memory_limit_bytes = 20 << 20};
   Open();
   const std::vector<size_t> sizes = {
       0, 256, 257, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
@@ -172,12 +174,12 @@ TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
   EXPECT_EQ(layer_->medium(), Medium::kMemory);
   for (uint64_t lsn = 100; lsn < 108; ++lsn) PutLargeRows(Lsn(lsn), 'x');
   EXPECT_EQ(layer_->medium(), Medium::kDisk);
-  EXPECT_THAT(PublishedFolder(), testing::StartsWith(space_.disk_folder));
+  EXPECT_THAT(PublishedDirectory(), testing::StartsWith(space_.disk_directory));
   expect_all(10);
   put_all(200);
   ASSERT_TRUE(layer_->Trim(Lsn(199)).ok());
   EXPECT_EQ(layer_->medium(), Medium::kMemory);
-  EXPECT_TRUE(std::filesystem::is_empty(space_.disk_folder));
+  EXPECT_TRUE(std::filesystem::is_empty(space_.disk_directory));
   expect_all(200);
   EXPECT_TRUE(layer_->Verify().ok());
 }
@@ -229,13 +231,13 @@ TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
   for (const char* name : {"../progress", "../snapshots", "data.mdb", "lock.mdb", "values"}) {
     Open();
     EXPECT_TRUE(layer_->Verify().ok());
-    ASSERT_TRUE(std::filesystem::remove(PublishedFolder() + "/" + name));
+    ASSERT_TRUE(std::filesystem::remove(PublishedDirectory() + "/" + name));
     EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss) << name;
   }
 }
 
 TEST_F(RecentLayerTest, AWriterMutexThatOnlyLooksTakenDoesNotBlockTheDaemon) {
-  MapOf(PublishedFolder() + "/lock.mdb")[64] = 1;
+  MapOf(PublishedDirectory() + "/lock.mdb")[64] = 1;
   EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
 }
 
@@ -298,7 +300,7 @@ TEST_F(RecentLayerTest, UsesTheRoomOfTrimmedValuesAgain) {
 
 TEST_F(RecentLayerTest, ATrimmedValueStaysForItsReaderAlsoOverARestart) {
   PutLargeRows(Lsn(10), 'a');
-  const auto env = *RecentEnv::OpenToRead(layer_->env().tree()->folder());
+  const auto env = *RecentEnv::OpenToRead(layer_->env().tree()->directory());
   const auto txn = *LmdbReadTxn::Begin(env->tree());
   const auto cursor = *RecentCursor::Open(*env, *txn);
   ASSERT_TRUE(cursor->Renew(Lsn(10)).ok());
@@ -344,7 +346,7 @@ TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   layer_->progress().page().epoch.store(3);
   layer_.reset();
   RecentOptions options;
-  options.folder = folder_;
+  options.directory = directory_;
   options.volume.bytes[0] = 7;
   auto layer = RecentLayer::Open(options);
   ASSERT_TRUE(layer.ok()) << layer.status();
@@ -353,7 +355,7 @@ TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   const ProgressPage& page = (*layer)->progress().page();
   EXPECT_EQ(page.durable.load() + page.catalog.load() + page.epoch.load() + page.floor.load(), 0u);
   size_t environments = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(folder_))
+  for (const auto& entry : std::filesystem::directory_iterator(directory_))
     environments += entry.is_directory() ? 1 : 0;
   EXPECT_EQ(environments, 1u);
 }
@@ -364,7 +366,7 @@ TEST_F(RecentLayerTest, StartingOverFromABaseTellsReaders) {
   const uint64_t generation = page.generation.load();
   ASSERT_TRUE(layer_->Reset(Lsn(50), "/rebuilt").ok());
   EXPECT_GT(page.generation.load(), generation);
-  EXPECT_EQ(layer_->progress().ReadPlaces()->base_folder, "/rebuilt");
+  EXPECT_EQ(layer_->progress().ReadPlaces()->base_directory, "/rebuilt");
   EXPECT_EQ(page.applied.load(), 50u);
   EXPECT_EQ(page.covered_from.load(), 50u);
   // What came in between was not looked at: definitions may have changed.

@@ -12,7 +12,7 @@ enum class Medium { kMemory, kDisk };
 struct RecentSpace {
   /// Names the directory that takes the row versions when shared memory cannot; empty: none. It is
   /// created when it is needed.
-  std::string disk_folder;
+  std::string disk_directory;
   /// Limits the bytes that the layer's files take in shared memory.
   uint64_t memory_limit_bytes = UINT64_MAX;
   /// Says where the row versions are while both locations have room.

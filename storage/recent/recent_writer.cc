@@ -56,16 +56,16 @@ RecentWriter::RecentWriter(std::shared_ptr<RecentEnv> env)
       last_txn_id_(env_->tree()->last_txn_id()),
       used_bytes_(env_->tree()->used_bytes()) {}
 
-StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& folder,
+StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& directory,
                                                              size_t map_bytes) {
-  ASSIGN_OR_RETURN(auto env, RecentEnv::Create(folder, map_bytes));
+  ASSIGN_OR_RETURN(auto env, RecentEnv::Create(directory, map_bytes));
   std::unique_ptr<RecentWriter> writer(new RecentWriter(std::move(env)));
   for (const std::string& path :
-       {folder + "/data.mdb", folder + "/lock.mdb", ValueFile::PathIn(folder)}) {
+       {directory + "/data.mdb", directory + "/lock.mdb", ValueFile::PathIn(directory)}) {
     ASSIGN_OR_RETURN(writer->files_.emplace_back(), WatchedFile::At(path));
   }
   // Finding a mapping is slow, and the simulator does not corrupt lock files.
-  const char* const lock_map = sim::kSimulated ? nullptr : MapOf(folder + "/lock.mdb").data();
+  const char* const lock_map = sim::kSimulated ? nullptr : MapOf(directory + "/lock.mdb").data();
   if (lock_map != nullptr && IsIdleLockFile(lock_map)) writer->lock_map_ = lock_map;
   return writer;
 }

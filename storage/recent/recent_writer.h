@@ -21,8 +21,8 @@ namespace sixfold::storage {
 
 class RecentWriter {
  public:
-  /// Creates an empty environment in `folder`.
-  static StatusOr<std::unique_ptr<RecentWriter>> Create(const std::string& folder,
+  /// Creates an empty environment in `directory`.
+  static StatusOr<std::unique_ptr<RecentWriter>> Create(const std::string& directory,
                                                         size_t map_bytes);
 
   /// Begins a transaction, and reserves space for `reserve_bytes` of new pages.
@@ -48,7 +48,7 @@ class RecentWriter {
   Status Verify() const;
 
   const std::shared_ptr<RecentEnv>& env() const { return env_; }
-  const std::string& folder() const { return env_->tree()->folder(); }
+  const std::string& directory() const { return env_->tree()->directory(); }
   /// Returns the id of the last LMDB transaction that was committed.
   size_t last_txn_id() const { return last_txn_id_; }
   /// Returns the bytes that the tree's pages take.

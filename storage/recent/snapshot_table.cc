@@ -9,10 +9,10 @@
 
 namespace sixfold::storage {
 
-StatusOr<SnapshotTable> SnapshotTable::Open(const std::string& folder, bool create) {
+StatusOr<SnapshotTable> SnapshotTable::Open(const std::string& directory, bool create) {
   constexpr size_t kBytes = sizeof(Header) + kSlots * sizeof(SnapshotSlot);
   ASSIGN_OR_RETURN(SharedMapping mapping,
-                   SharedMapping::Open(folder + "/snapshots", kBytes, create));
+                   SharedMapping::Open(directory + "/snapshots", kBytes, create));
   SnapshotTable table(std::move(mapping));
   table.own_pid_ = static_cast<uint64_t>(::getpid());
   table.own_start_ = ProcessStartTime(::getpid());

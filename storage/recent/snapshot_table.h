@@ -1,5 +1,5 @@
 // The snapshots that live in an AZ: a table in shared memory, file `snapshots` in the recent
-// layer's folder, written by computes, read by the storage daemon before each drain.
+// layer's directory, written by computes, read by the storage daemon before each drain.
 //
 // Rule: a drain publishes the LSN it will go to (drain_target), fences, and then reads the slots; a
 // reader publishes its slot, fences, and then reads drain_target. So either the drain sees the slot
@@ -33,7 +33,7 @@ class SnapshotTable {
  public:
   static constexpr size_t kSlots = 16384;
 
-  static StatusOr<SnapshotTable> Open(const std::string& folder, bool create);
+  static StatusOr<SnapshotTable> Open(const std::string& directory, bool create);
 
   /// Takes a slot for `lsn`. The caller then checks drain_target (see above).
   StatusOr<SnapshotSlot*> Publish(Lsn lsn, ConnectionId owner, uint64_t now_ns);

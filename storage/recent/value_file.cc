@@ -10,8 +10,8 @@
 
 namespace sixfold::storage {
 
-StatusOr<std::unique_ptr<ValueFile>> ValueFile::Open(const std::string& folder, bool writable) {
-  std::unique_ptr<ValueFile> values(new ValueFile(PathIn(folder)));
+StatusOr<std::unique_ptr<ValueFile>> ValueFile::Open(const std::string& directory, bool writable) {
+  std::unique_ptr<ValueFile> values(new ValueFile(PathIn(directory)));
   const std::string& path = values->path_;
   values->file_.Reset(
       ::open(path.c_str(), O_CLOEXEC | (writable ? O_RDWR | O_CREAT : O_RDONLY), 0600));

@@ -31,10 +31,10 @@ static_assert(sizeof(ValuePlace) == 16);
 class ValueFile {
  public:
   static constexpr size_t kMapBytes = size_t{16} << 30;
-  static std::string PathIn(const std::string& folder) { return folder + "/values"; }
+  static std::string PathIn(const std::string& directory) { return directory + "/values"; }
 
   /// A writable one is created where it is missing.
-  static StatusOr<std::unique_ptr<ValueFile>> Open(const std::string& folder, bool writable);
+  static StatusOr<std::unique_ptr<ValueFile>> Open(const std::string& directory, bool writable);
   ~ValueFile();
 
   /// A view into the map. DataLoss beyond it; for a reader an error, too, where the file was cut.

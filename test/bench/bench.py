@@ -3,7 +3,7 @@
 
     bench.py [--seconds 60] [--rounds 3] [--connections 1,8,32] [--workloads oltp_point_select,…]
              [--tables 4] [--rows 250000] [--bin build/release/bin] [--out build/bench] [--mysql]
-             [--before FOLDER]
+             [--before DIRECTORY]
 
 Both servers keep their data below --out, on one file system. MariaDB runs with
 innodb_flush_log_at_trx_commit=1 and a 4 GB buffer pool, its binary log off; Sixfold with one writer
@@ -68,9 +68,9 @@ def wait_until(what, condition, seconds=120):
 
 
 class MariaDb:
-    def __init__(self, folder):
-        self.data, self.socket = folder / "data", folder / "mariadb.sock"
-        folder.mkdir(parents=True)
+    def __init__(self, directory):
+        self.data, self.socket = directory / "data", directory / "mariadb.sock"
+        directory.mkdir(parents=True)
         subprocess.run(["mariadb-install-db", f"--datadir={self.data}", "--auth-root-authentication-method=normal",
                         "--skip-test-db", "--user=root"],
                        check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -79,7 +79,7 @@ class MariaDb:
             ["mariadbd", "--no-defaults", "--user=root", f"--datadir={self.data}", f"--socket={self.socket}",
              f"--port={self.port}", "--bind-address=127.0.0.1", "--innodb-buffer-pool-size=4G",
              "--innodb-flush-log-at-trx-commit=1", "--innodb-log-file-size=1G", "--skip-ssl", "--max-connections=200"],
-            stdout=subprocess.DEVNULL, stderr=open(folder / "log", "w"))
+            stdout=subprocess.DEVNULL, stderr=open(directory / "log", "w"))
         wait_until("MariaDB", lambda: self.query("SELECT 1").returncode == 0)
         self.query("CREATE USER admin@'127.0.0.1' IDENTIFIED BY 'sixfold'; GRANT ALL ON *.* TO admin@'127.0.0.1'; "
                    "CREATE USER admin@'localhost' IDENTIFIED BY 'sixfold'; GRANT ALL ON *.* TO admin@'localhost'; "
@@ -100,10 +100,10 @@ class MariaDb:
 
 
 class MySql(MySqlServer):
-    def __init__(self, folder):
-        folder.mkdir(parents=True)
+    def __init__(self, directory):
+        directory.mkdir(parents=True)
         super().__init__(programs(), ["--innodb-buffer-pool-size=4G", "--innodb-redo-log-capacity=2G", "--max-connections=200",
-                                      "--skip-ssl"], folder)
+                                      "--skip-ssl"], directory)
         self.start()
         self.query("CREATE USER admin IDENTIFIED WITH mysql_native_password BY 'sixfold'; GRANT ALL ON *.* TO admin; "
                    "CREATE DATABASE sbtest").check_returncode()
@@ -116,17 +116,17 @@ class MySql(MySqlServer):
 
 
 class Sixfold:
-    def __init__(self, folder, binaries):
-        self.binaries, self.config, self.run = binaries, folder / "sixfold.yaml", folder / "var/run"
+    def __init__(self, directory, binaries):
+        self.binaries, self.config, self.run = binaries, directory / "sixfold.yaml", directory / "var/run"
         for zone in "abc":
             for disk in (1, 2):
-                (folder / f"az-{zone}/disk{disk}").mkdir(parents=True)
-        mounts = "\n".join(f"      - {{name: az-{z}, mounts: [{folder}/az-{z}/disk1, {folder}/az-{z}/disk2]}}" for z in "abc")
+                (directory / f"az-{zone}/disk{disk}").mkdir(parents=True)
+        mounts = "\n".join(f"      - {{name: az-{z}, mounts: [{directory}/az-{z}/disk1, {directory}/az-{z}/disk2]}}" for z in "abc")
         self.config.write_text(f"""clusters:
   - id: bench
     master_user: admin
     master_password: sixfold
-    data_dir: {folder}/var
+    data_dir: {directory}/var
     azs:
 {mounts}
     instances:
@@ -137,7 +137,7 @@ class Sixfold:
 """)
         before = set(pathlib.Path("/dev/shm").glob("sixfold-bench-*"))
         self.process = subprocess.Popen([binaries / "sixfoldd", "--config", self.config],
-                                        stdout=subprocess.DEVNULL, stderr=open(folder / "log", "w"))
+                                        stdout=subprocess.DEVNULL, stderr=open(directory / "log", "w"))
         subprocess.run([binaries / "sixfoldctl", "--config", self.config, "wait", "--timeout", "60"], check=True)
         self.recent = set(pathlib.Path("/dev/shm").glob("sixfold-bench-*")) - before
         self.ports = {e["name"]: int(e["address"].rsplit(":", 1)[1]) for e in self.status()["endpoints"]}
@@ -171,8 +171,8 @@ class Sixfold:
     def stop(self):
         self.process.send_signal(signal.SIGTERM)
         self.process.wait()
-        for folder in self.recent:  # it survives its daemons, for a restart
-            shutil.rmtree(folder, ignore_errors=True)
+        for directory in self.recent:  # it survives its daemons, for a restart
+            shutil.rmtree(directory, ignore_errors=True)
 
 
 class Target:
@@ -233,7 +233,7 @@ def main():
     parser.add_argument("--rows", type=int, default=250_000)
     parser.add_argument("--bin", type=pathlib.Path, default=pathlib.Path("build/release/bin"))
     parser.add_argument("--mysql", action="store_true", help="measure MySQL 8.0 too")
-    parser.add_argument("--before", type=pathlib.Path, help="measure the programs in this folder too")
+    parser.add_argument("--before", type=pathlib.Path, help="measure the programs in this directory too")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("build/bench"))
     options = parser.parse_args()
     options.bin, options.out = options.bin.resolve(), options.out.resolve()

@@ -26,7 +26,7 @@ std::string BenchKey(uint64_t row) { return fmt::format("row/{:012}", row); }
 /// Rows in the bases of a running cluster, and half of them changed behind a snapshot that is held.
 class LoadedVolume {
  public:
-  LoadedVolume() : cluster_("drain_interval_ms: 1000") {
+  LoadedVolume() : cluster_("checkpoint_interval_ms: 1000") {
     cluster_.StartAll();
     writer_ = *OpenVolumeWriter(cluster_.Options());
     Write(0, 1, 'a');
@@ -43,7 +43,7 @@ class LoadedVolume {
   VolumeReader& reader() { return *reader_; }
   Lsn newest() const { return newest_->lsn(); }
   Lsn old() const { return old_->lsn(); }
-  std::string base_folder() const { return cluster_.CopyFolder('a', 0) + "/base"; }
+  std::string base_directory() const { return cluster_.CopyDirectory('a', 0) + "/base"; }
 
  private:
   void Write(uint64_t from, uint64_t step, char fill) {
@@ -90,7 +90,9 @@ void ReadPoints(benchmark::State& state, Lsn at) {
 void PointRead(benchmark::State& state) { ReadPoints(state, Volume().newest()); }
 void PointReadOld(benchmark::State& state) { ReadPoints(state, Volume().old()); }
 
-BaseReader::Group BareGroup() { return *(*BaseReader::Open(Volume().base_folder()))->OpenGroup(0); }
+BaseReader::Group BareGroup() {
+  return *(*BaseReader::Open(Volume().base_directory()))->OpenGroup(0);
+}
 
 void PointReadBare(benchmark::State& state) {
   SeededRandom random(1);
@@ -161,8 +163,8 @@ std::vector<std::string> Records(size_t records, size_t rows, SeededRandom& rand
 }
 
 void ApplyFourRows(benchmark::State& state) {
-  const TemporaryFolder folder("recent", "/dev/shm");
-  auto layer = *RecentLayer::Open({.folder = folder / "layer", .volume = Uuid()});
+  const TemporaryDirectory directory("recent", "/dev/shm");
+  auto layer = *RecentLayer::Open({.directory = directory / "layer", .volume = Uuid()});
   (void)layer->Reset(Lsn(1), "");
   SeededRandom random(1);
   const std::vector<std::string> records = Records(10'000, 4, random);
@@ -184,8 +186,8 @@ constexpr size_t kDrainRecords = 5'000, kDrainRows = 10;
 
 /// A drain of as many changed rows, each with a version that a snapshot still sees: two puts a row.
 void DrainRows(benchmark::State& state) {
-  const TemporaryFolder folder("drain", "/tmp");
-  auto base = *BaseStore::Open({.folder = folder / "base", .volume = Uuid()});
+  const TemporaryDirectory directory("drain", "/tmp");
+  auto base = *BaseStore::Open({.directory = directory / "base", .volume = Uuid()});
   SeededRandom random(1);
   uint64_t lsn = 1;
   size_t rows = 0;
@@ -211,8 +213,8 @@ void DrainRows(benchmark::State& state) {
 /// A drain with a few changes in each of 64 groups; argument 1: side by side.
 void DrainGroups(benchmark::State& state) {
   constexpr int kGroups = 64;
-  const TemporaryFolder folder("drain", "/tmp");
-  BaseOptions options{.folder = folder / "base", .volume = Uuid()};
+  const TemporaryDirectory directory("drain", "/tmp");
+  BaseOptions options{.directory = directory / "base", .volume = Uuid()};
   for (int group = 1; group < kGroups; ++group)
     options.split_keys.push_back(BenchKey(group * kRows / kGroups));
   auto base = *BaseStore::Open(options);
@@ -233,8 +235,8 @@ void DrainGroups(benchmark::State& state) {
 }
 
 void TwoPutsBare(benchmark::State& state) {
-  const TemporaryFolder folder("bare", "/tmp");
-  const auto env = *LmdbEnv::Open(folder / "env", {.writable = true});
+  const TemporaryDirectory directory("bare", "/tmp");
+  const auto env = *LmdbEnv::Open(directory / "env", {.writable = true});
   const unsigned rows_table = *env->OpenTable("rows", KeyOrder::kBytes);
   const unsigned history_table = *env->OpenTable("history", KeyOrder::kBytes);
   SeededRandom random(1);

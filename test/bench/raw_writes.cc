@@ -9,7 +9,7 @@
 
 #include "core/base/check.h"
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/disk/write_ring.h"
 #include "core/base/net/posix_connection.h"
 #include "core/base/random.h"
@@ -48,7 +48,7 @@ void RunRounds(const Load& load, double seconds, EventLoop& loop,
 }  // namespace
 
 double SequentialWriteMs(uint64_t bytes) {
-  const TemporaryFolder folder("sequential");
+  const TemporaryDirectory directory("sequential");
   AlignedBuffer noise;
   for (SeededRandom random(1); noise.size() < (1 << 20);) {
     const uint64_t word = random.Next64();
@@ -56,7 +56,7 @@ double SequentialWriteMs(uint64_t bytes) {
   }
   ::sync();
   const auto start = SteadyClock::now();
-  const UniqueFd file(::open((folder / "file").c_str(), O_CREAT | O_WRONLY | O_DIRECT, 0600));
+  const UniqueFd file(::open((directory / "file").c_str(), O_CREAT | O_WRONLY | O_DIRECT, 0600));
   CHECK_EQ(::posix_fallocate(file.get(), 0, static_cast<off_t>(bytes)), 0);
   for (uint64_t at = 0; at < bytes; at += noise.size())
     CHECK(WriteFully(file.get(), at, noise.view()).ok());
@@ -72,7 +72,7 @@ class BareFiles {
     block_.Resize(block_.capacity());
     std::fill_n(block_.data(), block_.size(), 'r');
     for (size_t i = 0; i < files; ++i)
-      files_.push_back(*disk_.CreateZeroed(folder_ / std::to_string(i), kFileBytes));
+      files_.push_back(*disk_.CreateZeroed(directory_ / std::to_string(i), kFileBytes));
   }
 
   void WriteRound() {
@@ -91,7 +91,7 @@ class BareFiles {
  private:
   static constexpr uint64_t kFileBytes = 128 << 20;
 
-  const TemporaryFolder folder_{"raw"};
+  const TemporaryDirectory directory_{"raw"};
   PosixDisk disk_;
   AlignedBuffer block_;
   std::vector<std::unique_ptr<File>> files_;

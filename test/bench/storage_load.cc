@@ -161,7 +161,7 @@ void Commits(int seconds, const std::vector<Load>& loads) {
 }
 
 void Reopen(uint64_t mib) {
-  StorageCluster cluster("segment_bytes: 67108864, drain_interval_ms: 600000");
+  StorageCluster cluster("segment_bytes: 67108864, checkpoint_interval_ms: 600000");
   cluster.StartAll();
   {
     auto writer = OpenVolumeWriter(cluster.Options());
@@ -268,8 +268,8 @@ void AzAway(int seconds) {
 }
 
 /// Pages of an environment that hold nothing, and how many there are.
-std::pair<size_t, size_t> FreePagesIn(const std::string& folder) {
-  const auto env = LmdbEnv::Open(folder, {});
+std::pair<size_t, size_t> FreePagesIn(const std::string& directory) {
+  const auto env = LmdbEnv::Open(directory, {});
   const auto read = LmdbReadTxn::Begin(*env);
   const size_t pages = (*env)->used_bytes() / kBlockBytes;
   const auto free = FreePagesOf(**read, pages);
@@ -277,11 +277,11 @@ std::pair<size_t, size_t> FreePagesIn(const std::string& folder) {
 }
 
 std::string RecentOf(const StorageCluster& cluster) {
-  const std::string folder = cluster.SharedMemoryOf('a').List().at(0);
-  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+  const std::string directory = cluster.SharedMemoryOf('a').List().at(0);
+  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
     if (entry.path().filename().string().starts_with("recent-")) return entry.path();
   }
-  return folder;
+  return directory;
 }
 
 /// What LMDB frees it must find and use again, however long that goes on.
@@ -290,7 +290,7 @@ void Updates(uint64_t millions) {
   constexpr uint64_t kRows = 1'000'000;
   constexpr ClientWork kWork{
       .bytes = 100, .rows = kRows / kClients, .commits = kRows / kClients, .large_one_in = 50};
-  StorageCluster cluster("segment_bytes: 67108864, drain_interval_ms: 10000");
+  StorageCluster cluster("segment_bytes: 67108864, checkpoint_interval_ms: 10000");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   auto clients = MakeClients(**writer, kClients, kWork);
@@ -298,7 +298,7 @@ void Updates(uint64_t millions) {
     Pace pace;
     CommitDuring(clients, nullptr, &pace);
     const auto [recent_free, recent] = FreePagesIn(RecentOf(cluster));
-    const auto [base_free, base] = FreePagesIn(cluster.CopyFolder('a', 0) + "/base/pg-1");
+    const auto [base_free, base] = FreePagesIn(cluster.CopyDirectory('a', 0) + "/base/pg-1");
     fmt::print(
         "{{\"millions\": {}, \"per_s\": {:.0f}, \"p50_ms\": {:.2f}, \"p99_ms\": {:.2f}, "
         "\"recent_mib\": {}, \"recent_free_mib\": {}, \"base_mib\": {}, \"base_free_mib\": {}}}\n",

@@ -7,7 +7,7 @@ import pathlib
 import pymysql
 from pymysql.constants import FIELD_TYPE, FLAG
 
-FOLDER = pathlib.Path(__file__).resolve().parent
+DIRECTORY = pathlib.Path(__file__).resolve().parent
 TYPE_NAMES = {number: name for name, number in vars(FIELD_TYPE).items() if name.isupper() and name not in ("CHAR", "INTERVAL")}
 FLAG_NAMES = {number: name for name, number in vars(FLAG).items() if name.isupper()}
 
@@ -63,7 +63,7 @@ class Server:
 
 def lines(name):
     """A file beside this one, without comments."""
-    return [line for line in (FOLDER / name).read_text().split("\n") if line and not line.startswith(("-- ", "# "))]
+    return [line for line in (DIRECTORY / name).read_text().split("\n") if line and not line.startswith(("-- ", "# "))]
 
 
 def text(value):

@@ -3,7 +3,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/copy/transfer/base_image.h"
 #include "test/fuzz/input.h"
@@ -29,10 +29,10 @@ std::string MapPiece() {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace sixfold::storage;
-  static const sixfold::TemporaryFolder folder("fuzz", "/dev/shm");
+  static const sixfold::TemporaryDirectory directory("fuzz", "/dev/shm");
   sixfold::fuzz::Input input(data, size);
   BaseOptions options;
-  options.folder = folder / "base";
+  options.directory = directory / "base";
   options.map_bytes = 1 << 20;
   auto import = BaseImport::Begin(options, sixfold::Lsn(1));
   CHECK(import.ok());

@@ -9,7 +9,7 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr const char* kCopyFolder = "copy";
+constexpr const char* kCopyDirectory = "copy";
 const SegmentLogOptions kTinySegments{.segment_bytes = 32 << 10};
 const CopyHost::Identity kIdentity{*Uuid::Parse("0b8a7a51-8d0e-4a3c-9a51-1d2c3b4a5f60"), "c", "az"};
 const Uuid kWriters[] = {*Uuid::Parse("aaaaaaaa-0000-4000-8000-000000000001"),
@@ -24,7 +24,7 @@ Membership SixCopies() {
 class Copy {
  public:
   Copy() {
-    CHECK(CopyHost::Format(disk_, kCopyFolder, kIdentity, CopyId(1), CopyStanding::kMember,
+    CHECK(CopyHost::Format(disk_, kCopyDirectory, kIdentity, CopyId(1), CopyStanding::kMember,
                            SixCopies())
               .ok());
     Restart();
@@ -76,7 +76,7 @@ class Copy {
  private:
   void Restart() {
     host_.reset();
-    auto host = CopyHost::Open(disk_, kCopyFolder, kTinySegments, kFirstLogLsn, [] {});
+    auto host = CopyHost::Open(disk_, kCopyDirectory, kTinySegments, kFirstLogLsn, [] {});
     CHECK(host.ok(), "{}", ToString(host.status()));
     host_ = std::move(*host);
     sent_.clear();

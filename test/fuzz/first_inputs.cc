@@ -1,5 +1,5 @@
-// Writes the fuzzers' first inputs, made by the real encoders: first_inputs FOLDER makes a folder a
-// fuzzer there. run_fuzzers.py --first-inputs puts them into corpus/.
+// Writes the fuzzers' first inputs, made by the real encoders: first_inputs DIRECTORY makes a
+// directory a fuzzer there. run_fuzzers.py --first-inputs puts them into corpus/.
 #include <filesystem>
 #include <fstream>
 
@@ -20,15 +20,15 @@ namespace {
 
 class Inputs {
  public:
-  explicit Inputs(std::string folder) : folder_(std::move(folder)) {}
+  explicit Inputs(std::string directory) : directory_(std::move(directory)) {}
 
   void Add(const std::string& fuzzer, const std::string& name, std::string_view bytes) {
-    std::filesystem::create_directories(folder_ + "/" + fuzzer);
-    std::ofstream(folder_ + "/" + fuzzer + "/" + name, std::ios::binary) << bytes;
+    std::filesystem::create_directories(directory_ + "/" + fuzzer);
+    std::ofstream(directory_ + "/" + fuzzer + "/" + name, std::ios::binary) << bytes;
   }
 
  private:
-  std::string folder_;
+  std::string directory_;
 };
 
 const Uuid kSomeUuid = *Uuid::Parse("0b8a7a51-8d0e-4a3c-9a51-1d2c3b4a5f60");

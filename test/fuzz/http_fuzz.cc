@@ -3,7 +3,7 @@
 #include <sys/socket.h>
 
 #include "core/base/check.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/config/cluster_config.h"
 #include "core/control/api/api_server.h"
@@ -16,14 +16,14 @@ using namespace sixfold;  // NOLINT
 constexpr int kTurnsMax = 1'000;  // an end is noticed within a few
 
 struct Service {
-  const TemporaryFolder folder{"http-fuzz"};
+  const TemporaryDirectory directory{"http-fuzz"};
   const ClusterSettings settings;
   EventLoop loop;
   std::unique_ptr<control::ApiServer> server;
 
   Service() {
     auto opened = control::ApiServer::Open(
-        loop, settings, folder / "api",
+        loop, settings, directory / "api",
         [](const control::ApiRequest& request, const control::ApiReply& reply) {
           std::string seen = request.method + request.path + request.token + request.body;
           for (const auto& [key, value] : request.query) seen += key + value;
@@ -38,7 +38,7 @@ struct Service {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   static Service service;
-  const auto client = topology::ConnectUnix(service.folder / "api", SOCK_STREAM);
+  const auto client = topology::ConnectUnix(service.directory / "api", SOCK_STREAM);
   CHECK(client.ok(), "{}", ToString(client.status()));
   (void)::send(client->get(), data, size, MSG_NOSIGNAL);
   ::shutdown(client->get(), SHUT_WR);

@@ -33,10 +33,10 @@ class MemoryDisk final : public Disk {
     }
   }
   void SetAfterCompletions(std::function<void()>) override {}
-  StatusOr<std::vector<std::string>> List(const std::string& folder) override {
+  StatusOr<std::vector<std::string>> List(const std::string& directory) override {
     std::vector<std::string> names;
     for (const auto& [path, bytes] : files_) {
-      if (path.starts_with(folder + "/")) names.push_back(path.substr(folder.size() + 1));
+      if (path.starts_with(directory + "/")) names.push_back(path.substr(directory.size() + 1));
     }
     return names;
   }
@@ -44,7 +44,7 @@ class MemoryDisk final : public Disk {
   StatusOr<DiskSpace> Space(const std::string&) override {
     return DiskSpace{UINT64_MAX, UINT64_MAX};
   }
-  Status MakeFolders(const std::string&) override { return OkStatus(); }
+  Status MakeDirectories(const std::string&) override { return OkStatus(); }
   Status Rename(const std::string& from, const std::string& to) override {
     files_[to] = files_[from];
     files_.erase(from);

@@ -11,7 +11,7 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr const char* kFolder = "log";
+constexpr const char* kDirectory = "log";
 const SegmentLogOptions kSmall{.segment_bytes = 32 << 10};
 const Uuid kVolume = *Uuid::Parse("0b8a7a51-8d0e-4a3c-9a51-1d2c3b4a5f60");
 
@@ -34,7 +34,7 @@ void AppendTo(fuzz::MemoryDisk& disk, SegmentLog& log, uint64_t epoch, uint64_t 
 
 std::map<std::string, std::shared_ptr<std::string>> MakeFiles() {
   fuzz::MemoryDisk disk;
-  auto log = *SegmentLog::Open(disk, kFolder, kVolume, kSmall, kFirstLogLsn);
+  auto log = *SegmentLog::Open(disk, kDirectory, kVolume, kSmall, kFirstLogLsn);
   for (uint64_t epoch = 1; epoch <= 3; ++epoch) {
     AppendTo(disk, *log, epoch, uint64_t{1} << 20);
     for (int i = 0; i < 4; ++i) AppendTo(disk, *log, epoch, 0);
@@ -113,7 +113,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const Lsn needed = kFirstLogLsn + input.Take<uint8_t>() * uint64_t{kBlockBytes};
   while (!input.empty()) Edit(input, disk.files());
   for (int round = 0; round < 2; ++round) {
-    auto log = SegmentLog::Open(disk, kFolder, kVolume, kSmall, needed);
+    auto log = SegmentLog::Open(disk, kDirectory, kVolume, kSmall, needed);
     if (!log.ok()) return 0;
     disk.Flush();
     ReadAll(**log);

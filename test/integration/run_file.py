@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs the test cases of one story (a unittest module in this folder).
+"""Runs the test cases of one story (a unittest module in this directory).
 
     run_file.py STORY.py --build build/release [--tier TIER] [--filter TEXT] [--report FILE]
 

@@ -1,4 +1,4 @@
-// A base in a temporary folder, and a log to drain into it. For tests only.
+// A base in a temporary directory, and a log to drain into it. For tests only.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/copy/base_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/copy/transfer/base_image.h"
@@ -32,7 +32,7 @@ class BaseStoreTest : public testing::Test {
 
   BaseOptions Options(const std::string& name) {
     BaseOptions options;
-    options.folder = root_ / name;
+    options.directory = root_ / name;
     options.map_bytes = size_t{4} << 30;
     return options;
   }
@@ -81,7 +81,7 @@ class BaseStoreTest : public testing::Test {
   }
 
   std::string Get(Lsn lsn, std::string_view key) {
-    auto reader = BaseReader::Open(store_->folder());
+    auto reader = BaseReader::Open(store_->directory());
     EXPECT_TRUE(reader.ok()) << reader.status();
     BaseView view(*reader, registry_);
     view.Renew(lsn, Lsn(0));
@@ -91,7 +91,7 @@ class BaseStoreTest : public testing::Test {
     return *found ? std::string(version.value) : "none";
   }
 
-  const TemporaryFolder root_{"base"};
+  const TemporaryDirectory root_{"base"};
   std::unique_ptr<BaseStore> store_;
   std::vector<std::pair<Lsn, std::unique_ptr<std::string>>> log_;
   HeldSnapshots registry_;

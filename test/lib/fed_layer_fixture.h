@@ -1,4 +1,4 @@
-// A copy's log in a temporary folder, and a recent layer that is fed from it. For tests only.
+// A copy's log in a temporary directory, and a recent layer that is fed from it. For tests only.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "core/base/disk/posix_disk.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/node/apply/recent_feeder.h"
 #include "test/lib/test_uuids.h"
 
@@ -17,10 +17,10 @@ class FedLayerTest : public testing::Test {
   void SetUp() override {
     std::vector<CopyId> ids;
     for (uint64_t id = 1; id <= kCopies; ++id) ids.emplace_back(id);
-    ASSERT_TRUE(CopyHost::Format(disk_, folder_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
+    ASSERT_TRUE(CopyHost::Format(disk_, directory_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
                                  CopyStanding::kMember, Membership::Founding(ids))
                     .ok());
-    auto host = CopyHost::Open(disk_, folder_ / "copy", {.segment_bytes = 16 << 20}, Lsn(),
+    auto host = CopyHost::Open(disk_, directory_ / "copy", {.segment_bytes = 16 << 20}, Lsn(),
                                [this] { loop_.Stop(); });
     ASSERT_TRUE(host.ok()) << host.status();
     owned_host_ = std::move(*host);
@@ -35,7 +35,7 @@ class FedLayerTest : public testing::Test {
   void OpenFeeder(size_t full_bytes) {
     feeder_.reset();
     RecentOptions options;
-    options.folder = folder_ / "recent";
+    options.directory = directory_ / "recent";
     options.volume = kVolume;
     options.full_bytes = full_bytes;
     options.map_bytes = size_t{1} << 30;
@@ -98,7 +98,7 @@ class FedLayerTest : public testing::Test {
 
   EventLoop loop_;
   PosixDisk disk_{loop_};
-  const TemporaryFolder folder_{"feeder"};
+  const TemporaryDirectory directory_{"feeder"};
   std::unique_ptr<CopyHost> owned_host_;  // a test may put it into a slot
   CopyHost* host_ = nullptr;
   std::unique_ptr<RecentFeeder> feeder_;

@@ -43,8 +43,8 @@ class RegroupingTest : public BaseStoreTest {
     pending_.push_back({Lsn(lsn_), group, key});
   }
   void LogMerge(GroupId group) { LogSplit(group, ""); }
-  bool HasFolder(GroupId group) const {
-    return ::access(GroupFolder(store_->folder(), group).c_str(), F_OK) == 0;
+  bool HasDirectory(GroupId group) const {
+    return ::access(GroupDirectory(store_->directory(), group).c_str(), F_OK) == 0;
   }
   void DrainAll(DrainFloors floors = {}) {
     RecordStretch stretch;
@@ -113,7 +113,7 @@ class RegroupingTest : public BaseStoreTest {
     }
   }
   std::unique_ptr<BaseView> NewView() {
-    auto reader = BaseReader::Open(store_->folder());
+    auto reader = BaseReader::Open(store_->directory());
     EXPECT_TRUE(reader.ok()) << reader.status();
     return std::make_unique<BaseView>(*reader, registry_);
   }

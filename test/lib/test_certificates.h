@@ -16,9 +16,12 @@ namespace sixfold {
 
 class TestAuthority {
  public:
-  /// Writes `folder`/`name`.pem.
-  TestAuthority(std::string folder, const std::string& name)
-      : folder_(std::move(folder)), name_(name), key_(NewKey()), certificate_(Blank(name, 3600)) {
+  /// Writes `directory`/`name`.pem.
+  TestAuthority(std::string directory, const std::string& name)
+      : directory_(std::move(directory)),
+        name_(name),
+        key_(NewKey()),
+        certificate_(Blank(name, 3600)) {
     AddExtension(NID_basic_constraints, "critical,CA:TRUE");
     X509_set_issuer_name(certificate_.get(), X509_get_subject_name(certificate_.get()));
     Sign(certificate_.get(), key_.get(), key_.get());
@@ -69,7 +72,7 @@ class TestAuthority {
     CHECK_GT(X509_sign(certificate, by, EVP_sha256()), 0);
   }
   std::string WriteCertificate(const std::string& name, X509* certificate) {
-    const std::string path = folder_ + "/" + name + ".pem";
+    const std::string path = directory_ + "/" + name + ".pem";
     std::FILE* const file = std::fopen(path.c_str(), "w");
     CHECK(file != nullptr);
     CHECK_EQ(PEM_write_X509(file, certificate), 1);
@@ -77,7 +80,7 @@ class TestAuthority {
     return path;
   }
   std::string WriteKey(const std::string& name, EVP_PKEY* key) {
-    const std::string path = folder_ + "/" + name + ".key";
+    const std::string path = directory_ + "/" + name + ".key";
     std::FILE* const file = std::fopen(path.c_str(), "w");
     CHECK(file != nullptr);
     CHECK_EQ(PEM_write_PrivateKey(file, key, nullptr, nullptr, 0, nullptr, nullptr), 1);
@@ -85,7 +88,7 @@ class TestAuthority {
     return path;
   }
 
-  const std::string folder_;
+  const std::string directory_;
   const std::string name_;
   Key key_;
   Certificate certificate_;

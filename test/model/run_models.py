@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 
-FOLDER = pathlib.Path(__file__).resolve().parent
+DIRECTORY = pathlib.Path(__file__).resolve().parent
 DEPTH_MAX = 1_000_000
 TIMEOUT_S = {False: 900, True: 14_400}
 MEMORY_MB = {False: 1_000, True: 12_000}
@@ -77,13 +77,13 @@ BROKEN = [
 def search(model, size, rule, soak):
     """What the search printed. The state vector is compared whole: nothing is left to hashing."""
     defines = size.split() + ([f"-DBREAK_{rule}", "-DBROKEN"] if rule else [])
-    with tempfile.TemporaryDirectory(prefix="sixfold-model-") as folder:
-        steps = [["spin", *defines, "-a", str(FOLDER / f"{model}.pml")],
+    with tempfile.TemporaryDirectory(prefix="sixfold-model-") as directory:
+        steps = [["spin", *defines, "-a", str(DIRECTORY / f"{model}.pml")],
                  ["gcc", "-O1" if rule else "-O2", "-w", "-DSAFETY", "-DNOREDUCE", "-DCOLLAPSE", "-DVECTORSZ=256",
                   f"-DMEMLIM={MEMORY_MB[soak]}", "-o", "pan", "pan.c"],
                  ["./pan", "-E", f"-m{DEPTH_MAX}"]]
         for step in steps:
-            done = subprocess.run(step, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            done = subprocess.run(step, cwd=directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                                   timeout=TIMEOUT_S[soak], check=False)
             if step is not steps[-1] and done.returncode != 0:
                 break

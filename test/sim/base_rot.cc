@@ -36,8 +36,8 @@ bool EntryAt(MDB_txn* txn, unsigned table, uint64_t number, MDB_val* value) {
   return code == MDB_SUCCESS && value->mv_size > 0;
 }
 
-bool RotOne(SimWorld& world, const std::string& base_folder, bool last) {
-  const auto reader = storage::BaseReader::Open(base_folder);
+bool RotOne(SimWorld& world, const std::string& base_directory, bool last) {
+  const auto reader = storage::BaseReader::Open(base_directory);
   if (!reader.ok()) return false;
   const size_t groups = (*reader)->map().size();
   const auto group = (*reader)->OpenGroup(last ? groups - 1 : world.random().Uniform(groups));
@@ -53,22 +53,23 @@ bool RotOne(SimWorld& world, const std::string& base_folder, bool last) {
   const char* const at =
       static_cast<const char*>(value.mv_data) + world.random().Uniform(value.mv_size);
   const char flipped = static_cast<char>(*at ^ (1 << world.random().Uniform(8)));
-  const UniqueFd file(::open((group->env->folder() + "/data.mdb").c_str(), O_WRONLY | O_CLOEXEC));
+  const UniqueFd file(
+      ::open((group->env->directory() + "/data.mdb").c_str(), O_WRONLY | O_CLOEXEC));
   return ::pwrite(file.get(), &flipped, 1, at - static_cast<const char*>(group->env->map())) == 1;
 }
 
 }  // namespace
 
-bool RotRow(SimWorld& world, const std::string& base_folder) {
-  return RotOne(world, base_folder, false);
+bool RotRow(SimWorld& world, const std::string& base_directory) {
+  return RotOne(world, base_directory, false);
 }
-bool RotLastRow(SimWorld& world, const std::string& base_folder) {
-  return RotOne(world, base_folder, true);
+bool RotLastRow(SimWorld& world, const std::string& base_directory) {
+  return RotOne(world, base_directory, true);
 }
 
-void LoseBase(SimWorld& world, const std::string& base_folder) {
+void LoseBase(SimWorld& world, const std::string& base_directory) {
   std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(base_folder)) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(base_directory)) {
     if (entry.path().filename() == "data.mdb") files.push_back(entry.path());
   }
   CHECK(!files.empty());
@@ -82,14 +83,14 @@ PowerCut::PowerCut(SimWorld& world, std::string mounts, std::function<void()> cu
   commit_watch = this;
 }
 
-void PowerCut::Before(const std::string& folder) {
-  if (is_cut_ || !folder.starts_with(mounts_)) return;
-  file_ = folder + "/data.mdb";
+void PowerCut::Before(const std::string& directory) {
+  if (is_cut_ || !directory.starts_with(mounts_)) return;
+  file_ = directory + "/data.mdb";
   before_ = ReadWhole(file_);
 }
 
-bool PowerCut::After(const std::string& folder) {
-  if (!folder.starts_with(mounts_)) return true;
+bool PowerCut::After(const std::string& directory) {
+  if (!directory.starts_with(mounts_)) return true;
   if (!std::exchange(is_cut_, true)) cut_();
   return false;
 }

@@ -11,12 +11,12 @@
 namespace sixfold::sim {
 
 /// Flips a bit of a row's value somewhere in the base. False: it has none.
-bool RotRow(SimWorld& world, const std::string& base_folder);
+bool RotRow(SimWorld& world, const std::string& base_directory);
 /// … of the row with the highest key.
-bool RotLastRow(SimWorld& world, const std::string& base_folder);
+bool RotLastRow(SimWorld& world, const std::string& base_directory);
 
 /// The pages that lead into one of its files are noise: nothing of the base can be used.
-void LoseBase(SimWorld& world, const std::string& base_folder);
+void LoseBase(SimWorld& world, const std::string& base_directory);
 
 /// Lets the power go amid a commit of LMDB. Its pages reach the disk in any order, or not at all;
 /// the one that makes them count comes last, and does not come. One at a time.
@@ -26,8 +26,8 @@ class PowerCut final : public CommitWatch {
   PowerCut(SimWorld& world, std::string mounts, std::function<void()> cut);
   ~PowerCut() override { commit_watch = nullptr; }
 
-  void Before(const std::string& folder) override;
-  bool After(const std::string& folder) override;
+  void Before(const std::string& directory) override;
+  bool After(const std::string& directory) override;
   /// Once nobody has the file open any more: as the disk has it.
   void LeaveOnDisk();
 

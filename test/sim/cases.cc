@@ -153,8 +153,8 @@ bool LeaveATail(Stage& stage, const Azs& az) {
 void GivePatience(ClusterOptions& options) {
   options.workload.think_ns = 200 * kMs;
   options.workload.large_one_in = 1000;
-  options.volume.refuse_after_ms = 5000;
-  options.volume.unknown_after_ms = 20'000;
+  options.volume.quorum_loss_timeout_ms = 5000;
+  options.volume.commit_timeout_ms = 20'000;
   options.drain.keep_log_bytes = 64 << 20;
 }
 
@@ -577,7 +577,7 @@ void LoseTheLogOfTheLastCommits(Stage& stage) {
   TakeAway(stage, az.a);
   cluster.PowerOff(az.a);
   for (size_t copy = 0; copy < 2; ++copy) {
-    const std::string log = cluster.CopyFolderOf(az.a, copy) + "/log/";
+    const std::string log = cluster.CopyDirectoryOf(az.a, copy) + "/log/";
     for (const std::string& path : cluster.host(az.a).drives->FilesWithPrefix(log))
       cluster.LoseFile(az.a, path);
   }

@@ -15,11 +15,11 @@ namespace {
 constexpr uint64_t kSharedMemoryStream = 0x73686d'6661756c;
 
 /// Returns the directory of the environment that a progress page names; empty if there is none.
-std::string PublishedEnvironment(const std::string& folder) {
-  const auto progress = storage::Progress::OpenAbandoned(folder);
+std::string PublishedEnvironment(const std::string& directory) {
+  const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok()) return "";
   const auto places = progress->ReadPlaces();
-  return places.ok() ? places->recent_folder : "";
+  return places.ok() ? places->recent_directory : "";
 }
 
 /// Reads a sparse file up to the end of its data.
@@ -47,34 +47,35 @@ void SharedMemoryFaults::Strike() {
   if (cluster.calm()) return;
   stage_.Later((100 + random_.Uniform(1400)) * kMs, [this] { Strike(); });
   const size_t host = random_.Uniform(kHosts);
-  const std::vector<std::string> folders = cluster.SharedMemoryOf(host).List();
-  if (folders.empty()) return;
+  const std::vector<std::string> directories = cluster.SharedMemoryOf(host).List();
+  if (directories.empty()) return;
   cluster.NoteSharedMemoryFault();
   stage_.world().Trace("shared memory is tampered with in " + cluster.host(host).machine.name);
   switch (random_.Uniform(6)) {
     case 0:
-      return Delete(folders[0]);
+      return Delete(directories[0]);
     case 1:
-      return CorruptVersion(folders[0]);
+      return CorruptVersion(directories[0]);
     case 2:
-      return CorruptProgressPage(folders[0]);
+      return CorruptProgressPage(directories[0]);
     default:
-      return saved_[host].empty() ? Save(host, folders[0]) : Restore(host);
+      return saved_[host].empty() ? Save(host, directories[0]) : Restore(host);
   }
 }
 
-void SharedMemoryFaults::Delete(const std::string& folder) {
-  const std::string environment = PublishedEnvironment(folder);
-  const std::array<std::string, 4> paths = {folder, folder + "/progress", folder + "/snapshots",
-                                            environment.empty() ? folder : environment};
+void SharedMemoryFaults::Delete(const std::string& directory) {
+  const std::string environment = PublishedEnvironment(directory);
+  const std::array<std::string, 4> paths = {directory, directory + "/progress",
+                                            directory + "/snapshots",
+                                            environment.empty() ? directory : environment};
   const size_t choice = random_.Uniform(paths.size());
   stage_.world().Trace(fmt::format("  part {} is deleted", choice));
   std::filesystem::remove_all(paths[choice]);
 }
 
-void SharedMemoryFaults::Save(size_t host, const std::string& folder) {
+void SharedMemoryFaults::Save(size_t host, const std::string& directory) {
   stage_.world().Trace("  a copy of it is saved");
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
     // Closing a lock file would release the locks that this process holds on it.
     if (!entry.is_regular_file() || entry.path().filename() == "lock.mdb") continue;
     saved_[host][entry.path().string()] = {ReadUsedPart(entry.path().string()), entry.file_size()};
@@ -89,24 +90,24 @@ void SharedMemoryFaults::Restore(size_t host) {
   CHECK(cluster.SharedMemoryOf(host).Remove().ok());
   for (const auto& [path, saved] : std::exchange(saved_[host], {})) {
     const std::filesystem::path parent = std::filesystem::path(path).parent_path();
-    for (const auto& folder : {parent.parent_path(), parent})
-      SharedMemoryDirectories::Create(folder.string()).IgnoreError();  // it may exist
+    for (const auto& directory : {parent.parent_path(), parent})
+      SharedMemoryDirectories::Create(directory.string()).IgnoreError();  // it may exist
     const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     CHECK_EQ(::write(file.get(), saved.bytes.data(), saved.bytes.size()),
              static_cast<ssize_t>(saved.bytes.size()));
     CHECK_EQ(::ftruncate(file.get(), static_cast<off_t>(saved.size)), 0);
   }
   // The copy names a daemon that has ended. Here all daemons are one process, which has not.
-  for (const std::string& folder : cluster.SharedMemoryOf(host).List()) {
-    const auto progress = storage::Progress::OpenAbandoned(folder);
+  for (const std::string& directory : cluster.SharedMemoryOf(host).List()) {
+    const auto progress = storage::Progress::OpenAbandoned(directory);
     if (progress.ok()) progress->page().daemon_start.store(0);
   }
 }
 
 /// Changes a bit of the key or the payload of one entry. LMDB's own structures are left alone: the
 /// crash that their corruption can cause would end the whole simulation.
-void SharedMemoryFaults::CorruptVersion(const std::string& folder) {
-  const std::string environment = PublishedEnvironment(folder);
+void SharedMemoryFaults::CorruptVersion(const std::string& directory) {
+  const std::string environment = PublishedEnvironment(directory);
   if (environment.empty() || !std::filesystem::exists(environment + "/data.mdb")) return;
   const auto env = storage::RecentEnv::OpenToRead(environment);
   if (!env.ok()) return;
@@ -127,7 +128,7 @@ void SharedMemoryFaults::CorruptVersion(const std::string& folder) {
           static_cast<uint64_t>(byte - static_cast<const char*>((*env)->tree()->map())));
 }
 
-void SharedMemoryFaults::CorruptProgressPage(const std::string& folder) {
+void SharedMemoryFaults::CorruptProgressPage(const std::string& directory) {
   using storage::ProgressPage;
   constexpr std::array kNumbers = {
       offsetof(ProgressPage, epoch),        offsetof(ProgressPage, durable),
@@ -135,11 +136,11 @@ void SharedMemoryFaults::CorruptProgressPage(const std::string& folder) {
       offsetof(ProgressPage, drain_target), offsetof(ProgressPage, floor),
       offsetof(ProgressPage, covered_from), offsetof(ProgressPage, recent_txn)};
   // Corrupting both words of a number alike is beyond what a mirror can detect.
-  const auto progress = storage::Progress::OpenAbandoned(folder);
+  const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok() || !progress->NumbersAreIntact()) return;
   const size_t offset = kNumbers[random_.Uniform(kNumbers.size())] + random_.Uniform(16);
   stage_.world().Trace(fmt::format("  a bit of the progress page changes at {}", offset));
-  FlipBit(folder + "/progress", offset);
+  FlipBit(directory + "/progress", offset);
 }
 
 void SharedMemoryFaults::FlipBit(const std::string& path, uint64_t offset) {

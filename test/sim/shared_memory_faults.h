@@ -27,11 +27,11 @@ class SharedMemoryFaults {
   using SavedDirectory = std::map<std::string, SavedFile>;  // by path
 
   void Strike();
-  void Delete(const std::string& folder);
-  void Save(size_t host, const std::string& folder);
+  void Delete(const std::string& directory);
+  void Save(size_t host, const std::string& directory);
   void Restore(size_t host);
-  void CorruptVersion(const std::string& folder);
-  void CorruptProgressPage(const std::string& folder);
+  void CorruptVersion(const std::string& directory);
+  void CorruptProgressPage(const std::string& directory);
   void FlipBit(const std::string& path, uint64_t offset);
 
   Stage& stage_;

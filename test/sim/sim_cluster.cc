@@ -83,15 +83,15 @@ SimCluster::~SimCluster() {
   std::filesystem::remove_all(root_);
 }
 
-std::string SimCluster::HostFolder(size_t host) const { return root_ + "/" + AzName(host); }
+std::string SimCluster::HostDirectory(size_t host) const { return root_ + "/" + AzName(host); }
 std::string SimCluster::MountOf(size_t host, size_t copy) const {
-  return fmt::format("{}/disk-{}", HostFolder(host), copy);
+  return fmt::format("{}/disk-{}", HostDirectory(host), copy);
 }
-std::string SimCluster::CopyFolderOf(size_t host, size_t copy) const {
+std::string SimCluster::CopyDirectoryOf(size_t host, size_t copy) const {
   return fmt::format("{}/sixfold-{}/copy-{}", MountOf(host, copy), kClusterId, copy);
 }
 SharedMemoryDirectories SimCluster::SharedMemoryOf(size_t host) const {
-  return {kClusterId, HostFolder(host), AzName(host)};
+  return {kClusterId, HostDirectory(host), AzName(host)};
 }
 
 std::string SimCluster::WithoutPaths(std::string_view text) const {
@@ -110,11 +110,11 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.cluster_id = kClusterId;
   options.az = AzName(host);
   options.az_index = static_cast<uint32_t>(host);
-  options.data_dir = HostFolder(host);
+  options.data_dir = HostDirectory(host);
   options.address = AddressOf(host);
   for (size_t copy = 0; copy < 2; ++copy) {
     options.mounts.push_back(MountOf(host, copy));
-    options.copy_folders.push_back(CopyFolderOf(host, copy));
+    options.copy_directories.push_back(CopyDirectoryOf(host, copy));
   }
   for (size_t other = 0; other < kHosts; ++other) {
     if (other != host) options.peers.push_back(AddressOf(other));
@@ -124,7 +124,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.log = options_.log;
   options.drain = options_.drain;
   options.scrub = options_.scrub;
-  if (options_.archives) options.archive.folder = HostFolder(host);
+  if (options_.archives) options.archive.directory = HostDirectory(host);
   options.retain_log_bytes = options_.retain_log_bytes;
   options.shared_memory.recent_bytes = options_.recent_bytes;
   options.shared_memory.memory_share_bytes = options_.memory_share_bytes;
@@ -136,7 +136,7 @@ storage::VolumeOptions SimCluster::VolumeOptionsOf(size_t host) const {
   storage::VolumeOptions options = options_.volume;
   options.cluster_id = kClusterId;
   options.az = AzName(host);
-  options.runtime_dir = HostFolder(host);
+  options.runtime_dir = HostDirectory(host);
   for (size_t n = 0; n < kHosts; ++n) options.storage_sockets.push_back(AddressOf(n));
   return options;
 }
@@ -194,7 +194,7 @@ void SimCluster::CutPowerAmidCommit(size_t n, std::function<void()> off) {
   if (cut_ != nullptr || host(n).node == nullptr) return;
   cut_host_ = n;
   // The host's directory may also hold its recent layer, which a power failure discards anyway.
-  const std::string mounts = HostFolder(n) + "/disk-";
+  const std::string mounts = HostDirectory(n) + "/disk-";
   cut_ = std::make_unique<PowerCut>(world_, mounts, [this, n, off = std::move(off)] {
     world_.Trace("the power goes amid a commit in " + host(n).machine.name);
     off_ = off;
@@ -208,7 +208,7 @@ void SimCluster::ForgetCut() {
 
 void SimCluster::RotLog(size_t n, size_t copy) {
   rotten_ = true;
-  if (host(n).drives->Rot(CopyFolderOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
+  if (host(n).drives->Rot(CopyDirectoryOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
     world_.Trace("a bit of a log turns in " + host(n).machine.name);
 }
 
@@ -222,19 +222,19 @@ void SimCluster::Misdirect(size_t n, size_t copy, bool write) {
 
 void SimCluster::RotLastBatch(size_t n, size_t copy) {
   rotten_ = true;
-  CHECK(host(n).drives->RotLastBatch(CopyFolderOf(n, copy) + "/log"));
+  CHECK(host(n).drives->RotLastBatch(CopyDirectoryOf(n, copy) + "/log"));
   world_.Trace("a bit of the last batch turns in " + host(n).machine.name);
 }
 
 void SimCluster::RotRow(size_t n, size_t copy) {
   rotten_ = true;
-  if (sim::RotRow(world_, CopyFolderOf(n, copy) + "/base"))
+  if (sim::RotRow(world_, CopyDirectoryOf(n, copy) + "/base"))
     world_.Trace("a bit of a row turns in " + host(n).machine.name);
 }
 
 void SimCluster::RotLastRow(size_t n, size_t copy) {
   rotten_ = true;
-  CHECK(sim::RotLastRow(world_, CopyFolderOf(n, copy) + "/base"));
+  CHECK(sim::RotLastRow(world_, CopyDirectoryOf(n, copy) + "/base"));
   world_.Trace("a bit of the last row turns in " + host(n).machine.name);
 }
 
@@ -242,19 +242,19 @@ void SimCluster::LoseBase(size_t n, size_t copy) {
   CHECK(host(n).node == nullptr);
   rotten_ = true;
   world_.Trace("a base is lost in " + host(n).machine.name);
-  sim::LoseBase(world_, CopyFolderOf(n, copy) + "/base");
+  sim::LoseBase(world_, CopyDirectoryOf(n, copy) + "/base");
 }
 
 bool SimCluster::IsDiskFull(const std::string& path) const {
   return std::ranges::any_of(hosts_, [&](const auto& at) {
     return std::ranges::any_of(at->drives->mounts(), [&](const SimDrives::Mount& mount) {
-      return mount.full && path.starts_with(mount.folder + "/");
+      return mount.full && path.starts_with(mount.directory + "/");
     });
   });
 }
 
 std::vector<std::string> SimCluster::FilesOfCopy(size_t n, size_t copy) const {
-  const std::string directory = CopyFolderOf(n, copy);
+  const std::string directory = CopyDirectoryOf(n, copy);
   std::vector<std::string> paths = hosts_[n]->drives->FilesWithPrefix(directory + "/");
   paths.push_back(directory + "/base");
   std::error_code absent;
@@ -275,7 +275,7 @@ void SimCluster::WipeDisk(size_t n, size_t copy) {
   KillNode(n);
   world_.Trace("an empty disk in " + host(n).machine.name);
   host(n).drives->Wipe(host(n).drives->mounts()[copy]);
-  std::filesystem::create_directory(std::filesystem::path(CopyFolderOf(n, copy)).parent_path());
+  std::filesystem::create_directory(std::filesystem::path(CopyDirectoryOf(n, copy)).parent_path());
 }
 
 SimInstance& SimCluster::StartInstance(size_t n) {

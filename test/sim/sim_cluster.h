@@ -189,9 +189,9 @@ class SimCluster {
   storage::NodeOptions NodeOptionsOf(size_t host) const;
   storage::VolumeOptions VolumeOptionsOf(size_t host) const;
   SharedMemoryDirectories SharedMemoryOf(size_t host) const;
-  std::string CopyFolderOf(size_t host, size_t copy) const;
+  std::string CopyDirectoryOf(size_t host, size_t copy) const;
   std::string MountOf(size_t host, size_t copy) const;
-  /// The same text whatever the run's folders are called.
+  /// The same text whatever the run's directories are called.
   std::string WithoutPaths(std::string_view text) const;
 
  private:
@@ -202,7 +202,7 @@ class SimCluster {
   bool rotten_ = false;
   uint64_t shared_memory_fault_ns_ = 0;
   size_t unnoticed_corrupt_versions_ = 0;
-  std::string HostFolder(size_t host) const;
+  std::string HostDirectory(size_t host) const;
 
   SimWorld& world_;
   ClusterOptions options_;

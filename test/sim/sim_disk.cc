@@ -85,15 +85,15 @@ class SimFile final : public File {
 
 // ---- the host's disks ----
 
-SimDrives::Mount& SimDrives::AddMount(const std::string& folder) {
-  std::filesystem::create_directories(folder);
-  mounts_.push_back({folder});
+SimDrives::Mount& SimDrives::AddMount(const std::string& directory) {
+  std::filesystem::create_directories(directory);
+  mounts_.push_back({directory});
   return mounts_.back();
 }
 
 SimDrives::Mount& SimDrives::MountOf(const std::string& path) {
   for (Mount& mount : mounts_) {
-    if (path.starts_with(mount.folder + "/")) return mount;
+    if (path.starts_with(mount.directory + "/")) return mount;
   }
   CHECK(false, "{} is on no mount", path);
   return mounts_.front();
@@ -150,16 +150,17 @@ void SimDrives::PowerLost() {
 bool SimDrives::AmidLongWrites() const {
   return std::ranges::all_of(mounts_, [this](const Mount& mount) {
     return std::ranges::any_of(under_way_, [&](const auto& write) {
-      return write->bytes.size() > kBlockBytes && write->file->path.starts_with(mount.folder + "/");
+      return write->bytes.size() > kBlockBytes &&
+             write->file->path.starts_with(mount.directory + "/");
     });
   });
 }
 
 void SimDrives::Wipe(const Mount& mount) {
   std::erase_if(files_,
-                [&](const auto& file) { return file.first.starts_with(mount.folder + "/"); });
-  std::filesystem::remove_all(mount.folder);
-  std::filesystem::create_directories(mount.folder);
+                [&](const auto& file) { return file.first.starts_with(mount.directory + "/"); });
+  std::filesystem::remove_all(mount.directory);
+  std::filesystem::create_directories(mount.directory);
 }
 
 std::vector<std::string> SimDrives::FilesWithPrefix(const std::string& prefix) const {
@@ -188,11 +189,11 @@ bool SimDrives::Rot(const std::string& part) {
   return true;
 }
 
-bool SimDrives::RotLastBatch(const std::string& folder) {
+bool SimDrives::RotLastBatch(const std::string& directory) {
   char* last = nullptr;
   storage::BatchHeader found;
   for (const auto& [path, file] : files_) {
-    if (!path.starts_with(folder + "/")) continue;
+    if (!path.starts_with(directory + "/")) continue;
     for (auto& [number, block] : file->blocks) {
       const auto header = storage::BatchHeader::Decode({block.data(), block.size()});
       if (!header.ok() || header->first_lsn <= found.first_lsn) continue;
@@ -283,18 +284,18 @@ void SimDisk::Done(const std::shared_ptr<SimDrives::Write>& write) {
   });
 }
 
-StatusOr<std::vector<std::string>> SimDisk::List(const std::string& folder) {
+StatusOr<std::vector<std::string>> SimDisk::List(const std::string& directory) {
   std::vector<std::string> names;
-  const std::string prefix = folder + "/";
+  const std::string prefix = directory + "/";
   for (auto file = drives_.files_.lower_bound(prefix);
        file != drives_.files_.end() && file->first.starts_with(prefix); ++file) {
     const std::string rest = file->first.substr(prefix.size());
     names.push_back(rest.substr(0, rest.find('/')));
   }
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error))
     names.push_back(entry.path().filename().string());
-  if (error && names.empty()) return ErrnoStatus(error.value(), "list " + folder);
+  if (error && names.empty()) return ErrnoStatus(error.value(), "list " + directory);
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;
@@ -309,11 +310,11 @@ StatusOr<DiskSpace> SimDisk::Space(const std::string& path) {
   return DiskSpace{kDiskBytes, drives_.MountOf(path).full ? 0 : kDiskBytes};
 }
 
-Status SimDisk::MakeFolders(const std::string& path) {
+Status SimDisk::MakeDirectories(const std::string& path) {
   RETURN_IF_ERROR(Request());
   std::error_code error;
   std::filesystem::create_directories(path, error);
-  return error ? ErrnoStatus(error.value(), "create folder " + path) : OkStatus();
+  return error ? ErrnoStatus(error.value(), "create directory " + path) : OkStatus();
 }
 
 Status SimDisk::Rename(const std::string& from, const std::string& to) {

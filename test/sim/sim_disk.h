@@ -1,5 +1,5 @@
 // Simulated disks. The log and the superblock of a copy are files of 4 KiB blocks in memory; the
-// folders around them are real ones, because LMDB's environments lie there too.
+// directories around them are real ones, because LMDB's environments lie there too.
 //
 // A write is in the process until Flush(), then at the disk, then done. When the process dies those
 // at the disk happen whole or not at all; when the power goes each of their blocks is as before, as
@@ -29,7 +29,7 @@ struct SimFileData {
 class SimDrives {
  public:
   struct Mount {
-    std::string folder;
+    std::string directory;
     bool full = false;          // no new file
     bool fails_writes = false;  // EIO
     bool fails_reads = false;
@@ -40,7 +40,7 @@ class SimDrives {
 
   explicit SimDrives(SimWorld& world) : world_(world) {}
 
-  Mount& AddMount(const std::string& folder);
+  Mount& AddMount(const std::string& directory);
   std::vector<Mount>& mounts() { return mounts_; }
   /// Without this, daemons do not monitor free space, and meet a full disk only as a failed write.
   void SupportReserves() { supports_reserves_ = true; }
@@ -59,8 +59,8 @@ class SimDrives {
   void Delete(const std::string& path);
   /// Flips a bit of a block that is not zeros, of a file whose path contains `part`. False: none.
   bool Rot(const std::string& part);
-  /// … of the last batch of the log in the folder. False: there is none.
-  bool RotLastBatch(const std::string& folder);
+  /// … of the last batch of the log in the directory. False: there is none.
+  bool RotLastBatch(const std::string& directory);
 
  private:
   friend class SimDisk;
@@ -103,10 +103,10 @@ class SimDisk final : public Disk {
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override { after_ = std::move(after); }
-  StatusOr<std::vector<std::string>> List(const std::string& folder) override;
+  StatusOr<std::vector<std::string>> List(const std::string& directory) override;
   StatusOr<bool> Exists(const std::string& path) override;
   StatusOr<DiskSpace> Space(const std::string& path) override;
-  Status MakeFolders(const std::string& path) override;
+  Status MakeDirectories(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;
   void RemoveInBackground(const std::string& path) override;

@@ -54,8 +54,8 @@ ClusterOptions OptionsFor(Random& random) {
   options.scrub.session_ms = 50 + random.Uniform(500);
   options.recent_bytes = (512 << 10) << random.Uniform(4);
   options.group_bytes = (32 << 10) << random.Uniform(6);
-  options.volume.refuse_after_ms = 500 + random.Uniform(3000);
-  options.volume.unknown_after_ms = 1000 + random.Uniform(5000);
+  options.volume.quorum_loss_timeout_ms = 500 + random.Uniform(3000);
+  options.volume.commit_timeout_ms = 1000 + random.Uniform(5000);
   options.volume.part_bytes = (2 << 10) << random.Uniform(4);
   options.volume.batch_bytes = (8 << 10) << random.Uniform(4);
   options.workload.think_ns = (2 + random.Uniform(30)) * kMs;
@@ -343,15 +343,15 @@ void Stage::CompareBases(Lsn lsn) {
   }
   uint64_t first = 0;
   for (size_t i = 0; i < 2 * kHosts; ++i) {
-    const std::string folder = cluster_->CopyFolderOf(i / 2, i % 2) + "/base";
-    auto base = storage::BaseStore::Open({.folder = folder, .volume = cluster_->volume()});
+    const std::string directory = cluster_->CopyDirectoryOf(i / 2, i % 2) + "/base";
+    auto base = storage::BaseStore::Open({.directory = directory, .volume = cluster_->volume()});
     if (!base.ok()) return cluster_->oracle().Fail(ToString(base.status()));
     const auto hash = (*base)->RangeHash(lsn);
     if (!hash.ok()) return cluster_->oracle().Fail(ToString(hash.status()));
     world_.Trace(fmt::format("copy {}: {:016x}", i, *hash));
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
-    CheckWindow(folder);
+    CheckWindow(directory);
   }
 }
 
@@ -363,7 +363,7 @@ void Stage::CompareArchives() {
   for (size_t n = 0; n < kHosts; ++n) {
     const storage::NodeOptions node = cluster_->NodeOptionsOf(n);
     const auto files = storage::ListArchive(
-        fmt::format("{}/{}-{}", node.archive.folder, node.volume.ToString(), node.az));
+        fmt::format("{}/{}-{}", node.archive.directory, node.volume.ToString(), node.az));
     Lsn end;
     for (const storage::ArchiveFile& file : files.value()) {
       if (file.from < std::exchange(end, file.to)) oracle.Fail("archived twice: " + file.path);
@@ -381,12 +381,12 @@ void Stage::CompareArchives() {
 }
 
 /// Each moment of a base's history window shows what the volume was then.
-void Stage::CheckWindow(const std::string& base_folder) {
+void Stage::CheckWindow(const std::string& base_directory) {
   Oracle& oracle = cluster_->oracle();
-  const auto moments = storage::LoadMoments(base_folder);
+  const auto moments = storage::LoadMoments(base_directory);
   if (!moments.ok()) return oracle.Fail(ToString(moments.status()));
   for (const storage::Moment& moment : *moments) {
-    const auto past = storage::PastView::Open(base_folder, moment.wall_us);
+    const auto past = storage::PastView::Open(base_directory, moment.wall_us);
     if (!past.ok()) return oracle.Fail(ToString(past.status()));
     ViewRows view;
     const Status read = (*past)->Visit("", [&](std::string_view key, std::string_view value,

@@ -80,7 +80,7 @@ class Stage {
   bool LookedThrough();
   void CompareBases(Lsn lsn);
   void CompareArchives();
-  void CheckWindow(const std::string& base_folder);
+  void CheckWindow(const std::string& base_directory);
 
   SimWorld world_;
   std::unique_ptr<SimCluster> cluster_;

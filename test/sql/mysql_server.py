@@ -1,5 +1,5 @@
 """A real MySQL 8.0, which the tests take as the authority on MySQL's behaviour. Debian has none; its
-programs come from conda-forge where micromamba is installed, once per user, or from the folder that
+programs come from conda-forge where micromamba is installed, once per user, or from the directory that
 SIXFOLD_MYSQL names (with bin/mysqld in it).
 
     with MySqlServer(programs()) as server:
@@ -23,18 +23,18 @@ class Missing(Exception):
 
 
 def programs():
-    """The folder of mysqld, mysql, mysqldump …; fetched on first use."""
+    """The directory of mysqld, mysql, mysqldump …; fetched on first use."""
     named = os.environ.get("SIXFOLD_MYSQL")
     if named:
-        folder = pathlib.Path(named) / "bin"
-        if not (folder / "mysqld").exists():
+        directory = pathlib.Path(named) / "bin"
+        if not (directory / "mysqld").exists():
             raise Missing(f"SIXFOLD_MYSQL is {named}, where bin/mysqld does not exist")
-        return folder
+        return directory
     fetched = KEPT_IN / "fetched"  # written last: a fetch that was cut short is begun again
     if not fetched.exists():
         micromamba = shutil.which("micromamba")
         if micromamba is None:
-            raise Missing("no MySQL 8.0: set SIXFOLD_MYSQL to its folder, or install micromamba")
+            raise Missing("no MySQL 8.0: set SIXFOLD_MYSQL to its directory, or install micromamba")
         KEPT_IN.parent.mkdir(parents=True, exist_ok=True)
         with open(f"{KEPT_IN}.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -55,16 +55,16 @@ def free_port():
 
 
 class MySqlServer:
-    """One server with MySQL's own defaults and the system's time zones, in a folder that goes with it.
+    """One server with MySQL's own defaults and the system's time zones, in a directory that goes with it.
 
     `settings` are further options of mysqld. Where shared memory is large enough the data is there: this
-    server's speed is measured elsewhere, with its data on a disk (`folder`)."""
+    server's speed is measured elsewhere, with its data on a disk (`directory`)."""
 
-    def __init__(self, programs_folder, settings=(), folder=None):
-        self.programs = programs_folder
+    def __init__(self, programs_directory, settings=(), directory=None):
+        self.programs = programs_directory
         shared = pathlib.Path("/dev/shm")
         roomy = shared.is_dir() and shutil.disk_usage(shared).free > 2 << 30
-        self.folder = pathlib.Path(folder or tempfile.mkdtemp(prefix="mysql-", dir=shared if roomy else None))
+        self.directory = pathlib.Path(directory or tempfile.mkdtemp(prefix="mysql-", dir=shared if roomy else None))
         self.settings = settings
         self.port = free_port()
         self.process = None
@@ -82,28 +82,28 @@ class MySqlServer:
 
     def start(self):
         # conda-forge compiles with utf8mb3 as the default character set; Oracle's own builds do not.
-        common = [self.programs / "mysqld", "--no-defaults", "--user=root", f"--datadir={self.folder / 'data'}",
-                  f"--log-error={self.folder / 'log'}"]
+        common = [self.programs / "mysqld", "--no-defaults", "--user=root", f"--datadir={self.directory / 'data'}",
+                  f"--log-error={self.directory / 'log'}"]
         subprocess.run([*common, "--initialize-insecure"], check=True)
         self.process = subprocess.Popen(
-            [*common, f"--port={self.port}", "--bind-address=127.0.0.1", f"--socket={self.folder / 'socket'}",
+            [*common, f"--port={self.port}", "--bind-address=127.0.0.1", f"--socket={self.directory / 'socket'}",
              "--mysqlx=0", "--disable-log-bin", "--character-set-server=utf8mb4",
              "--collation-server=utf8mb4_0900_ai_ci", "--local-infile=1", *self.settings],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         deadline = time.monotonic() + 60
         while self.query("SELECT 1").returncode != 0:
             if self.process.poll() is not None or time.monotonic() > deadline:
-                raise RuntimeError(f"mysqld does not answer: {(self.folder / 'log').read_text()[-1000:]}")
+                raise RuntimeError(f"mysqld does not answer: {(self.directory / 'log').read_text()[-1000:]}")
             time.sleep(0.1)
         zones = subprocess.run([self.programs / "mysql_tzinfo_to_sql", "/usr/share/zoneinfo"], capture_output=True)
         self.query(zones.stdout, "mysql").check_returncode()
 
     def query(self, sql, database=""):
-        return subprocess.run([self.programs / "mysql", "--no-defaults", "-uroot", f"-S{self.folder / 'socket'}", database],
+        return subprocess.run([self.programs / "mysql", "--no-defaults", "-uroot", f"-S{self.directory / 'socket'}", database],
                               input=sql if isinstance(sql, bytes) else sql.encode(), capture_output=True)
 
     def stop(self):
         if self.process is not None and self.process.poll() is None:
             self.process.terminate()
             self.process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.directory, ignore_errors=True)

@@ -10,25 +10,25 @@ import sys
 from mysql_server import Missing, MySqlServer, programs
 from run_sql_tests import applies_to_mysql
 
-FOLDER = pathlib.Path(__file__).resolve().parent
+DIRECTORY = pathlib.Path(__file__).resolve().parent
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--filter", default="")
     options = parser.parse_args()
-    files = sorted(path for path in FOLDER.rglob("*.test") if options.filter in str(path) and applies_to_mysql(path))
+    files = sorted(path for path in DIRECTORY.rglob("*.test") if options.filter in str(path) and applies_to_mysql(path))
     try:
-        folder = programs()
+        directory = programs()
     except Missing as reason:
         print(f"{reason}\n0 passed, 0 failed, {len(files)} skipped")
         return 0
     if not files:
         print("0 passed, 0 failed, 0 skipped")
         return 0
-    with MySqlServer(folder, ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite"]) as server:
+    with MySqlServer(directory, ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite"]) as server:
         # One file after the other: some take a lock on the whole server.
-        return subprocess.run([sys.executable, FOLDER / "run_sql_tests.py", "--port", str(server.port), "--user", "root",
+        return subprocess.run([sys.executable, DIRECTORY / "run_sql_tests.py", "--port", str(server.port), "--user", "root",
                                "--password", "", "--stock", "--jobs", "1", *files]).returncode
 
 

@@ -25,7 +25,7 @@ takes it. `@name wait lock;` waits until the statement sent on that connection s
 Each file runs in a database of its own, `t_<area>_<file>`, which is dropped afterwards; accounts and
 global variables are a file's own business to put back; one that would disturb others meanwhile has
 a line `# alone`, and runs by itself after them. What LOAD … LOCAL INFILE names is a path from
-this folder. NULL prints as NULL, bytes that are not UTF-8 as 0x…, the empty string as '', a '|' or
+this directory. NULL prints as NULL, bytes that are not UTF-8 as 0x…, the empty string as '', a '|' or
 newline inside a value with a backslash. A blank line ends a list of rows.
 
 --record rewrites the expectations with what the server answered; read the difference before you

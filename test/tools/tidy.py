@@ -3,7 +3,7 @@
 
     tidy.py BUILD
 
-BUILD is a configured unity build (cmake has run; nothing need be compiled). Whole folders are checked at a time, as
+BUILD is a configured unity build (cmake has run; nothing need be compiled). Whole directories are checked at a time, as
 the unity build joins them, without GCC's precompiled header, which clang cannot read. Prints each offence once; exit
 status 1 if there is one.
 """
@@ -22,17 +22,17 @@ SHIPPED = re.compile(r"/CMakeFiles/(core|storage|proxy)_\w+(?<!_test)\.dir/Unity
 OFFENCE = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
 
 
-def commands_without_precompiled_headers(build, folder):
+def commands_without_precompiled_headers(build, directory):
     entries = json.loads((build / "compile_commands.json").read_text())
     shipped = [entry for entry in entries if SHIPPED.search(entry["file"])]
     for entry in shipped:
         entry["command"] = PRECOMPILED.sub("", entry["command"])
-    (folder / "compile_commands.json").write_text(json.dumps(shipped))
+    (directory / "compile_commands.json").write_text(json.dumps(shipped))
     return [entry["file"] for entry in shipped]
 
 
-def offences_in(file, folder):
-    done = subprocess.run(["clang-tidy", "-quiet", "-p", str(folder), file], cwd=ROOT, capture_output=True, text=True)
+def offences_in(file, directory):
+    done = subprocess.run(["clang-tidy", "-quiet", "-p", str(directory), file], cwd=ROOT, capture_output=True, text=True)
     found = set(OFFENCE.findall(done.stdout))
     if done.returncode != 0 and not found:
         found.add(f"{file}: clang-tidy failed: {done.stderr.strip()[-400:]}")
@@ -43,12 +43,12 @@ def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     found = set()
     with tempfile.TemporaryDirectory() as name, concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        folder = pathlib.Path(name)
-        files = commands_without_precompiled_headers(build, folder)
+        directory = pathlib.Path(name)
+        files = commands_without_precompiled_headers(build, directory)
         if not files:
             print(f"tidy: {build} is not a configured unity build")
             return 1
-        for some in pool.map(lambda file: offences_in(file, folder), files):
+        for some in pool.map(lambda file: offences_in(file, directory), files):
             found |= some
     print("\n".join(sorted(line.replace(f"{ROOT}/", "") for line in found)) or f"tidy: {len(files)} files fine")
     return 1 if found else 0

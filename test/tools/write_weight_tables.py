@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Writes core/types/weights/tables by asking a MySQL 8.0 for the WEIGHT_STRING() of each character.
 
-    write_weight_tables.py [--out FOLDER]
+    write_weight_tables.py [--out DIRECTORY]
 
 The tables are part of the format of indexes and must never change: this says where they came from, and adds those of
 new collations. `git status` after a run shows that they are still MySQL's. Their form is described in
@@ -134,9 +134,9 @@ def lines_of(characters, contractions):
         yield "+".join(f"{ord(c):X}" for c in text) + " " + spelled(levels)
 
 
-def write_tables(server, folder):
+def write_tables(server, directory):
     def write(name, lines):
-        (folder / f"{name}.txt").write_text("".join(line + "\n" for line in lines))
+        (directory / f"{name}.txt").write_text("".join(line + "\n" for line in lines))
 
     roots = {name: server.weights_of_characters(collation) for name, collation in ROOTS.items()}
     for name, characters in roots.items():
@@ -153,10 +153,10 @@ def write_tables(server, folder):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=pathlib.Path, default=ROOT / "core/types/weights/tables")
-    folder = parser.parse_args().out
+    directory = parser.parse_args().out
     with MySqlServer(programs()) as mysql:
         mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()
-        write_tables(Server(pymysql.connect(host="127.0.0.1", port=mysql.port, user="admin", password="secret")), folder)
+        write_tables(Server(pymysql.connect(host="127.0.0.1", port=mysql.port, user="admin", password="secret")), directory)
 
 
 if __name__ == "__main__":

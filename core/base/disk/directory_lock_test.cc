@@ -7,7 +7,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold {
 namespace {
@@ -24,7 +24,7 @@ class DirectoryLockTest : public testing::Test {
     return lock;
   }
 
-  const TemporaryFolder root_{"lock"};
+  const TemporaryDirectory root_{"lock"};
   const std::string copy_ = root_ / "copy", first_ = root_ / "first", second_ = root_ / "second";
 };
 

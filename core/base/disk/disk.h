@@ -62,13 +62,13 @@ class Disk {
   /// does it here.
   virtual void SetAfterCompletions(std::function<void()> after) = 0;
 
-  /// Names in the folder, sorted.
-  virtual StatusOr<std::vector<std::string>> List(const std::string& folder) = 0;
+  /// Names in the directory, sorted.
+  virtual StatusOr<std::vector<std::string>> List(const std::string& directory) = 0;
   /// Returns false only if the path is known not to exist; a failure to look is an error.
   virtual StatusOr<bool> Exists(const std::string& path) = 0;
   /// Returns the space of the file system that holds `path`.
   virtual StatusOr<DiskSpace> Space(const std::string& path) = 0;
-  virtual Status MakeFolders(const std::string& path) = 0;
+  virtual Status MakeDirectories(const std::string& path) = 0;
   /// Rename and Remove are durable when they return.
   virtual Status Rename(const std::string& from, const std::string& to) = 0;
   virtual Status Remove(const std::string& path) = 0;
@@ -87,8 +87,8 @@ class Disk {
   virtual StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) = 0;
 };
 
-/// OK when the folder exists, is writable and lies on a local file system; else a message that
-/// names the folder and what to do. Changes nothing.
-Status CheckLocalWritableFolder(const std::string& folder);
+/// OK when the directory exists, is writable and lies on a local file system; else a message that
+/// names the directory and what to do. Changes nothing.
+Status CheckLocalWritableDirectory(const std::string& directory);
 
 }  // namespace sixfold

@@ -27,12 +27,12 @@ class ForwardingDisk : public Disk {
   void SetAfterCompletions(std::function<void()> after) override {
     below_.SetAfterCompletions(std::move(after));
   }
-  StatusOr<std::vector<std::string>> List(const std::string& folder) override {
-    return below_.List(folder);
+  StatusOr<std::vector<std::string>> List(const std::string& directory) override {
+    return below_.List(directory);
   }
   StatusOr<bool> Exists(const std::string& path) override { return below_.Exists(path); }
   StatusOr<DiskSpace> Space(const std::string& path) override { return below_.Space(path); }
-  Status MakeFolders(const std::string& path) override { return below_.MakeFolders(path); }
+  Status MakeDirectories(const std::string& path) override { return below_.MakeDirectories(path); }
   Status Rename(const std::string& from, const std::string& to) override {
     return below_.Rename(from, to);
   }

@@ -84,31 +84,34 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::O
   }
   if (rename(partial.c_str(), path.c_str()) != 0)
     return ErrnoStatus(errno, fmt::format("rename {}", partial));
-  return SyncFolder(ParentOf(path));
+  return SyncDirectory(ParentOf(path));
 }
 
 }  // namespace
 
-Status CheckLocalWritableFolder(const std::string& folder) {
+Status CheckLocalWritableDirectory(const std::string& directory) {
   struct stat info;
-  if (stat(folder.c_str(), &info) != 0) {
+  if (stat(directory.c_str(), &info) != 0) {
     return ErrnoStatus(
-        errno, fmt::format("mount {}: create the folder or correct the path in the YAML", folder));
+        errno,
+        fmt::format("mount {}: create the directory or correct the path in the YAML", directory));
   }
   if (!S_ISDIR(info.st_mode))
-    return FailedPrecondition("mount {} is not a folder; correct the path in the YAML", folder);
+    return FailedPrecondition("mount {} is not a directory; correct the path in the YAML",
+                              directory);
   struct statfs fs;
-  if (statfs(folder.c_str(), &fs) != 0) return ErrnoStatus(errno, fmt::format("statfs {}", folder));
+  if (statfs(directory.c_str(), &fs) != 0)
+    return ErrnoStatus(errno, fmt::format("statfs {}", directory));
   for (const auto& refused : kNetworkFileSystems) {
     if (static_cast<unsigned long>(fs.f_type & 0xffffffff) != refused.magic) continue;
     return FailedPrecondition(
         "mount {} is on {}, a network file system; copies need a local one (ext4, xfs): mount a "
         "local disk there",
-        folder, refused.name);
+        directory, refused.name);
   }
-  if (access(folder.c_str(), W_OK | X_OK) != 0) {
+  if (access(directory.c_str(), W_OK | X_OK) != 0) {
     return ErrnoStatus(
-        errno, fmt::format("mount {} is not writable; give this user write permission", folder));
+        errno, fmt::format("mount {} is not writable; give this user write permission", directory));
   }
   return OkStatus();
 }
@@ -204,13 +207,13 @@ void PosixDisk::SetAfterCompletions(std::function<void()> after) {
 }
 size_t PosixDisk::pending_writes() const { return ring_->pending(); }
 
-StatusOr<std::vector<std::string>> PosixDisk::List(const std::string& folder) {
+StatusOr<std::vector<std::string>> PosixDisk::List(const std::string& directory) {
   std::error_code error;
   std::vector<std::string> names;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
     names.push_back(entry.path().filename().string());
   }
-  if (error) return ErrnoStatus(error.value(), fmt::format("list {}", folder));
+  if (error) return ErrnoStatus(error.value(), fmt::format("list {}", directory));
   std::sort(names.begin(), names.end());
   return names;
 }
@@ -235,20 +238,20 @@ StatusOr<DiskSpace> PosixDisk::Space(const std::string& path) {
   return DiskSpace{info.f_blocks * info.f_frsize, info.f_bavail * info.f_frsize};
 }
 
-Status PosixDisk::MakeFolders(const std::string& path) {
+Status PosixDisk::MakeDirectories(const std::string& path) {
   RETURN_IF_ERROR(CreatePrivateDirectories(path));
-  return SyncFolder(ParentOf(path));
+  return SyncDirectory(ParentOf(path));
 }
 
 Status PosixDisk::Rename(const std::string& from, const std::string& to) {
   if (rename(from.c_str(), to.c_str()) != 0)
     return ErrnoStatus(errno, fmt::format("rename {} to {}", from, to));
-  return SyncFolder(ParentOf(to));
+  return SyncDirectory(ParentOf(to));
 }
 
 Status PosixDisk::Remove(const std::string& path) {
   if (unlink(path.c_str()) != 0) return ErrnoStatus(errno, fmt::format("remove {}", path));
-  return SyncFolder(ParentOf(path));
+  return SyncDirectory(ParentOf(path));
 }
 
 bool PosixDisk::IsBeingRemoved(const std::string& path) { return removing_.contains(path); }
@@ -261,7 +264,7 @@ void PosixDisk::RemoveInBackground(const std::string& path) {
           if (errno != ENOENT) log::Warning("remove {}: {}", path, strerror(errno));
           return;
         }
-        if (const Status status = SyncFolder(ParentOf(path)); !status.ok())
+        if (const Status status = SyncDirectory(ParentOf(path)); !status.ok())
           log::Warning("{}", ToString(status));
       },
       // Posted to the loop, this may come after the disk is gone.

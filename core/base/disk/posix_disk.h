@@ -28,10 +28,10 @@ class PosixDisk final : public Disk {
   void Hurry() override { others_.waited_for = true; }
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override;
-  StatusOr<std::vector<std::string>> List(const std::string& folder) override;
+  StatusOr<std::vector<std::string>> List(const std::string& directory) override;
   StatusOr<bool> Exists(const std::string& path) override;
   StatusOr<DiskSpace> Space(const std::string& path) override;
-  Status MakeFolders(const std::string& path) override;
+  Status MakeDirectories(const std::string& path) override;
   Status Rename(const std::string& from, const std::string& to) override;
   Status Remove(const std::string& path) override;
   void RemoveInBackground(const std::string& path) override;

@@ -2,20 +2,20 @@
 
 #include <gtest/gtest.h>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold {
 namespace {
 
 class PosixDiskTest : public testing::TestWithParam<bool> {
  protected:
-  const TemporaryFolder folder_{"disk"};
+  const TemporaryDirectory directory_{"disk"};
   EventLoop loop_;
 };
 
 TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
   PosixDisk disk(loop_, GetParam());
-  auto file = disk.CreateZeroed(folder_ / "a", 64 << 10);
+  auto file = disk.CreateZeroed(directory_ / "a", 64 << 10);
   ASSERT_TRUE(file.ok()) << file.status();
   AlignedBuffer one(4096), two(8192);
   one.Append(std::string(4096, '1'));
@@ -43,8 +43,8 @@ TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
 TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
   constexpr size_t kWrites = 700;  // more than the ring holds, and than one write does
   PosixDisk disk(loop_, GetParam());
-  auto first = disk.CreateZeroed(folder_ / "a", kWrites * kBlockBytes);
-  auto second = disk.CreateZeroed(folder_ / "b", kWrites * kBlockBytes);
+  auto first = disk.CreateZeroed(directory_ / "a", kWrites * kBlockBytes);
+  auto second = disk.CreateZeroed(directory_ / "b", kWrites * kBlockBytes);
   ASSERT_TRUE(first.ok() && second.ok());
   std::vector<AlignedBuffer> blocks;
   std::vector<int> told(kWrites);
@@ -73,7 +73,7 @@ TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
 /// Nothing but the writes themselves wakes the loop, and they finish while it looks at others.
 TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
   PosixDisk disk(loop_, GetParam());
-  const auto file = *disk.CreateZeroed(folder_ / "a", 128 * kBlockBytes);
+  const auto file = *disk.CreateZeroed(directory_ / "a", 128 * kBlockBytes);
   AlignedBuffer block;
   block.Append(std::string(kBlockBytes, 'b'));
   for (size_t round = 0; round < (GetParam() ? 400 : 8); ++round) {
@@ -92,38 +92,39 @@ TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
 TEST_P(PosixDiskTest, CreatesInBackground) {
   PosixDisk disk(loop_, GetParam());
   std::unique_ptr<File> file;
-  disk.CreateZeroedInBackground(folder_ / "b", 3 << 20, [&](StatusOr<std::unique_ptr<File>> made) {
-    ASSERT_TRUE(made.ok()) << made.status();
-    file = std::move(*made);
-    loop_.Stop();
-  });
+  disk.CreateZeroedInBackground(directory_ / "b", 3 << 20,
+                                [&](StatusOr<std::unique_ptr<File>> made) {
+                                  ASSERT_TRUE(made.ok()) << made.status();
+                                  file = std::move(*made);
+                                  loop_.Stop();
+                                });
   loop_.Run();
   EXPECT_EQ(file->size(), 3u << 20);
-  EXPECT_EQ(*disk.List(folder_.path()), std::vector<std::string>{"b"});
+  EXPECT_EQ(*disk.List(directory_.path()), std::vector<std::string>{"b"});
 }
 
 TEST_P(PosixDiskTest, RemovesInBackground) {
   PosixDisk disk(loop_, GetParam());
-  ASSERT_TRUE(disk.CreateZeroed(folder_ / "a", 4096).ok());
-  ASSERT_TRUE(disk.CreateZeroed(folder_ / "b", 4096).ok());
-  disk.RemoveInBackground(folder_ / "missing");
-  disk.RemoveInBackground(folder_ / "a");
-  EXPECT_TRUE(disk.IsBeingRemoved(folder_ / "a"));
-  EXPECT_FALSE(disk.IsBeingRemoved(folder_ / "b"));
+  ASSERT_TRUE(disk.CreateZeroed(directory_ / "a", 4096).ok());
+  ASSERT_TRUE(disk.CreateZeroed(directory_ / "b", 4096).ok());
+  disk.RemoveInBackground(directory_ / "missing");
+  disk.RemoveInBackground(directory_ / "a");
+  EXPECT_TRUE(disk.IsBeingRemoved(directory_ / "a"));
+  EXPECT_FALSE(disk.IsBeingRemoved(directory_ / "b"));
   // In order, so that a file made after is the sign.
-  disk.CreateZeroedInBackground(folder_ / "c", 4096, [&](auto) { loop_.Stop(); });
+  disk.CreateZeroedInBackground(directory_ / "c", 4096, [&](auto) { loop_.Stop(); });
   loop_.Run();
-  EXPECT_EQ(*disk.List(folder_.path()), (std::vector<std::string>{"b", "c"}));
-  EXPECT_FALSE(disk.IsBeingRemoved(folder_ / "a"));
+  EXPECT_EQ(*disk.List(directory_.path()), (std::vector<std::string>{"b", "c"}));
+  EXPECT_FALSE(disk.IsBeingRemoved(directory_ / "a"));
 }
 
 INSTANTIATE_TEST_SUITE_P(Modes, PosixDiskTest, testing::Bool());
 
-TEST(LocalFolder, NamesWhatIsWrong) {
-  const Status missing = CheckLocalWritableFolder("/nonexistent/disk1");
+TEST(LocalDirectory, NamesWhatIsWrong) {
+  const Status missing = CheckLocalWritableDirectory("/nonexistent/disk1");
   EXPECT_FALSE(missing.ok());
   EXPECT_NE(MessageOf(missing).find("/nonexistent/disk1"), std::string_view::npos);
-  EXPECT_TRUE(CheckLocalWritableFolder("/tmp").ok());
+  EXPECT_TRUE(CheckLocalWritableDirectory("/tmp").ok());
 }
 
 }  // namespace

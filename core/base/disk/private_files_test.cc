@@ -7,7 +7,7 @@
 
 #include <fstream>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold {
 namespace {
@@ -23,7 +23,7 @@ class PrivateFilesTest : public testing::Test {
   }
 
   const mode_t umask_before_ = ::umask(0);
-  const TemporaryFolder top_{"private"};
+  const TemporaryDirectory top_{"private"};
 };
 
 TEST_F(PrivateFilesTest, CreatesPrivateParentsAndLeavesExistingOnes) {

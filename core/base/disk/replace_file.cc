@@ -56,7 +56,7 @@ Status Replace(const std::string& path, const std::string_view* expected, std::s
   }
   if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
   const std::string parent = std::filesystem::path(file).parent_path().string();
-  return SyncFolder(parent.empty() ? "." : parent);
+  return SyncDirectory(parent.empty() ? "." : parent);
 }
 
 }  // namespace
@@ -69,10 +69,10 @@ Status ReplaceFileIf(const std::string& path, std::string_view expected, std::st
   return Replace(path, &expected, bytes, 0600);
 }
 
-Status SyncFolder(const std::string& folder) {
-  const UniqueFd opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+Status SyncDirectory(const std::string& directory) {
+  const UniqueFd opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!opened.valid() || ::fsync(opened.get()) != 0)
-    return ErrnoStatus(errno, "sync folder " + folder);
+    return ErrnoStatus(errno, "sync directory " + directory);
   return OkStatus();
 }
 

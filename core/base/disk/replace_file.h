@@ -1,5 +1,5 @@
-// Files that a crash leaves whole: ReplaceFile gives the old one or the new one, SyncFolder keeps
-// the names of those that were made otherwise.
+// Files that a crash leaves whole: ReplaceFile gives the old one or the new one, SyncDirectory
+// keeps the names of those that were made otherwise.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace sixfold {
 Status ReplaceFile(const std::string& path, std::string_view bytes, unsigned new_mode = 0600);
 /// Only where the file still holds `expected`; Aborted where somebody else has changed it.
 Status ReplaceFileIf(const std::string& path, std::string_view expected, std::string_view bytes);
-/// Makes durable which files the folder has. Blocks.
-Status SyncFolder(const std::string& folder);
+/// Makes durable which files the directory has. Blocks.
+Status SyncDirectory(const std::string& directory);
 
 }  // namespace sixfold

@@ -26,7 +26,7 @@ constexpr uint64_t kRefusalEveryMs = 1'000;
 struct SocketAddress {
   sockaddr_storage storage{};
   socklen_t length = 0;
-  UniqueFd folder;  // a Unix path is reached through it, so that its length does not matter
+  UniqueFd directory;  // a Unix path is reached through it, so that its length does not matter
   bool tls = false;
   std::string peer;  // TLS: the host it must be; empty where none is named
   sockaddr* get() { return reinterpret_cast<sockaddr*>(&storage); }
@@ -35,14 +35,15 @@ struct SocketAddress {
 
 Status ParseUnix(const std::string& path, SocketAddress* out) {
   const size_t slash = path.rfind('/');
-  const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+  const std::string directory = slash == std::string::npos ? "." : path.substr(0, slash + 1);
   const std::string name = slash == std::string::npos ? path : path.substr(slash + 1);
   auto* address = reinterpret_cast<sockaddr_un*>(&out->storage);
   std::string reached = path;
   if (path.size() >= sizeof(address->sun_path)) {
-    out->folder.Reset(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-    if (!out->folder.valid()) return ErrnoStatus(errno, fmt::format("open folder {}", folder));
-    reached = fmt::format("/proc/self/fd/{}/{}", out->folder.get(), name);
+    out->directory.Reset(open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (!out->directory.valid())
+      return ErrnoStatus(errno, fmt::format("open directory {}", directory));
+    reached = fmt::format("/proc/self/fd/{}/{}", out->directory.get(), name);
     if (reached.size() >= sizeof(address->sun_path))
       return InvalidArgument("socket name {} is too long", name);
   }

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold {
 namespace {
@@ -48,10 +48,10 @@ void RunEcho(const std::string& address) {
 TEST(PosixNetwork, EchoesOverTcp) { RunEcho("tcp:127.0.0.1:0"); }
 
 TEST(PosixNetwork, EchoesOverUnixSocketsWithLongPaths) {
-  const TemporaryFolder folder("net");
-  const std::string deep = folder / std::string(120, 'd');
+  const TemporaryDirectory directory("net");
+  const std::string deep = directory / std::string(120, 'd');
   std::filesystem::create_directories(deep);
-  RunEcho("unix:" + folder / "s.sock");
+  RunEcho("unix:" + directory / "s.sock");
   RunEcho("unix:" + deep + "/s.sock");
 }
 

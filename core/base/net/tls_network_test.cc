@@ -7,7 +7,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
 #include "core/base/net/posix_network.h"
@@ -90,9 +90,9 @@ class TlsNetworkTest : public testing::Test {
   }
 
   EventLoop loop_;
-  const TemporaryFolder folder_{"tls"};
-  TestAuthority ours_{folder_.path(), "ca"};
-  TestAuthority theirs_{folder_.path(), "other-ca"};
+  const TemporaryDirectory directory_{"tls"};
+  TestAuthority ours_{directory_.path(), "ca"};
+  TestAuthority theirs_{directory_.path(), "other-ca"};
   std::string log_;
   Status error_;
   int accepted_ = 0;
@@ -171,7 +171,8 @@ TEST_F(TlsNetworkTest, AHostThatIsNotOfTheClusterIsRefused) {
 }
 
 TEST_F(TlsNetworkTest, FilesThatAreReplacedCountFromTheNextConnection) {
-  const TlsFiles files{folder_ / "live-ca.pem", folder_ / "live.pem", folder_ / "live.key"};
+  const TlsFiles files{directory_ / "live-ca.pem", directory_ / "live.pem",
+                       directory_ / "live.key"};
   Replace(files, ours_.Issue("host-a"));
   const auto renewed = Load(files), of_ours = Load(ours_.Issue("host-b")),
              of_theirs = Load(theirs_.Issue("host-b"));
@@ -275,7 +276,7 @@ TEST_F(TlsNetworkTest, FilesAreCheckedAtTheStart) {
   files = good;
   files.key = ours_.Issue("host-a").key;
   EXPECT_FALSE(TlsIdentity::Load(files, {"host-a"}).ok());
-  files.key = folder_ / "none";
+  files.key = directory_ / "none";
   const auto missing = TlsIdentity::Load(files, {"host-a"});
   EXPECT_THAT(std::string(MessageOf(missing.status())), HasSubstr("tls.key"));
   EXPECT_THAT(std::string(MessageOf(missing.status())), HasSubstr("/none"));

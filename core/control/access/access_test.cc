@@ -4,7 +4,7 @@
 #include <cerrno>
 
 #include "core/base/bytes.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/api_tokens.h"
 #include "core/control/control_state.h"
@@ -27,7 +27,7 @@ TEST(HttpStatusOf, TellsServerFailuresFromConflicts) {
 
 class ApiTokensTest : public testing::Test {
  protected:
-  const TemporaryFolder directory_{"tokens"};
+  const TemporaryDirectory directory_{"tokens"};
   const std::unique_ptr<ControlState> state_ = *ControlState::Open(directory_ / "state");
   const std::unique_ptr<ApiTokens> tokens_ = *ApiTokens::Open(*state_);
 };

@@ -13,7 +13,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMostClients = 256;
+constexpr size_t kMaxClients = 256;
 constexpr uint64_t kLookAfterClientsUs = 100'000;
 constexpr uint64_t kNextRequestMs = 30'000;  // on a connection that had an answer
 constexpr uint64_t kReadAnswerMs = 600'000;
@@ -54,12 +54,12 @@ ApiClients::~ApiClients() {
 
 void ApiClients::Add(bufferevent* client) {
   ForgetGone();
-  if (until_ms_.size() >= kMostClients)
+  if (until_ms_.size() >= kMaxClients)
     if (const auto next = Next(); next != until_ms_.end()) Close(*next);
   bufferevent_incref(client);
   evbuffer_add_cb(bufferevent_get_input(client), OnInput, client);
   until_ms_[client] = clock_.MonotonicMillis() + settings_.http_request_timeout_ms;
-  if (until_ms_.size() < kMostClients) return;
+  if (until_ms_.size() < kMaxClients) return;
   // One a turn from now on: each finds the descriptor free that was closed for it.
   evconnlistener_disable(listener_);
   next_turn_ = loop_.After(0, [this] { LetIn(); });
@@ -92,8 +92,7 @@ ApiClients::Limits::iterator ApiClients::Next() {
 
 void ApiClients::LetIn() {
   ForgetGone();
-  if (until_ms_.size() < kMostClients || Next() != until_ms_.end())
-    evconnlistener_enable(listener_);
+  if (until_ms_.size() < kMaxClients || Next() != until_ms_.end()) evconnlistener_enable(listener_);
 }
 
 void ApiClients::CloseLate() {

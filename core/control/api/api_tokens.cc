@@ -21,8 +21,8 @@ constexpr size_t kKeyBytes = 32;
 constexpr size_t kTokenIdBytes = 8;
 constexpr size_t kMaxValidTokens = 10'000;
 constexpr uint64_t kGuessWindowMs = 10'000;
-constexpr uint32_t kMostGuesses = 10;
-constexpr size_t kMostGuessers = 10'000;  // bounds the memory of the counts
+constexpr uint32_t kMaxGuesses = 10;
+constexpr size_t kMaxGuessers = 10'000;  // bounds the memory of the counts
 
 StatusOr<std::string> SecureRandomBytes(size_t count) {
   std::string bytes(count, '\0');
@@ -145,8 +145,8 @@ bool GuessLimit::Exceeded(const std::string& address, uint64_t now_ms) {
     since_ms_ = now_ms;
   }
   const auto found = guesses_.find(address);
-  return guesses_.size() >= kMostGuessers ||
-         (found != guesses_.end() && found->second >= kMostGuesses);
+  return guesses_.size() >= kMaxGuessers ||
+         (found != guesses_.end() && found->second >= kMaxGuesses);
 }
 
 }  // namespace sixfold::control

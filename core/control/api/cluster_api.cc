@@ -26,7 +26,7 @@ namespace {
 constexpr uint64_t kStorageCallLimitMs = 60'000;
 constexpr uint64_t kDrainSeconds = 5;
 constexpr uint64_t kDrainSecondsMax = 600;
-constexpr int64_t kMostLogBytes = 1 << 20;  // in one answer
+constexpr int64_t kMaxLogBytes = 1 << 20;  // in one answer
 constexpr int kMaxBodyDepth = 32;
 constexpr int64_t kTokenHours = 24;
 constexpr int64_t kTokenHoursMax = 24 * 366;
@@ -178,7 +178,7 @@ struct ClusterControl::Api {
     std::optional<uint64_t> from;
     if (const auto found = request.query.find("from"); found != request.query.end())
       from = std::strtoull(found->second.c_str(), nullptr, 10);
-    const auto most = static_cast<size_t>(Number("bytes", kMostLogBytes, kMostLogBytes));
+    const auto most = static_cast<size_t>(Number("bytes", kMaxLogBytes, kMaxLogBytes));
     const auto text = ReadLogFile(control.config_.LogDir(), name, from, most);
     if (!text.ok()) return Fail(HttpStatusOf(text.status()), MessageOf(text.status()));
     reply(200, *text);
@@ -319,10 +319,10 @@ struct ClusterControl::Api {
                                    control.options_.config_path, theirs));
     if (!body.value("check", false)) return control.Apply(Later(), Forced());
     const std::string& path = control.options_.config_path;
-    const std::string folder = std::filesystem::current_path(error).string();
+    const std::string directory = std::filesystem::current_path(error).string();
     const std::string yaml = body.value("yaml", "");
     control.Consider(yaml.empty() ? LoadConfig(path, MissingPassword::kIgnore)
-                                  : ParseConfig(yaml, path, folder, MissingPassword::kIgnore),
+                                  : ParseConfig(yaml, path, directory, MissingPassword::kIgnore),
                      Forced(), Later());
   }
 

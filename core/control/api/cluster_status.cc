@@ -164,8 +164,8 @@ std::string ClusterControl::StatusJson() {
                                            {"reason", answers ? copy.reason : ""},
                                            {"durable_lsn", copy.durable_lsn},
                                            {"applied_lsn", copy.applied_lsn},
-                                           {"damage_found", copy.damage_found},
-                                           {"damage_mended", copy.damage_mended}});
+                                           {"corruptions_found", copy.corruptions_found},
+                                           {"corruptions_repaired", copy.corruptions_repaired}});
     }
     if (!last) continue;
     // A daemon without a readable copy does not know the volume.

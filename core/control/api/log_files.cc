@@ -11,10 +11,10 @@
 
 namespace sixfold::control {
 
-std::vector<LogFileInfo> ListLogFiles(const std::string& folder) {
+std::vector<LogFileInfo> ListLogFiles(const std::string& directory) {
   std::vector<LogFileInfo> files;
   std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
+  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
     struct stat info {};
     if (::lstat(entry->path().c_str(), &info) != 0 || !S_ISREG(info.st_mode)) continue;
@@ -26,11 +26,11 @@ std::vector<LogFileInfo> ListLogFiles(const std::string& folder) {
   return files;
 }
 
-StatusOr<std::string> ReadLogFile(const std::string& folder, const std::string& name,
+StatusOr<std::string> ReadLogFile(const std::string& directory, const std::string& name,
                                   std::optional<uint64_t> from, size_t most) {
-  // A name leads to nothing outside of the folder, be it by a link.
+  // A name leads to nothing outside of the directory, be it by a link.
   const bool is_name = !name.empty() && name.find('/') == name.npos;
-  const std::string path = folder + "/" + name;
+  const std::string path = directory + "/" + name;
   const UniqueFd file(is_name ? ::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
                               : -1);
   struct stat info {};

@@ -161,7 +161,7 @@ function copyCard(copy, durable) {
   return element("div", { class: inService && !copy.reason ? "card" : "card bad", title: copy.path },
     element("strong", {}, `copy ${copy.id}`),
     facts([["state", copy.state], ...(inService ? [["behind", bytes(behind)]] : []),
-      ...(copy.damage_found ? [["damage", `${copy.damage_mended} of ${copy.damage_found} mended`]] : [])]),
+      ...(copy.corruptions_found ? [["damage", `${copy.corruptions_repaired} of ${copy.corruptions_found} mended`]] : [])]),
     ...(copy.reason ? [element("p", { class: "bad-text" }, copy.reason)] : []));
 }
 
@@ -177,8 +177,8 @@ function showCluster() {
   $("volume").textContent = `Volume: ${bytes(volume.bytes)} per copy, ${volume.groups} protection ` +
     `group${volume.groups === 1 ? "" : "s"}, epoch ${volume.epoch}` +
     (status.maintenance_window ? `. Maintenance window: ${status.maintenance_window}, UTC` : "");
-  const found = status.copies.reduce((sum, copy) => sum + (copy.damage_found ?? 0), 0);
-  const mended = status.copies.reduce((sum, copy) => sum + (copy.damage_mended ?? 0), 0);
+  const found = status.copies.reduce((sum, copy) => sum + (copy.corruptions_found ?? 0), 0);
+  const mended = status.copies.reduce((sum, copy) => sum + (copy.corruptions_repaired ?? 0), 0);
   $("healing").textContent = found === 0 ? "The copies are checked against each other; none has lost anything since its daemon started."
     : `Disks have lost data in ${found} places since the daemons started; ${mended} of them are mended.`;
   show($("endpoints"), table(["Endpoint", "Type", "Address", "Leads to", "Actions"], status.endpoints.map((endpoint) => [

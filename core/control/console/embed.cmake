@@ -1,13 +1,13 @@
 # Writes the page's files, and the API's description, into a source that core/control/console/console_files.h and
-# openapi_text.h describe. Run by CMake while it configures; who includes it sets `folder`, where they are, and
+# openapi_text.h describe. Run by CMake while it configures; who includes it sets `directory`, where they are, and
 # `target`, the source.
 set(text "// Made of core/control/console by embed.cmake.\n")
 string(APPEND text "#include \"core/control/console/console_files.h\"\n\n#include <string>\n\n")
 string(APPEND text "#include \"core/control/api/openapi_text.h\"\n\nnamespace sixfold::control {\n\n")
 string(APPEND text "std::optional<std::string_view> ConsoleFile(std::string_view path) {\n")
 foreach(name index.html console.js console.css uplot.js uplot.css)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/${name})
-  file(READ ${folder}/${name} content)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${directory}/${name})
+  file(READ ${directory}/${name} content)
   string(APPEND text "  if (path == \"/${name}\") return R\"__file__(${content})__file__\";\n")
 endforeach()
 string(APPEND text "  return path == \"/\" ? ConsoleFile(\"/index.html\") : std::nullopt;\n}\n\n")

@@ -20,7 +20,7 @@ std::string WriterProblem(const HealthInputs& inputs) {
   if (writer.fenced()) return "was fenced by a newer epoch";
   if (!inputs.storage.CanRead(writer.config()))
     return "cannot run statements: no AZ on its host applies the log";
-  if (writer.without_quorum_ms() >= inputs.config.settings.refuse_after_ms)
+  if (writer.without_quorum_ms() >= inputs.config.settings.quorum_loss_timeout_ms)
     return "gets acknowledgements from fewer than 4 copies";
   if (writer.super_read_only()) return "refuses all changes because super_read_only is ON";
   return "";

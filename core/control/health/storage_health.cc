@@ -53,7 +53,7 @@ std::string StorageHealth::CopyProblem(const Az& az, size_t slot) const {
   if (!IsInService(copy)) return copy.state == "failed" ? "has failed" : "is " + copy.state;
   if (!copy.member) return "is not a member of the volume";
   if (copy.log_full) return "is out of log space";
-  if (az.status->held_back_ms >= stall_limit_ms()) return "is held back by a full recent layer";
+  if (az.status->backpressure_ms >= stall_limit_ms()) return "is held back by a full recent layer";
   const bool lags =
       slot < az.copy_lag.size() &&
       az.copy_lag[slot].LagNanos(az.answered_ms * kNsPerMs) / kNsPerMs >= stall_limit_ms();
@@ -68,7 +68,7 @@ std::string StorageHealth::ApplyProblem(const Az& az) const {
   if (!status.readable) return "it has no copy that can be read";
   if (status.apply_stalled_ms >= stall_limit_ms())
     return fmt::format("no progress for {}{}", DurationText(status.apply_stalled_ms),
-                       status.held_back_ms > 0 ? " because its recent layer is full" : "");
+                       status.backpressure_ms > 0 ? " because its recent layer is full" : "");
   if (status.apply_lag_ms / kLagLimitFactor >= stall_limit_ms())
     return fmt::format("it is {} behind", DurationText(status.apply_lag_ms));
   return "";

@@ -2,8 +2,8 @@
 // which AZs apply the log (docs/health.md).
 //
 // A definite fault, such as a detached copy, counts at once. A delay counts only when it has
-// reached `refuse_after_ms`, because a shorter one makes commits slower but does not fail them.
-// Copies that are briefly behind under load therefore do not change the verdict.
+// reached `quorum_loss_timeout_ms`, because a shorter one makes commits slower but does not fail
+// them. Copies that are briefly behind under load therefore do not change the verdict.
 #pragma once
 
 #include <array>
@@ -58,7 +58,7 @@ class StorageHealth {
     std::array<LagTracker, 2> copy_lag;
   };
 
-  uint64_t stall_limit_ms() const { return config_.settings.refuse_after_ms; }
+  uint64_t stall_limit_ms() const { return config_.settings.quorum_loss_timeout_ms; }
   /// Returns why the copy cannot acknowledge commits; empty if it can.
   std::string CopyProblem(const Az& az, size_t slot) const;
   /// Returns why the AZ does not apply the log; empty if it does.

@@ -69,7 +69,7 @@ TEST_F(StorageHealthTest, CopiesThatAreAlwaysSlightlyBehindAreHealthy) {
   for (uint64_t second = 1; second <= 100; ++second) {
     for (StorageStatus& az : azs_) {
       az.vdl = (second + 3) * 1000;
-      az.apply_lag_ms = az.apply_stalled_ms = az.held_back_ms = 3000;
+      az.apply_lag_ms = az.apply_stalled_ms = az.backpressure_ms = 3000;
       for (CopyStatus& copy : az.copies) {
         copy.state = "behind";
         copy.durable_lsn = second * 1000;
@@ -89,7 +89,7 @@ TEST_F(StorageHealthTest, ACopyThatStaysBehindIsReportedThoughItsDaemonKnowsNoth
 }
 
 TEST_F(StorageHealthTest, AFullRecentLayerTakesOutBothCopies) {
-  azs_[0].held_back_ms = azs_[1].held_back_ms = config_.settings.refuse_after_ms;
+  azs_[0].backpressure_ms = azs_[1].backpressure_ms = config_.settings.quorum_loss_timeout_ms;
   Observe();
   EXPECT_FALSE(health_.HasWriteQuorum());
 }

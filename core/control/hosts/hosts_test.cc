@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/hosts/host_links.h"
@@ -22,11 +22,11 @@ using testing::HasSubstr;
 class HostsTest : public testing::Test {
  protected:
   HostsTest() {
-    TestAuthority authority(folder_.path(), "ca");
+    TestAuthority authority(directory_.path(), "ca");
     for (const char* host : {"host-a", "host-b"}) {
       ClusterConfig& config = configs_[host];
       config.id = "demo";
-      config.data_dir = folder_ / host;
+      config.data_dir = directory_ / host;
       config.settings.host_timeout_ms = 400;
       // Ports of this process's own, so that tests side by side do not meet.
       // Below the ports that outgoing connections take.
@@ -68,7 +68,7 @@ class HostsTest : public testing::Test {
 
   EventLoop loop_;
   const SystemClock clock_;
-  const TemporaryFolder folder_{"hosts"};
+  const TemporaryDirectory directory_{"hosts"};
   std::map<std::string, ClusterConfig> configs_;
 };
 

@@ -200,10 +200,10 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
   constexpr CopyMetric kMetrics[] = {
       {"sixfold_copy_durable_lsn", "Its log is on disk up to here.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
-      {"sixfold_copy_damage_found_total", "Batches and rows its disk lost.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.damage_found); }},
-      {"sixfold_copy_damage_mended_total", "… of them put right from other copies.",
-       [](const CopyStatus& copy) { return static_cast<double>(copy.damage_mended); }}};
+      {"sixfold_copy_corruptions_found_total", "Batches and rows its disk lost.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_found); }},
+      {"sixfold_copy_corruptions_repaired_total", "… of them put right from other copies.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_repaired); }}};
   for (const CopyMetric& metric : kMetrics) {
     text->Begin(metric.name, metric.help);
     for (size_t i = 0; i < config_.azs.size(); ++i) {

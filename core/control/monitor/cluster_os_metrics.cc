@@ -48,11 +48,11 @@ std::unique_ptr<OsMetrics> ClusterControl::MakeOsMetrics() {
       loop_, clock_, OsDocumentOwner{HostName(config_), config_.id}, [this] {
         OsTargets targets;
         targets.processes = LocalProcesses();
-        targets.folders.emplace_back("data_dir", config_.data_dir);
-        targets.folders.emplace_back("shared_memory", SharedMemoryDirectories::kMemoryParent);
+        targets.directories.emplace_back("data_dir", config_.data_dir);
+        targets.directories.emplace_back("shared_memory", SharedMemoryDirectories::kMemoryParent);
         for (const AzConfig& az : config_.azs)
           for (const std::string& mount : az.mounts)
-            if (config_.IsLocal(az)) targets.folders.emplace_back(az.name, mount);
+            if (config_.IsLocal(az)) targets.directories.emplace_back(az.name, mount);
         return targets;
       });
 }

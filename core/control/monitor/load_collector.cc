@@ -9,9 +9,9 @@ constexpr uint64_t kCollectLoadMs = 5'000;
 
 }  // namespace
 
-StatusOr<std::unique_ptr<LoadCollector>> LoadCollector::Open(const std::string& folder,
+StatusOr<std::unique_ptr<LoadCollector>> LoadCollector::Open(const std::string& directory,
                                                              const InstanceList& instances) {
-  ASSIGN_OR_RETURN(auto history, LoadHistory::Open(folder));
+  ASSIGN_OR_RETURN(auto history, LoadHistory::Open(directory));
   return std::unique_ptr<LoadCollector>(new LoadCollector(std::move(history), instances));
 }
 

@@ -13,8 +13,8 @@ namespace sixfold::control {
 
 class LoadCollector {
  public:
-  /// All live longer; the history is in `folder`.
-  static StatusOr<std::unique_ptr<LoadCollector>> Open(const std::string& folder,
+  /// All live longer; the history is in `directory`.
+  static StatusOr<std::unique_ptr<LoadCollector>> Open(const std::string& directory,
                                                        const InstanceList& instances);
 
   void Poll(uint64_t now_ms);

@@ -12,7 +12,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMostHistoryBytes = 1ull << 30;
+constexpr size_t kMaxHistoryBytes = 1ull << 30;
 constexpr uint32_t kMinutesADay = 1440;
 constexpr uint32_t kDaysKept = 7;
 
@@ -45,8 +45,8 @@ std::string TextKey(uint64_t hash) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& folder) {
-  ASSIGN_OR_RETURN(auto store, KeyStore::Open(folder, "load history", kMostHistoryBytes));
+StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& directory) {
+  ASSIGN_OR_RETURN(auto store, KeyStore::Open(directory, "load history", kMaxHistoryBytes));
   return std::unique_ptr<LoadHistory>(new LoadHistory(std::move(store)));
 }
 

@@ -47,7 +47,7 @@ struct LoadSeries {
 
 class LoadHistory {
  public:
-  static StatusOr<std::unique_ptr<LoadHistory>> Open(const std::string& folder);
+  static StatusOr<std::unique_ptr<LoadHistory>> Open(const std::string& directory);
 
   /// Takes what an instance answered to `load`; gives the second to ask after next time.
   StatusOr<int64_t> Add(const std::string& instance, std::string_view answer);

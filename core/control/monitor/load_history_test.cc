@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::control {
 namespace {
@@ -32,8 +32,8 @@ LoadQuery TheHourFrom(int64_t from_s, LoadDimension by) {
 }
 
 TEST(LoadHistory, SumsUpBySteps) {
-  const TemporaryFolder folder("load");
-  auto history = std::move(*LoadHistory::Open(folder / "load"));
+  const TemporaryDirectory directory("load");
+  auto history = std::move(*LoadHistory::Open(directory / "load"));
   for (int i = 0; i < 90; ++i) {
     const auto next = history->Add("db-1", Answer(kStart + i, "ann", "SELECT ?", 2));
     ASSERT_TRUE(next.ok()) << ToString(next.status());
@@ -63,12 +63,12 @@ TEST(LoadHistory, SumsUpBySteps) {
 }
 
 TEST(LoadHistory, OutlivesItsProcessAndForgetsAfterSevenDays) {
-  const TemporaryFolder folder("load");
-  auto history = std::move(*LoadHistory::Open(folder / "load"));
+  const TemporaryDirectory directory("load");
+  auto history = std::move(*LoadHistory::Open(directory / "load"));
   ASSERT_TRUE(history->Add("db-1", Answer(kStart, "ann", "SELECT ?", 60)).ok());
   ASSERT_TRUE(history->Add("db-1", Answer(kStart + 60, "ann", "SELECT ?", 60)).ok());
   history.reset();
-  history = std::move(*LoadHistory::Open(folder / "load"));
+  history = std::move(*LoadHistory::Open(directory / "load"));
   const LoadQuery query = TheHourFrom(kStart, LoadDimension::kStatement);
   auto known = history->Ask(query);
   ASSERT_THAT(*known, SizeIs(1));  // but for the minute that was running
@@ -83,8 +83,8 @@ TEST(LoadHistory, OutlivesItsProcessAndForgetsAfterSevenDays) {
 }
 
 TEST(LoadHistory, NonsenseIsAnError) {
-  const TemporaryFolder folder("load");
-  auto history = std::move(*LoadHistory::Open(folder / "load"));
+  const TemporaryDirectory directory("load");
+  auto history = std::move(*LoadHistory::Open(directory / "load"));
   EXPECT_FALSE(history->Add("db-1", "nonsense").ok());
   EXPECT_FALSE(history->Add("db-1", R"({"ok":false,"error":"unknown command"})").ok());
   EXPECT_FALSE(

@@ -11,7 +11,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kDocumentKeptMs = 3'600'000;
-constexpr size_t kMostDocumentBytes = 16 << 20;  // an hour of them each second, and some more
+constexpr size_t kMaxDocumentBytes = 16 << 20;  // an hour of them each second, and some more
 
 }  // namespace
 
@@ -54,7 +54,7 @@ void OsMetrics::Add(OsSample sample) {
   }
   while (!documents_.empty() &&
          (sample.monotonic_ms - documents_.front().monotonic_ms >= kDocumentKeptMs ||
-          document_bytes_ > kMostDocumentBytes)) {
+          document_bytes_ > kMaxDocumentBytes)) {
     document_bytes_ -= documents_.front().json.size();
     documents_.pop_front();
   }

@@ -164,7 +164,7 @@ OsSample ReadOsSample(const OsTargets& targets, const Clock& clock) {
   ParseInterfaces(ProcText("/proc/net/dev"), &sample);
   for (const auto& [name, pid] : targets.processes)
     if (const auto usage = UsageOf(pid)) sample.processes.push_back({name, pid, *usage});
-  for (const auto& [name, path] : targets.folders) {
+  for (const auto& [name, path] : targets.directories) {
     struct statvfs room {};
     if (::statvfs(path.c_str(), &room) != 0) continue;  // sixfold-storage says what is wrong there
     sample.file_systems.push_back({.name = name,

@@ -78,8 +78,9 @@ void ParseInterfaces(std::string_view text, OsSample* sample);   // /proc/net/de
 
 /// What of a host is a cluster's.
 struct OsTargets {
-  std::vector<std::pair<std::string, std::string>> folders;  // a name, and a path on a file system
-  std::vector<std::pair<std::string, uint64_t>> processes;   // a name, and the process's number
+  std::vector<std::pair<std::string, std::string>>
+      directories;                                          // a name, and a path on a file system
+  std::vector<std::pair<std::string, uint64_t>> processes;  // a name, and the process's number
 };
 
 /// Reads each file once. Blocks for as long as a file system takes to tell its room, which may be

@@ -494,16 +494,16 @@ StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
   if (*text != before.text && !cluster.settings.api_writes_config)
     return FailedPrecondition("{}", KeptByHand(before));
   std::error_code error;
-  const std::string folder = std::filesystem::current_path(error).string();
-  auto edited = ParseConfig(*text, before.path, folder, MissingPassword::kIgnore);
+  const std::string directory = std::filesystem::current_path(error).string();
+  auto edited = ParseConfig(*text, before.path, directory, MissingPassword::kIgnore);
   if (!edited.ok()) return RefusedEdit(edited.status(), cluster, edit);
   return edited;
 }
 
 std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait) {
   std::error_code error;
-  const auto folder = std::filesystem::canonical(path, error).parent_path();
-  UniqueFd turn(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const auto directory = std::filesystem::canonical(path, error).parent_path();
+  UniqueFd turn(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!turn.valid() || ::flock(turn.get(), LOCK_EX | (wait ? 0 : LOCK_NB)) == 0) return turn;
   if (errno == EWOULDBLOCK) return std::nullopt;
   return UniqueFd();

@@ -44,9 +44,9 @@ StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit);
 std::string KeptByHand(const Config& config);
 
 /// The turn to change a YAML, for whoever reads it, edits it and writes it: sixfoldctl and sixfoldd
-/// alike. It ends when the descriptor is closed. It is the lock of the file's folder, for a changed
-/// YAML is another file; where there can be none (NFS), the descriptor is invalid and people have
-/// to take turns themselves. Nothing: somebody else has it, and `wait` is false.
+/// alike. It ends when the descriptor is closed. It is the lock of the file's directory, for a
+/// changed YAML is another file; where there can be none (NFS), the descriptor is invalid and
+/// people have to take turns themselves. Nothing: somebody else has it, and `wait` is false.
 std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait);
 
 /// Writes the YAML, unless it is not `before` any more: people change it without taking turns.

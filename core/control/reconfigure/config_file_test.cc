@@ -8,7 +8,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/control/reconfigure/config_change.h"
 #include "core/control/reconfigure/parameter_requests.h"
 
@@ -225,8 +225,8 @@ class ConfigFileTest : public testing::Test {
     return before.ok() ? EditedConfig(*before, edit) : before;
   }
 
-  const TemporaryFolder folder_{"config"};
-  const std::string path_ = folder_ / "sixfold.yaml";
+  const TemporaryDirectory directory_{"config"};
+  const std::string path_ = directory_ / "sixfold.yaml";
   const ConfigEdit add_{Action::kAdd, "shop", "instances", "db-3", {{"az", "az-c"}}};
 };
 
@@ -342,8 +342,9 @@ TEST(ConfigChange, WhatTheClusterDoesByItselfCountsAtOnce) {
   EXPECT_FALSE(CompareClusters(running, wanted)->instance_settings);
   EXPECT_TRUE(CompareClusters(running, Parsed(With("hang_after_ms: 500", "workers: 3")))
                   ->instance_settings);
-  EXPECT_FALSE(CompareClusters(running, Parsed(With("hang_after_ms: 500", "drain_bytes: 4096")))
-                   ->instance_settings);
+  EXPECT_FALSE(
+      CompareClusters(running, Parsed(With("hang_after_ms: 500", "checkpoint_bytes: 4096")))
+          ->instance_settings);
 }
 
 TEST(ConfigChange, AnInstanceTellsWhichParametersWait) {

@@ -39,46 +39,46 @@ Status WriteRequest(const std::string& path, std::string_view text) {
   return ErrnoStatus(errno, fmt::format("write \"{}\" to {}", text, path));
 }
 
-Status MakeGroup(const std::string& folder) {
-  if (::mkdir(folder.c_str(), 0755) == 0 || errno == EEXIST) return OkStatus();
-  return ErrnoStatus(errno, "make the control group " + folder);
+Status MakeGroup(const std::string& directory) {
+  if (::mkdir(directory.c_str(), 0755) == 0 || errno == EEXIST) return OkStatus();
+  return ErrnoStatus(errno, "make the control group " + directory);
 }
 
-std::string OwnFolder() {
-  return GroupFolder(FileText("/proc/self/cgroup"), FileText("/proc/self/mountinfo"));
+std::string OwnDirectory() {
+  return GroupDirectory(FileText("/proc/self/cgroup"), FileText("/proc/self/mountinfo"));
 }
 
 /// A terminal's group, say, has other processes that nobody may move.
-Status CheckAlone(const std::string& folder) {
-  std::istringstream pids(FileText(folder + "/cgroup.procs"));
+Status CheckAlone(const std::string& directory) {
+  std::istringstream pids(FileText(directory + "/cgroup.procs"));
   for (std::string pid, name; pids >> pid;) {
     std::ifstream comm("/proc/" + pid + "/comm");
     std::getline(comm, name);
     if (!name.starts_with("sixfold"))
-      return FailedPrecondition("sixfoldd shares the control group {} with process {} ({})", folder,
-                                pid, name);
+      return FailedPrecondition("sixfoldd shares the control group {} with process {} ({})",
+                                directory, pid, name);
   }
   return OkStatus();
 }
 
 StatusOr<std::string> FindOwnGroup() {
-  const std::string folder = OwnFolder();
-  if (folder.empty()) return NotFound("this system has no control groups of version 2");
+  const std::string directory = OwnDirectory();
+  if (directory.empty()) return NotFound("this system has no control groups of version 2");
   // Only the root of all groups has no type.
-  if (::access((folder + "/cgroup.type").c_str(), F_OK) != 0)
+  if (::access((directory + "/cgroup.type").c_str(), F_OK) != 0)
     return FailedPrecondition("sixfoldd was started in no control group of its own");
-  if (::access(folder.c_str(), W_OK) != 0 ||
-      ::access((folder + "/cgroup.procs").c_str(), W_OK) != 0)
+  if (::access(directory.c_str(), W_OK) != 0 ||
+      ::access((directory + "/cgroup.procs").c_str(), W_OK) != 0)
     return FailedPrecondition(
         "user {} may make no control groups in {} (a systemd service wants Delegate=cpu memory)",
-        ::geteuid(), folder);
-  RETURN_IF_ERROR(CheckAlone(folder));
-  return folder;
+        ::geteuid(), directory);
+  RETURN_IF_ERROR(CheckAlone(directory));
+  return directory;
 }
 
 }  // namespace
 
-std::string GroupFolder(std::string_view cgroup, std::string_view mountinfo) {
+std::string GroupDirectory(std::string_view cgroup, std::string_view mountinfo) {
   std::string path;
   std::istringstream groups{std::string(cgroup)};
   for (std::string line; std::getline(groups, line);)
@@ -97,18 +97,18 @@ std::string GroupFolder(std::string_view cgroup, std::string_view mountinfo) {
   return "";
 }
 
-Status EnterGroup(const std::string& folder, uint64_t pid) {
-  return WriteRequest(folder + "/cgroup.procs", std::to_string(pid));
+Status EnterGroup(const std::string& directory, uint64_t pid) {
+  return WriteRequest(directory + "/cgroup.procs", std::to_string(pid));
 }
 
 Status LiftLimits() {
-  const std::string own = OwnFolder();
+  const std::string own = OwnDirectory();
   if (!own.ends_with(kBesideService)) return OkStatus();
   return LiftLimits(own.substr(0, own.size() - kBesideService.size()));
 }
 
-Status LiftLimits(const std::string& folder) {
-  const std::string path = folder + "/cgroup.subtree_control";
+Status LiftLimits(const std::string& directory) {
+  const std::string path = directory + "/cgroup.subtree_control";
   std::istringstream dealt_out(FileText(path));
   std::string taken_back;
   for (std::string controller; dealt_out >> controller;)
@@ -117,8 +117,9 @@ Status LiftLimits(const std::string& folder) {
 }
 
 ControlGroups ControlGroups::OfThisProcess() {
-  const auto folder = FindOwnGroup();
-  ControlGroups groups = folder.ok() ? ControlGroups(*folder) : ControlGroups(folder.status());
+  const auto directory = FindOwnGroup();
+  ControlGroups groups =
+      directory.ok() ? ControlGroups(*directory) : ControlGroups(directory.status());
   if (groups.trouble_.empty())
     log::Info("size classes: the kernel holds instances to their memory and processors");
   else
@@ -127,8 +128,8 @@ ControlGroups ControlGroups::OfThisProcess() {
   return groups;
 }
 
-ControlGroups::ControlGroups(const std::string& folder)
-    : folder_(folder), control_(folder + "/control") {
+ControlGroups::ControlGroups(const std::string& directory)
+    : directory_(directory), control_(directory + "/control") {
   if (const Status taken = TakeProcesses(); !taken.ok()) {
     control_.clear();
     trouble_ = MessageOf(taken);
@@ -139,23 +140,24 @@ ControlGroups::ControlGroups(const std::string& folder)
 
 Status ControlGroups::TakeProcesses() {
   RETURN_IF_ERROR(MakeGroup(control_));
-  std::istringstream pids(FileText(folder_ + "/cgroup.procs"));
+  std::istringstream pids(FileText(directory_ + "/cgroup.procs"));
   for (uint64_t pid = 0; pids >> pid;) RETURN_IF_ERROR(EnterGroup(control_, pid));
   return OkStatus();
 }
 
 void ControlGroups::DealOut() {
-  std::istringstream controllers(FileText(folder_ + "/cgroup.controllers"));
+  std::istringstream controllers(FileText(directory_ + "/cgroup.controllers"));
   const std::set<std::string> there{std::istream_iterator<std::string>(controllers), {}};
   std::vector<std::string> wanted, missing;
   for (const char* controller : {"memory", "cpu"})
     there.contains(controller) ? wanted.push_back(fmt::format("+{}", controller))
                                : missing.push_back(controller);
   if (!missing.empty())
-    trouble_ = fmt::format("{} has no controller for {}", folder_, fmt::join(missing, " and for "));
+    trouble_ =
+        fmt::format("{} has no controller for {}", directory_, fmt::join(missing, " and for "));
   if (wanted.empty()) return;
-  const Status dealt =
-      WriteRequest(folder_ + "/cgroup.subtree_control", fmt::format("{}", fmt::join(wanted, " ")));
+  const Status dealt = WriteRequest(directory_ + "/cgroup.subtree_control",
+                                    fmt::format("{}", fmt::join(wanted, " ")));
   if (!dealt.ok()) {
     trouble_ = MessageOf(dealt);
     return;
@@ -166,7 +168,7 @@ void ControlGroups::DealOut() {
 
 std::string ControlGroups::Make(const std::string& name, const GroupLimits& limits) const {
   if (control_.empty()) return "";
-  std::string group = folder_ + "/" + name;
+  std::string group = directory_ + "/" + name;
   (void)::rmdir(group.c_str());  // what its last process left is not counted any more
   if (const Status made = MakeGroup(group); !made.ok()) {
     log::Warning("{} runs without limits: {}", name, MessageOf(made));
@@ -189,7 +191,7 @@ std::string ControlGroups::Make(const std::string& name, const GroupLimits& limi
 
 bool ControlGroups::Remove(const std::string& name) const {
   if (control_.empty()) return false;
-  const std::string group = folder_ + "/" + name;
+  const std::string group = directory_ + "/" + name;
   std::istringstream events(FileText(group + "/memory.events"));
   uint64_t killed = 0, count = 0;
   for (std::string event; events >> event >> count;)

@@ -30,17 +30,17 @@ class ControlGroups {
  public:
   /// Below the group of this process, if it is there alone. Logs what can be limited.
   static ControlGroups OfThisProcess();
-  /// Below `folder`, whose processes all move to `control`.
-  explicit ControlGroups(const std::string& folder);
+  /// Below `directory`, whose processes all move to `control`.
+  explicit ControlGroups(const std::string& directory);
 
   bool limits_memory() const { return limits_memory_; }
   bool limits_cpu() const { return limits_cpu_; }
   /// Why not both of them; else empty.
   const std::string& trouble() const { return trouble_; }
-  /// The folder of the group without limits; empty: there are no groups.
+  /// The directory of the group without limits; empty: there are no groups.
   const std::string& control() const { return control_; }
 
-  /// The folder of a group with these limits; control() where there can be none.
+  /// The directory of a group with these limits; control() where there can be none.
   std::string Make(const std::string& name, const GroupLimits& limits) const;
   /// Its process has ended. True: the kernel ended it, because it took more memory than it may.
   bool Remove(const std::string& name) const;
@@ -50,7 +50,7 @@ class ControlGroups {
   Status TakeProcesses();
   void DealOut();
 
-  std::string folder_;
+  std::string directory_;
   std::string control_;
   std::string trouble_;
   bool limits_memory_ = false;
@@ -59,15 +59,15 @@ class ControlGroups {
 
 /// Moves a process with all its threads, which may take the kernel some milliseconds. What memory
 /// it has already is counted where it was.
-Status EnterGroup(const std::string& folder, uint64_t pid);
+Status EnterGroup(const std::string& directory, uint64_t pid);
 
 /// After sixfoldd ended, called where systemd runs what belongs to a service beside its main
 /// process: its group takes processes again. Anywhere else it does nothing.
 Status LiftLimits();
-Status LiftLimits(const std::string& folder);
+Status LiftLimits(const std::string& directory);
 
-/// The folder of a process's group by its /proc/<pid>/cgroup and mountinfo; empty: it is in none of
-/// version 2, or that is not to be seen.
-std::string GroupFolder(std::string_view cgroup, std::string_view mountinfo);
+/// The directory of a process's group by its /proc/<pid>/cgroup and mountinfo; empty: it is in none
+/// of version 2, or that is not to be seen.
+std::string GroupDirectory(std::string_view cgroup, std::string_view mountinfo);
 
 }  // namespace sixfold::control

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/control/control_state.h"
 #include "core/control/supervisor/process.h"
 
@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-/// A plain folder that has the files a group would have.
+/// A plain directory that has the files a group would have.
 class ControlGroupsTest : public testing::Test {
  protected:
   ControlGroupsTest() {
@@ -24,24 +24,24 @@ class ControlGroupsTest : public testing::Test {
     Write("cgroup.controllers", "cpuset cpu io memory pids\n");
   }
   void Write(const std::string& name, const std::string& text) const {
-    std::ofstream(folder_ / name) << text;
+    std::ofstream(directory_ / name) << text;
   }
   std::string Read(const std::string& name) const {
-    std::ifstream stream(folder_ / name);
+    std::ifstream stream(directory_ / name);
     return {std::istreambuf_iterator<char>(stream), {}};
   }
 
-  const TemporaryFolder folder_{"groups"};
+  const TemporaryDirectory directory_{"groups"};
 };
 
 TEST_F(ControlGroupsTest, AnInstanceGetsWhatItsClassAllows) {
-  const ControlGroups groups(folder_.path());
+  const ControlGroups groups(directory_.path());
   EXPECT_TRUE(groups.limits_memory() && groups.limits_cpu());
   EXPECT_EQ(groups.trouble(), "");
   EXPECT_EQ(Read("control/cgroup.procs"), std::to_string(::getpid()));
   EXPECT_EQ(Read("cgroup.subtree_control"), "+memory +cpu");
   const std::string group = groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
-  EXPECT_EQ(group, folder_ / "db-1@demo");
+  EXPECT_EQ(group, directory_ / "db-1@demo");
   EXPECT_EQ(Read("db-1@demo/memory.max"), std::to_string(64 << 20));
   EXPECT_EQ(Read("db-1@demo/memory.high"), std::to_string(63 << 20));
   EXPECT_EQ(Read("db-1@demo/cpu.max"), "300000 100000");
@@ -51,29 +51,29 @@ TEST_F(ControlGroupsTest, AnInstanceGetsWhatItsClassAllows) {
 
 TEST_F(ControlGroupsTest, WhatTheGroupCannotDealOutIsNotLimited) {
   Write("cgroup.controllers", "cpu pids\n");
-  const ControlGroups groups(folder_.path());
+  const ControlGroups groups(directory_.path());
   EXPECT_TRUE(groups.limits_cpu());
   EXPECT_FALSE(groups.limits_memory());
-  EXPECT_EQ(groups.trouble(), folder_.path() + " has no controller for memory");
+  EXPECT_EQ(groups.trouble(), directory_.path() + " has no controller for memory");
   EXPECT_EQ(Read("cgroup.subtree_control"), "+cpu");
   groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
   EXPECT_EQ(Read("db-1@demo/cpu.max"), "300000 100000");
-  EXPECT_FALSE(std::filesystem::exists(folder_ / "db-1@demo/memory.max"));
+  EXPECT_FALSE(std::filesystem::exists(directory_ / "db-1@demo/memory.max"));
 }
 
 TEST_F(ControlGroupsTest, WithoutGroupsEverythingGoesOn) {
-  const ControlGroups groups(folder_ / "gone");
+  const ControlGroups groups(directory_ / "gone");
   EXPECT_THAT(groups.trouble(), HasSubstr("make the control group"));
   EXPECT_EQ(groups.control(), "");
   EXPECT_EQ(groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3}), "");
   EXPECT_FALSE(groups.Remove("db-1@demo"));
   // One that cannot be made: its process is where those without limits are.
-  const ControlGroups others(folder_.path());
-  EXPECT_EQ(others.Make("no/folder", {.memory_bytes = 64 << 20, .cores = 3}), others.control());
+  const ControlGroups others(directory_.path());
+  EXPECT_EQ(others.Make("no/directory", {.memory_bytes = 64 << 20, .cores = 3}), others.control());
 }
 
 TEST_F(ControlGroupsTest, TellsWhoTookTooMuchMemory) {
-  const ControlGroups groups(folder_.path());
+  const ControlGroups groups(directory_.path());
   groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
   EXPECT_FALSE(groups.Remove("db-1@demo"));
   Write("db-1@demo/memory.events", "low 0\nhigh 7\nmax 9\noom 1\noom_kill 0\noom_group_kill 1\n");
@@ -83,46 +83,46 @@ TEST_F(ControlGroupsTest, TellsWhoTookTooMuchMemory) {
 }
 
 TEST_F(ControlGroupsTest, LimitsAreLiftedForTheNextSixfoldd) {
-  EXPECT_TRUE(LiftLimits(folder_.path()).ok());
-  EXPECT_FALSE(std::filesystem::exists(folder_ / "cgroup.subtree_control"));
+  EXPECT_TRUE(LiftLimits(directory_.path()).ok());
+  EXPECT_FALSE(std::filesystem::exists(directory_ / "cgroup.subtree_control"));
   Write("cgroup.subtree_control", "cpu memory\n");
-  EXPECT_TRUE(LiftLimits(folder_.path()).ok());
+  EXPECT_TRUE(LiftLimits(directory_.path()).ok());
   EXPECT_EQ(Read("cgroup.subtree_control"), "-cpu -memory");
 }
 
 TEST_F(ControlGroupsTest, AProcessEntersItsGroupBeforeItsProgramRuns) {
-  const auto state = std::move(*ControlState::Open(folder_ / "state"));
+  const auto state = std::move(*ControlState::Open(directory_ / "state"));
   EventLoop loop;
   Write("cgroup.procs", "");
   ProcessSpec spec;
   spec.name = "child";
-  spec.arguments = {"/bin/cat", folder_ / "cgroup.procs"};
-  spec.log_file = folder_ / "log";
-  spec.control_group = folder_.path();
+  spec.arguments = {"/bin/cat", directory_ / "cgroup.procs"};
+  spec.log_file = directory_ / "log";
+  spec.control_group = directory_.path();
   const auto process = Process::Spawn(loop, *state, spec, [&](const ProcessEnd&) { loop.Stop(); });
   ASSERT_TRUE(process.ok()) << ToString(process.status());
   loop.Run();
   EXPECT_EQ(Read("log"), "0");  // the kernel's word for whoever writes it
 }
 
-TEST(GroupFolder, IsFoundWhereverTheGroupsAreMounted) {
+TEST(GroupDirectory, IsFoundWhereverTheGroupsAreMounted) {
   constexpr std::string_view kUnified =
       "24 1 0:22 / /sys rw - sysfs sysfs rw\n"
       "30 24 0:26 / /sys/fs/cgroup rw,nosuid shared:4 - cgroup2 cgroup2 rw\n";
-  EXPECT_EQ(GroupFolder("0::/system.slice/sixfold.service\n", kUnified),
+  EXPECT_EQ(GroupDirectory("0::/system.slice/sixfold.service\n", kUnified),
             "/sys/fs/cgroup/system.slice/sixfold.service");
-  EXPECT_EQ(GroupFolder("0::/\n", kUnified), "/sys/fs/cgroup");
+  EXPECT_EQ(GroupDirectory("0::/\n", kUnified), "/sys/fs/cgroup");
   constexpr std::string_view kBeside =
       "32 31 0:29 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n"
       "41 31 0:38 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw\n";
-  EXPECT_EQ(GroupFolder("4:memory:/a\n1:cpu:/b\n0::/c\n", kBeside), "/sys/fs/cgroup/unified/c");
+  EXPECT_EQ(GroupDirectory("4:memory:/a\n1:cpu:/b\n0::/c\n", kBeside), "/sys/fs/cgroup/unified/c");
   constexpr std::string_view kPart = "9 8 0:26 /box/one /groups rw - cgroup2 cgroup2 rw\n";
-  EXPECT_EQ(GroupFolder("0::/box/one\n", kPart), "/groups");
-  EXPECT_EQ(GroupFolder("0::/box/one/x\n", kPart), "/groups/x");
-  EXPECT_EQ(GroupFolder("0::/box/one-more\n", kPart), "");
-  EXPECT_EQ(GroupFolder("4:memory:/a\n", kUnified), "");
-  EXPECT_EQ(GroupFolder("0::/a\n", "nonsense\n - cgroup2 \n"), "");
-  EXPECT_EQ(GroupFolder("", ""), "");
+  EXPECT_EQ(GroupDirectory("0::/box/one\n", kPart), "/groups");
+  EXPECT_EQ(GroupDirectory("0::/box/one/x\n", kPart), "/groups/x");
+  EXPECT_EQ(GroupDirectory("0::/box/one-more\n", kPart), "");
+  EXPECT_EQ(GroupDirectory("4:memory:/a\n", kUnified), "");
+  EXPECT_EQ(GroupDirectory("0::/a\n", "nonsense\n - cgroup2 \n"), "");
+  EXPECT_EQ(GroupDirectory("", ""), "");
 }
 
 }  // namespace

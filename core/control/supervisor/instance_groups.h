@@ -18,8 +18,8 @@ class InstanceGroups {
   InstanceGroups(const ControlGroups& groups, const ClusterConfig& config, ControlState& state)
       : groups_(groups), config_(config), state_(state) {}
 
-  /// The folder of the group for a new process. It keeps the class it starts with, also when it has
-  /// another sixfoldd later.
+  /// The directory of the group for a new process. It keeps the class it starts with, also when it
+  /// has another sixfoldd later.
   std::string OfNew(const std::string& id) const;
   /// Children that an earlier sixfoldd started, wherever they are.
   void TakeIn(const std::map<std::string, ProcessIdentity>& recorded) const;

@@ -71,8 +71,8 @@ bool LocalInstance::UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) co
 
 bool LocalInstance::Runnable() const {
   std::error_code error;
-  const std::string folder = fmt::format("/proc/{}/task", process_.identity().pid);
-  for (const auto& task : std::filesystem::directory_iterator(folder, error)) {
+  const std::string directory = fmt::format("/proc/{}/task", process_.identity().pid);
+  for (const auto& task : std::filesystem::directory_iterator(directory, error)) {
     std::ifstream stat(task.path() / "stat");
     std::string text;
     std::getline(stat, text);

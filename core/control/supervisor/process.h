@@ -21,7 +21,7 @@ struct ProcessSpec {
   std::string log_file;                  // standard output and error, appended
   std::vector<std::string> environment;  // "NAME=value", beside what sixfoldd has itself
   std::vector<int> inherited;            // become descriptors 3, 4, … of the child
-  std::string control_group;             // the folder of the one it enters; empty: it stays
+  std::string control_group;             // the directory of the one it enters; empty: it stays
 };
 
 /// How a process ended; `exit_status` -1 where unknown (an adopted one) or killed by `signal`.

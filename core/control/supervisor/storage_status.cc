@@ -47,7 +47,7 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
     status.readable = json.value("readable", true);
     status.apply_lag_ms = json.value("apply_lag_ms", uint64_t{0});
     status.apply_stalled_ms = json.value("apply_stalled_ms", uint64_t{0});
-    status.held_back_ms = json.value("held_back_ms", uint64_t{0});
+    status.backpressure_ms = json.value("backpressure_ms", uint64_t{0});
     status.apply_error = json.value("apply_error", "");
     status.warnings = json.value("warnings", std::vector<std::string>());
     for (const Json& entry : json.at("copies")) {
@@ -61,8 +61,10 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
       copy.log_full = entry.value("log_full", false);
       copy.durable_lsn = NumberOf(entry.at("durable_lsn"));
       copy.applied_lsn = NumberOf(entry.at("applied_lsn"));
-      if (entry.contains("damage_found")) copy.damage_found = NumberOf(entry["damage_found"]);
-      if (entry.contains("damage_mended")) copy.damage_mended = NumberOf(entry["damage_mended"]);
+      if (entry.contains("corruptions_found"))
+        copy.corruptions_found = NumberOf(entry["corruptions_found"]);
+      if (entry.contains("corruptions_repaired"))
+        copy.corruptions_repaired = NumberOf(entry["corruptions_repaired"]);
       status.copies.push_back(std::move(copy));
     }
     return status;

@@ -25,8 +25,8 @@ struct CopyStatus {
   bool log_full = false;  // writes wait for space in its log
   uint64_t durable_lsn = 0;
   uint64_t applied_lsn = 0;
-  uint64_t damage_found = 0;  // since its daemon started
-  uint64_t damage_mended = 0;
+  uint64_t corruptions_found = 0;  // since its daemon started
+  uint64_t corruptions_repaired = 0;
 };
 
 struct StorageStatus {
@@ -40,7 +40,7 @@ struct StorageStatus {
   bool readable = true;        // a base is served to the instances
   uint64_t apply_lag_ms = 0;   // this and the next three: see storage/node/apply/apply_monitor.h
   uint64_t apply_stalled_ms = 0;
-  uint64_t held_back_ms = 0;
+  uint64_t backpressure_ms = 0;
   std::string apply_error;
   uint64_t membership_epoch = 0;  // of the newest membership record that the AZ knows
   uint64_t membership_version = 0;

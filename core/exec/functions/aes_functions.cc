@@ -21,7 +21,7 @@ using types::Value;
 
 constexpr size_t kIvBytes = 16;
 constexpr int kFewestIterations = 1000;
-constexpr int kMostIterations = 65535;
+constexpr int kMaxIterations = 65535;
 
 const unsigned char* Bytes(string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
@@ -82,7 +82,7 @@ std::string Pbkdf2Key(string_view password, string_view salt, string_view iterat
   if (!iterations.empty()) {
     const auto end = iterations.data() + iterations.size();
     const auto read = std::from_chars(iterations.data(), end, rounds);
-    if (read.ptr != end || rounds < kFewestIterations || rounds > kMostIterations)
+    if (read.ptr != end || rounds < kFewestIterations || rounds > kMaxIterations)
       throw MakeError(ErrorCode::kAesInvalidKdfIterations);
   }
   std::string key(key_bytes, '\0');

@@ -221,8 +221,8 @@ const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i) {
 }
 
 bool TooLong(const FunctionCall& call, EvalContext& context, uint64_t bytes) {
-  constexpr uint64_t kLeastLimit = 1024;  // of the variable
-  if (bytes <= kLeastLimit) return false;
+  constexpr uint64_t kMinLimit = 1024;  // of the variable
+  if (bytes <= kMinLimit) return false;
   const uint64_t limit = context.session->UnsignedVariable("max_allowed_packet");
   if (bytes <= limit) return false;
   context.diagnostics->Warn(ErrorCode::kWarnAllowedPacketOverflowed, call.def().name, limit);

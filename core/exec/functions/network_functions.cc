@@ -153,10 +153,10 @@ Value EvalWeightString(const FunctionCall& call, EvalContext& context) {
 void BindRandomBytes(FunctionCall& call, BindContext&) { BindBinary(call, 1024); }
 
 Value EvalRandomBytes(const FunctionCall& call, EvalContext& context) {
-  constexpr int64_t kMostBytes = 1024;
+  constexpr int64_t kMaxBytes = 1024;
   int64_t count;
   if (!IntArg(call, 0, context, &count)) return Value::Null();
-  if (count < 1 || count > kMostBytes)
+  if (count < 1 || count > kMaxBytes)
     throw MakeError(ErrorCode::kDataOutOfRange, "length", "random_bytes");
   return TextResult(context, context.session->random().Bytes(static_cast<size_t>(count)));
 }

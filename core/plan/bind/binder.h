@@ -190,7 +190,7 @@ class Binder {
   /// id.
   txn::LockMode forced_lock = txn::LockMode::kNone;
 
-  // Used by the files of this folder.
+  // Used by the files of this directory.
   /// ORDER BY and LIMIT are the query expression's; null where they belong to something outside.
   void BindSelect(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                   Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query);

@@ -78,10 +78,10 @@ DataType GroupConcatType(std::span<Expression* const> args, SessionContext& sess
 
 // BIT_AND and its like over bytes; what they hold at most is MySQL's limit.
 DataType BitsType(const DataType& arg) {
-  constexpr uint64_t kMostBytes = 511;
+  constexpr uint64_t kMaxBytes = 511;
   if (!IsByteString(arg)) return BigInt(true, false);
   const uint64_t length = types::TextLengthOf(arg);
-  if (length > kMostBytes) Raise(3514);
+  if (length > kMaxBytes) Raise(3514);
   DataType type;
   type.id = TypeId::kVarbinary;
   type.collation = &types::kBinaryCollation;

@@ -135,10 +135,10 @@ class PathBuilder {
   }
 
   bool TakeIntervals(const catalog::KeyPart& part, std::span<const Sarg* const> sargs) {
-    constexpr double kMostRanges = 10'000;
+    constexpr double kMaxRanges = 10'000;
     double intervals = 0;
     for (const Sarg* sarg : sargs) intervals = std::max(intervals, IntervalCount(*sarg));
-    if (points_ > 1 && points_ * intervals > kMostRanges) return false;
+    if (points_ > 1 && points_ * intervals > kMaxRanges) return false;
     AddPart(part, sargs);
     if (sargs.size() == 1 && HasPointsOnly(*sargs[0]) && part.prefix_length == 0) {
       points_ *= intervals;

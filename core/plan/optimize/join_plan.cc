@@ -28,7 +28,7 @@ namespace {
 /// Part of the rows that a semi-join or anti-join is guessed to leave.
 constexpr double kSemiJoinKeeps = 0.5;
 /// Joins of so many tables are planned from each of them.
-constexpr size_t kMostStarts = 10;
+constexpr size_t kMaxStarts = 10;
 
 TableMask LateralTables(const TableRef& table) {
   TableMask mask = 0;
@@ -204,7 +204,7 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
     OrderInnerSide(&join);
   }
   if (nest->straight || outside != 0 || nest->tables.size() < 2 ||
-      nest->tables.size() > kMostStarts) {
+      nest->tables.size() > kMaxStarts) {
     OrderFrom(nest, outside, nullptr);
     return;
   }

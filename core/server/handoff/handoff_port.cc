@@ -17,7 +17,7 @@ using topology::HandoffVerdict;
 
 constexpr int kMessagesPerTurn = 64;  // so that the main loop does other things, too
 // Fewer than the socket has room for: the proxy can always answer.
-constexpr size_t kMostLeavingAtOnce = 64;
+constexpr size_t kMaxLeavingAtOnce = 64;
 
 /// The connection lives until this has run: it is on its way, and only its loop destroys it.
 void AtItsLoop(Connection& connection, void (Connection::*what)()) {
@@ -168,7 +168,7 @@ void HandoffPort::SendDeparting() {
       continue;
     }
     auto& [id, proxy] = *proxies_.rbegin();
-    if (proxy.leaving.size() >= kMostLeavingAtOnce) return;  // an answer brings the next ones
+    if (proxy.leaving.size() >= kMaxLeavingAtOnce) return;  // an answer brings the next ones
     topology::Handoff handoff;
     handoff.id = next_handoff_++;
     handoff.endpoint = connection.origin().endpoint;

@@ -8,7 +8,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint32_t kSessionMagic = 0x36534553;  // "SES6"
-constexpr uint64_t kMostEntries = 100'000;      // of any list
+constexpr uint64_t kMaxEntries = 100'000;       // of any list
 constexpr uint8_t kLastTypeId = static_cast<uint8_t>(types::TypeId::kGeometry);
 constexpr uint8_t kLastValueKind = static_cast<uint8_t>(types::ValueKind::kJson);
 
@@ -67,7 +67,7 @@ struct StateReader {
   template <typename Entry, typename Read>
   void List(std::vector<Entry>* list, const Read& read) {
     const uint64_t count = in.Varint();
-    Require(count <= kMostEntries, "a list");
+    Require(count <= kMaxEntries, "a list");
     for (uint64_t i = 0; i < count && in.ok() && wrong.empty(); ++i) list->push_back(read());
   }
 

@@ -17,7 +17,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr LogFile::Rotation kRotation{.most_bytes = 25 << 20, .files = 4};
-constexpr size_t kMostAuditedBytes = 64 << 10;
+constexpr size_t kMaxAuditedBytes = 64 << 10;
 constexpr int64_t kToSyslog = 0;  // server_audit_output_type: syslog, file
 
 std::vector<std::string> NamesIn(std::string_view list) {
@@ -35,7 +35,7 @@ std::vector<std::string> NamesIn(std::string_view list) {
 
 std::string Quoted(std::string_view text) {
   std::string quoted = "'";
-  for (const char c : BeginningOf(text, kMostAuditedBytes)) {
+  for (const char c : BeginningOf(text, kMaxAuditedBytes)) {
     if (c == '\'' || c == '\\') quoted += '\\';
     quoted += c;
   }

@@ -13,7 +13,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint32_t kJournalPatienceMs = 2'000;  // a restart of it takes less
-constexpr size_t kMostMessageBytes = 64 << 10;  // a datagram holds some 200 KiB
+constexpr size_t kMaxMessageBytes = 64 << 10;   // a datagram holds some 200 KiB
 
 }  // namespace
 
@@ -27,7 +27,7 @@ void JournalLog::Append(std::string_view log, std::initializer_list<Field> field
   JournalEntry entry(6);
   entry.Add("SIXFOLD_INSTANCE", instance_).Add("SIXFOLD_LOG", log);
   for (const auto& [name, value] : fields) entry.Add(name, value);
-  entry.Add("MESSAGE", BeginningOf(message, kMostMessageBytes));
+  entry.Add("MESSAGE", BeginningOf(message, kMaxMessageBytes));
   std::string framed;
   PutFixed<uint64_t>(&framed, entry.bytes().size());
   queue_.Append(framed + entry.bytes());

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 
 namespace sixfold::server {
 namespace {
@@ -18,8 +18,8 @@ std::string ContentOf(const std::string& path) {
 }
 
 TEST(LogFile, KeepsSoManyFilesOfThatSize) {
-  const TemporaryFolder folder("log");
-  const std::string path = folder / "audit.log";
+  const TemporaryDirectory directory("log");
+  const std::string path = directory / "audit.log";
   for (int i = 1; i <= 5; ++i)  // each writes what it has at its end
     LogFile(path, "", {.most_bytes = 20, .files = 3}).Append(fmt::format("entry number {}\n", i));
   EXPECT_EQ(ContentOf(path), "entry number 5\n");
@@ -32,9 +32,9 @@ TEST(LogFile, KeepsSoManyFilesOfThatSize) {
 }
 
 TEST(LogFile, IsThereBeforeItsFirstEntry) {
-  const TemporaryFolder folder("log");
-  const LogFile file(folder / "slow.log", "header\n");
-  EXPECT_EQ(ContentOf(folder / "slow.log"), "header\n");
+  const TemporaryDirectory directory("log");
+  const LogFile file(directory / "slow.log", "header\n");
+  EXPECT_EQ(ContentOf(directory / "slow.log"), "header\n");
 }
 
 }  // namespace

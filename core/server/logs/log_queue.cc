@@ -5,7 +5,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostWaitingBytes = 16 << 20;
+constexpr size_t kMaxWaitingBytes = 16 << 20;
 
 }  // namespace
 
@@ -23,7 +23,7 @@ LogQueue::~LogQueue() {
 void LogQueue::Append(std::string_view entry) {
   {
     std::lock_guard lock(mutex_);
-    if (waiting_.size() + entry.size() > kMostWaitingBytes) {
+    if (waiting_.size() + entry.size() > kMaxWaitingBytes) {
       ++left_out_;
       return;
     }

@@ -19,9 +19,9 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostRows = 10'000;
-constexpr size_t kMostTextBytes = 4096;  // of a row
-constexpr size_t kMostJournalBytes = 64 << 10;
+constexpr size_t kMaxRows = 10'000;
+constexpr size_t kMaxTextBytes = 4096;  // of a row
+constexpr size_t kMaxJournalBytes = 64 << 10;
 constexpr std::string_view kHeader = "Time                 Id Command    Argument\n";
 // log_output: NONE, whatever else it says, FILE, TABLE, JOURNAL
 constexpr int64_t kNowhere = 1, kToFiles = 2, kToTables = 4, kToJournal = 8;
@@ -42,16 +42,17 @@ std::string AccountOf(const Session& session) {
 
 template <typename Row>
 void Keep(std::deque<Row>* rows, Row row) {
-  if (rows->size() >= kMostRows) rows->pop_front();
+  if (rows->size() >= kMaxRows) rows->pop_front();
   rows->push_back(std::move(row));
 }
 
 }  // namespace
 
-QueryLog::QueryLog(const Clock& clock, std::string instance, std::string folder, std::string banner)
+QueryLog::QueryLog(const Clock& clock, std::string instance, std::string directory,
+                   std::string banner)
     : clock_(clock),
       instance_(std::move(instance)),
-      folder_(std::move(folder)),
+      directory_(std::move(directory)),
       banner_(std::move(banner)) {}
 
 QueryLog::~QueryLog() = default;
@@ -60,7 +61,7 @@ QueryLog::~QueryLog() = default;
 // entries in the audit log or in a program's log.
 bool QueryLog::IsAllowedFile(std::string_view name) const {
   const size_t slash = name.rfind('/');
-  if (slash != name.npos && name.substr(0, slash) != folder_) return false;
+  if (slash != name.npos && name.substr(0, slash) != directory_) return false;
   const std::string_view file = name.substr(slash + 1);
   if (file.empty() || file.starts_with('.') || file.find('\0') != file.npos) return false;
   if (file == instance_ + "-general.log" || file == instance_ + "-slow.log") return true;
@@ -102,12 +103,12 @@ void QueryLog::Configure(const GlobalVariables& globals) {
 std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::string_view name) {
   if (!name.empty() && !IsAllowedFile(name)) {  // persisted by an earlier version
     log::Warning("query log {} is not written: the name is reserved or outside of {}", name,
-                 folder_);
+                 directory_);
     name = "";
   }
   const std::string path = name.empty() || name.starts_with('/')
                                ? std::string(name)
-                               : fmt::format("{}/{}", folder_, name);
+                               : fmt::format("{}/{}", directory_, name);
   if (*file != nullptr && (*file)->path() == path) return nullptr;
   std::unique_ptr<LogFile> next;
   if (!path.empty())
@@ -130,11 +131,11 @@ void QueryLog::NoteCommand(const Session& session, std::string_view command,
         "general",
         {{"SIXFOLD_USER", session.user()}, {"SIXFOLD_CONNECTION", std::to_string(row.connection)}},
         argument.empty() ? std::string(command)
-                         : fmt::format("{} {}", command, BeginningOf(argument, kMostJournalBytes)));
+                         : fmt::format("{} {}", command, BeginningOf(argument, kMaxJournalBytes)));
   if (!to_tables_) return;
   row.account = AccountOf(session);
   row.command = command;
-  row.argument = BeginningOf(argument, kMostTextBytes);
+  row.argument = BeginningOf(argument, kMaxTextBytes);
   Keep(&command_rows_, std::move(row));
 }
 
@@ -162,7 +163,7 @@ void QueryLog::NoteSlow(const Session& session, const StatementRun& run, std::st
   }
   if (journal_ != nullptr) SendToJournal(session.user(), row);
   if (!to_tables_) return;
-  row.text.resize(BeginningOf(row.text, kMostTextBytes).size());
+  row.text.resize(BeginningOf(row.text, kMaxTextBytes).size());
   Keep(&slow_rows_, std::move(row));
 }
 

@@ -48,8 +48,8 @@ struct LoggedStatement {
 
 class QueryLog {
  public:
-  /// The log files are in `folder`; `banner` begins each.
-  QueryLog(const Clock& clock, std::string instance, std::string folder, std::string banner);
+  /// The log files are in `directory`; `banner` begins each.
+  QueryLog(const Clock& clock, std::string instance, std::string directory, std::string banner);
   ~QueryLog();
 
   /// Throws ER_WRONG_VALUE_FOR_VAR unless `name` is a file in the log directory that is neither an
@@ -79,7 +79,7 @@ class QueryLog {
   bool IsAllowedFile(std::string_view name) const;
 
   const Clock& clock_;
-  const std::string instance_, folder_, banner_;
+  const std::string instance_, directory_, banner_;
   std::atomic<bool> commands_{false}, slow_{false};
   mutable std::mutex mutex_;  // guards what follows
   bool to_files_ = false, to_tables_ = false, in_utc_ = true;

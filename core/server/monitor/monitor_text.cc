@@ -23,10 +23,10 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostShownBytes = 3000;  // InnoDB's limit, too
+constexpr size_t kMaxShownBytes = 3000;  // InnoDB's limit, too
 
 std::string ShownStatement(std::string_view text) {
-  return LoggedText(text, {}, /*sql_mode=*/0).substr(0, kMostShownBytes);
+  return LoggedText(text, {}, /*sql_mode=*/0).substr(0, kMaxShownBytes);
 }
 
 std::string_view ModeName(txn::LockMode mode) {

@@ -21,7 +21,7 @@ using types::TypeId;
 namespace flag = protocol::column_flag;
 
 constexpr size_t kFlushBytes = 32 * 1024;
-constexpr size_t kMostBytes = 32 * 1024 * 1024;
+constexpr size_t kMaxBytes = 32 * 1024 * 1024;
 
 bool IsText(const DataType& type) {
   return type.collation != nullptr && !type.collation->IsBinary() &&
@@ -182,7 +182,7 @@ void WireSink::AddRows(const types::RowBatch& batch) {
   }
   rows_ += batch.rows();
   if (out_.size() < kFlushBytes) return;
-  if (!flush_(/*wait=*/out_.size() > kMostBytes)) throw MakeError(ErrorCode::kQueryInterrupted);
+  if (!flush_(/*wait=*/out_.size() > kMaxBytes)) throw MakeError(ErrorCode::kQueryInterrupted);
 }
 
 void CursorSink::BeginRows(std::span<const plan::ResultColumn> columns) {

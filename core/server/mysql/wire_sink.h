@@ -3,7 +3,7 @@
 // allocates.
 //
 // Rows leave for the socket while the statement runs (kFlushBytes), without waiting; a client that
-// does not read makes the buffer grow to kMostBytes, then the statement waits for it (bracketed).
+// does not read makes the buffer grow to kMaxBytes, then the statement waits for it (bracketed).
 // The closing packet is the statement runner's: it may come only after the commit.
 #pragma once
 

@@ -33,7 +33,7 @@ namespace {
 
 constexpr int64_t kLongestSleepUs = 1'000'000;
 constexpr int64_t kSchedulerOn = 1;  // of event_scheduler
-constexpr size_t kMostRuns = 32;
+constexpr size_t kMaxRuns = 32;
 
 std::string KeyOf(const catalog::EventDef& event) { return event.schema + '\0' + event.name; }
 
@@ -93,7 +93,7 @@ void EventScheduler::Loop() {
 
 int64_t EventScheduler::UntilNext() const {
   int64_t sleep_us = kLongestSleepUs;
-  if (runs_.size() >= kMostRuns) return sleep_us;  // a run that ends wakes the loop
+  if (runs_.size() >= kMaxRuns) return sleep_us;  // a run that ends wakes the loop
   const int64_t now_us = server_.clock().WallMicros();
   for (const auto& [name, entry] : entries_) {
     if (entry.due_us == 0) continue;
@@ -138,7 +138,7 @@ void EventScheduler::StartDue() {
   const int64_t now_us = server_.clock().WallMicros();
   for (auto& [name, entry] : entries_) {
     if (entry.due_us == 0 || entry.due_us > now_us) continue;
-    if (runs_.size() >= kMostRuns) return;
+    if (runs_.size() >= kMaxRuns) return;
     const int64_t due_us = entry.due_us;
     entry.due_us = catalog::NextRun(*entry.event, std::max(due_us, now_us));
     Run* run = &runs_.emplace_back();

@@ -4,7 +4,7 @@
 // definer's rights. When it ran is written down before it runs, so that a new writer goes on where
 // the old one was: an event that was due while nobody was the writer runs late, one that repeats at
 // most once. As in MySQL an event starts at its time although its last run still goes on; beyond
-// kMostRuns at a time, all wait for one to end.
+// kMaxRuns at a time, all wait for one to end.
 //
 // An event after its last time is dropped, or disabled where it says ON COMPLETION PRESERVE. What
 // goes wrong in one is logged.

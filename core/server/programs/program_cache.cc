@@ -5,7 +5,7 @@
 
 namespace sixfold::server {
 namespace {
-constexpr size_t kMostPrograms = 4096;
+constexpr size_t kMaxPrograms = 4096;
 }
 
 template <typename Compile>
@@ -19,7 +19,7 @@ std::shared_ptr<const ProgramCode> ProgramCache::FindOr(uint64_t version, Compil
   std::shared_ptr<const ProgramCode> code = compile();
   const size_t bytes = growth.bytes();
   std::lock_guard lock(mutex_);
-  if (by_version_.size() >= kMostPrograms || bytes_ + bytes > max_bytes_) {
+  if (by_version_.size() >= kMaxPrograms || bytes_ + bytes > max_bytes_) {
     by_version_.clear();
     bytes_ = 0;
   }

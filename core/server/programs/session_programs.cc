@@ -21,7 +21,7 @@ namespace {
 using catalog::RoutineType;
 
 /// More definitions than this at once: what lies idle is forgotten.
-constexpr size_t kMostIdlePrograms = 512;
+constexpr size_t kMaxIdlePrograms = 512;
 
 struct FunctionWithCode final : plan::StoredFunction {
   std::shared_ptr<const ProgramCode> code;
@@ -71,7 +71,7 @@ std::unique_ptr<Activation> SessionPrograms::Take(const std::shared_ptr<const Pr
 
 void SessionPrograms::GiveBack(std::unique_ptr<Activation> activation) {
   for (std::unique_ptr<OpenCursor>& cursor : activation->cursors) cursor.reset();
-  if (idle_.size() >= kMostIdlePrograms) idle_.clear();
+  if (idle_.size() >= kMaxIdlePrograms) idle_.clear();
   idle_[activation->code->routine->version].push_back(std::move(activation));
 }
 

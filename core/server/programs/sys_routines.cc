@@ -25,12 +25,12 @@ constexpr std::string_view kSysFormatStatement = R"(BEGIN
 END)";
 
 constexpr std::string_view kSysFormatPath = R"(RETURN IFNULL((
-  SELECT CONCAT('@@', name, '/', SUBSTRING(in_path, CHAR_LENGTH(folder) + 2))
-  FROM (SELECT VARIABLE_NAME AS name, TRIM(TRAILING '/' FROM VARIABLE_VALUE) AS folder
+  SELECT CONCAT('@@', name, '/', SUBSTRING(in_path, CHAR_LENGTH(directory) + 2))
+  FROM (SELECT VARIABLE_NAME AS name, TRIM(TRAILING '/' FROM VARIABLE_VALUE) AS directory
         FROM performance_schema.global_variables
-        WHERE VARIABLE_NAME IN ('datadir', 'tmpdir', 'basedir')) AS folders
-  WHERE folder <> '' AND LOCATE(CONCAT(folder, '/'), in_path) = 1
-  ORDER BY CHAR_LENGTH(folder) DESC LIMIT 1), in_path))";
+        WHERE VARIABLE_NAME IN ('datadir', 'tmpdir', 'basedir')) AS directories
+  WHERE directory <> '' AND LOCATE(CONCAT(directory, '/'), in_path) = 1
+  ORDER BY CHAR_LENGTH(directory) DESC LIMIT 1), in_path))";
 
 constexpr std::string_view kSysListAdd = R"(BEGIN
   IF in_add_value IS NULL THEN

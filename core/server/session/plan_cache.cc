@@ -17,7 +17,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostPlans = 64;
+constexpr size_t kMaxPlans = 64;
 
 void BindLiteral(const sql::TextLiteral& literal, const types::Collation* collation, Arena* arena,
                  plan::Parameter* out) {
@@ -123,7 +123,7 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
 
 CachedPlan* PlanCache::Insert(std::unique_ptr<CachedPlan> entry) {
   if (entry == nullptr) return nullptr;
-  while (entries_.size() >= kMostPlans) Erase(std::prev(entries_.end()));
+  while (entries_.size() >= kMaxPlans) Erase(std::prev(entries_.end()));
   entry->key = key_;
   entries_.push_front(std::move(entry));
   by_key_.emplace(entries_.front()->key, entries_.begin());

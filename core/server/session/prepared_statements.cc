@@ -314,7 +314,7 @@ void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
   if (prepared->plan == nullptr)  // what has a plan has none
     text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
   PreparedFigures figures{prepared->id, std::string(name),
-                          std::string(BeginningOf(text, StatementHistory::kMostTextBytes))};
+                          std::string(BeginningOf(text, StatementHistory::kMaxTextBytes))};
   session_.WithHistory([&](StatementHistory& history) {
     history.prepared().emplace(prepared->instance, std::move(figures));
   });

@@ -39,8 +39,8 @@ namespace {
 constexpr uint64_t kModeNoBackslashEscapes = 1ull << 20;
 constexpr uint64_t kWaitStepMs = 20;
 // As MySQL's process list shows of a statement.
-constexpr size_t kMostInfoBytes = 65'535;
-constexpr size_t kMostErrorBytes = 128;  // as events_statements_history shows of an error
+constexpr size_t kMaxInfoBytes = 65'535;
+constexpr size_t kMaxErrorBytes = 128;  // as events_statements_history shows of an error
 
 }  // namespace
 
@@ -487,7 +487,7 @@ void NoteError(const std::vector<types::Condition>& conditions, FinishedStatemen
   const SqlError error = kept ? conditions.back().AsError() : MakeError(ErrorCode::kUnknownError);
   statement->error = error.number();
   statement->sqlstate = error.sqlstate();
-  statement->message = BeginningOf(error.message(), kMostErrorBytes);
+  statement->message = BeginningOf(error.message(), kMaxErrorBytes);
 }
 
 }  // namespace
@@ -514,7 +514,7 @@ void Session::NoteFinished(std::string_view text, uint64_t prepared, const State
   finished_.event_id = ++finished_count_;
   finished_.event = running_event();
   finished_.prepared = prepared;
-  finished_.text.assign(BeginningOf(text, StatementHistory::kMostTextBytes));
+  finished_.text.assign(BeginningOf(text, StatementHistory::kMaxTextBytes));
   finished_.schema.assign(schema_);
   finished_.run = run;
   finished_.error = 0;
@@ -544,7 +544,7 @@ void Session::SetCommand(std::string_view command, std::string_view info, bool h
   PublishFinished();
   set_running_event(StatementEvent::kQuery);
   described_.command = command;
-  described_.info.assign(info.substr(0, kMostInfoBytes));
+  described_.info.assign(info.substr(0, kMaxInfoBytes));
   described_.has_info = has_info;
   described_.state = "";
   described_.since_ms = now_ms;

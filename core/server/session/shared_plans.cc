@@ -5,7 +5,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostSeen = 1024;  // of a shard; then it forgets them all
+constexpr size_t kMaxSeen = 1024;  // of a shard; then it forgets them all
 
 }  // namespace
 
@@ -18,7 +18,7 @@ SharedPlans::Answer SharedPlans::Find(std::string_view key) {
     shard.entries.splice(shard.entries.begin(), shard.entries, found->second);
     return {found->second->plan, true};
   }
-  if (shard.seen.size() >= kMostSeen) shard.seen.clear();
+  if (shard.seen.size() >= kMaxSeen) shard.seen.clear();
   return {nullptr, !shard.seen.insert(hash).second};
 }
 

@@ -15,7 +15,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostValueBytes = 64 << 10;
+constexpr size_t kMaxValueBytes = 64 << 10;
 
 }  // namespace
 
@@ -64,7 +64,7 @@ std::map<std::string, std::optional<std::string>> UserVariables::Texts() const {
   for (const auto& [name, slot] : slots_) {
     std::optional<std::string>& text = texts[name];
     if (slot.value.is_null()) continue;
-    text = BeginningOf(types::ToText(slot.value, slot.type, {.arena = &arena}), kMostValueBytes);
+    text = BeginningOf(types::ToText(slot.value, slot.type, {.arena = &arena}), kMaxValueBytes);
   }
   return texts;
 }

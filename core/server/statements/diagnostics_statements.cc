@@ -103,12 +103,12 @@ exec::StatementResult GetDiagnostics(StatementContext& context,
 
 namespace {
 
-constexpr size_t kMostMessageCharacters = 128;
-constexpr size_t kMostItemCharacters = 64;
+constexpr size_t kMaxMessageCharacters = 128;
+constexpr size_t kMaxItemCharacters = 64;
 
 /// The item's text; too long a one is an error in strict mode, else it is cut.
 std::string ItemText(Session& session, std::string_view name, std::string text) {
-  const size_t most = NameIs(name, "MESSAGE_TEXT") ? kMostMessageCharacters : kMostItemCharacters;
+  const size_t most = NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
   if (types::CharLength(types::kUtf8mb4Charset, text) <= most) return text;
   if ((session.sql_mode() & types::kSqlModeStrict) != 0) {
     throw MakeError(ErrorCode::kCondItemTooLong, name);

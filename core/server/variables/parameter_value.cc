@@ -19,7 +19,7 @@ struct ClusterVariable {
   std::string_view name;
   std::string_view reason;
 };
-constexpr std::string_view kByFolders = "data_dir and log_dir of the cluster decide it";
+constexpr std::string_view kByDirectories = "data_dir and log_dir of the cluster decide it";
 constexpr std::string_view kByEndpoints = "clients come by the cluster's endpoints";
 constexpr std::string_view kByRole =
     "the cluster decides which instance writes (SET GLOBAL read_only closes the writer for others)";
@@ -28,22 +28,22 @@ constexpr std::string_view kById = "instances go by their id";
 constexpr ClusterVariable kClusterVariables[] = {
     {"aurora_server_id", kById},
     {"bind_address", kByEndpoints},
-    {"datadir", kByFolders},
-    {"general_log_file", kByFolders},
+    {"datadir", kByDirectories},
+    {"general_log_file", kByDirectories},
     {"innodb_read_only", kByRole},
-    {"log_error", kByFolders},
+    {"log_error", kByDirectories},
     {"port", kByEndpoints},
     {"read_only", kByRole},
     {"secure_file_priv", "settings.secure_file_priv of the cluster decides it"},
     {"server_id", kById},
     {"server_uuid", kById},
-    {"slow_query_log_file", kByFolders},
+    {"slow_query_log_file", kByDirectories},
     {"socket", kByEndpoints},
     {"ssl_ca", kByCertificate},
     {"ssl_cert", kByCertificate},
     {"ssl_key", kByCertificate},
     {"super_read_only", kByRole},
-    {"tmpdir", kByFolders},
+    {"tmpdir", kByDirectories},
 };
 
 /// Empty: it can be set.

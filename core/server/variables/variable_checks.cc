@@ -68,9 +68,9 @@ void CheckEngine(const VariableDef& def, VariableValue* value) {
 }
 
 void CheckAuditedUsers(const VariableDef& def, VariableValue* value) {
-  constexpr size_t kMostBytes = 1024;
+  constexpr size_t kMaxBytes = 1024;
   RequireText(def, *value);
-  if (value->text.size() > kMostBytes)
+  if (value->text.size() > kMaxBytes)
     throw MakeError(ErrorCode::kWrongValueForVar, def.name, value->text);
 }
 

@@ -116,7 +116,7 @@ Statement* Parser::ParseUnlock() {
 }
 
 void Parser::ParseXid(XaStatement* xa) {
-  constexpr size_t kMostBytes = 64;
+  constexpr size_t kMaxBytes = 64;
   const auto part = [this] {
     return Is(T::kHex) || Is(T::kBit) ? ParseHexOrBit()->text : String();
   };
@@ -130,7 +130,7 @@ void Parser::ParseXid(XaStatement* xa) {
       xa->format_id = UnsignedInteger();
     }
   }
-  if (xa->gtrid.size() > kMostBytes || xa->bqual.size() > kMostBytes) SyntaxErrorAt(refused_at);
+  if (xa->gtrid.size() > kMaxBytes || xa->bqual.size() > kMaxBytes) SyntaxErrorAt(refused_at);
 }
 
 Statement* Parser::ParseXa() {

@@ -148,8 +148,8 @@ double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catal
 
 std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& table, uint32_t index,
                                                      const KeyBound& lower, const KeyBound& upper) {
-  constexpr size_t kMostStores = 32;
-  if (table.temporary || table.merge.active || table.stores.size() > kMostStores)
+  constexpr size_t kMaxStores = 32;
+  if (table.temporary || table.merge.active || table.stores.size() > kMaxStores)
     return std::nullopt;
   const auto count = [&](const catalog::TableDef& store) {
     std::string begin, end;

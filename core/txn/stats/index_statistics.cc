@@ -15,13 +15,13 @@ namespace sixfold::txn {
 namespace {
 
 constexpr int kPlaces = 12;
-constexpr int kMostNeighbours = 64;   // counted at a place
-constexpr size_t kMostParts = 4;      // more columns hardly tell rows further apart
+constexpr int kMaxNeighbours = 64;    // counted at a place
+constexpr size_t kMaxParts = 4;       // more columns hardly tell rows further apart
 constexpr double kLargeGroup = 0.05;  // of the table: a value with more rows than are counted
 constexpr uint64_t kAgeMs = 60'000;
-constexpr size_t kMostIndexes = 10'000;  // then all is sampled anew
+constexpr size_t kMaxIndexes = 10'000;  // then all is sampled anew
 
-constexpr int kMostCountedInRange = 128;
+constexpr int kMaxCountedInRange = 128;
 
 /// Keys as numbers: the eight bytes behind those that the first and the last have in common.
 class KeyScale {
@@ -80,7 +80,7 @@ class KeyWalk {
     return before ? first_ : last_;
   }
 
-  /// Rows with the key's first columns; kMostNeighbours where there are that many or more.
+  /// Rows with the key's first columns; kMaxNeighbours where there are that many or more.
   int CountEqual(std::string_view key, size_t parts) {
     std::string_view rest = key.substr(prefix_.size());
     for (size_t p = 0; p < parts; ++p) {
@@ -91,7 +91,7 @@ class KeyWalk {
     const std::string_view group = key.substr(0, key.size() - rest.size());
     int count = 0;
     cursor_.SeekForward(group);
-    for (; count < kMostNeighbours && cursor_.Valid(); ++count, cursor_.Next()) {
+    for (; count < kMaxNeighbours && cursor_.Valid(); ++count, cursor_.Next()) {
       if (!cursor_.key().starts_with(group)) break;
     }
     return std::max(count, 1);
@@ -109,7 +109,7 @@ class KeyWalk {
 
 std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
                                             const catalog::IndexDef& index, double table_rows) {
-  std::vector<double> rows(std::min(index.parts.size(), kMostParts), 1.0);
+  std::vector<double> rows(std::min(index.parts.size(), kMaxParts), 1.0);
   const auto view = reader_.OpenView(newest_());
   if (!view.ok()) ThrowStorageError(view.status());
   KeyWalk walk(**view, table, index);
@@ -121,7 +121,7 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
     for (size_t parts = 1; parts <= rows.size(); ++parts) {
       const int count = walk.CountEqual(key, parts);
       rows[parts - 1] +=
-          count < kMostNeighbours ? count : std::max<double>(count, table_rows * kLargeGroup);
+          count < kMaxNeighbours ? count : std::max<double>(count, table_rows * kLargeGroup);
     }
   }
   for (double& sum : rows) sum /= kPlaces;
@@ -141,7 +141,7 @@ double IndexStatistics::KeysBetween(std::string_view begin, std::string_view end
   if (!cursor.Valid()) return 0;
   const std::string first(cursor.key());
   int count = 0;
-  for (; count < kMostCountedInRange && cursor.Valid(); ++count) cursor.Next();
+  for (; count < kMaxCountedInRange && cursor.Valid(); ++count) cursor.Next();
   if (!cursor.Valid()) return count;
   const std::string reached(cursor.key());
   cursor.SeekBackward({});
@@ -154,7 +154,7 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
   if (index.parts.empty()) return 1;
   const auto key = std::make_pair(table.id, index.id);
   const uint64_t now_ms = clock_.MonotonicMillis();
-  parts = std::clamp<size_t>(parts, 1, std::min(index.parts.size(), kMostParts));
+  parts = std::clamp<size_t>(parts, 1, std::min(index.parts.size(), kMaxParts));
   {
     std::lock_guard lock(mutex_);
     const auto found = sampled_.find(key);
@@ -165,7 +165,7 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
   std::vector<double> rows = Sample(table, index, table_rows);
   const double answer = rows[parts - 1];
   std::lock_guard lock(mutex_);
-  if (sampled_.size() >= kMostIndexes) sampled_.clear();
+  if (sampled_.size() >= kMaxIndexes) sampled_.clear();
   sampled_[key] = {std::move(rows), now_ms, table_rows};
   return answer;
 }

@@ -3,7 +3,7 @@
 namespace sixfold::txn {
 namespace {
 
-constexpr size_t kMostKept = 100'000;  // of a part: tables that come and go leave theirs behind
+constexpr size_t kMaxKept = 100'000;  // of a part: tables that come and go leave theirs behind
 
 }  // namespace
 
@@ -24,7 +24,7 @@ void TableUses::Add(ConnectionId connection, std::span<const TableUse> uses) {
   if (uses.empty()) return;
   Part& part = parts_[connection.value() % parts_.size()];
   std::lock_guard lock(part.mutex);
-  if (part.uses.size() > kMostKept) part.uses.clear();
+  if (part.uses.size() > kMaxKept) part.uses.clear();
   for (const TableUse& use : uses) {
     const Key key{use.table, use.index};
     part.uses.try_emplace(key, TableUse{use.table, use.index}).first->second.Add(use);

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <lmdb.h>
 
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_layer.h"
@@ -55,9 +55,9 @@ class RecentStretchTest : public testing::Test {
     }
   }
 
-  const TemporaryFolder folder_{"stretch"};
+  const TemporaryDirectory directory_{"stretch"};
   const std::unique_ptr<RecentLayer> layer_ =
-      *RecentLayer::Open({.folder = folder_ / "recent", .map_bytes = size_t{1} << 30});
+      *RecentLayer::Open({.directory = directory_ / "recent", .map_bytes = size_t{1} << 30});
 };
 
 TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFromIt) {

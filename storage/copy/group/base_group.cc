@@ -84,7 +84,7 @@ StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const Gro
   return floor.lsn;
 }
 
-StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, GroupId id,
+StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& directory, GroupId id,
                                                      const Uuid& volume, size_t map_bytes,
                                                      bool sync_later) {
   LmdbOptions options;
@@ -92,20 +92,20 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, 
   options.map_bytes = map_bytes;
   options.max_tables = kTablesOfAGroup;
   options.sync_later = sync_later;
-  ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(folder, options));
+  ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(directory, options));
   options.sync_later = false;
   std::unique_ptr<BaseGroup> group(new BaseGroup(env, options));
   // What was made here before is there: what is not is damage, not to be made anew.
   const bool made_before = env->last_txn_id() > kTablesOfAGroup;
   auto tables = GroupTables::Open(*env);
-  if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", folder);
+  if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", directory);
   ASSIGN_OR_RETURN(group->tables_, std::move(tables));
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, group->BeginWrite());
   auto state = ReadGroupState(txn.get(), group->tables_);
   if (state.ok()) {
     group->state_ = *state;
     if (std::memcmp(state->volume, volume.bytes.data(), 16) != 0 || state->group != id.value()) {
-      return FailedPrecondition("{} belongs to another volume or group", folder);
+      return FailedPrecondition("{} belongs to another volume or group", directory);
     }
   } else if (absl::IsNotFound(state.status()) && !made_before) {
     std::memcpy(group->state_.volume, volume.bytes.data(), 16);
@@ -113,7 +113,7 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& folder, 
     RETURN_IF_ERROR(group->StoreState(txn.get(), group->state_));
     RETURN_IF_ERROR(txn.Commit());
   } else if (absl::IsNotFound(state.status())) {
-    return Corrupt("{}: its state is missing", folder);
+    return Corrupt("{}: its state is missing", directory);
   } else {
     return state.status();
   }
@@ -140,10 +140,10 @@ StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
 Status BaseGroup::MakeRoom() {
   ASSIGN_OR_RETURN(const auto env, Env());
   env->ClearDeadReaders();  // of killed computes: they keep freed pages from being used again
-  if (SIM_DISK_FULL(env->folder())) return ErrnoStatus(ENOSPC, "write " + env->folder());
+  if (SIM_DISK_FULL(env->directory())) return ErrnoStatus(ENOSPC, "write " + env->directory());
   // The last free bytes are not preallocated: this transaction may need few of them, or none.
   const size_t bytes = std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
-  const uint64_t available = AvailableBytesAt(env->folder()).value_or(UINT64_MAX);
+  const uint64_t available = AvailableBytesAt(env->directory()).value_or(UINT64_MAX);
   return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
 }
 

@@ -86,7 +86,7 @@ class BaseGroup {
  public:
   /// Opens the group, or creates it empty at LSN 0. Several syncs; with `sync_later` (of a new one
   /// that nobody would miss) none is before FinishAsPart().
-  static StatusOr<std::unique_ptr<BaseGroup>> Open(const std::string& folder, GroupId id,
+  static StatusOr<std::unique_ptr<BaseGroup>> Open(const std::string& directory, GroupId id,
                                                    const Uuid& volume, size_t map_bytes,
                                                    bool sync_later = false);
 

@@ -95,14 +95,14 @@ StatusOr<std::optional<size_t>> PunchFreePages(const std::shared_ptr<LmdbEnv>& e
     if (::fallocate(env->file(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, bytes) == 0)
       continue;
     if (errno == EOPNOTSUPP) break;  // this file system has none
-    return ErrnoStatus(errno, "give back pages of " + env->folder());
+    return ErrnoStatus(errno, "give back pages of " + env->directory());
   }
   return found.later * kPageBytes;
 }
 
 StatusOr<size_t> AllocatedBytes(const LmdbEnv& env) {
   struct stat info;
-  if (::fstat(env.file(), &info) != 0) return ErrnoStatus(errno, "stat " + env.folder());
+  if (::fstat(env.file(), &info) != 0) return ErrnoStatus(errno, "stat " + env.directory());
   return static_cast<size_t>(info.st_blocks) * 512;
 }
 

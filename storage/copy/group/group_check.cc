@@ -21,7 +21,7 @@ GroupCheck::~GroupCheck() {
 
 StatusOr<bool> GroupCheck::Step(size_t bytes) {
   auto more = Go(bytes);
-  if (!more.ok()) return WithContext(more.status(), LmdbEnv::Of(txn_).folder());
+  if (!more.ok()) return WithContext(more.status(), LmdbEnv::Of(txn_).directory());
   return more;
 }
 

@@ -36,12 +36,12 @@ void GroupEnv::CloseWhenUnused() {
 /// LMDB would make an empty environment where it finds no file, or one without bytes.
 StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::OpenAgain(size_t last_txn_id) const {
   struct stat info = {};
-  if (::stat((folder_ + "/data.mdb").c_str(), &info) != 0 && errno != ENOENT)
-    return ErrnoStatus(errno, "open " + folder_);
-  if (info.st_size == 0) return Corrupt("open {}: its file is gone", folder_);
-  ASSIGN_OR_RETURN(auto env, LmdbEnv::Open(folder_, options_));
+  if (::stat((directory_ + "/data.mdb").c_str(), &info) != 0 && errno != ENOENT)
+    return ErrnoStatus(errno, "open " + directory_);
+  if (info.st_size == 0) return Corrupt("open {}: its file is gone", directory_);
+  ASSIGN_OR_RETURN(auto env, LmdbEnv::Open(directory_, options_));
   if (env->last_txn_id() < last_txn_id)
-    return Corrupt("open {}: its file has lost transaction {}", folder_, last_txn_id);
+    return Corrupt("open {}: its file has lost transaction {}", directory_, last_txn_id);
   RETURN_IF_ERROR(GroupTables::Open(*env).status());
   return env;
 }

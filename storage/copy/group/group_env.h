@@ -31,7 +31,7 @@ class GroupEnv {
  public:
   /// `options`: for opening it again.
   GroupEnv(std::shared_ptr<LmdbEnv> env, const LmdbOptions& options)
-      : folder_(env->folder()), options_(options), kept_(std::move(env)), open_(kept_) {}
+      : directory_(env->directory()), options_(options), kept_(std::move(env)), open_(kept_) {}
 
   /// Opens it where it is closed. DataLoss where its file is gone, or older than it was.
   StatusOr<std::shared_ptr<LmdbEnv>> Use();
@@ -41,7 +41,7 @@ class GroupEnv {
  private:
   StatusOr<std::shared_ptr<LmdbEnv>> OpenAgain(size_t last_txn_id) const;
 
-  const std::string folder_;
+  const std::string directory_;
   const LmdbOptions options_;
   std::mutex mutex_;
   // Guarded by mutex_:

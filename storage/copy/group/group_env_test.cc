@@ -28,7 +28,7 @@ class GroupEnvTest : public BaseStoreTest {
     log_.clear();
   }
   static size_t Allocated() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
-  std::string FileOfFirstGroup() const { return store_->folder() + "/pg-1/data.mdb"; }
+  std::string FileOfFirstGroup() const { return store_->directory() + "/pg-1/data.mdb"; }
 
   uint64_t lsn_ = 0;
 };

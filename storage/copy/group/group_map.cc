@@ -65,8 +65,8 @@ size_t GroupMap::IndexOfGroup(GroupId id) const {
                              groups_.begin());
 }
 
-StatusOr<GroupMap> GroupMap::Load(const std::string& base_folder) {
-  const std::string path = base_folder + "/groups";
+StatusOr<GroupMap> GroupMap::Load(const std::string& base_directory) {
+  const std::string path = base_directory + "/groups";
   ASSIGN_OR_RETURN(const std::string bytes, ReadSmallFile(path));
   auto map = Decode(bytes);
   if (!map.ok()) return WithContext(map.status(), path);
@@ -105,12 +105,12 @@ std::string GroupMap::Encode() const {
   return bytes;
 }
 
-Status GroupMap::Store(const std::string& base_folder) const {
-  return ReplaceFile(base_folder + "/groups", Encode());
+Status GroupMap::Store(const std::string& base_directory) const {
+  return ReplaceFile(base_directory + "/groups", Encode());
 }
 
-std::string GroupFolder(const std::string& base_folder, GroupId id) {
-  return fmt::format("{}/pg-{}", base_folder, id);
+std::string GroupDirectory(const std::string& base_directory, GroupId id) {
+  return fmt::format("{}/pg-{}", base_directory, id);
 }
 
 }  // namespace sixfold::storage

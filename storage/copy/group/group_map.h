@@ -1,5 +1,5 @@
 // Which protection group holds which key. A group is a key range with one LMDB environment per
-// copy; ranges are disjoint and cover all keys. File `groups` in the base folder
+// copy; ranges are disjoint and cover all keys. File `groups` in the base directory
 // (docs/formats/base.md):
 //   u32 magic "SFGM", u32 version, u32 count, u64 changes (version 2), then per group u64 id,
 //   varint-prefixed first key, then u64 XXH3 of all before.
@@ -27,8 +27,8 @@ class GroupMap {
   GroupMap() = default;
   /// Groups cut at `split_keys` (ascending, none empty).
   static GroupMap Cut(const std::vector<std::string>& split_keys);
-  static StatusOr<GroupMap> Load(const std::string& base_folder);
-  Status Store(const std::string& base_folder) const;
+  static StatusOr<GroupMap> Load(const std::string& base_directory);
+  Status Store(const std::string& base_directory) const;
   std::string Encode() const;
   static StatusOr<GroupMap> Decode(std::string_view bytes);
 
@@ -58,7 +58,7 @@ class GroupMap {
   uint64_t changes_ = 0;
 };
 
-/// The folder of a group's environment.
-std::string GroupFolder(const std::string& base_folder, GroupId id);
+/// The directory of a group's environment.
+std::string GroupDirectory(const std::string& base_directory, GroupId id);
 
 }  // namespace sixfold::storage

@@ -49,15 +49,15 @@ StatusOr<std::vector<Moment>> DecodeMoments(std::string_view bytes) {
   return moments;
 }
 
-StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_folder) {
-  const auto bytes = ReadSmallFile(base_folder + "/moments");
+StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_directory) {
+  const auto bytes = ReadSmallFile(base_directory + "/moments");
   if (absl::IsNotFound(bytes.status())) return std::vector<Moment>();
   RETURN_IF_ERROR(bytes.status());
   return DecodeMoments(*bytes);
 }
 
-Status StoreMoments(const std::string& base_folder, const std::vector<Moment>& moments) {
-  return ReplaceFile(base_folder + "/moments", EncodeMoments(moments));
+Status StoreMoments(const std::string& base_directory, const std::vector<Moment>& moments) {
+  return ReplaceFile(base_directory + "/moments", EncodeMoments(moments));
 }
 
 }  // namespace sixfold::storage

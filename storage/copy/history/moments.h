@@ -38,8 +38,8 @@ std::string EncodeMoments(const std::vector<Moment>& moments);
 /// DataLoss where the bytes are not what was written.
 StatusOr<std::vector<Moment>> DecodeMoments(std::string_view bytes);
 /// Empty where the base has no window.
-StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_folder);
+StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_directory);
 /// Durable when it returns.
-Status StoreMoments(const std::string& base_folder, const std::vector<Moment>& moments);
+Status StoreMoments(const std::string& base_directory, const std::vector<Moment>& moments);
 
 }  // namespace sixfold::storage

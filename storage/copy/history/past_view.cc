@@ -117,16 +117,16 @@ class PastView::GroupWalk {
   std::map<std::string, StoredVersion> live_;
 };
 
-StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_folder,
+StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_directory,
                                                    int64_t wall_us) {
-  ASSIGN_OR_RETURN(const auto moments, LoadMoments(base_folder));
+  ASSIGN_OR_RETURN(const auto moments, LoadMoments(base_directory));
   const auto later = std::ranges::upper_bound(moments, wall_us, {}, &Moment::wall_us);
   if (later == moments.begin()) {
     return MakeStatus(StatusCode::kOutOfRange,
                       "read {}: its history window (history_seconds) does not reach back so far",
-                      base_folder);
+                      base_directory);
   }
-  ASSIGN_OR_RETURN(auto reader, BaseReader::Open(base_folder));
+  ASSIGN_OR_RETURN(auto reader, BaseReader::Open(base_directory));
   return std::unique_ptr<PastView>(new PastView(std::move(reader), *std::prev(later)));
 }
 

@@ -15,7 +15,8 @@ namespace sixfold::storage {
 class PastView {
  public:
   /// At the last moment at or before `wall_us` (since 1970 UTC). OutOfRange where there is none.
-  static StatusOr<std::unique_ptr<PastView>> Open(const std::string& base_folder, int64_t wall_us);
+  static StatusOr<std::unique_ptr<PastView>> Open(const std::string& base_directory,
+                                                  int64_t wall_us);
 
   const Moment& moment() const { return moment_; }
   /// The rows of then from `begin` on, ascending, until `visit` says false. OutOfRange where the

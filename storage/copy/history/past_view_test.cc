@@ -35,7 +35,7 @@ class PastViewTest : public RegroupingTest {
     return rows;
   }
   StatusOr<Rows> ReadAt(int64_t time, std::string_view begin = "") {
-    ASSIGN_OR_RETURN(const auto view, PastView::Open(store_->folder(), time));
+    ASSIGN_OR_RETURN(const auto view, PastView::Open(store_->directory(), time));
     return Read(*view, begin);
   }
   void ExpectAllMoments() {
@@ -89,7 +89,7 @@ TEST_F(PastViewTest, AMomentThatLeftTheWindowIsRefusedThoughAnOlderSnapshotLives
   HoldNow();
   Change(kPut, "k", "then");
   DrainKeeping(10);
-  const auto view = *PastView::Open(store_->folder(), now_);
+  const auto view = *PastView::Open(store_->directory(), now_);
   EXPECT_EQ(*Read(*view), (Rows{{"k", "then"}}));
   Change(kPut, "k", "now");
   DrainKeeping(0);
@@ -122,7 +122,7 @@ TEST_F(PastViewTest, AMomentThatComesAfterItsDrainIsNotListed) {
 TEST_F(PastViewTest, ADamagedListCostsTheWindowAlone) {
   Change(kPut, "k", "first");
   DrainKeeping(10);
-  std::ofstream(store_->folder() + "/moments") << "noise, and more of it";
+  std::ofstream(store_->directory() + "/moments") << "noise, and more of it";
   EXPECT_EQ(ReadAt(1).status().code(), StatusCode::kDataLoss);
   Restart();
   Change(kPut, "l", "second");

@@ -41,7 +41,7 @@ bool BaseStore::has_spare() const {
 }
 
 Status BaseStore::ReplaceGroupChanges(std::vector<GroupChange> changes) {
-  RETURN_IF_ERROR(StoreGroupChanges(options_.folder, changes));
+  RETURN_IF_ERROR(StoreGroupChanges(options_.directory, changes));
   std::lock_guard lock(changes_mutex_);
   group_changes_ = std::move(changes);
   return OkStatus();
@@ -112,7 +112,7 @@ Status BaseStore::BeginRegrouping(const GroupChange& change) {
     return OkStatus();
   }
   ASSIGN_OR_RETURN(regrouping_, Regrouping::Split(from, map_.group(index), change,
-                                                  GroupFolder(options_.folder, change.made()),
+                                                  GroupDirectory(options_.directory, change.made()),
                                                   options_.volume, options_.map_bytes));
   return OkStatus();
 }
@@ -127,7 +127,7 @@ void BaseStore::GiveUpRegrouping() {
 Status BaseStore::FinishRegrouping() {
   RETURN_IF_ERROR(regrouping_->Seal());
   GroupMap next = map_.After(regrouping_->change());
-  RETURN_IF_ERROR(next.Store(options_.folder));
+  RETURN_IF_ERROR(next.Store(options_.directory));
   next_map_ = std::move(next);
   return OkStatus();
 }
@@ -149,7 +149,7 @@ Status BaseStore::InstallMap() {
   {
     std::lock_guard lock(changes_mutex_);
     group_changes_.erase(group_changes_.begin());
-    if (change.merges()) gone_.push_back(GroupFolder(options_.folder, change.group));
+    if (change.merges()) gone_.push_back(GroupDirectory(options_.directory, change.group));
   }
   return change.merges() ? OkStatus() : groups_[map_.IndexOfGroup(change.group)]->LookBeyondEnd();
 }
@@ -157,17 +157,17 @@ Status BaseStore::InstallMap() {
 /// Readers that have its files open keep them. Renamed first: one that comes too late must find no
 /// half of it.
 StatusOr<bool> BaseStore::RemoveGone() {
-  std::string folder;
+  std::string directory;
   {
     std::lock_guard lock(changes_mutex_);
     if (gone_.empty()) return false;
-    folder = gone_.back();
+    directory = gone_.back();
   }
-  const std::string aside = options_.folder + "/gone";
-  if (folder != aside) {
+  const std::string aside = options_.directory + "/gone";
+  if (directory != aside) {
     RETURN_IF_ERROR(Wipe(aside));
-    if (::rename(folder.c_str(), aside.c_str()) != 0 && errno != ENOENT)
-      return ErrnoStatus(errno, "rename " + folder);
+    if (::rename(directory.c_str(), aside.c_str()) != 0 && errno != ENOENT)
+      return ErrnoStatus(errno, "rename " + directory);
   }
   RETURN_IF_ERROR(Wipe(aside));
   std::lock_guard lock(changes_mutex_);

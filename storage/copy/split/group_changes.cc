@@ -37,17 +37,18 @@ StatusOr<std::vector<GroupChange>> DecodeGroupChanges(std::string_view bytes) {
   return changes;
 }
 
-StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_folder) {
-  auto bytes = ReadSmallFile(base_folder + "/splits");
+StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_directory) {
+  auto bytes = ReadSmallFile(base_directory + "/splits");
   if (absl::IsNotFound(bytes.status())) return std::vector<GroupChange>();
   RETURN_IF_ERROR(bytes.status());
   auto changes = DecodeGroupChanges(*bytes);
-  if (!changes.ok()) return WithContext(changes.status(), base_folder);
+  if (!changes.ok()) return WithContext(changes.status(), base_directory);
   return changes;
 }
 
-Status StoreGroupChanges(const std::string& base_folder, const std::vector<GroupChange>& changes) {
-  return ReplaceFile(base_folder + "/splits", EncodeGroupChanges(changes));
+Status StoreGroupChanges(const std::string& base_directory,
+                         const std::vector<GroupChange>& changes) {
+  return ReplaceFile(base_directory + "/splits", EncodeGroupChanges(changes));
 }
 
 }  // namespace sixfold::storage

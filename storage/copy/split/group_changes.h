@@ -11,8 +11,9 @@
 
 namespace sixfold::storage {
 
-StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_folder);
-Status StoreGroupChanges(const std::string& base_folder, const std::vector<GroupChange>& changes);
+StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_directory);
+Status StoreGroupChanges(const std::string& base_directory,
+                         const std::vector<GroupChange>& changes);
 std::string EncodeGroupChanges(const std::vector<GroupChange>& changes);
 StatusOr<std::vector<GroupChange>> DecodeGroupChanges(std::string_view bytes);
 

@@ -213,11 +213,11 @@ class CopySlice {
 
 StatusOr<std::unique_ptr<Regrouping>> Regrouping::Split(BaseGroup& from, const GroupRange& range,
                                                         const GroupChange& change,
-                                                        const std::string& folder,
+                                                        const std::string& directory,
                                                         const Uuid& volume, size_t map_bytes) {
-  RETURN_IF_ERROR(BaseStore::Wipe(folder));
-  ASSIGN_OR_RETURN(auto made,
-                   BaseGroup::Open(folder, change.made(), volume, map_bytes, /*sync_later=*/true));
+  RETURN_IF_ERROR(BaseStore::Wipe(directory));
+  ASSIGN_OR_RETURN(
+      auto made, BaseGroup::Open(directory, change.made(), volume, map_bytes, /*sync_later=*/true));
   RETURN_IF_ERROR(made->BeginAsPartOf(from));
   std::unique_ptr<Regrouping> split(new Regrouping(from, *made, change.key, range.end, change));
   split->made_ = std::move(made);

@@ -20,11 +20,11 @@ namespace sixfold::storage {
 
 class Regrouping {
  public:
-  /// `from` has this range. The new group's folder is made anew.
+  /// `from` has this range. The new group's directory is made anew.
   static StatusOr<std::unique_ptr<Regrouping>> Split(BaseGroup& from, const GroupRange& range,
                                                      const GroupChange& change,
-                                                     const std::string& folder, const Uuid& volume,
-                                                     size_t map_bytes);
+                                                     const std::string& directory,
+                                                     const Uuid& volume, size_t map_bytes);
   /// `into` ends where `from` begins, and has nothing behind its end.
   static std::unique_ptr<Regrouping> Merge(BaseGroup& from, const GroupRange& range,
                                            BaseGroup& into, const GroupChange& change);

@@ -109,7 +109,7 @@ TEST_F(RegroupingTest, WhatWentToTheOtherGroupIsRemoved) {
   LogSplit(GroupId(1), "key-100");
   DrainAll();
   FinishRegrouping();
-  auto env = *LmdbEnv::Open(GroupFolder(store_->folder(), GroupId(1)), {});
+  auto env = *LmdbEnv::Open(GroupDirectory(store_->directory(), GroupId(1)), {});
   auto txn = *LmdbReadTxn::Begin(env);
   const GroupTables tables = *GroupTables::Open(*env);
   int rows = 0;
@@ -169,7 +169,7 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
     }
     ASSERT_FALSE(store_->regrouping());
     EXPECT_FALSE(store_->map().Has(merged));
-    EXPECT_FALSE(HasFolder(merged));
+    EXPECT_FALSE(HasDirectory(merged));
     ExpectAll(*old_view);
     ExpectAll(*NewView());
   }
@@ -231,10 +231,10 @@ TEST_F(RegroupingTest, AMergeBeginsAnewAfterACrashOrWhenItIsGivenUp) {
   const std::string chunk = *(*store_->Export())->ChunkOf("120", "140");
   ASSERT_TRUE(store_->ReplaceRows("120", "140", chunk).ok());
   const uint64_t hash = *store_->RangeHash(Lsn(lsn_));
-  ASSERT_TRUE(HasFolder(merged));
+  ASSERT_TRUE(HasDirectory(merged));
   FinishRegrouping();
   EXPECT_EQ(store_->map().size(), 1u);
-  EXPECT_FALSE(HasFolder(merged));
+  EXPECT_FALSE(HasDirectory(merged));
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn_)), hash);
 }
 
@@ -256,7 +256,7 @@ TEST_F(RegroupingTest, AGroupThatWasMadeAndMergedStaysAway) {
   EXPECT_TRUE(store_->group_changes().empty());
   FinishRegrouping();
   EXPECT_EQ(store_->map().size(), 1u);
-  EXPECT_FALSE(HasFolder(made));
+  EXPECT_FALSE(HasDirectory(made));
   ExpectAll(*NewView());
 }
 

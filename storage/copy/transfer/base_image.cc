@@ -33,7 +33,7 @@ Status ReadPages(const LmdbEnv& env, uint64_t first, uint64_t pages, char* to) {
     const auto from = static_cast<off_t>(first * kImagePageBytes + at);
     const ssize_t got = ::pread(env.file(), to + at, bytes - at, from);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return ErrnoStatus(errno, "read " + env.folder());
+    if (got < 0) return ErrnoStatus(errno, "read " + env.directory());
     if (got == 0) std::memset(to + at, 0, bytes - at);  // LMDB has not written its last pages yet
     at = got == 0 ? bytes : at + static_cast<size_t>(got);
   }
@@ -151,12 +151,12 @@ std::string_view BaseImage::Sealed() {
 StatusOr<std::unique_ptr<BaseImport>> BaseImport::Begin(const BaseOptions& options, Lsn lsn) {
   auto import = std::make_unique<BaseImport>();
   import->options_ = options;
-  import->folder_ = BaseStore::ImportFolder(options.folder);
+  import->directory_ = BaseStore::ImportDirectory(options.directory);
   import->lsn_ = lsn;
-  RETURN_IF_ERROR(BaseStore::Wipe(options.folder));
-  RETURN_IF_ERROR(BaseStore::Wipe(import->folder_));
-  if (::mkdir(import->folder_.c_str(), 0700) != 0)
-    return ErrnoStatus(errno, "create " + import->folder_);
+  RETURN_IF_ERROR(BaseStore::Wipe(options.directory));
+  RETURN_IF_ERROR(BaseStore::Wipe(import->directory_));
+  if (::mkdir(import->directory_.c_str(), 0700) != 0)
+    return ErrnoStatus(errno, "create " + import->directory_);
   return import;
 }
 
@@ -209,7 +209,7 @@ StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker
   Copying copying{image, file_.get(), bytes};
   const size_t threads = bytes > kCopiedAtOnceBytes ? kCopyingThreads : 1;
   worker.RunParts(threads, [&](size_t) { copying.Run(); });
-  RETURN_IF_ERROR(WithContext(copying.status, folder_));
+  RETURN_IF_ERROR(WithContext(copying.status, directory_));
   return true;
 }
 
@@ -234,12 +234,12 @@ Status BaseImport::TakeMap(ByteReader& reader) {
 
 Status BaseImport::TakeMap(const GroupMap& map, const std::vector<GroupChange>& changes) {
   map_ = map;
-  return StoreGroupChanges(folder_, changes);
+  return StoreGroupChanges(directory_, changes);
 }
 
 Status BaseImport::BeginGroup(GroupId id) {
-  const std::string folder = GroupFolder(folder_, id), path = folder + "/data.mdb";
-  if (::mkdir(folder.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + folder);
+  const std::string directory = GroupDirectory(directory_, id), path = directory + "/data.mdb";
+  if (::mkdir(directory.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + directory);
   constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
   if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
   // Not every file system knows O_DIRECT.
@@ -260,7 +260,7 @@ Status BaseImport::WriteRuns(ByteReader& reader) {
     if (!reader.ok() || first > pages_max || pages > pages_max - first)
       return Corrupt("image: a piece is damaged");
     const uint64_t at = first * kImagePageBytes;
-    RETURN_IF_ERROR(WithContext(WriteFully(file_.get(), at, bytes), folder_));
+    RETURN_IF_ERROR(WithContext(WriteFully(file_.get(), at, bytes), directory_));
     if (written.empty()) written.from = at;
     written.to = std::max(written.to, at + bytes.size());
   }
@@ -274,7 +274,7 @@ Status BaseImport::SendToDisk(const Range& written) {
     const auto from = static_cast<off_t>(range.from);
     const auto bytes = static_cast<off_t>(range.to - range.from);
     if (range.empty() || ::sync_file_range(file_.get(), from, bytes, how) == 0) return OkStatus();
-    return ErrnoStatus(errno, "write " + folder_);
+    return ErrnoStatus(errno, "write " + directory_);
   };
   RETURN_IF_ERROR(sync(written, SYNC_FILE_RANGE_WRITE));
   on_their_way_.push_back(written);
@@ -288,15 +288,15 @@ Status BaseImport::SendToDisk(const Range& written) {
 /// are still on their way to the disk.
 Status BaseImport::FinishGroup() {
   const GroupId id = map_.group(begun_ - 1).id;
-  const std::string folder = GroupFolder(folder_, id);
+  const std::string directory = GroupDirectory(directory_, id);
   ASSIGN_OR_RETURN(const auto group,
-                   BaseGroup::Open(folder, id, options_.volume, options_.map_bytes));
+                   BaseGroup::Open(directory, id, options_.volume, options_.map_bytes));
   if (group->applied() != lsn_)
     return Corrupt("image: group {} is at {}, not at {}", id, group->applied(), lsn_);
   if (!copies_) RETURN_IF_ERROR(group->Verify());
-  if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + folder);
+  if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + directory);
   file_.Reset();
-  RETURN_IF_ERROR(SyncFolder(folder));
+  RETURN_IF_ERROR(SyncDirectory(directory));
   return group->RaiseFloor(lsn_);  // its history is that of other snapshots
 }
 
@@ -304,10 +304,10 @@ StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
   if (begun_ == 0 || begun_ < map_.size())
     return Corrupt("image: it ends after {} of {} groups", begun_, map_.size());
   RETURN_IF_ERROR(FinishGroup());
-  RETURN_IF_ERROR(map_.Store(folder_));  // makes the names of the groups durable, too
-  if (::rename(folder_.c_str(), options_.folder.c_str()) != 0)
-    return ErrnoStatus(errno, "rename " + folder_);
-  RETURN_IF_ERROR(SyncFolder(std::filesystem::path(folder_).parent_path().string()));
+  RETURN_IF_ERROR(map_.Store(directory_));  // makes the names of the groups durable, too
+  if (::rename(directory_.c_str(), options_.directory.c_str()) != 0)
+    return ErrnoStatus(errno, "rename " + directory_);
+  RETURN_IF_ERROR(SyncDirectory(std::filesystem::path(directory_).parent_path().string()));
   return BaseStore::Open(options_);
 }
 

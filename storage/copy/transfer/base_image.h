@@ -2,7 +2,7 @@
 // "Image"): no row has to go through LMDB.
 //
 // What is being written is nobody's base before it is whole, checked and durable: it lies beside
-// the place of the base, and a crash leaves a folder that is removed some time.
+// the place of the base, and a crash leaves a directory that is removed some time.
 #pragma once
 
 #include <deque>
@@ -67,7 +67,7 @@ class BaseImage {
 /// Builds a base out of such pieces, or pages.
 class BaseImport {
  public:
-  /// Wipes what is in the folder.
+  /// Wipes what is in the directory.
   static StatusOr<std::unique_ptr<BaseImport>> Begin(const BaseOptions& options, Lsn lsn);
   /// DataLoss where the piece, or the group that it completes, is not sound.
   Status Add(std::string_view piece);
@@ -95,7 +95,7 @@ class BaseImport {
   Status FinishGroup();
 
   BaseOptions options_;
-  std::string folder_;  // where it is until it is whole
+  std::string directory_;  // where it is until it is whole
   Lsn lsn_;
   GroupMap map_;
   size_t begun_ = 0;     // so many of its groups; the last one's pages are coming

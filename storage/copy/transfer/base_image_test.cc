@@ -31,7 +31,7 @@ class BaseImageTest : public BaseStoreTest {
       log_.clear();
     }
   }
-  bool Exists(const std::string& folder) const { return std::filesystem::exists(folder); }
+  bool Exists(const std::string& directory) const { return std::filesystem::exists(directory); }
 
   SeededRandom random_{5};
   uint64_t lsn_ = 0;
@@ -45,7 +45,7 @@ TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndTakesTheSameDrains) {
   EXPECT_EQ(copy.applied_lsn(), Lsn(lsn_));
   EXPECT_EQ(copy.floor(), Lsn(lsn_));  // it kept nothing for snapshots held here
   EXPECT_EQ(*copy.RangeHash(Lsn(lsn_)), *store_->RangeHash(Lsn(lsn_)));
-  EXPECT_FALSE(Exists(BaseStore::ImportFolder(copy.folder())));
+  EXPECT_FALSE(Exists(BaseStore::ImportDirectory(copy.directory())));
 
   for (int i = 0; i < 500; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kPut, std::to_string(random_.Uniform(300)), "later"}});
@@ -114,7 +114,7 @@ TEST_F(BaseImageTest, ADamagedRowDoesNotComeIntoTheCopy) {
   ChangeMuch(*store_);
   Log(Lsn(++lsn_), {{MutationKind::kPut, "row", "what can be found in the file"}});
   MustDrain(Lsn(lsn_));
-  const std::string path = store_->folder() + "/pg-1/data.mdb";
+  const std::string path = store_->directory() + "/pg-1/data.mdb";
   std::ifstream in(path, std::ios::binary);
   const std::string all((std::istreambuf_iterator<char>(in)), {});
   const size_t at = all.find("what can be found");
@@ -125,7 +125,7 @@ TEST_F(BaseImageTest, ADamagedRowDoesNotComeIntoTheCopy) {
   EXPECT_EQ((*store_->Export())->Check(0)->Step(SIZE_MAX).status().code(), StatusCode::kDataLoss);
   const auto rebuilt = Rebuild("b", **BaseImage::Of(*store_));
   EXPECT_EQ(rebuilt.status().code(), StatusCode::kDataLoss) << rebuilt.status();
-  EXPECT_FALSE(Exists(Options("b").folder));
+  EXPECT_FALSE(Exists(Options("b").directory));
 }
 
 TEST_F(BaseImageTest, WhatIsIncompleteOrNotAsItWasSentIsRefused) {
@@ -151,7 +151,7 @@ TEST_F(BaseImageTest, ACrashAmidstLeavesAnEmptyBaseAndNoRubbish) {
   EXPECT_EQ(copy->applied_lsn(), Lsn());
   EXPECT_TRUE(copy->regrouping());
   while (copy->regrouping()) ASSERT_TRUE(copy->RegroupStep(1000).ok());
-  EXPECT_FALSE(Exists(BaseStore::ImportFolder(copy->folder())));
+  EXPECT_FALSE(Exists(BaseStore::ImportDirectory(copy->directory())));
 }
 
 }  // namespace

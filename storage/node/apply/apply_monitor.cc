@@ -56,7 +56,7 @@ ApplyStatus ApplyMonitor::status() const {
   const uint64_t lag_ns = lag_.LagNanos(now_ns);
   return {.lag_ms = lag_ns / kNanosPerMilli,
           .stalled_ms = std::min(lag_ns, now_ns - progress_ns_) / kNanosPerMilli,
-          .held_back_ms = (now_ns - held_back_since_ns_.value_or(now_ns)) / kNanosPerMilli,
+          .backpressure_ms = (now_ns - held_back_since_ns_.value_or(now_ns)) / kNanosPerMilli,
           .error = lag_.behind() ? std::string(MessageOf(error_)) : ""};
 }
 

@@ -17,10 +17,11 @@
 namespace sixfold::storage {
 
 struct ApplyStatus {
-  uint64_t lag_ms = 0;        // age of the oldest unapplied durable batch; 0 if there is none
-  uint64_t stalled_ms = 0;    // the part of the lag that has passed without any progress
-  uint64_t held_back_ms = 0;  // duration for which a full recent layer has delayed acknowledgements
-  std::string error;          // error of the last attempt; empty if it succeeded
+  uint64_t lag_ms = 0;      // age of the oldest unapplied durable batch; 0 if there is none
+  uint64_t stalled_ms = 0;  // the part of the lag that has passed without any progress
+  uint64_t backpressure_ms =
+      0;              // duration for which a full recent layer has delayed acknowledgements
+  std::string error;  // error of the last attempt; empty if it succeeded
 };
 
 class ApplyMonitor {

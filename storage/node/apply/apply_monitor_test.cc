@@ -64,9 +64,9 @@ TEST_F(ApplyMonitorTest, MeasuresEachHoldBackSeparately) {
     monitor_.Update(Lsn(), /*held_back=*/true);
     Sleep(700);
     monitor_.Update(Lsn(), /*held_back=*/true);
-    EXPECT_EQ(monitor_.status().held_back_ms, 700u);
+    EXPECT_EQ(monitor_.status().backpressure_ms, 700u);
     monitor_.Update(Lsn(), /*held_back=*/false);
-    EXPECT_EQ(monitor_.status().held_back_ms, 0u);
+    EXPECT_EQ(monitor_.status().backpressure_ms, 0u);
   }
 }
 

@@ -41,7 +41,7 @@ void ReadWatch::LookAt(LmdbEnv& env, uint64_t now_ms) {
   for (const LmdbReader& reader : env.Readers()) {
     // Its own reads (a peer's rebuild, a comparison) end with the connection they are for.
     if (reader.pid == ::getpid() || reader.txn_id >= env.last_txn_id()) continue;
-    const Key key{env.folder(), reader};
+    const Key key{env.directory(), reader};
     const auto known = since_ms_.find(key);
     const uint64_t since_ms = known != since_ms_.end() ? known->second : now_ms;
     still_[key] = since_ms;
@@ -68,7 +68,7 @@ void ReadWatch::End(LmdbEnv& env, const LmdbReader& reader, const std::string& w
   const bool still = std::find(readers.begin(), readers.end(), reader) != readers.end();
   if (!process.valid() || !still) return;
   log::Warning("process {} holds a read of {} {}: killed, what was freed since cannot be used",
-               reader.pid, env.folder(), why);
+               reader.pid, env.directory(), why);
   (void)::syscall(SYS_pidfd_send_signal, process.get(), SIGKILL, nullptr, 0);
 }
 

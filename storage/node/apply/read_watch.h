@@ -28,7 +28,7 @@ class ReadWatch {
   void Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs);
 
  private:
-  using Key = std::tuple<std::string, LmdbReader>;  // folder
+  using Key = std::tuple<std::string, LmdbReader>;  // directory
   void LookAt(LmdbEnv& env, uint64_t now_ms);
   bool TooLong(int pid, uint64_t held_ms, std::string* why) const;
   void End(LmdbEnv& env, const LmdbReader& reader, const std::string& why);

@@ -26,7 +26,7 @@ uint64_t LogFingerprint(const Uuid& volume, Epoch epoch, Lsn end, uint64_t batch
   return Checksum64({bytes, sizeof(bytes)}, batch_checksum);
 }
 
-Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
+Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_directory) {
   assembler_ = RecordAssembler();
   ready_.clear();
   next_ready_ = 0;
@@ -36,7 +36,7 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_folder) {
   position_ = changes_from_ = base_applied;
   dropped_.clear();
   group_changes_.clear();
-  Status status = recent_->Reset(base_applied, base_folder);
+  Status status = recent_->Reset(base_applied, base_directory);
   // The layer would lack the changes between its old position and the new one.
   if (!status.ok()) recent_->MarkCorrupt(status);
   return status;

@@ -34,8 +34,8 @@ class RecentFeeder {
   StatusOr<bool> Advance(CopyHost* copy);
   /// A round is under way: it needs no copy any more.
   bool amid_round() const { return !ready_.empty(); }
-  /// Starts over from the base in `base_folder`, which holds all up to `base_applied`.
-  Status Reset(Lsn base_applied, std::string_view base_folder);
+  /// Starts over from the base in `base_directory`, which holds all up to `base_applied`.
+  Status Reset(Lsn base_applied, std::string_view base_directory);
 
   RecentLayer& recent() { return *recent_; }
   /// Where the next batch to look at starts.

@@ -67,8 +67,8 @@ TEST_F(RecentFeederTest, ALayerThatCannotBeResetIsNoLongerRead) {
   while (Advance()) {
   }
   Append(2);
-  std::filesystem::remove_all(folder_ / "recent");
-  std::ofstream(folder_ / "recent") << "a file in the place of the directory";
+  std::filesystem::remove_all(directory_ / "recent");
+  std::ofstream(directory_ / "recent") << "a file in the place of the directory";
   EXPECT_FALSE(feeder_->Reset(end(), "").ok());
   EXPECT_TRUE(feeder_->recent().corrupt());
 }

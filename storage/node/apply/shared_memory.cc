@@ -40,10 +40,10 @@ Lsn HighestBase(std::span<const FeedSource> sources) {
 /// Checks that the environment that the page names is one of this directory's, and exists.
 Status CheckEnvironment(const Progress& progress, const RecentOptions& options) {
   ASSIGN_OR_RETURN(const Progress::Places places, progress.ReadPlaces());
-  const std::string parent = std::filesystem::path(places.recent_folder).parent_path().string();
-  if (parent != options.folder && parent != options.space.disk_folder)
+  const std::string parent = std::filesystem::path(places.recent_directory).parent_path().string();
+  if (parent != options.directory && parent != options.space.disk_directory)
     return Corrupt("it is a copy of another directory");
-  return WatchedFile::At(places.recent_folder + "/data.mdb").status();
+  return WatchedFile::At(places.recent_directory + "/data.mdb").status();
 }
 
 }  // namespace
@@ -58,34 +58,34 @@ SharedMemory::SharedMemory(SharedMemoryDirectories directories, const SharedMemo
   }
   sizing_ = SizeRecentLayer(options.recent_bytes, memory_bytes,
                             SpaceAt(directories_.disk_parent()).free_bytes / options.local_azs);
-  for (const std::string& folder : directories_.List()) {
-    const auto previous = Progress::OpenAbandoned(folder);
+  for (const std::string& directory : directories_.List()) {
+    const auto previous = Progress::OpenAbandoned(directory);
     if (previous.ok()) unfinished_checkpoints_ = previous->page().drains_unfinished.load();
   }
 }
 
-RecentOptions SharedMemory::LayerOptions(const std::string& folder, Lsn start) const {
+RecentOptions SharedMemory::LayerOptions(const std::string& directory, Lsn start) const {
   RecentOptions options;
-  options.folder = folder;
+  options.directory = directory;
   options.volume = volume_;
   options.full_bytes = sizing_.full_bytes;
   options.start = start;
-  options.space.disk_folder =
-      fmt::format("{}/{}", directories_.disk_parent(), NameOfDirectory(folder));
-  options.space.memory_limit_bytes = IsInMemory(folder) ? sizing_.memory_limit_bytes : 0;
-  options.space.preferred = IsInMemory(folder) ? sizing_.preferred : Medium::kDisk;
+  options.space.disk_directory =
+      fmt::format("{}/{}", directories_.disk_parent(), NameOfDirectory(directory));
+  options.space.memory_limit_bytes = IsInMemory(directory) ? sizing_.memory_limit_bytes : 0;
+  options.space.preferred = IsInMemory(directory) ? sizing_.preferred : Medium::kDisk;
   return options;
 }
 
 StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::OpenLayer(const Slots& slots,
                                                                std::span<const FeedSource> sources,
                                                                Random& random) {
-  for (const std::string& folder : directories_.List()) {
+  for (const std::string& directory : directories_.List()) {
     // A directory on disk may have been torn by a power failure, which leaves no trace in it.
-    if (!IsInMemory(folder)) continue;
-    auto layer = Inherit(folder, slots, sources);
+    if (!IsInMemory(directory)) continue;
+    auto layer = Inherit(directory, slots, sources);
     if (layer.ok()) return layer;
-    log::Info("discarding the shared memory in {}: {}", folder, MessageOf(layer.status()));
+    log::Info("discarding the shared memory in {}: {}", directory, MessageOf(layer.status()));
   }
   Discard();
   const Lsn start = ChooseSeat(sources).value_or(Lsn());
@@ -98,11 +98,11 @@ StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::OpenLayer(const Slots& slot
   return Create(fmt::format("{}/{}", directories_.disk_parent(), name), start);
 }
 
-StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Inherit(const std::string& folder,
+StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Inherit(const std::string& directory,
                                                              const Slots& slots,
                                                              std::span<const FeedSource> sources) {
-  ASSIGN_OR_RETURN(UniqueFd lock, SharedMemoryDirectories::Lock(folder));
-  ASSIGN_OR_RETURN(Progress progress, Progress::OpenAbandoned(folder));
+  ASSIGN_OR_RETURN(UniqueFd lock, SharedMemoryDirectories::Lock(directory));
+  ASSIGN_OR_RETURN(Progress progress, Progress::OpenAbandoned(directory));
   ProgressPage& page = progress.page();
   if (page.corrupt.load() != 0) return Corrupt("it was found to be corrupt");
   const Lsn applied(page.applied.load());
@@ -115,28 +115,29 @@ StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Inherit(const std::string& 
     SIM_MARK("shared memory does not match the base stores");
     return FailedPrecondition("its position, LSN {}, does not match the base stores", applied);
   }
-  const RecentOptions options = LayerOptions(folder, *start);
+  const RecentOptions options = LayerOptions(directory, *start);
   RETURN_IF_ERROR(CheckEnvironment(progress, options));
   // The page may be older than the last checkpoint, whose snapshots can no longer be registered.
   page.drain_target.store(std::max(page.drain_target.load(), HighestBase(sources).value()));
-  RETURN_IF_ERROR(directories_.Remove(NameOfDirectory(folder)));
+  RETURN_IF_ERROR(directories_.Remove(NameOfDirectory(directory)));
   ASSIGN_OR_RETURN(auto layer, RecentLayer::Inherit(options, std::move(progress)));
-  folder_ = folder;
+  directory_ = directory;
   lock_ = std::move(lock);
   return layer;
 }
 
-StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Create(const std::string& folder, Lsn start) {
-  RETURN_IF_ERROR(SharedMemoryDirectories::Create(folder));
-  ASSIGN_OR_RETURN(lock_, SharedMemoryDirectories::Lock(folder));
-  folder_ = folder;
-  return RecentLayer::Open(LayerOptions(folder, start));
+StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Create(const std::string& directory,
+                                                            Lsn start) {
+  RETURN_IF_ERROR(SharedMemoryDirectories::Create(directory));
+  ASSIGN_OR_RETURN(lock_, SharedMemoryDirectories::Lock(directory));
+  directory_ = directory;
+  return RecentLayer::Open(LayerOptions(directory, start));
 }
 
 Status SharedMemory::Verify(RecentLayer& layer) const {
   RETURN_IF_ERROR(layer.Verify());
-  if (SharedMemoryDirectories::IsPrivate(folder_)) return OkStatus();
-  layer.MarkCorrupt(Corrupt("other users were given access to {}", folder_));
+  if (SharedMemoryDirectories::IsPrivate(directory_)) return OkStatus();
+  layer.MarkCorrupt(Corrupt("other users were given access to {}", directory_));
   return layer.Verify();
 }
 
@@ -147,7 +148,7 @@ void SharedMemory::Discard() {
 }
 
 std::optional<std::string> SharedMemory::SizeWarning() const {
-  if (!IsInMemory(folder_))
+  if (!IsInMemory(directory_))
     return "/dev/shm cannot be used, so recent changes are cached in the data directory";
   if (sizing_.preferred == Medium::kMemory) return std::nullopt;
   return "/dev/shm is too small, so recent changes are cached in the data directory; "

@@ -52,17 +52,17 @@ class SharedMemory {
   std::optional<std::string> SizeWarning() const;
 
  private:
-  RecentOptions LayerOptions(const std::string& folder, Lsn start) const;
-  StatusOr<std::unique_ptr<RecentLayer>> Inherit(const std::string& folder, const Slots& slots,
+  RecentOptions LayerOptions(const std::string& directory, Lsn start) const;
+  StatusOr<std::unique_ptr<RecentLayer>> Inherit(const std::string& directory, const Slots& slots,
                                                  std::span<const FeedSource> sources);
-  StatusOr<std::unique_ptr<RecentLayer>> Create(const std::string& folder, Lsn start);
+  StatusOr<std::unique_ptr<RecentLayer>> Create(const std::string& directory, Lsn start);
 
   const SharedMemoryDirectories directories_;
   const SharedMemoryOptions options_;
   const Uuid volume_;
   RecentSizing sizing_;
   uint64_t unfinished_checkpoints_ = 0;
-  std::string folder_;
+  std::string directory_;
   UniqueFd lock_;
 };
 

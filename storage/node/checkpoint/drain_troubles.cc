@@ -4,7 +4,7 @@
 
 namespace sixfold::storage {
 
-std::string DrainTroubles::News(CopyId copy, std::string_view folder, const Status& status) {
+std::string DrainTroubles::News(CopyId copy, std::string_view directory, const Status& status) {
   if (status.ok()) {
     if (troubles_.erase(copy) == 0) return {};
     return fmt::format("copy {} drains again", copy);
@@ -17,7 +17,7 @@ std::string DrainTroubles::News(CopyId copy, std::string_view folder, const Stat
   return what + fmt::format(
                     "; it waits, and goes on by itself once there is room: make some on the disk "
                     "of {}, or detach the copy and change the disk",
-                    folder);
+                    directory);
 }
 
 }  // namespace sixfold::storage

@@ -12,9 +12,9 @@ namespace sixfold::storage {
 
 class DrainTroubles {
  public:
-  /// What a person should hear of a drain of `copy`, at `folder`, that ended like this: a trouble
-  /// that is new or of another kind than before, or its end. "": nothing new.
-  std::string News(CopyId copy, std::string_view folder, const Status& status);
+  /// What a person should hear of a drain of `copy`, at `directory`, that ended like this: a
+  /// trouble that is new or of another kind than before, or its end. "": nothing new.
+  std::string News(CopyId copy, std::string_view directory, const Status& status);
 
  private:
   std::map<CopyId, StatusCode> troubles_;

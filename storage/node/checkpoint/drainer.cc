@@ -15,9 +15,9 @@ constexpr size_t kLogPieceBytes = 16 << 20;
 constexpr size_t kFullDiskPieceBytes = 2 << 20;  // of log that a copy on a full disk takes at once
 constexpr uint64_t kLowSpaceIntervalMs = 1'000;
 constexpr uint64_t kFullDiskRetryMs = 500;
-constexpr size_t kBytesATurn = 32 << 20;      // that are copied or removed between drains
-constexpr size_t kLeastBytesATurn = 1 << 20;  // as many it counts for, whatever came of it
-constexpr uint64_t kCopiedAndRemoved = 2;     // times what a drain brings
+constexpr size_t kBytesATurn = 32 << 20;    // that are copied or removed between drains
+constexpr size_t kMinBytesATurn = 1 << 20;  // as many it counts for, whatever came of it
+constexpr uint64_t kCopiedAndRemoved = 2;   // times what a drain brings
 
 /// Nothing in these batches can be drained yet: they hold a beginning of a large transaction only.
 bool OpenPartsOnly(std::string_view batches) {
@@ -119,9 +119,8 @@ bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
 }
 
 void Drainer::DrainForPeer() {
-  constexpr uint64_t kLeastBetweenMs = 2'000;  // it asks again and again
-  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kLeastBetweenMs)
-    DrainSoon();
+  constexpr uint64_t kMinBetweenMs = 2'000;  // it asks again and again
+  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kMinBetweenMs) DrainSoon();
 }
 
 void Drainer::NoteApplied(uint64_t now_ms) {
@@ -218,7 +217,7 @@ bool Drainer::RegroupSome(bool drain_waits) {
         });
       },
       [this, turns] {
-        size_t most = kLeastBytesATurn;
+        size_t most = kMinBytesATurn;
         for (const Turn& turn : *turns) {
           RegroupTurnDone(*turn.slot, turn.bytes);
           most = std::max(most, turn.bytes.value_or(kBytesATurn));
@@ -404,8 +403,8 @@ void Drainer::Start(Lsn target) {
 
 void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
   if (rows == 0) return;
-  slot.damage_found += rows;
-  slot.damage_mended += rows;
+  slot.corruptions_found += rows;
+  slot.corruptions_repaired += rows;
   log::Warning("copy {}: {} damaged rows were replaced by newer ones", slot.id(), rows);
 }
 
@@ -415,7 +414,7 @@ void Drainer::Report(CopySlot& slot, const Status& status) {
     slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
   }
   slot.waits_for = status.ok() ? "" : fmt::format("drain: {}", MessageOf(status));
-  const std::string news = troubles_.News(slot.id(), slot.folder, status);
+  const std::string news = troubles_.News(slot.id(), slot.directory, status);
   if (news.empty()) return;
   log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, news);
 }

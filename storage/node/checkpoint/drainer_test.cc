@@ -50,7 +50,8 @@ class CheckpointTest : public FedLayerTest {
   void Start(const DrainOptions& options) {
     slot_ = slots_.emplace_back(std::make_unique<CopySlot>()).get();
     slot_->host = std::move(owned_host_);
-    slot_->base = *BaseStore::Open({.folder = folder_ / "base", .map_bytes = size_t{1} << 30});
+    slot_->base =
+        *BaseStore::Open({.directory = directory_ / "base", .map_bytes = size_t{1} << 30});
     auto worker = std::make_unique<DeferredWorker>();
     worker_ = worker.get();
     drainer_.emplace(loop_, clock_, std::move(worker), *feeder_, slots_, options);
@@ -156,7 +157,7 @@ TEST_F(DrainerTest, SplitsAGroupThoughADrainIsDueAtEveryTick) {
   std::vector<std::unique_ptr<CopySlot>> slots;
   CopySlot& slot = *slots.emplace_back(std::make_unique<CopySlot>());
   slot.host = std::move(owned_host_);
-  slot.base = *BaseStore::Open({.folder = folder_ / "base", .map_bytes = size_t{1} << 30});
+  slot.base = *BaseStore::Open({.directory = directory_ / "base", .map_bytes = size_t{1} << 30});
   const SystemClock clock;
   Drainer drainer(loop_, clock, std::make_unique<AtOnceWorker>(), *feeder_, slots,
                   {.bytes = 1, .age_min_ms = 0});

@@ -13,7 +13,7 @@ namespace sixfold::storage {
 BaseRebuild::BaseRebuild(StorageNode& node, CopySlot& slot, std::string from, Built built)
     : node_(node),
       slot_(slot),
-      options_{.folder = slot.base_folder(), .volume = node.volume_},
+      options_{.directory = slot.base_directory(), .volume = node.volume_},
       from_(std::move(from)),
       built_(std::move(built)),
       heard_vdl_(node.heard_vdl_) {}
@@ -39,7 +39,7 @@ void BaseRebuild::End(const Status& status) {
   // What is damaged there is mended there, and another one is asked.
   const bool damaged = status.code() == StatusCode::kDataLoss;
   log::Write(damaged ? log::Level::kWarning : log::Level::kError,
-             fmt::format("rebuild of {} from {}: {}", slot_.folder, from_, ToString(status)));
+             fmt::format("rebuild of {} from {}: {}", slot_.directory, from_, ToString(status)));
 }
 
 std::unique_ptr<BackgroundWorker> BaseRebuild::MakeWorker() const {

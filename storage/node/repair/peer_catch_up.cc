@@ -243,19 +243,19 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
     if (node_.volume_.IsNil()) node_.volume_ = peer->hello.volume;
     const CopyId id(1000 + node_.seams_.random.Next64() % (uint64_t{1} << 40));
     const Status formatted =
-        CopyHost::Format(node_.seams_.disk, slot.folder,
+        CopyHost::Format(node_.seams_.disk, slot.directory,
                          {node_.volume_, node_.options_.cluster_id, node_.options_.az}, id,
                          CopyStanding::kRebuilding, *newest);
     if (const Status opened = formatted.ok() ? node_.OpenSlot(slot) : formatted; !opened.ok()) {
       const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
       if (std::exchange(slot.waits_for, reason) != reason)
-        log::Error("{}: {}", slot.folder, reason);
+        log::Error("{}: {}", slot.directory, reason);
       return;
     }
     slot.waits_for.clear();
     slot.base.reset();
     slot.rebuilding = true;
-    log::Warning("no copy at {}: copy {} is being rebuilt there", slot.folder, id);
+    log::Warning("no copy at {}: copy {} is being rebuilt there", slot.directory, id);
     // The writer asks for promises when it connects.
     node_.CloseWriters(Unavailable("a copy joined"));
     return;

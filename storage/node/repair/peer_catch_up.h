@@ -24,7 +24,7 @@ class PeerCatchUp final : public PeerLinks::User {
 
   /// Lets go of a copy that is taken out; false: a part of a base is being written, ask again.
   bool Leave(CopySlot& slot);
-  /// A copy came back, or an empty folder where one is to be built.
+  /// A copy came back, or an empty directory where one is to be built.
   void Enter(CopySlot& slot);
 
   /// Its base is of no use: a peer's takes its place, while the copy goes on being there. False:

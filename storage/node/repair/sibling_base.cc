@@ -35,7 +35,7 @@ std::unique_ptr<SiblingBase> SiblingBase::Begin(StorageNode& node, CopySlot& slo
 
 SiblingBase::SiblingBase(StorageNode& node, CopySlot& slot, const CopySlot& sibling, Built built,
                          Source source)
-    : BaseRebuild(node, slot, sibling.folder, std::move(built)),
+    : BaseRebuild(node, slot, sibling.directory, std::move(built)),
       source_(std::move(source)),
       copier_(MakeWorker()),
       checker_(MakeWorker()) {

@@ -249,11 +249,11 @@ void BaseScrub::OnMended(const Mending& mending) {
                             : fmt::format("had damage ({})", MessageOf(patient.damage)));
     if (patient.mended.ok()) {
       SIM_MARK("damaged rows are mended");
-      ++slot.damage_found;
-      ++slot.damage_mended;
+      ++slot.corruptions_found;
+      ++slot.corruptions_repaired;
       log::Warning("{}; they were replaced", what);
     } else if (patient.mended.code() == StatusCode::kDataLoss) {
-      ++slot.damage_found;
+      ++slot.corruptions_found;
       log::Error("{}; its base is rebuilt from peers: {}", what, ToString(patient.mended));
       node_.catch_up_->Rebuild(slot);
     } else {

@@ -56,9 +56,9 @@ bool LogScrub::Begin(CopySlot& slot, Place& place, uint64_t now_ms) {
 
 void LogScrub::CheckSuperblock(CopySlot& slot) {
   // Counted once it is durable: who reads the count may take the disk's word for it.
-  if (!slot.host->MendSuperblock([&slot] { ++slot.damage_mended; })) return;
+  if (!slot.host->MendSuperblock([&slot] { ++slot.corruptions_repaired; })) return;
   SIM_MARK("a damaged superblock is written again");
-  ++slot.damage_found;
+  ++slot.corruptions_found;
   log::Warning("copy {}: its superblock was damaged on the disk, and is written again", slot.id());
 }
 
@@ -89,18 +89,18 @@ void LogScrub::OnRead(CopySlot& slot, Place& place, const LogPiece& piece,
                       const LogDamage& damage) {
   for (const BatchEntry& entry : damage.batches) {
     if (!slot.host->log().Holds(entry)) continue;  // cut or recycled meanwhile
-    ++slot.damage_found;
+    ++slot.corruptions_found;
     place.damaged.push_back(entry);
   }
   place.peers_asked = 0;
   if (!damage.header || !slot.host->log().Holds(piece.batches.front())) return;
   SIM_MARK("a damaged segment header is written again");
-  ++slot.damage_found;
+  ++slot.corruptions_found;
   log::Warning("copy {}: the header of the segment at {} was damaged, and is written again",
                slot.id(), piece.segment_start);
   slot.host->log().MendHeader(piece.segment_start, [&slot, host = slot.host.get()](Status written) {
     if (!written.ok()) return host->Fail(written);
-    ++slot.damage_mended;
+    ++slot.corruptions_repaired;
   });
 }
 
@@ -166,7 +166,7 @@ bool LogScrub::Mend(CopySlot& slot, Place& place, std::string_view batches, std:
   slot.host->log().MendBatch(std::move(padded), entry,
                              [&slot, host = slot.host.get()](Status written) {
                                if (!written.ok()) return host->Fail(written);
-                               ++slot.damage_mended;
+                               ++slot.corruptions_repaired;
                              });
   return true;
 }

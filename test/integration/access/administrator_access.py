@@ -126,7 +126,7 @@ class Sessions(IntegrationTest):
             (limit, open_files), = run(admin, CREATE_APP, "SELECT @@max_connections, @@open_files_limit")
             self.assertEqual(open_files, 512)
             self.assertIn(f"max_connections is lowered from 2000 to {limit} because the open-file limit is 512",
-                          (cluster.folder / "var/log/compute-db-1.log").read_text())
+                          (cluster.directory / "var/log/compute-db-1.log").read_text())
             self.assertEqual(run(admin, "SET GLOBAL max_connections = 5000", "SHOW WARNINGS")[0][1], 1292)
             self.assertEqual(run(admin, "SELECT @@max_connections"), ((limit,),))
 

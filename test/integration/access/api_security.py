@@ -96,7 +96,7 @@ class Secrets(IntegrationTest):
                     self.assertNotIn("hush", str(told))
             with self.assertRaises(pymysql.MySQLError):
                 cluster.connect(password="hush-wrong")
-            logs = cluster.folder / "var/log"
+            logs = cluster.directory / "var/log"
             for kind in ("general", "slow", "audit"):
                 eventually(lambda: "the last" in (logs / f"db-1-{kind}.log").read_text(), what=f"the {kind} log")
             token = tokens(cluster)["admin"]
@@ -117,14 +117,14 @@ class Certificates(IntegrationTest):
     def test_new_ones_are_shown_and_nobody_is_cut_off(self):
         with self.cluster(change=lambda c: c.update(console="0.0.0.0:0")) as cluster:
             mysql, console = cluster.port(), int(cluster.status()["console"].rsplit(":", 1)[1])
-            folder, pids = cluster.folder / "var/control-tls", cluster.pids()
-            guest = cluster.connect(ssl={"ca": str(folder / "ca.pem")})
-            authority = str(folder / "server-cert.pem")  # the new one is its own
+            directory, pids = cluster.directory / "var/control-tls", cluster.pids()
+            guest = cluster.connect(ssl={"ca": str(directory / "ca.pem")})
+            authority = str(directory / "server-cert.pem")  # the new one is its own
             subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "9", "-subj", "/CN=renewed",
-                            "-addext", "subjectAltName=DNS:renewed,IP:127.0.0.1", "-keyout", folder / "new-key.pem",
-                            "-out", folder / "new-cert.pem"], check=True, capture_output=True)
+                            "-addext", "subjectAltName=DNS:renewed,IP:127.0.0.1", "-keyout", directory / "new-key.pem",
+                            "-out", directory / "new-cert.pem"], check=True, capture_output=True)
             for part in ("key", "cert"):
-                os.replace(folder / f"new-{part}.pem", folder / f"server-{part}.pem")
+                os.replace(directory / f"new-{part}.pem", directory / f"server-{part}.pem")
             with contextlib.closing(cluster.connect(port=mysql, ssl={"ca": authority})) as fresh:  # checks name and certificate
                 fresh.ping(reconnect=False)
             context = ssl.create_default_context(cafile=authority)

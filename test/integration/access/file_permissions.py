@@ -15,7 +15,7 @@ OTHER_USER = 61002  # needs no account
 
 def entries(cluster):
     """Yields the path and mode of everything in the data directory and on the mounts."""
-    for top in (cluster.folder / "var", *cluster.folder.glob("az-*/disk*/sixfold-*")):
+    for top in (cluster.directory / "var", *cluster.directory.glob("az-*/disk*/sixfold-*")):
         for directory, _, files in os.walk(top):
             for path in (directory, *(os.path.join(directory, name) for name in files)):
                 with contextlib.suppress(FileNotFoundError):
@@ -37,7 +37,7 @@ class FilePermissions(IntegrationTest):
         for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (a INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)",
                           "SET GLOBAL general_log = ON", "SELECT a FROM d.t INTO OUTFILE 'rows.csv'"):
             cluster.query(statement)
-        eventually((cluster.folder / "var/log/db-1-general.log").exists, what="the general log")
+        eventually((cluster.directory / "var/log/db-1-general.log").exists, what="the general log")
         cluster.ctl("compare")  # makes a checkpoint
         self.assertLessEqual({"rows.csv", "data.mdb", "api.sock", "db-1.mysql.sock", "storage-az-a.sock", "topology"},
                              {os.path.basename(path) for path, _ in entries(cluster)})
@@ -64,7 +64,7 @@ class FilePermissions(IntegrationTest):
         for name in ("var", "var/control", "var/log", "az-b/disk2/sixfold-{id}", "az-b/disk2/sixfold-{id}/copy-1"):
             cluster = self.cluster(fakes=True)
             self.addCleanup(cluster.clean_up)
-            theirs = cluster.folder / name.format(id=cluster.id)
+            theirs = cluster.directory / name.format(id=cluster.id)
             theirs.mkdir(parents=True)
             os.chown(theirs, OTHER_USER, OTHER_USER)
             done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], capture_output=True,
@@ -79,14 +79,14 @@ class FilePermissions(IntegrationTest):
             def add(path):
                 return cluster.api("POST", "/v1/endpoints", {"name": "local", "type": "cluster", "listen": f"unix:{path}"})
 
-            for path, reason in ((cluster.folder / "var/format", "is not a socket"), (cluster.run / "api.sock", "is taken"),
+            for path, reason in ((cluster.directory / "var/format", "is not a socket"), (cluster.run / "api.sock", "is taken"),
                                  (cluster.run / "db-1.handoff.sock", "is taken")):
                 before = path.stat()
                 status, answer = add(path)
                 self.assertEqual(status, 409, answer)
                 self.assertIn(reason, answer["error"])
                 self.assertEqual((path.stat().st_ino, path.stat().st_mode), (before.st_ino, before.st_mode))
-            stale = cluster.folder / "mysql.sock"
+            stale = cluster.directory / "mysql.sock"
             with socket.socket(socket.AF_UNIX) as closed:
                 closed.bind(str(stale))
             self.assertEqual(add(stale)[0], 200)

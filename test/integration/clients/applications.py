@@ -127,25 +127,25 @@ class Applications(IntegrationTest):
 
     def test_mydumper_and_myloader(self):
         self.need(shutil.which("mydumper") and shutil.which("myloader"), "mydumper")
-        with self.cluster() as cluster, tempfile.TemporaryDirectory() as folder:
+        with self.cluster() as cluster, tempfile.TemporaryDirectory() as directory:
             base = ["-h", "127.0.0.1", "-P", cluster.port(), "-u", "admin", "-p", "secret"]
             cluster.query("CREATE DATABASE shop CHARACTER SET utf8mb4")
             self.run_program("mysql", *self.options(cluster), "--default-character-set=utf8mb4", "shop", stdin=SHOP)
-            self.run_program("mydumper", *base, "-B", "shop", "-o", folder, "-t", "2")
-            self.run_program("myloader", *base, "-d", folder, "-s", "shop", "-B", "loaded", "-t", "2")
+            self.run_program("mydumper", *base, "-B", "shop", "-o", directory, "-t", "2")
+            self.run_program("myloader", *base, "-d", directory, "-s", "shop", "-B", "loaded", "-t", "2")
             for table in ("parent", "child"):
                 sums = [cluster.query(f"CHECKSUM TABLE {schema}.{table}")[0][1] for schema in ("shop", "loaded")]
                 self.assertEqual(sums[0], sums[1], table)
 
     def test_mysqlimport_and_mysqlslap(self):
         with self.cluster() as cluster, contextlib.ExitStack() as stack:
-            folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
             base = self.options(cluster)
             cluster.query("CREATE DATABASE shop CHARACTER SET utf8mb4")
             cluster.query("CREATE TABLE shop.price (id INT PRIMARY KEY, name VARCHAR(20), price DECIMAL(8,2))")
-            (folder / "price.csv").write_text('id,name,price\n1,"a, b",1.25\n2,"📚",\\N\n')
+            (directory / "price.csv").write_text('id,name,price\n1,"a, b",1.25\n2,"📚",\\N\n')
             self.run_program("mysqlimport", *base, "--local", "--fields-terminated-by=,", "--fields-optionally-enclosed-by=\"",
-                             "--ignore-lines=1", "--default-character-set=utf8mb4", "shop", folder / "price.csv")
+                             "--ignore-lines=1", "--default-character-set=utf8mb4", "shop", directory / "price.csv")
             self.assertEqual(cluster.query("SELECT name, price IS NULL FROM shop.price ORDER BY id"), (("a, b", 0), ("📚", 1)))
             out = self.run_program("mysqlslap", *base, "--auto-generate-sql", "--concurrency=4", "--number-of-queries=100")
             self.assertIn("Average number of seconds", out)

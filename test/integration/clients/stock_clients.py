@@ -210,7 +210,7 @@ class Clients(IntegrationTest):
 
     def test_query_logs_are_mysqls(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
-            logs = cluster.folder / "var/log"
+            logs = cluster.directory / "var/log"
             cursor.execute("SET GLOBAL general_log = ON, GLOBAL slow_query_log = ON, SESSION long_query_time = 0")
             for number in range(3):
                 cursor.execute("SELECT 'seen', %s", [number])
@@ -229,7 +229,7 @@ class Clients(IntegrationTest):
             digest = subprocess.run(["pt-query-digest", "--limit", "100", logs / "db-1-slow.log"], capture_output=True, text=True)
             self.assertRegex(digest.stdout, r"(?s)# Count +\d+ +3\n(?:#[^\n]*\n)*SELECT 'seen', \d\\G")
             # Debian's mysqldumpslow is MariaDB's, which knows the time in its own form only.
-            timeless = cluster.folder / "timeless.log"
+            timeless = cluster.directory / "timeless.log"
             timeless.write_text(re.sub(r"# Time: .*\n", "", (logs / "db-1-slow.log").read_text()))
             summary = subprocess.run(["mysqldumpslow", timeless], capture_output=True, text=True)
             self.assertRegex(summary.stdout, r"Count: 3 [^\n]*\n +SELECT 'S', N\n")
@@ -242,7 +242,7 @@ class Clients(IntegrationTest):
 
     def test_audit_log_is_auroras(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
-            log = cluster.folder / "var/log/db-1-audit.log"
+            log = cluster.directory / "var/log/db-1-audit.log"
             statements = ["CREATE DATABASE audited", "CREATE TABLE audited.t (a INT)", "INSERT INTO audited.t VALUES (1)",
                           "RENAME TABLE audited.t TO audited.u", "CREATE USER quiet IDENTIFIED BY 'hush'", "GRANT ALL ON *.* TO quiet"]
 
@@ -376,7 +376,7 @@ class Clients(IntegrationTest):
     @check
     def test_clients_can_check_the_server_and_must_use_tls_where_it_says_so(self):
         with self.cluster() as cluster:
-            port, authority = cluster.port(), str(cluster.folder / "var/control-tls/ca.pem")
+            port, authority = cluster.port(), str(cluster.directory / "var/control-tls/ca.pem")
             cluster.query("SET GLOBAL require_secure_transport = ON")
             with self.assertRaises(pymysql.err.OperationalError) as refused:
                 cluster.connect(port=port)

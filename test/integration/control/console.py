@@ -65,7 +65,7 @@ class ConsoleAccess(IntegrationTest):
         with self.console() as cluster:
             address, viewer, operator = cluster.status()["console"], self.token(cluster, "viewer"), self.token(cluster, "operator")
             long = "".join(f"line {number}\n" for number in range(200_000))  # more than one answer has
-            (cluster.folder / "var/log/long.log").write_text(long)
+            (cluster.directory / "var/log/long.log").write_text(long)
             for path in ("/v1/logs", "/v1/logs/long.log"):
                 self.assertEqual(ask(address, path, viewer)[0], 403)
             listed = {log["name"]: log["bytes"] for log in json.loads(ask(address, "/v1/logs", operator)[2])["logs"]}
@@ -142,7 +142,7 @@ class ConsoleAccess(IntegrationTest):
 
 @check
 class Monitoring(IntegrationTest):
-    folder = pathlib.Path(__file__).resolve().parents[3] / "packaging/monitoring"
+    directory = pathlib.Path(__file__).resolve().parents[3] / "packaging/monitoring"
 
     def test_rules_and_dashboard_ask_for_metrics_that_are_there(self):
         with self.cluster(fakes=True, settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(metrics="127.0.0.1:0")) as cluster:
@@ -151,14 +151,14 @@ class Monitoring(IntegrationTest):
             text = ask(address, "/metrics")[2]
         there = set(re.findall(r"^# TYPE (\w+)", text, re.M))
         for name in ("alerts.yml", "grafana.json"):
-            asked = set(re.findall(r"\bsixfold_\w+", (self.folder / name).read_text()))
+            asked = set(re.findall(r"\bsixfold_\w+", (self.directory / name).read_text()))
             self.assertTrue(asked)
             self.assertEqual(asked - there, set(), name)
 
     def test_the_rules_alert_when_they_should(self):
         if not shutil.which("promtool"):
             self.skipTest("prometheus is not installed")
-        done = subprocess.run(["promtool", "test", "rules", self.folder / "alerts_test.yml"], capture_output=True, text=True,
+        done = subprocess.run(["promtool", "test", "rules", self.directory / "alerts_test.yml"], capture_output=True, text=True,
                               timeout=60)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
@@ -199,7 +199,7 @@ class Console(IntegrationTest):
         with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             cluster.query("SELECT SLEEP(6)")
             link = cluster.ctl("console").stdout.strip()
-            pictures = os.environ.get("SIXFOLD_PICTURES", str(cluster.folder))
+            pictures = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
             done = subprocess.run(["node", APPLICATIONS / "console_app.js", link, pictures], capture_output=True, text=True,
                                   timeout=120, env={**os.environ, "NODE_PATH": home, "CHROMIUM": chromium})
             self.assertEqual(done.stdout.strip(), "ok", done.stderr)

@@ -10,7 +10,7 @@ from lib.test_case import IntegrationTest, check
 
 
 def directories(cluster):
-    return [cluster.folder / "var", *sorted(cluster.folder.glob("az-*"))]
+    return [cluster.directory / "var", *sorted(cluster.directory.glob("az-*"))]
 
 
 def is_stopped(pid):
@@ -49,7 +49,7 @@ class CopiedDataDirectory(IntegrationTest):
                 original.query(statement)
             pids, copy = original.pids(), self.elsewhere(original)
             with frozen(original):
-                subprocess.run(["cp", "-a", *directories(original), copy.folder], check=True)
+                subprocess.run(["cp", "-a", *directories(original), copy.directory], check=True)
             original.query("INSERT INTO d.t VALUES ('original')")
             sockets = {path: path.stat().st_ino for path in original.run.glob("*.sock")}
             shared_memory = set(pathlib.Path("/dev/shm").glob(f"sixfold-{original.id}-*"))
@@ -74,8 +74,8 @@ class CopiedDataDirectory(IntegrationTest):
         pids, moved = original.pids(), self.elsewhere(original)
         original.kill_daemon()
         for directory in directories(original):
-            directory.rename(moved.folder / directory.name)
-        moved.allow_error(f"{original.folder}/az-")  # the former daemons lose their mounts
+            directory.rename(moved.directory / directory.name)
+        moved.allow_error(f"{original.directory}/az-")  # the former daemons lose their mounts
         moved.rewrite(lambda c: c.update(tags={"place": "new"}))
         moved.start()
         self.assertEqual([name for name, pid in pids.items() if alive(pid)], [])
@@ -88,8 +88,8 @@ class CopiedDataDirectory(IntegrationTest):
         self.addCleanup(cluster.clean_up)
         pids = cluster.start().pids()
         cluster.kill_daemon()
-        (cluster.folder / "var").rename(cluster.folder / "former")
-        subprocess.run(["cp", "-a", cluster.folder / "former", cluster.folder / "var"], check=True)
+        (cluster.directory / "var").rename(cluster.directory / "former")
+        subprocess.run(["cp", "-a", cluster.directory / "former", cluster.directory / "var"], check=True)
         self.assertEqual(cluster.start_daemon().wait(60), 1)
         message = cluster.logs()[-1].read_text()
         self.assertIn("was replaced while its processes were running", message)

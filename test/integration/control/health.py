@@ -9,7 +9,7 @@ from lib.cluster import eventually
 from lib.test_case import IntegrationTest, check
 from lib.three_hosts_cluster import ThreeHosts, why_not_here
 
-SETTINGS = {"refuse_after_ms": 2000, "max_replica_lag_ms": 1500}
+SETTINGS = {"quorum_loss_timeout_ms": 2000, "max_replica_lag_ms": 1500}
 
 
 def metric(cluster, name, label=""):

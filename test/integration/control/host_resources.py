@@ -30,7 +30,7 @@ class OsMetrics(IntegrationTest):
                 self.assertEqual(process["parentID"], os.getpid() if process["name"] == "sixfoldd" else cluster.daemon.pid)
                 self.assertGreater(process["vss"], process["rss"])
                 self.assertGreater(process["rss"], 1000)
-            self.assertLessEqual({str(cluster.folder / "az-b/disk2"), "/dev/shm"}, {mount["mountPoint"] for mount in newest["fileSys"]})
+            self.assertLessEqual({str(cluster.directory / "az-b/disk2"), "/dev/shm"}, {mount["mountPoint"] for mount in newest["fileSys"]})
             self.assertEqual(newest["numVCPUs"], os.cpu_count())
             for figure in ("cpuUtilization", "loadAverageMinute", "memory", "swap", "tasks", "diskIO", "network", "uptime"):
                 self.assertIn(figure, newest)
@@ -124,8 +124,8 @@ class ServiceUnit(IntegrationTest):
     def test_systemd_understands_it_and_calls_it_safe(self):
         if not shutil.which("systemd-analyze"):
             self.skipTest("systemd is not installed")
-        with tempfile.TemporaryDirectory() as folder:
-            unit = pathlib.Path(folder) / "sixfold.service"
+        with tempfile.TemporaryDirectory() as directory:
+            unit = pathlib.Path(directory) / "sixfold.service"
             text = (ROOT / "packaging/sixfold.service").read_text()
             unit.write_text(text.replace("/usr/sbin/sixfoldd", str(self.build / "bin/sixfoldd")))
             verified = subprocess.run(["systemd-analyze", "--man=no", "verify", unit], capture_output=True, text=True, timeout=60)
@@ -138,7 +138,7 @@ class ServiceUnit(IntegrationTest):
 
     def test_the_password_stays_out_of_the_journal(self):
         with self.cluster(fakes=True) as cluster:
-            said = eventually(lambda: re.search("mysql .*", (cluster.folder / "sixfoldd-1.log").read_text()), what="a line to paste")
+            said = eventually(lambda: re.search("mysql .*", (cluster.directory / "sixfoldd-1.log").read_text()), what="a line to paste")
             self.assertTrue(said[0].endswith("-u admin -p"), said[0])
 
     def test_what_it_runs_after_sixfoldd_is_harmless_elsewhere(self):

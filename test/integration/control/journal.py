@@ -48,7 +48,7 @@ class Journal(IntegrationTest):
     @check
     def test_queries_and_what_is_audited(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
-            logs = cluster.folder / "var/log"
+            logs = cluster.directory / "var/log"
             cursor.execute("SET GLOBAL log_output = 'JOURNAL,TABLE', GLOBAL general_log = ON, GLOBAL slow_query_log = ON,"
                            "SESSION long_query_time = 0")
             cursor.execute("SELECT 'two\nlines'")

@@ -107,7 +107,7 @@ class Parameters(IntegrationTest):
     def test_a_cluster_with_a_misspelt_parameter_does_not_start(self):
         cluster = self.cluster(change=parameters(db_1={"long_qurey_time": 1}))
         try:
-            done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.folder,
+            done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.directory,
                                   capture_output=True, text=True, timeout=60 * cluster.slow)
             self.assertEqual(done.returncode, 1, done.stderr)
             self.assertIn("db-1: parameter long_qurey_time: there is no system variable of that name", done.stderr)

@@ -94,12 +94,12 @@ class Changes(IntegrationTest):
             cluster.daemon.send_signal(signal.SIGHUP)
             eventually(lambda: Session(cluster.port("more")).instance in ("db-2", "db-3"), 10, "the new endpoint")
             self.assertIn("nothing to change", cluster.ctl("apply").stdout)
-            cluster.rewrite(lambda c: c["azs"][0].update(mounts=[str(cluster.folder / "other")]))
+            cluster.rewrite(lambda c: c["azs"][0].update(mounts=[str(cluster.directory / "other")]))
             self.assertIn("azs cannot change while it runs", cluster.ctl("apply", check=False).stderr)
 
     def test_another_yaml_takes_the_place_of_the_first(self):
         with self.cluster(fakes=True) as cluster:
-            text, other = cluster.config_path.read_text(), cluster.folder / "other.yaml"
+            text, other = cluster.config_path.read_text(), cluster.directory / "other.yaml"
             other.write_text("# ours\n" + text.replace("tier: 1", "tier: 7"))
             self.assertIn("would be: instance db-2: tier 7", cluster.ctl("apply", str(other), "--check").stdout)
             self.assertEqual(cluster.config_path.read_text(), text)

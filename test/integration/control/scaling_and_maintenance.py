@@ -34,7 +34,7 @@ def window_of_now():
 
 def told(cluster, pattern):
     """Of what the sixfoldds have logged."""
-    return [found for log in sorted(cluster.folder.glob("sixfoldd-*.log")) for found in re.findall(pattern, log.read_text())]
+    return [found for log in sorted(cluster.directory.glob("sixfoldd-*.log")) for found in re.findall(pattern, log.read_text())]
 
 
 @check

@@ -52,7 +52,7 @@ class Supervision(IntegrationTest):
 
     def test_tells_the_service_manager_how_it_is(self):
         cluster = self.cluster(fakes=True)
-        path = str(cluster.folder / "notify")
+        path = str(cluster.directory / "notify")
         cluster.environment = {"NOTIFY_SOCKET": path, "WATCHDOG_USEC": "100000"}
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
             manager.bind(path)
@@ -92,11 +92,11 @@ class Supervision(IntegrationTest):
         with self.cluster(fakes=True) as cluster:
             volume = cluster.status()["volume"]["id"]
             cluster.stop()
-            for folder in (cluster.folder / "var/control", *cluster.folder.glob("az-*")):
-                shutil.rmtree(folder)
-            (cluster.folder / "var/format").unlink()
+            for directory in (cluster.directory / "var/control", *cluster.directory.glob("az-*")):
+                shutil.rmtree(directory)
+            (cluster.directory / "var/format").unlink()
             for az in cluster.config["clusters"][0]["azs"]:
-                az["mounts"] = [str(cluster.folder / f"mnt-{az['name']}")]
+                az["mounts"] = [str(cluster.directory / f"mnt-{az['name']}")]
             cluster.rewrite(lambda c: None)
             cluster.start()
             self.assertNotEqual(cluster.status()["volume"]["id"], volume)
@@ -241,7 +241,7 @@ class Supervision(IntegrationTest):
 @check
 class Refusals(IntegrationTest):
     def run_once(self, cluster):
-        done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.folder,
+        done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.directory,
                               capture_output=True, text=True, timeout=20)
         return done.returncode, done.stderr
 
@@ -262,19 +262,19 @@ class Refusals(IntegrationTest):
 
     def test_a_volume_of_another_cluster(self):
         cluster = self.cluster(fakes=True)
-        (cluster.folder / "az-b/disk1/sixfold-other").mkdir(parents=True)
+        (cluster.directory / "az-b/disk1/sixfold-other").mkdir(parents=True)
         self.refused(cluster, "az-b", "volume of another cluster (other)", "nothing was touched")
 
     def test_a_mount_that_cannot_be_made(self):
         cluster = self.cluster(fakes=True)
-        (cluster.folder / "az-c").mkdir()
-        (cluster.folder / "az-c/disk1").write_text("a file")
+        (cluster.directory / "az-c").mkdir()
+        (cluster.directory / "az-c/disk1").write_text("a file")
         self.refused(cluster, "AZ az-c: mount", "disk1")
 
     def test_a_network_file_system(self):
         own_mounts()
         cluster = self.cluster(fakes=True)
-        mount = cluster.folder / "az-b/disk2"
+        mount = cluster.directory / "az-b/disk2"
         mount.mkdir(parents=True)
         try:
             with network_filesystem.mounted(mount):
@@ -290,8 +290,8 @@ class Refusals(IntegrationTest):
 
     def test_data_of_a_newer_release(self):
         cluster = self.cluster(fakes=True)
-        (cluster.folder / "var").mkdir()
-        (cluster.folder / "var/format").write_text("99 9.8.7\n")
+        (cluster.directory / "var").mkdir()
+        (cluster.directory / "var/format").write_text("99 9.8.7\n")
         self.refused(cluster, "Sixfold 9.8.7 wrote its data, in format 99", "Install 9.8.7 or a newer one")
 
     def test_a_misspelt_key(self):

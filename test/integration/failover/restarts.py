@@ -95,7 +95,7 @@ class Restarts(IntegrationTest):
 
     def told(self, cluster, text):
         """sixfoldd has logged it."""
-        return any(text in log.read_text() for log in cluster.folder.glob("sixfoldd-*.log"))
+        return any(text in log.read_text() for log in cluster.directory.glob("sixfoldd-*.log"))
 
     @check
     def test_idle_clients_go_on_over_the_reboot_of_a_reader(self):

@@ -1,6 +1,6 @@
 """A cluster of real processes for a test: written YAML, started, looked at, hurt, stopped, cleaned up.
 
-Everything listens on port 0 or in a temporary folder. Waiting is always for a condition, with a limit.
+Everything listens on port 0 or in a temporary directory. Waiting is always for a condition, with a limit.
 A cluster that is stopped must stop in order, leave no process, and have logged no ERROR line that the
 test did not list with allow_error().
 """
@@ -42,14 +42,14 @@ def eventually(condition, timeout_s=20, what="the condition"):
         time.sleep(0.01)
 
 
-def leave_nothing(cluster_id, folder):
-    """Of a cluster whose processes are gone; SIXFOLD_KEEP=1 leaves its folder to be looked at."""
+def leave_nothing(cluster_id, directory):
+    """Of a cluster whose processes are gone; SIXFOLD_KEEP=1 leaves its directory to be looked at."""
     for shared in pathlib.Path("/dev/shm").glob(f"sixfold-{cluster_id}-*"):
         shutil.rmtree(shared, ignore_errors=True)
     if os.environ.get("SIXFOLD_KEEP"):
-        print(f"kept: {folder}")
+        print(f"kept: {directory}")
     else:
-        shutil.rmtree(folder, ignore_errors=True)
+        shutil.rmtree(directory, ignore_errors=True)
 
 
 def alive(pid):
@@ -69,23 +69,23 @@ class Cluster:
 
     def __init__(self, build, settings=None, mounts=2, fakes=False, change=None):
         self.build = pathlib.Path(build)
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-"))
-        self.id = "t" + self.folder.name.rsplit("-", 1)[1]
+        self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-"))
+        self.id = "t" + self.directory.name.rsplit("-", 1)[1]
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
         self.daemon, self.daemons, self.allowed = None, 0, []
         self.environment = {}  # sixfoldd's, beside this process's own
         self.launcher = []  # words before sixfoldd's command
         self.programs = self.build / "bin"
         if fakes:
-            self.programs = self.folder / "bin"
+            self.programs = self.directory / "bin"
             self.programs.mkdir()
             for name in PROGRAMS:
                 fake = ROOT / "test/integration/fakes" / name
                 shutil.copy2(fake if fake.exists() else self.build / "bin" / name, self.programs / name)
         base = {"hang_after_ms": 1000 * self.slow, "segment_bytes": 4 << 20, "recent_bytes": 64 << 20}
         self.config = {"clusters": [{
-            "id": self.id, "master_user": "admin", "master_password": "secret", "data_dir": str(self.folder / "var"),
-            "azs": [{"name": f"az-{az}", "mounts": [str(self.folder / f"az-{az}/disk{n + 1}") for n in range(mounts)]}
+            "id": self.id, "master_user": "admin", "master_password": "secret", "data_dir": str(self.directory / "var"),
+            "azs": [{"name": f"az-{az}", "mounts": [str(self.directory / f"az-{az}/disk{n + 1}") for n in range(mounts)]}
                     for az in "abc"],
             "instances": [{"id": "db-1", "az": "az-a", "tier": 0}, {"id": "db-2", "az": "az-b", "tier": 1},
                           {"id": "db-3", "az": "az-c", "tier": 1}],
@@ -100,9 +100,9 @@ class Cluster:
         }]}
         if change:
             change(self.config["clusters"][0])
-        self.config_path = self.folder / "sixfold.yaml"
+        self.config_path = self.directory / "sixfold.yaml"
         self.config_path.write_text(yaml.safe_dump(self.config))
-        self.run = self.folder / "var/run"
+        self.run = self.directory / "var/run"
 
     def __enter__(self):
         return self.start()
@@ -113,7 +113,7 @@ class Cluster:
                 last.callback(self.clean_up)
                 self.stop()
         else:
-            print(f"--- logs of {self.folder}")
+            print(f"--- logs of {self.directory}")
             self.show_logs()
             self.clean_up()
 
@@ -121,9 +121,9 @@ class Cluster:
 
     def start_daemon(self):
         self.daemons += 1
-        with open(self.folder / f"sixfoldd-{self.daemons}.log", "wb") as log:
+        with open(self.directory / f"sixfoldd-{self.daemons}.log", "wb") as log:
             self.daemon = subprocess.Popen([*self.launcher, self.programs / "sixfoldd", "--config", self.config_path],
-                                           cwd=self.folder, stdout=log, stderr=log, env={**os.environ, **self.environment})
+                                           cwd=self.directory, stdout=log, stderr=log, env={**os.environ, **self.environment})
         return self.daemon
 
     def start(self, timeout_s=30):
@@ -161,11 +161,11 @@ class Cluster:
         if self.daemon is not None and self.daemon.poll() is None:
             self.daemon.kill()
             self.daemon.wait()
-        # What a killed sixfoldd left running has this cluster's folder in its command line.
+        # What a killed sixfoldd left running has this cluster's directory in its command line.
         for entry in pathlib.Path("/proc").iterdir():
             with contextlib.suppress(OSError, ValueError):
                 words = (entry / "cmdline").read_bytes().split(b"\0") if entry.name.isdigit() else []
-                ours = any(word.startswith(f"{self.folder}/".encode()) for word in words)
+                ours = any(word.startswith(f"{self.directory}/".encode()) for word in words)
                 if ours and int(entry.name) != os.getpid():
                     pids[entry.name] = int(entry.name)
         for pid in pids.values():
@@ -173,7 +173,7 @@ class Cluster:
                 os.kill(pid, signal.SIGKILL)
         with contextlib.suppress(Failure):
             eventually(lambda: not any(alive(pid) for pid in pids.values()), 10)
-        leave_nothing(self.id, self.folder)
+        leave_nothing(self.id, self.directory)
 
     def rewrite(self, change):
         """Edits the YAML; what runs does not know of it yet."""
@@ -257,7 +257,7 @@ class Cluster:
         self.allowed.append(re.compile(pattern))
 
     def logs(self):
-        return sorted((self.folder / "var/log").glob("*.log")) + sorted(self.folder.glob("sixfoldd-*.log"))
+        return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("sixfoldd-*.log"))
 
     def check_logs(self):
         found = []

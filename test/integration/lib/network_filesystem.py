@@ -1,4 +1,4 @@
-"""A folder of another machine, as sshfs would mount it: the kernel's own FUSE file system, with nothing but an
+"""A directory of another machine, as sshfs would mount it: the kernel's own FUSE file system, with nothing but an
 empty root behind it. For tests that must see such a mount; the protocol is that of linux/fuse.h."""
 import contextlib
 import ctypes
@@ -13,7 +13,7 @@ ENOSYS = 38
 
 
 def attributes():
-    """struct fuse_attr_out of an empty folder that everybody may write."""
+    """struct fuse_attr_out of an empty directory that everybody may write."""
     return struct.pack("<QII" "QQQQQQ" "IIIIIIIIII", 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0o40777, 2, 0, 0, 0, 4096, 0)
 
 
@@ -35,20 +35,20 @@ def serve(device):
 
 
 @contextlib.contextmanager
-def mounted(folder):
-    """Mounts it at `folder`; OSError where this machine does not allow that."""
+def mounted(directory):
+    """Mounts it at `directory`; OSError where this machine does not allow that."""
     libc = ctypes.CDLL(None, use_errno=True)
     device = os.open("/dev/fuse", os.O_RDWR)
     try:
         options = f"fd={device},rootmode=40000,user_id=0,group_id=0,allow_other".encode()
-        if libc.mount(b"somebody@far:/", os.fsencode(folder), b"fuse.sshfs", 0, options) != 0:
-            raise OSError(ctypes.get_errno(), f"mount {folder}: {os.strerror(ctypes.get_errno())}")
+        if libc.mount(b"somebody@far:/", os.fsencode(directory), b"fuse.sshfs", 0, options) != 0:
+            raise OSError(ctypes.get_errno(), f"mount {directory}: {os.strerror(ctypes.get_errno())}")
         server = threading.Thread(target=serve, args=(device,))
         server.start()
         try:
             yield
         finally:
-            libc.umount2(os.fsencode(folder), 2)  # MNT_DETACH
+            libc.umount2(os.fsencode(directory), 2)  # MNT_DETACH
             server.join()
     finally:
         os.close(device)

@@ -1,4 +1,4 @@
-// Three real sixfold-storage processes over temporary folders, for tests.
+// Three real sixfold-storage processes over temporary directories, for tests.
 #pragma once
 
 #include <fcntl.h>
@@ -18,7 +18,7 @@
 #include <thread>
 
 #include "core/base/disk/shared_memory_directories.h"
-#include "core/base/disk/temporary_folder.h"
+#include "core/base/disk/temporary_directory.h"
 #include "core/config/cluster_config.h"
 #include "core/topology/control_socket.h"
 #include "storage/client/volume.h"
@@ -42,17 +42,17 @@ bool WaitFor(Condition condition, int seconds = 30) {
 class StorageCluster {
  public:
   explicit StorageCluster(
-      const std::string& settings = "segment_bytes: 1048576, drain_interval_ms: 300",
+      const std::string& settings = "segment_bytes: 1048576, checkpoint_interval_ms: 300",
       const std::string& parent = "/tmp")
-      : folder_("it", parent) {
+      : directory_("it", parent) {
     id_ = "it" + std::to_string(getpid());
     for (char az : kAzs) {
       for (char disk : {'1', '2'}) std::filesystem::create_directories(Mount(az, disk));
     }
-    std::filesystem::create_directories(folder_ / "var/log");
+    std::filesystem::create_directories(directory_ / "var/log");
     std::ofstream yaml(config_path());
     yaml << "clusters:\n  - id: " << id_
-         << "\n    master_user: admin\n    master_password: x\n    data_dir: " << folder_.path()
+         << "\n    master_user: admin\n    master_password: x\n    data_dir: " << directory_.path()
          << "/var\n    azs:\n";
     for (char az : kAzs) {
       yaml << "      - {name: az-" << az << ", mounts: [" << Mount(az, '1') << ", "
@@ -74,8 +74,8 @@ class StorageCluster {
 
   static constexpr char kAzs[] = {'a', 'b', 'c'};
   static std::string Az(char az) { return std::string("az-") + az; }
-  std::string Mount(char az, char disk) const { return folder_ / "az-" + az + "/disk" + disk; }
-  std::string CopyFolder(char az, uint32_t n) const {
+  std::string Mount(char az, char disk) const { return directory_ / "az-" + az + "/disk" + disk; }
+  std::string CopyDirectory(char az, uint32_t n) const {
     return cluster_.CopyDir(*cluster_.FindAz(Az(az)), n);
   }
   SharedMemoryDirectories SharedMemoryOf(char az) const { return {id_, cluster_.data_dir, Az(az)}; }
@@ -84,7 +84,7 @@ class StorageCluster {
     std::filesystem::remove_all(Mount(az, disk));
     std::filesystem::create_directories(Mount(az, disk) + "/sixfold-" + id_);
   }
-  std::string config_path() const { return folder_ / "sixfold.yaml"; }
+  std::string config_path() const { return directory_ / "sixfold.yaml"; }
   const ClusterConfig& cluster() const { return cluster_; }
 
   void StartAll(bool create = true) {
@@ -177,8 +177,8 @@ class StorageCluster {
   /// … of a writer that soon refuses, or gives up on, what has no quorum.
   VolumeOptions ImpatientOptions() const {
     VolumeOptions options = Options();
-    options.refuse_after_ms = 5000;
-    options.unknown_after_ms = 4000;
+    options.quorum_loss_timeout_ms = 5000;
+    options.commit_timeout_ms = 4000;
     return options;
   }
   /// All copies of the AZ hold everything up to `lsn` and serve.
@@ -192,7 +192,7 @@ class StorageCluster {
   }
 
  private:
-  std::string LogPath(char az) const { return folder_ / "var/log/storage-" + az + ".log"; }
+  std::string LogPath(char az) const { return directory_ / "var/log/storage-" + az + ".log"; }
   /// How the daemon is, and the end of its log.
   void PrintLog(char az) {
     constexpr size_t kShownBytes = 2000;
@@ -208,7 +208,7 @@ class StorageCluster {
             log.c_str() + from);
   }
 
-  const TemporaryFolder folder_;
+  const TemporaryDirectory directory_;
   std::string id_;
   ClusterConfig cluster_;
   pid_t pids_[3] = {};

@@ -1,5 +1,5 @@
 """A cluster on three hosts for a test: network namespaces of one machine, joined by a bridge, each with its own
-etcd, sixfoldd and folder. What conf/three-hosts.yaml says is used as it stands, but for the cluster's id and smaller
+etcd, sixfoldd and directory. What conf/three-hosts.yaml says is used as it stands, but for the cluster's id and smaller
 files. Hosts are killed, cut off (both ways or one) and slowed; everything is gone with the processes.
 
 The test's process moves to a namespace of its own, which holds the bridge: the network of the clients.
@@ -68,13 +68,13 @@ class Host:
         self.cluster, self.name, self.address = cluster, name, address
         self.port = f"port{number}"  # its end at the bridge
         self.link = f"02:00:00:00:00:{number:02x}"
-        self.folder = cluster.folder / name
+        self.directory = cluster.directory / name
         self.daemon = self.etcd = None
         self.starts = 0
         self.killed_at = []
-        (self.folder / "tls").mkdir(parents=True)
+        (self.directory / "tls").mkdir(parents=True)
         for source, target in (("ca.pem", "ca.pem"), (f"{name}.pem", "host.pem"), (f"{name}.key", "host.key")):
-            shutil.copy2(cluster.folder / "certificates" / source, self.folder / "tls" / target)
+            shutil.copy2(cluster.directory / "certificates" / source, self.directory / "tls" / target)
         self.holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
         own = os.readlink("/proc/self/ns/net")
         eventually(lambda: os.readlink(self.namespace()) != own, 5, "a namespace")
@@ -97,14 +97,14 @@ class Host:
 
     def spawn(self, name, *command):
         self.starts += 1
-        with open(self.folder / f"{name}-{self.starts}.log", "wb") as log:
-            return subprocess.Popen(self.inside(*command), cwd=self.folder, stdout=log, stderr=log)
+        with open(self.directory / f"{name}-{self.starts}.log", "wb") as log:
+            return subprocess.Popen(self.inside(*command), cwd=self.directory, stdout=log, stderr=log)
 
     def start_etcd(self):
-        tls = self.folder / "tls"
+        tls = self.directory / "tls"
         members = ",".join(f"{host.name}=https://{host.address}:2380" for host in self.cluster.hosts.values())
         self.etcd = self.spawn(
-            "etcd", "etcd", "--name", self.name, "--data-dir", self.folder / "etcd", "--pre-vote",
+            "etcd", "etcd", "--name", self.name, "--data-dir", self.directory / "etcd", "--pre-vote",
             "--listen-client-urls", "http://127.0.0.1:2379", "--advertise-client-urls", "http://127.0.0.1:2379",
             "--listen-peer-urls", f"https://{self.address}:2380", "--initial-advertise-peer-urls", f"https://{self.address}:2380",
             "--initial-cluster", members, "--initial-cluster-token", self.cluster.id,
@@ -181,7 +181,7 @@ class Host:
 
     def ctl(self, *arguments, check=True, timeout_s=90):
         done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.cluster.config_path, *arguments],
-                              capture_output=True, text=True, timeout=timeout_s, cwd=self.folder)
+                              capture_output=True, text=True, timeout=timeout_s, cwd=self.directory)
         if check and done.returncode != 0:
             raise Failure(f"{self.name}: sixfoldctl {' '.join(arguments)}: {done.stderr.strip()}")
         return done
@@ -197,7 +197,7 @@ class Host:
         return next((entry["name"] for entry in self.status()["hosts"] if entry["decides"]), None)
 
     def logs(self):
-        return sorted((self.folder / "var/log").glob("*.log")) + sorted(self.folder.glob("*.log"))
+        return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("*.log"))
 
 
 class ThreeHosts:
@@ -205,21 +205,21 @@ class ThreeHosts:
         Switch.make()
         self.build = pathlib.Path(build)
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
-        self.id = "h" + self.folder.name.rsplit("-", 1)[1]
+        self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
+        self.id = "h" + self.directory.name.rsplit("-", 1)[1]
         self.allowed = []
         config = yaml.safe_load((ROOT / "conf/three-hosts.yaml").read_text())
         cluster = config["clusters"][0]
         cluster["id"] = self.id
         self.user, self.password = cluster["master_user"], cluster["master_password"]
-        cluster["settings"] = {"segment_bytes": 4 << 20, "recent_bytes": 64 << 20, "refuse_after_ms": 4000,
+        cluster["settings"] = {"segment_bytes": 4 << 20, "recent_bytes": 64 << 20, "quorum_loss_timeout_ms": 4000,
                                "hang_after_ms": 2000 * self.slow, **(settings or {})}
         change(cluster)
-        self.config_path = self.folder / "three-hosts.yaml"
+        self.config_path = self.directory / "three-hosts.yaml"
         self.config_path.write_text(yaml.safe_dump(config))
         self.instance_hosts = {instance["id"]: next(az["host"] for az in cluster["azs"] if az["name"] == instance["az"])
                                for instance in cluster["instances"]}
-        run("sh", str(ROOT / "packaging/make_certificates.sh"), str(self.folder / "certificates"),
+        run("sh", str(ROOT / "packaging/make_certificates.sh"), str(self.directory / "certificates"),
             *(f"{host['name']}={host['address']}" for host in cluster["hosts"]))
         self.hosts = {}
         for number, host in enumerate(cluster["hosts"], 1):
@@ -251,7 +251,7 @@ class ThreeHosts:
         self.clean_up()
 
     def give_up(self):
-        print(f"--- logs of {self.folder}")
+        print(f"--- logs of {self.directory}")
         for host in self.hosts.values():
             print(f"--- status of {host.name}")
             print(host.ctl("status", check=False, timeout_s=10).stdout)
@@ -271,7 +271,7 @@ class ThreeHosts:
         for host in self.hosts.values():
             with contextlib.suppress(Failure):  # it ends with the namespace, soon
                 eventually(lambda: run("ip", "link", "show", host.port, check=False).returncode != 0, 10)
-        leave_nothing(self.id, self.folder)
+        leave_nothing(self.id, self.directory)
 
     def wait(self, timeout_s=90):
         """Until every host finds everything up."""
@@ -335,7 +335,7 @@ class ThreeHosts:
         """(from, until, host) of every time a host decided, as the daemons logged it (one machine, one clock)."""
         found = []
         for host in self.hosts.values():
-            for log in sorted(host.folder.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
+            for log in sorted(host.directory.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
                 began = None
                 lines = log.read_text(errors="replace").split("\n")
                 for line in lines:

@@ -39,4 +39,4 @@ class Deadlocks(IntegrationTest):
                 self.assertEqual(sorted(locks), sorted((what, str(c.thread_id())) for what in ("HOLDS", "WAITING") for c in (light, heavy)))
                 rolled_back = re.search(r"^\*\*\* WE ROLL BACK TRANSACTION \((\d)\)$", told, re.M)[1]
                 self.assertIn((rolled_back, str(light.thread_id())), [found[:2] for found in transactions])
-                self.assertIn(told, (cluster.folder / f"var/log/compute-{cluster.writer()}.log").read_text())
+                self.assertIn(told, (cluster.directory / f"var/log/compute-{cluster.writer()}.log").read_text())

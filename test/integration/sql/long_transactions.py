@@ -8,7 +8,7 @@ from lib.test_case import IntegrationTest
 
 class LongTransactions(IntegrationTest):
     def test_a_snapshot_held_too_long_is_given_up_and_its_connection_named(self):
-        with self.cluster(settings={"snapshot_age_max_s": 2, "drain_interval_ms": 200}) as cluster:
+        with self.cluster(settings={"snapshot_age_max_s": 2, "checkpoint_interval_ms": 200}) as cluster:
             load = load_on(cluster)
             with load:
                 load.wait_for_progress(50)
@@ -27,7 +27,7 @@ class LongTransactions(IntegrationTest):
                     except pymysql.MySQLError as error:
                         return str(error)
                 self.assertIn("snapshot too old", eventually(refusal, 30, "the end of the snapshot"))
-                log = (cluster.folder / "var/log/storage-az-b.log").read_text()
+                log = (cluster.directory / "var/log/storage-az-b.log").read_text()
                 self.assertIn(f"connection {connection} of process {cluster.pids()['db-2']} holds a snapshot", log)
                 held.rollback()
                 self.assertGreater(ask("SELECT COUNT(*) FROM pairs"), rows)

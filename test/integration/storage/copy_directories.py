@@ -48,7 +48,7 @@ def wait_for_states(cluster, states):
 class CopyDirectories(IntegrationTest):
     def refused_start(self, cluster, config_path):
         """Runs a sixfoldd that must refuse to start, and returns its message."""
-        done = subprocess.run([cluster.programs / "sixfoldd", "--config", config_path], cwd=cluster.folder,
+        done = subprocess.run([cluster.programs / "sixfoldd", "--config", config_path], cwd=cluster.directory,
                               capture_output=True, text=True, timeout=60 * cluster.slow)
         self.assertEqual(done.returncode, 1, done.stderr)
         return done.stderr
@@ -58,10 +58,10 @@ class CopyDirectories(IntegrationTest):
             fill(cluster)
             self.assertIn("its own data_dir, mounts and ports", self.refused_start(cluster, cluster.config_path))
             second = copy.deepcopy(cluster.config)
-            second["clusters"][0]["data_dir"] = str(cluster.folder / "second")
-            second_path = cluster.folder / "second.yaml"
+            second["clusters"][0]["data_dir"] = str(cluster.directory / "second")
+            second_path = cluster.directory / "second.yaml"
             second_path.write_text(yaml.safe_dump(second))
-            refusal = f"is in use by the running cluster with data_dir {cluster.folder}/var"
+            refusal = f"is in use by the running cluster with data_dir {cluster.directory}/var"
             self.assertIn(refusal, self.refused_start(cluster, second_path))
 
             # No storage daemon holds a lock now, and the stopped sixfoldd cannot restart them yet.
@@ -90,7 +90,7 @@ class CopyDirectories(IntegrationTest):
             self.assertTrue(is_locked())
 
     def test_copies_with_missing_files_are_repaired(self):
-        with self.cluster(settings={"group_bytes": 1 << 20, "drain_interval_ms": 100}) as cluster:
+        with self.cluster(settings={"group_bytes": 1 << 20, "checkpoint_interval_ms": 100}) as cluster:
             cluster.allow_error("promotion failed: UNAVAILABLE")  # It is retried while three copies are being repaired.
             fill(cluster)
             for step in range(4):
@@ -194,7 +194,7 @@ class CopyDirectories(IntegrationTest):
             cluster.allow_error("mount .* is empty")
             fill(cluster)
             cluster.stop()
-            shutil.rmtree(cluster.folder / "var/control")
+            shutil.rmtree(cluster.directory / "var/control")
             for mount in mounts_of(cluster):
                 unmount(mount)
             self.assertIn("all of its mounts are empty", self.refused_start(cluster, cluster.config_path))
@@ -202,7 +202,7 @@ class CopyDirectories(IntegrationTest):
                 mount_again(mount)
 
             # A new data_dir takes the copies over, and remembers that when the disks are missing later.
-            shutil.rmtree(cluster.folder / "var")
+            shutil.rmtree(cluster.directory / "var")
             cluster.start()
             cluster.stop()
             for mount in mounts_of(cluster):

@@ -21,7 +21,7 @@ from lib.test_case import IntegrationTest, own_mounts
 SEED = int(os.environ.get("SIXFOLD_SEED", "1"))
 EXT4_IOC_SHUTDOWN = 0x8004587D
 NO_LOG_FLUSH = struct.pack("I", 2)
-SETTINGS = {"segment_bytes": 1 << 20, "drain_interval_ms": 200, "keep_log_bytes": 8 << 20, "restart_delay_ms_max": 300}
+SETTINGS = {"segment_bytes": 1 << 20, "checkpoint_interval_ms": 200, "keep_log_bytes": 8 << 20, "restart_delay_ms_max": 300}
 
 
 def run(*command):
@@ -34,8 +34,8 @@ def run(*command):
 class LoopDisk:
     """ext4 of its own on a loop device, mounted where a copy lives."""
 
-    def __init__(self, folder, mount, megabytes=128):
-        self.image, self.mount = folder / f"{mount.parent.name}-{mount.name}.img", mount
+    def __init__(self, directory, mount, megabytes=128):
+        self.image, self.mount = directory / f"{mount.parent.name}-{mount.name}.img", mount
         with open(self.image, "wb") as image:
             image.truncate(megabytes << 20)
         run("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", self.image)
@@ -50,11 +50,11 @@ class LoopDisk:
 
     def shut_down(self):
         """Every further request to its files ends with EIO."""
-        folder = os.open(self.mount, os.O_RDONLY)
+        directory = os.open(self.mount, os.O_RDONLY)
         try:
-            fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH)
+            fcntl.ioctl(directory, EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH)
         finally:
-            os.close(folder)
+            os.close(directory)
 
     def renew(self):
         """The disk is well again: its files were closed, so it can be unmounted, checked and mounted."""
@@ -84,7 +84,7 @@ class DiskTroubles(IntegrationTest):
         return next(copy for copy in cluster.status()["copies"] if copy["path"] == path)
 
     def log_of(self, cluster, az):
-        return (cluster.folder / f"var/log/storage-{az}.log").read_text(errors="replace")
+        return (cluster.directory / f"var/log/storage-{az}.log").read_text(errors="replace")
 
     def out(self, cluster, path, reason):
         """Waits until the copy is out; its log and the status must say why."""
@@ -123,11 +123,11 @@ class DiskTroubles(IntegrationTest):
 
     def loop_disk(self, cluster, mount):
         try:
-            disk = LoopDisk(cluster.folder, mount)
+            disk = LoopDisk(cluster.directory, mount)
         except (OSError, RuntimeError) as error:
             cluster.clean_up()
             self.skipTest(f"no file system of its own: {error}")
-        self.addCleanup(shutil.rmtree, cluster.folder, ignore_errors=True)
+        self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         return disk
 
@@ -135,7 +135,7 @@ class DiskTroubles(IntegrationTest):
 
     def test_a_full_disk_waits_for_room(self):
         cluster = self.started()
-        mount = cluster.folder / "az-b/disk2"
+        mount = cluster.directory / "az-b/disk2"
         mount.mkdir(parents=True)
         try:
             run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", mount)
@@ -164,12 +164,12 @@ class DiskTroubles(IntegrationTest):
 
     def test_a_disk_that_fails(self):
         cluster = self.started()
-        disk = self.loop_disk(cluster, cluster.folder / "az-b/disk2")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         self.fails_and_returns(cluster, lambda _: disk.shut_down(), "Input/output error", disk.renew)
 
     def test_a_disk_that_turns_read_only(self):
         cluster = self.started()
-        disk = self.loop_disk(cluster, cluster.folder / "az-b/disk2")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         trigger = pathlib.Path("/sys/fs/ext4") / pathlib.Path(disk.device()).name / "trigger_fs_error"
         if not trigger.exists():
             cluster.clean_up()
@@ -179,7 +179,7 @@ class DiskTroubles(IntegrationTest):
 
     def test_a_disk_that_is_unmounted(self):
         cluster = self.started()
-        disk = self.loop_disk(cluster, cluster.folder / "az-b/disk2")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
 
         def closed_and_mounted():
             # The old file system lives until the daemon has closed its files.
@@ -189,7 +189,7 @@ class DiskTroubles(IntegrationTest):
 
     def test_files_that_may_not_be_written(self):
         cluster = self.started()
-        disk = self.loop_disk(cluster, cluster.folder / "az-b/disk2")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         # Root may write whatever its mode says: the attribute stands for lost permissions.
         self.fails_and_returns(cluster, lambda path: run("chattr", "-R", "+i", path), "Operation not permitted",
                                lambda: run("chattr", "-R", "-i", disk.mount))
@@ -197,7 +197,7 @@ class DiskTroubles(IntegrationTest):
     def test_a_mount_that_is_missing_at_the_start(self):
         """Of a cluster that was there before: one disk less is no reason not to start."""
         cluster = self.started()
-        disk = self.loop_disk(cluster, cluster.folder / "az-b/disk2")
+        disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         with cluster:
             load = load_on(cluster, threads=2)
             path = self.victim(cluster)["path"]
@@ -233,12 +233,12 @@ class DiskTroubles(IntegrationTest):
             cluster.allow_error("az-b|apply: |cut|damage")
             load = load_on(cluster, threads=2)
             victim = self.victim(cluster)
-            folder = pathlib.Path(victim["path"])
+            directory = pathlib.Path(victim["path"])
             with load:
                 load.wait_for_progress(300)
                 if stopped:
                     pid = cluster.kill("az-b", signal.SIGSTOP)
-                hurt(folder)
+                hurt(directory)
                 if not stopped:
                     load.wait_for_progress(300)
                     pid = cluster.pids()["az-b"]
@@ -256,12 +256,12 @@ class DiskTroubles(IntegrationTest):
             load = load_on(cluster, threads=2)
             cluster.query("CREATE TABLE load_test.still (id INT PRIMARY KEY, t VARCHAR(100))")
             cluster.query("INSERT INTO load_test.still VALUES " + ", ".join(f"({i}, 'still row number {i:06}')" for i in range(1000)))
-            folder = pathlib.Path(self.victim(cluster)["path"])
+            directory = pathlib.Path(self.victim(cluster)["path"])
 
             def turned(part, text):
                 """Bytes that were changed: in every place where the text is."""
                 count = 0
-                for file in filter(pathlib.Path.is_file, (folder / part).rglob("*")):
+                for file in filter(pathlib.Path.is_file, (directory / part).rglob("*")):
                     bytes_ = file.read_bytes()
                     at = bytes_.find(text)
                     while at >= 0:
@@ -279,47 +279,47 @@ class DiskTroubles(IntegrationTest):
                 self.assertGreater(turned("log", b"still row number 000456"), 0)
 
                 def mended():
-                    copy = self.copy_at(cluster, str(folder))
+                    copy = self.copy_at(cluster, str(directory))
                     self.assertIn(copy["state"], ("ok", "behind"))
-                    return copy["damage_mended"] >= 2 and copy["damage_mended"] == copy["damage_found"]
+                    return copy["corruptions_repaired"] >= 2 and copy["corruptions_repaired"] == copy["corruptions_found"]
                 eventually(mended, 60, "the damage mended")
                 load.wait_for_progress(30)
             self.verify(cluster, load)
             count = cluster.query("SELECT COUNT(*) FROM load_test.still WHERE t LIKE 'still row number %'")[0][0]
             self.assertEqual(count, 1000)
 
-    def segments(self, folder):
-        return sorted((folder / "log").glob("segment-*[0-9]"), key=lambda file: file.stat().st_mtime_ns)
+    def segments(self, directory):
+        return sorted((directory / "log").glob("segment-*[0-9]"), key=lambda file: file.stat().st_mtime_ns)
 
     def test_noise_in_the_log_while_stopped(self):
         source = random.Random(SEED)
-        self.files_hurt(lambda folder: [self.overwrite(source, file) for file in self.segments(folder)[-2:]], True)
+        self.files_hurt(lambda directory: [self.overwrite(source, file) for file in self.segments(directory)[-2:]], True)
 
     def test_noise_in_the_log_while_running(self):
         source = random.Random(SEED + 1)
-        self.files_hurt(lambda folder: [self.overwrite(source, file) for file in self.segments(folder)[-2:]], False)
+        self.files_hurt(lambda directory: [self.overwrite(source, file) for file in self.segments(directory)[-2:]], False)
 
     def test_segments_cut(self):
         source = random.Random(SEED + 2)
 
-        def cut(folder):
-            for file in self.segments(folder)[-2:]:
+        def cut(directory):
+            for file in self.segments(directory)[-2:]:
                 os.truncate(file, source.randrange(file.stat().st_size))
         self.files_hurt(cut, True)
 
     def test_noise_in_the_base_while_stopped(self):
         source = random.Random(SEED + 3)
-        self.files_hurt(lambda folder: self.overwrite(source, folder / "base/pg-1/data.mdb"), True)
+        self.files_hurt(lambda directory: self.overwrite(source, directory / "base/pg-1/data.mdb"), True)
 
     def test_noise_in_the_base_while_running(self):
         source = random.Random(SEED + 4)
-        self.files_hurt(lambda folder: self.overwrite(source, folder / "base/pg-1/data.mdb"), False)
+        self.files_hurt(lambda directory: self.overwrite(source, directory / "base/pg-1/data.mdb"), False)
 
     def test_noise_in_one_slot_of_the_superblock(self):
         source = random.Random(SEED + 5)
 
-        def one_slot(folder):
-            with open(folder / "superblock", "r+b", buffering=0) as file:
+        def one_slot(directory):
+            with open(directory / "superblock", "r+b", buffering=0) as file:
                 file.seek(4096 * source.randrange(2) + source.randrange(2048))
                 file.write(source.randbytes(1024))
         self.files_hurt(one_slot, True)
@@ -329,15 +329,15 @@ class DiskTroubles(IntegrationTest):
         with self.started() as cluster:
             load = load_on(cluster, threads=2)
             victim = self.victim(cluster)
-            folder = pathlib.Path(victim["path"])
+            directory = pathlib.Path(victim["path"])
             with load:
                 load.wait_for_progress(30)
                 pid = cluster.kill("az-b", signal.SIGSTOP)
-                self.overwrite(random.Random(SEED + 6), folder / "superblock", whole=True)
+                self.overwrite(random.Random(SEED + 6), directory / "superblock", whole=True)
                 os.kill(pid, signal.SIGKILL)
                 self.out(cluster, victim["path"], "no valid slot")
                 load.wait_for_progress(30)
-                folder.rename(folder.with_name("moved-away"))
+                directory.rename(directory.with_name("moved-away"))
                 self.well(cluster, victim["path"])
                 self.assertNotEqual(self.copy_at(cluster, victim["path"])["id"], victim["id"])
                 load.wait_for_progress(30)

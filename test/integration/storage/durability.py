@@ -128,7 +128,7 @@ class Durability(IntegrationTest):
 
     def test_three_copies_left(self):
         """An AZ is killed and one copy of another leaves: writes wait, reads go on; both back: all catches up."""
-        with self.cluster(settings={"refuse_after_ms": 2000, "restart_delay_ms_max": 300}) as cluster:
+        with self.cluster(settings={"quorum_loss_timeout_ms": 2000, "restart_delay_ms_max": 300}) as cluster:
             cluster.allow_error("az-b.*(another sixfold-storage|ended|exit)")
             load = load_on(cluster)
             victim = next(copy for copy in cluster.status()["copies"] if copy["az"] == "az-c")
@@ -178,7 +178,7 @@ class Durability(IntegrationTest):
 
     def test_a_base_file_cut_under_readers(self):
         """A statement may fail for it; the server and the daemon live, and reads go on elsewhere."""
-        with self.cluster(settings={"drain_interval_ms": 100}) as cluster:
+        with self.cluster(settings={"checkpoint_interval_ms": 100}) as cluster:
             cluster.allow_error("copy .* takes no part any more|drain")
             load = load_on(cluster)
             with load:
@@ -230,7 +230,7 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             rows = cluster.query("SELECT COUNT(*) FROM load_test.pairs WHERE id LIKE 'stale-%'")
             self.assertEqual(rows[0][0], 0)
-            log = (cluster.folder / "var/log").glob(f"*{old}*.log")
+            log = (cluster.directory / "var/log").glob(f"*{old}*.log")
             self.assertIn("fenced", "".join(path.read_text() for path in log))
 
     def test_a_stopped_writer_loses_its_clients_within_the_failover(self):
@@ -287,7 +287,7 @@ class Durability(IntegrationTest):
                     return len(copies) == 6 and all(copy["state"] == "ok" for copy in copies) and \
                         victim["id"] not in {copy["id"] for copy in copies}
                 eventually(rebuilt, 90, "a copy with a new id, rebuilt and admitted")
-                log = (cluster.folder / f"var/log/compute-{cluster.writer()}.log").read_text()
+                log = (cluster.directory / f"var/log/compute-{cluster.writer()}.log").read_text()
                 self.assertIn(f"takes the place of copy {victim['id']}", log)
                 load.wait_for_progress(20)
             self.verify(cluster, load)
@@ -310,7 +310,7 @@ class Durability(IntegrationTest):
             superblock = pathlib.Path(path) / "superblock"
             ours, newer = superblock.read_bytes(), in_a_newer_format(superblock.read_bytes())
             superblock.write_bytes(newer)
-            done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.folder,
+            done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.directory,
                                   capture_output=True, text=True, timeout=60 * cluster.slow)
             self.assertEqual(done.returncode, 1, done.stderr)
             self.assertIn(f"{superblock}: use a newer program: superblock has format 2, this program knows up to 1", done.stderr)
@@ -325,8 +325,8 @@ class Durability(IntegrationTest):
             with load:
                 load.wait_for_progress(500)
             cluster.stop()
-            for folder in ["var", *(f"az-{az}" for az in "abc")]:
-                shutil.rmtree(cluster.folder / folder)
+            for directory in ["var", *(f"az-{az}" for az in "abc")]:
+                shutil.rmtree(cluster.directory / directory)
             cluster.start()
             self.assertEqual(cluster.query("SHOW DATABASES LIKE 'load_test'"), ())
             again = load_on(cluster)

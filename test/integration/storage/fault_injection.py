@@ -72,7 +72,7 @@ class FaultSql(IntegrationTest):
                 pids = cluster.pids()
 
                 def partings():
-                    logs = [(cluster.folder / f"var/log/storage-az-{az}.log").read_text() for az in "abc"]
+                    logs = [(cluster.directory / f"var/log/storage-az-{az}.log").read_text() for az in "abc"]
                     return [log.count("is gone") for log in logs]
                 before = partings()
                 cluster.query("ALTER SYSTEM CRASH DISPATCHER")
@@ -140,7 +140,7 @@ class FaultSql(IntegrationTest):
                 return cluster.query("SELECT COUNT(*) FROM d.t", endpoint=endpoint)[0][0]
             eventually(lambda: count("db-2") == 0 and count("db-3") == 0, 20, "the table at the readers")
             cluster.query('ALTER SYSTEM SIMULATE 100 PERCENT READ REPLICA FAILURE TO "db-2" FOR INTERVAL 1 HOUR')
-            eventually(lambda: "it stands still" in (cluster.folder / "var/log/compute-db-2.log").read_text() or count("db-2") < 0,
+            eventually(lambda: "it stands still" in (cluster.directory / "var/log/compute-db-2.log").read_text() or count("db-2") < 0,
                        20, "db-2 standing still")
             for number in range(5):
                 cluster.query(f"INSERT INTO d.t VALUES ({number})")

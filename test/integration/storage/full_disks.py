@@ -33,7 +33,7 @@ class FullDisks(IntegrationTest):
         if done.returncode != 0:
             cluster.clean_up()
             self.skipTest(f"cannot mount a tmpfs: {done.stderr.strip()}")
-        self.addCleanup(shutil.rmtree, cluster.folder, ignore_errors=True)
+        self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         cluster.allow_error("No space left")
 
@@ -61,7 +61,7 @@ class FullDisks(IntegrationTest):
             for az in config["azs"]:
                 az["mounts"] = [f"{root}/{az['name']}"]
         cluster = self.cluster(settings=SETTINGS, change=on_one_disk)
-        disk = cluster.folder / "var"
+        disk = cluster.directory / "var"
         self.small_disk(cluster, disk, 220)
         with cluster:
             self.create_tables(cluster)
@@ -86,8 +86,8 @@ class FullDisks(IntegrationTest):
 
     def test_a_full_disk_leaves_the_other_copy_of_its_az_working(self):
         """The served copies of two AZs are full, so every commit needs both of their siblings."""
-        cluster = self.cluster(settings={**SETTINGS, "recent_bytes": 4 << 20, "drain_interval_ms": 200})
-        disks = [cluster.folder / f"az-{az}/disk1" for az in "ab"]
+        cluster = self.cluster(settings={**SETTINGS, "recent_bytes": 4 << 20, "checkpoint_interval_ms": 200})
+        disks = [cluster.directory / f"az-{az}/disk1" for az in "ab"]
         for disk in disks:
             self.small_disk(cluster, disk, 128)
         with cluster:

@@ -10,7 +10,8 @@ namespace {
 // The least that may be configured, and drains often.
 constexpr uint64_t kSmallGroupBytes = 1 << 20;
 constexpr const char* kSmallGroups =
-    "segment_bytes: 4194304, drain_interval_ms: 200, group_bytes: 1048576, keep_log_bytes: 8388608";
+    "segment_bytes: 4194304, checkpoint_interval_ms: 200, group_bytes: 1048576, keep_log_bytes: "
+    "8388608";
 constexpr int kValueBytes = 1900;  // two rows fill a page
 constexpr uint64_t kPageBytes = 4096;
 
@@ -72,7 +73,7 @@ uint64_t DiskBytesOfGroups(const StorageCluster& cluster) {
   uint64_t bytes = 0;
   for (char az : StorageCluster::kAzs) {
     for (uint32_t n : {0, 1}) {
-      const std::string base = cluster.CopyFolder(az, n) + "/base";
+      const std::string base = cluster.CopyDirectory(az, n) + "/base";
       for (const auto& group : std::filesystem::directory_iterator(base)) {
         struct stat info;
         const std::string data = group.path() / "data.mdb";
@@ -141,7 +142,7 @@ TEST(Growth, groups_split_while_writers_write_and_readers_read) {
 }
 
 TEST(Growth, groups_split_though_a_drain_is_always_due) {
-  StorageCluster cluster(fmt::format("{}, drain_bytes: 4096", kSmallGroups));
+  StorageCluster cluster(fmt::format("{}, checkpoint_bytes: 4096", kSmallGroups));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
@@ -230,16 +231,16 @@ TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
   (*writer)->Commit(drop, [&](CommitOutcome, Lsn lsn) { dropped.set_value(lsn); });
   const Lsn last = dropped.get_future().get();
   // Of what the first rows take two neighbours have more than a quarter of a group's limit.
-  constexpr uint64_t kMostLeft = 2 * kKept * kValueBytes / (kSmallGroupBytes / 4) + 1;
-  EXPECT_TRUE(WaitFor([&] { return SettledWith(cluster, 1, kMostLeft); }, 60))
+  constexpr uint64_t kMaxLeft = 2 * kKept * kValueBytes / (kSmallGroupBytes / 4) + 1;
+  EXPECT_TRUE(WaitFor([&] { return SettledWith(cluster, 1, kMaxLeft); }, 60))
       << cluster.Status('a').dump(1);
   stop = true;
   reading.join();
   // The groups that are left punch holes for their free pages some drains later, where those come
   // to more than 4 MiB. How many groups are left, and with it how much, depends on which neighbours
   // met.
-  constexpr uint64_t kMostOfGroup = (4 << 20) + 2 * kSmallGroupBytes;
-  const uint64_t most_left = 6 * GroupsOf(cluster).most * kMostOfGroup;
+  constexpr uint64_t kMaxOfGroup = (4 << 20) + 2 * kSmallGroupBytes;
+  const uint64_t most_left = 6 * GroupsOf(cluster).most * kMaxOfGroup;
   EXPECT_TRUE(WaitFor([&] {
     return DiskBytesOfGroups(cluster) < std::min(most_left, bytes_before);
   })) << DiskBytesOfGroups(cluster)
@@ -310,8 +311,8 @@ class SlowGrowth : public testing::Test {
     if (std::filesystem::space("/tmp").available < needed)
       GTEST_SKIP() << "six copies need " << (needed >> 30) << " GiB, which /tmp has not";
     cluster_ = std::make_unique<StorageCluster>(
-        fmt::format("segment_bytes: 16777216, drain_interval_ms: 1000, group_bytes: {}, "
-                    "drain_bytes: {}, recent_bytes: {}, keep_log_bytes: 33554432",
+        fmt::format("segment_bytes: 16777216, checkpoint_interval_ms: 1000, group_bytes: {}, "
+                    "checkpoint_bytes: {}, recent_bytes: {}, keep_log_bytes: 33554432",
                     group_bytes_, kLogBytes / 4, kLogBytes / 2));
     cluster_->StartAll();
     writer_ = *OpenVolumeWriter(cluster_->Options());

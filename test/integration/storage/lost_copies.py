@@ -63,7 +63,7 @@ class LostCopies(IntegrationTest):
     @check
     def test_three_survivors_recover_after_a_power_failure(self):
         """Copy 3 is the only survivor that holds the last commits, and nothing on its disk says that they are durable."""
-        with self.cluster(settings={"refuse_after_ms": 3000}) as cluster:
+        with self.cluster(settings={"quorum_loss_timeout_ms": 3000}) as cluster:
             cluster.allow_error(EXPECTED_ERRORS)
             paths = {copy["id"]: copy["path"] for copy in cluster.status()["copies"]}
             load = load_on(cluster)
@@ -95,7 +95,7 @@ class LostCopies(IntegrationTest):
 
     @check
     def test_refusals_and_writes_with_three_copies(self):
-        with self.cluster(settings={"refuse_after_ms": 3000}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
+        with self.cluster(settings={"quorum_loss_timeout_ms": 3000}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             def switch(command, *copies):
                 for copy in copies:
                     self.assertTrue(tell_storage(cluster, "az-" + "abc"[(copy - 1) // 2], {"cmd": command, "copy": copy})["ok"])

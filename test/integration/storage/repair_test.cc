@@ -8,17 +8,17 @@ namespace sixfold::storage {
 namespace {
 
 constexpr const char* kOftenScrubbed =
-    "segment_bytes: 1048576, drain_interval_ms: 200, keep_log_bytes: 4194304, "
+    "segment_bytes: 1048576, checkpoint_interval_ms: 200, keep_log_bytes: 4194304, "
     "scrub_interval_ms: 200, scrub_bytes_per_s: 67108864";
 constexpr uint64_t kStillRows = 2'000;  // written once
 
 std::string StillKey(uint64_t row) { return fmt::format("still/{:08}", row); }
 std::string StillValue(uint64_t row) { return fmt::format("<value of still row {:08}>", row); }
 
-/// A byte of each place where these bytes are in the files below a folder; how many there are.
-size_t Damage(const std::string& folder, const std::string& bytes) {
+/// A byte of each place where these bytes are in the files below a directory; how many there are.
+size_t Damage(const std::string& directory, const std::string& bytes) {
   size_t found = 0;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
     if (!entry.is_regular_file()) continue;
     std::ifstream in(entry.path(), std::ios::binary);
     const std::string all((std::istreambuf_iterator<char>(in)), {});
@@ -40,8 +40,8 @@ DamageCounts CountDamage(const StorageCluster& cluster, char az) {
   DamageCounts counts;
   if (status.is_null()) return {0, 0, false};
   for (const auto& copy : status["copies"]) {
-    counts.found += copy["damage_found"].get<uint64_t>();
-    counts.mended += copy["damage_mended"].get<uint64_t>();
+    counts.found += copy["corruptions_found"].get<uint64_t>();
+    counts.mended += copy["corruptions_repaired"].get<uint64_t>();
     counts.all_well &= copy["state"] == "ok" || copy["state"] == "behind";
   }
   return counts;
@@ -82,14 +82,14 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
   for (char az : StorageCluster::kAzs) EXPECT_TRUE(WaitFor([&] { return drained(az); }));
   // One copy of each AZ, elsewhere in each; both of one AZ at once, in the same row. None lies in a
   // page with rows that change: a drain could just have written it anew, elsewhere.
-  const std::string a = cluster.CopyFolder('a', 0), b = cluster.CopyFolder('b', 1);
+  const std::string a = cluster.CopyDirectory('a', 0), b = cluster.CopyDirectory('b', 1);
   EXPECT_GT(Damage(a + "/base", StillValue(500)), 0u);
   const std::string late = "<a row that is in the log yet>";
   (void)PutRow(**writer, 999'999, "late", late);
   EXPECT_GT(Damage(a + "/log", late), 0u);
   EXPECT_GT(Damage(b + "/base", StillValue(1'000)), 0u);
   for (uint32_t copy : {0, 1})
-    EXPECT_GT(Damage(cluster.CopyFolder('c', copy) + "/base", StillValue(1'999)), 0u);
+    EXPECT_GT(Damage(cluster.CopyDirectory('c', copy) + "/base", StillValue(1'999)), 0u);
   const std::pair<char, uint64_t> expected[] = {{'a', 2}, {'b', 1}, {'c', 2}};
   for (const auto& [az, count] : expected) {
     EXPECT_TRUE(WaitFor([&, az = az, count = count] {
@@ -120,7 +120,7 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
 }
 
 TEST(Healing, a_disk_that_stays_away_is_replaced_in_the_membership) {
-  StorageCluster cluster("drain_interval_ms: 200, replace_after_s: 2");
+  StorageCluster cluster("checkpoint_interval_ms: 200, replace_after_s: 2");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();

@@ -11,8 +11,8 @@ namespace {
 class LongLife : public testing::Test {
  protected:
   void Start(const std::string& settings) {
-    cluster_.emplace("segment_bytes: 262144, drain_interval_ms: 100, keep_log_bytes: 1048576, " +
-                     settings);
+    cluster_.emplace(
+        "segment_bytes: 262144, checkpoint_interval_ms: 100, keep_log_bytes: 1048576, " + settings);
     cluster_->StartAll();
     writer_ = *OpenVolumeWriter(cluster_->Options());
   }
@@ -67,7 +67,7 @@ class LongLife : public testing::Test {
   /// "none": there was no row.
   StatusOr<std::string> ValueAt(int64_t wall_us) const {
     ASSIGN_OR_RETURN(const auto past,
-                     PastView::Open(cluster_->CopyFolder('a', 0) + "/base", wall_us));
+                     PastView::Open(cluster_->CopyDirectory('a', 0) + "/base", wall_us));
     std::string found = "none";
     RETURN_IF_ERROR(past->Visit("", [&](std::string_view key, std::string_view value, Lsn) {
       if (key == "kept") found = value;
@@ -80,7 +80,7 @@ class LongLife : public testing::Test {
     int64_t wall_us = 0;
     EXPECT_TRUE(WaitFor([&] {
       Commit(1);
-      const auto moments = LoadMoments(cluster_->CopyFolder('a', 0) + "/base");
+      const auto moments = LoadMoments(cluster_->CopyDirectory('a', 0) + "/base");
       return std::ranges::any_of(*moments, [&](const Moment& moment) {
         wall_us = moment.wall_us;
         return ValueAt(wall_us).value_or("") == value;
@@ -89,8 +89,8 @@ class LongLife : public testing::Test {
     return wall_us;
   }
 
-  const TemporaryFolder folder_{"archive"};
-  const std::string archive_ = folder_ / "mount";
+  const TemporaryDirectory directory_{"archive"};
+  const std::string archive_ = directory_ / "mount";
   std::optional<StorageCluster> cluster_;
   std::unique_ptr<VolumeWriter> writer_;
   std::vector<Lsn> commits_;

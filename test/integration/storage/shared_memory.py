@@ -123,8 +123,8 @@ class StaleSharedMemory(SharedMemoryCase):
             insert(cluster, [1])
             cluster.stop()
             names = ("var", "az-a", "az-b", "az-c")
-            (cluster.folder / "backup").mkdir()
-            subprocess.run(["cp", "-a", *names, "backup"], cwd=cluster.folder, check=True)
+            (cluster.directory / "backup").mkdir()
+            subprocess.run(["cp", "-a", *names, "backup"], cwd=cluster.directory, check=True)
             cluster.start()
             for row in range(2, 50):
                 insert(cluster, [row])
@@ -132,8 +132,8 @@ class StaleSharedMemory(SharedMemoryCase):
             stale = directories(cluster)
             self.assertEqual(len(stale), 3)
             for name in names:
-                shutil.rmtree(cluster.folder / name)
-                (cluster.folder / "backup" / name).rename(cluster.folder / name)
+                shutil.rmtree(cluster.directory / name)
+                (cluster.directory / "backup" / name).rename(cluster.directory / name)
             cluster.start()
             self.assertFalse(any(directory.exists() for directory in stale))
             self.expect_rows(cluster, [1])
@@ -326,7 +326,7 @@ class SmallSharedMemory(IntegrationTest):
     def test_a_transaction_that_is_larger_than_shared_memory_moves_the_layer_to_disk(self):
         with self.with_shm("96m", {"recent_bytes": 4 << 20}) as cluster:
             self.load(cluster, 2, 36)
-            self.assertIn("has moved to the data directory", (cluster.folder / "var/log/storage-az-a.log").read_text())
+            self.assertIn("has moved to the data directory", (cluster.directory / "var/log/storage-az-a.log").read_text())
 
     def test_a_full_dev_shm_does_not_keep_the_cluster_from_starting(self):
         with self.with_shm("64k", {}) as cluster:

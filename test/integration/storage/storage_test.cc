@@ -99,10 +99,10 @@ TEST(StorageStory, an_az_that_stands_still_holds_nobody) {
 /// Two AZs stand still: however much is to be written, the log runs ahead of what is durable no
 /// further than its bound, and all of it becomes durable when they go on.
 TEST(StorageStory, without_a_quorum_the_log_stays_within_its_bound) {
-  StorageCluster cluster("segment_bytes: 16777216, drain_interval_ms: 300");
+  StorageCluster cluster("segment_bytes: 16777216, checkpoint_interval_ms: 300");
   cluster.StartAll();
   VolumeOptions options = cluster.Options();
-  options.refuse_after_ms = options.unknown_after_ms = 60'000;
+  options.quorum_loss_timeout_ms = options.commit_timeout_ms = 60'000;
   auto writer = OpenVolumeWriter(options);
   ASSERT_TRUE(writer.ok()) << writer.status();
   WriteRows(**writer, 5, "v1");
@@ -270,7 +270,8 @@ TEST(StorageStory, an_az_that_lost_both_disks_is_rebuilt) {
 /// Returns settings with which a copy recycles its log quickly unless it retains it for another.
 std::string ShortLogs(uint64_t retain_log_bytes) {
   return fmt::format(
-      "segment_bytes: 1048576, drain_interval_ms: 100, keep_log_bytes: 2097152, retain_log_bytes: "
+      "segment_bytes: 1048576, checkpoint_interval_ms: 100, keep_log_bytes: 2097152, "
+      "retain_log_bytes: "
       "{}",
       retain_log_bytes);
 }
@@ -426,7 +427,7 @@ TEST(StorageStory, a_large_transaction_given_up_on_is_named_once_it_is_durable) 
 
 /// Its bases must not have gone past the transaction's beginning: the parts before would be lost.
 TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
-  StorageCluster cluster("segment_bytes: 1048576, drain_interval_ms: 50");
+  StorageCluster cluster("segment_bytes: 1048576, checkpoint_interval_ms: 50");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
@@ -505,7 +506,7 @@ TEST(StorageStory, large_transactions_come_whole) {
 }
 
 TEST(StorageStory, copies_are_equal_after_kills_under_load) {
-  StorageCluster cluster("segment_bytes: 1048576, drain_interval_ms: 100");
+  StorageCluster cluster("segment_bytes: 1048576, checkpoint_interval_ms: 100");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
@@ -550,7 +551,7 @@ TEST(StorageStory, copies_are_equal_after_kills_under_load) {
 }
 
 TEST(StorageStory, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
-  StorageCluster cluster("drain_interval_ms: 100, snapshot_age_max_s: 2");
+  StorageCluster cluster("checkpoint_interval_ms: 100, snapshot_age_max_s: 2");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
@@ -635,12 +636,12 @@ TEST(StorageStory, a_wrong_mount_is_named_and_not_touched) {
   cluster.Start('b', true);
   EXPECT_NE(cluster.WaitExit('b'), 0);
   EXPECT_NE(cluster.Log('b').find("another cluster"), std::string::npos) << cluster.Log('b');
-  EXPECT_FALSE(std::filesystem::exists(cluster.CopyFolder('b', 1)));
+  EXPECT_FALSE(std::filesystem::exists(cluster.CopyDirectory('b', 1)));
   std::filesystem::remove_all(cluster.Mount('b', '1'));
   cluster.Start('b', true);
   EXPECT_NE(cluster.WaitExit('b'), 0);
   EXPECT_NE(cluster.Log('b').find("disk1"), std::string::npos);
-  EXPECT_FALSE(std::filesystem::exists(cluster.CopyFolder('b', 1)));
+  EXPECT_FALSE(std::filesystem::exists(cluster.CopyDirectory('b', 1)));
 }
 
 }  // namespace

@@ -17,18 +17,18 @@ namespace {
 using catalog::Account;
 using catalog::PasswordPolicy;
 
-constexpr int64_t kMostLifetimeDays = 65'535;
-constexpr size_t kMostUserCharacters = 32;
-constexpr size_t kMostHostBytes = 255;
+constexpr int64_t kMaxLifetimeDays = 65'535;
+constexpr size_t kMaxUserCharacters = 32;
+constexpr size_t kMaxHostBytes = 255;
 
 void CheckAccountNameLength(const sql::AccountName& name) {
   const auto characters =
       std::count_if(name.user.begin(), name.user.end(), [](char c) { return (c & 0xC0) != 0x80; });
-  if (static_cast<size_t>(characters) > kMostUserCharacters) {
-    throw MakeError(ErrorCode::kWrongStringLength, name.user, "user name", kMostUserCharacters);
+  if (static_cast<size_t>(characters) > kMaxUserCharacters) {
+    throw MakeError(ErrorCode::kWrongStringLength, name.user, "user name", kMaxUserCharacters);
   }
-  if (name.host.size() > kMostHostBytes) {
-    throw MakeError(ErrorCode::kWrongStringLength, name.host, "host name", kMostHostBytes);
+  if (name.host.size() > kMaxHostBytes) {
+    throw MakeError(ErrorCode::kWrongStringLength, name.host, "host name", kMaxHostBytes);
   }
 }
 
@@ -46,7 +46,7 @@ void ApplyExpiry(const sql::UserOptions& options, Account* account) {
       account->password_lifetime_days = 0;
       return;
     case sql::PasswordExpiry::kInterval:
-      if (options.expiry_days < 1 || options.expiry_days > kMostLifetimeDays) {
+      if (options.expiry_days < 1 || options.expiry_days > kMaxLifetimeDays) {
         throw MakeError(ErrorCode::kWrongValue, "DAY", fmt::format("{}", options.expiry_days));
       }
       account->password_lifetime_days = options.expiry_days;

@@ -15,7 +15,7 @@ using plan::SessionContext;
 
 constexpr int kUseless = 0, kTooShort = 25, kLongEnough = 50, kMixed = 100;
 constexpr uint64_t kLowPolicy = 0;
-constexpr uint64_t kLeastCharacters = 4;
+constexpr uint64_t kMinCharacters = 4;
 
 struct PasswordCounts {
   uint64_t characters = 0, lower = 0, upper = 0, digits = 0, special = 0;
@@ -71,7 +71,7 @@ int StrengthOf(SessionContext& session, std::string_view password) {
 }  // namespace
 
 int PasswordStrength(SessionContext& session, std::string_view password) {
-  const bool judged = JudgesPasswords(session) && CountsOf(password).characters >= kLeastCharacters;
+  const bool judged = JudgesPasswords(session) && CountsOf(password).characters >= kMinCharacters;
   return judged ? StrengthOf(session, password) : kUseless;
 }
 

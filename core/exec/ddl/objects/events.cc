@@ -33,7 +33,7 @@ using catalog::EventPtr;
 using catalog::EventStatus;
 
 /// Of one number of an interval, as MySQL has it.
-constexpr uint64_t kMostInterval = 2'147'483'647;
+constexpr uint64_t kMaxInterval = 2'147'483'647;
 
 EventPtr FindEvent(SessionContext& session, const DdlName& name) {
   for (EventPtr& event : session.transaction().catalog().ListEvents(name.schema)) {
@@ -86,7 +86,7 @@ class ScheduleReader {
     }
     for (const uint64_t part : {interval.year, interval.month, interval.day, interval.hour,
                                 interval.minute, interval.second}) {
-      if (part > kMostInterval) throw MakeError(ErrorCode::kEventIntervalNotPositiveOrTooBig);
+      if (part > kMaxInterval) throw MakeError(ErrorCode::kEventIntervalNotPositiveOrTooBig);
     }
     return types::IsCompositeUnit(unit) ? text : text.substr(0, text.find('.'));
   }

@@ -94,11 +94,11 @@ std::string FileOf(txn::CatalogView& catalog, const sql::TablespaceStatement& tr
 }
 
 void ApplyOptions(const sql::TablespaceOptions& options, TablespaceDef* tablespace) {
-  constexpr uint64_t kMebibyte = 1 << 20, kStep = 4, kMost = 4096;
+  constexpr uint64_t kMebibyte = 1 << 20, kStep = 4, kMax = 4096;
   if (options.autoextend_size) {
     const uint64_t size = *options.autoextend_size;
-    if (size != 0 && (size < kStep * kMebibyte || size > kMost * kMebibyte))
-      throw MakeError(ErrorCode::kInnodbAutoextendSizeOutOfRange, kStep, kMost);
+    if (size != 0 && (size < kStep * kMebibyte || size > kMax * kMebibyte))
+      throw MakeError(ErrorCode::kInnodbAutoextendSizeOutOfRange, kStep, kMax);
     if (size % (kStep * kMebibyte) != 0)
       throw MakeError(ErrorCode::kInnodbInvalidAutoextendSizeValue, kStep);
     tablespace->autoextend_size = size;

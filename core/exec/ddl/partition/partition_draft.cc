@@ -276,7 +276,7 @@ void PartitionDraft::ResolveFunction(SessionContext& session, const TableDef& ta
       function->columns.push_back(part.column);
     return;
   }
-  constexpr uint64_t kMostBytes = 3072;
+  constexpr uint64_t kMaxBytes = 3072;
   uint64_t bytes = 0;
   for (const std::string& name : names.columns) {
     const int found = ordinal(name);
@@ -287,7 +287,7 @@ void PartitionDraft::ResolveFunction(SessionContext& session, const TableDef& ta
     const types::DataType& type = table.columns[found].type;
     if (type.IsString() && type.collation != nullptr)
       bytes += uint64_t{type.length} * type.collation->charset->mbmaxlen + 2;
-    if (bytes > kMostBytes) throw MakeError(ErrorCode::kPartitionFieldsTooLong);
+    if (bytes > kMaxBytes) throw MakeError(ErrorCode::kPartitionFieldsTooLong);
     if (names.hidden.empty()) function->columns.push_back(static_cast<uint32_t>(found));
   }
   if (!names.hidden.empty())

@@ -26,10 +26,10 @@ using types::TypeId;
 using types::Value;
 
 void SetJsonText(FunctionCall& call, uint64_t length) {
-  constexpr uint64_t kMostOfVarchar = 65535 / 4, kMostOfMedium = 16777215 / 4;
-  call.set_type({.id = length <= kMostOfVarchar  ? TypeId::kVarchar
-                       : length <= kMostOfMedium ? TypeId::kMediumText
-                                                 : TypeId::kLongText,
+  constexpr uint64_t kMaxOfVarchar = 65535 / 4, kMaxOfMedium = 16777215 / 4;
+  call.set_type({.id = length <= kMaxOfVarchar  ? TypeId::kVarchar
+                       : length <= kMaxOfMedium ? TypeId::kMediumText
+                                                : TypeId::kLongText,
                  .length = static_cast<uint32_t>(std::min(length, kLongestMadeText)),
                  .collation = types::FindCollation("utf8mb4_bin")});
   call.set_coercibility(2);

@@ -217,10 +217,10 @@ Value EvalDivide(const FunctionCall& call, EvalContext& context) {
 }
 
 void BindIntegerDivide(FunctionCall& call, BindContext&) {
-  constexpr int kMostDigits = 21;
+  constexpr int kMaxDigits = 21;
   const int digits =
       types::IntegerDigitsOf(call.arg(0).type()) + types::ScaleOf(call.arg(1).type());
-  DataType type = IntegerOfDigits(std::min(digits, kMostDigits), EitherUnsigned(call));
+  DataType type = IntegerOfDigits(std::min(digits, kMaxDigits), EitherUnsigned(call));
   type.nullable = true;
   call.set_type(type);
   call.set_coercibility(5);

@@ -310,7 +310,7 @@ Value EvalSoundex(const FunctionCall& call, EvalContext& context) {
   string_view text;
   if (!AsciiArg(call, 0, context, &text)) return Value::Null();
   static constexpr char kCodes[] = "01230120022455012623010202";
-  constexpr size_t kLeastChars = 4;
+  constexpr size_t kMinChars = 4;
   std::string code;
   size_t chars = 0;
   char last = 0;
@@ -333,7 +333,7 @@ Value EvalSoundex(const FunctionCall& call, EvalContext& context) {
     ++chars;
     last = digit;
   }
-  if (chars > 0 && chars < kLeastChars) code.append(kLeastChars - chars, '0');
+  if (chars > 0 && chars < kMinChars) code.append(kMinChars - chars, '0');
   std::string result;
   types::ConvertCharset(code, types::kUtf8mb4Charset, CharsetOf(call), &result);
   return TextResult(context, result);

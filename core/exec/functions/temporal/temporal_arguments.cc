@@ -112,11 +112,11 @@ void BindTemporalText(FunctionCall& call, BindContext& context) {
 }
 
 int FspOf(const FunctionCall& call, size_t i) {
-  constexpr int kMost = 6;
+  constexpr int kMax = 6;
   if (i >= call.args().size()) return 0;
   const DataType& type = call.arg(i).type();
   if (type.id == TypeId::kNull) return 0;
-  if (!type.IsString() || !call.arg(i).IsConstant()) return std::min(types::ScaleOf(type), kMost);
+  if (!type.IsString() || !call.arg(i).IsConstant()) return std::min(types::ScaleOf(type), kMax);
   // A literal shows how many digits it has.
   Arena arena;
   const Value value = KnownValue(call.arg(i), &arena);
@@ -125,10 +125,10 @@ int FspOf(const FunctionCall& call, size_t i) {
   int64_t micros;
   if (!value.is_string() || (!types::ToDatetime(value, type, {}, quiet, &t) &&
                              !types::ToTime(value, type, quiet, &micros)))
-    return kMost;
+    return kMax;
   const size_t point = value.bytes().rfind('.');
   if (point == std::string_view::npos) return 0;
-  return static_cast<int>(std::min<size_t>(value.bytes().size() - point - 1, kMost));
+  return static_cast<int>(std::min<size_t>(value.bytes().size() - point - 1, kMax));
 }
 
 Value DateResult(const types::DateTime& t) { return Value::Date(types::PackDate(t)); }

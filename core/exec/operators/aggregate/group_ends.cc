@@ -38,9 +38,9 @@ bool AccessReader::AppendGroup(const KeyRange& range, RowBatch* batch) {
 }
 
 bool AccessReader::NextGroupEnds(RowBatch* batch) {
-  constexpr uint32_t kMostRowsOfGroup = 3;
-  static_assert(types::kFirstBatchRows >= kMostRowsOfGroup);
-  while (next_range_ < ranges_.size() && batch->rows() + kMostRowsOfGroup <= batch->capacity()) {
+  constexpr uint32_t kMaxRowsOfGroup = 3;
+  static_assert(types::kFirstBatchRows >= kMaxRowsOfGroup);
+  while (next_range_ < ranges_.size() && batch->rows() + kMaxRowsOfGroup <= batch->capacity()) {
     if (AppendGroup(ranges_[next_range_], batch)) continue;
     range_open_ = false;
     ++next_range_;

@@ -25,17 +25,18 @@ using types::ValueKind;
 constexpr size_t kSpillBufferBytes = 64 * 1024;
 static_assert(std::is_trivially_copyable_v<types::Decimal>);
 
-[[noreturn]] void FailSpill(ErrorCode code, const std::string& folder) {
+[[noreturn]] void FailSpill(ErrorCode code, const std::string& directory) {
   const int error = errno;
-  throw MakeError(code, folder, error, std::strerror(error));
+  throw MakeError(code, directory, error, std::strerror(error));
 }
 
-std::string SpillFolder(SessionContext& session) {
+std::string SpillDirectory(SessionContext& session) {
   Arena scratch;
   types::DataType type;
-  const Value folder =
+  const Value directory =
       session.SystemVariable("tmpdir", plan::VariableScope::kGlobal, &type, &scratch);
-  return folder.is_string() && !folder.bytes().empty() ? std::string(folder.bytes()) : "/tmp";
+  return directory.is_string() && !directory.bytes().empty() ? std::string(directory.bytes())
+                                                             : "/tmp";
 }
 
 template <typename T>
@@ -107,14 +108,14 @@ SpillFile::SpillFile(Execution& execution, uint32_t width)
       limit_bytes_(space_ == nullptr
                        ? 0
                        : execution.session().UnsignedVariable("sixfold_max_temporary_bytes")),
-      folder_(SpillFolder(execution.session())),
+      directory_(SpillDirectory(execution.session())),
       width_(width) {
   ++execution.work().temporary_files;
-  file_ = ::open(folder_.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+  file_ = ::open(directory_.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
-  std::string name = folder_ + "/spill-XXXXXX";  // file systems without nameless files
+  std::string name = directory_ + "/spill-XXXXXX";  // file systems without nameless files
   file_ = ::mkostemp(name.data(), O_CLOEXEC);
-  if (file_ < 0) FailSpill(ErrorCode::kCantCreateFile, folder_);
+  if (file_ < 0) FailSpill(ErrorCode::kCantCreateFile, directory_);
   ::unlink(name.c_str());
 }
 
@@ -145,7 +146,7 @@ void SpillFile::Append(const RowBatch& batch, uint32_t row) {
 void SpillFile::ReserveSpace() {
   if (space_ == nullptr || bytes() <= reserved_bytes_) return;
   struct statvfs file_system {};
-  if (::fstatvfs(file_, &file_system) != 0) FailSpill(ErrorCode::kErrorOnWrite, folder_);
+  if (::fstatvfs(file_, &file_system) != 0) FailSpill(ErrorCode::kErrorOnWrite, directory_);
   space_->Reserve(bytes() - reserved_bytes_, limit_bytes_,
                   uint64_t{file_system.f_bavail} * file_system.f_frsize);
   reserved_bytes_ = bytes();
@@ -156,7 +157,7 @@ void SpillFile::Flush() {
   for (size_t done = 0; done < unwritten_.size();) {
     const ssize_t bytes = ::pwrite(file_, unwritten_.data() + done, unwritten_.size() - done,
                                    static_cast<off_t>(written_));
-    if (bytes <= 0) FailSpill(ErrorCode::kErrorOnWrite, folder_);
+    if (bytes <= 0) FailSpill(ErrorCode::kErrorOnWrite, directory_);
     done += static_cast<size_t>(bytes);
     written_ += static_cast<uint64_t>(bytes);
   }
@@ -177,7 +178,7 @@ bool SpillFile::Reader::Fill(size_t bytes) {
     buffer_.resize(have + std::max(kSpillBufferBytes, bytes - have));
     const ssize_t read = ::pread(file_->file_, buffer_.data() + have, buffer_.size() - have,
                                  static_cast<off_t>(position_));
-    if (read <= 0) FailSpill(ErrorCode::kErrorOnRead, file_->folder_);
+    if (read <= 0) FailSpill(ErrorCode::kErrorOnRead, file_->directory_);
     buffer_.resize(have + static_cast<size_t>(read));
     position_ += static_cast<uint64_t>(read);
   }

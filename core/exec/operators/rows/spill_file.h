@@ -1,5 +1,5 @@
 // SpillFile: rows that an operator does not keep in memory: a nameless file in the instance's
-// folder for temporary files, gone with the object.
+// directory for temporary files, gone with the object.
 //
 // First rows are appended; Rewind() begins reading them in that order, any number of times, and so
 // does each Reader for itself. A file
@@ -79,7 +79,7 @@ class SpillFile {
   plan::TemporarySpace* const space_;  // null: no limit
   const uint64_t limit_bytes_;
   uint64_t reserved_bytes_ = 0;
-  std::string folder_;
+  std::string directory_;
   uint32_t width_;
   int file_ = -1;
   uint64_t rows_ = 0;

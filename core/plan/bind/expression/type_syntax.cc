@@ -98,7 +98,7 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
 
 types::DataType ElementType(const sql::TypeSyntax& syntax, SessionContext& session) {
   using types::TypeId;
-  constexpr uint32_t kMostCharacters = 512;
+  constexpr uint32_t kMaxCharacters = 512;
   sql::TypeSyntax plain = syntax;
   plain.array = false;
   types::DataType type = CastType(plain, session);
@@ -111,7 +111,7 @@ types::DataType ElementType(const sql::TypeSyntax& syntax, SessionContext& sessi
   const bool bytes = type.collation->IsBinary();
   if (syntax.national || syntax.binary || (!syntax.charset.empty() && !bytes))
     Raise(kErNotSupported, "specifying charset for multi-valued index");
-  if (type.length > kMostCharacters)
+  if (type.length > kMaxCharacters)
     Raise(kErNotSupported, "CAST-ing data to array of char/binary BLOBs");
   type.id = bytes ? TypeId::kVarbinary : TypeId::kVarchar;
   if (!bytes) type.collation = types::FindCollation("utf8mb4_0900_bin");

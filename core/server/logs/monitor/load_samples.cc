@@ -14,10 +14,10 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostSeconds = 120;
-constexpr size_t kMostKinds = 500;  // a second; sessions beyond are of no kind
-constexpr size_t kMostStatementTokens = 200;
-constexpr size_t kMostStatementBytes = 500;
+constexpr size_t kMaxSeconds = 120;
+constexpr size_t kMaxKinds = 500;  // a second; sessions beyond are of no kind
+constexpr size_t kMaxStatementTokens = 200;
+constexpr size_t kMaxStatementBytes = 500;
 
 std::string_view WaitName(txn::WaitFor what) {
   if (what == txn::WaitFor::kNothing) return "CPU";
@@ -37,9 +37,9 @@ void LoadSamples::Take() {
     if (!process.has_info) return;
     LoadKind kind;
     kind.wait = WaitName(waits_for);
-    if (second.load.size() < kMostKinds) {
+    if (second.load.size() < kMaxKinds) {
       kind.statement = BeginningOf(
-          sql::DigestText(process.info, /*sql_mode=*/0, kMostStatementTokens), kMostStatementBytes);
+          sql::DigestText(process.info, /*sql_mode=*/0, kMaxStatementTokens), kMaxStatementBytes);
       kind.user = process.user;
       kind.host = process.host.substr(0, process.host.rfind(':'));
       kind.schema = process.schema;
@@ -47,7 +47,7 @@ void LoadSamples::Take() {
     ++second.load[std::move(kind)];
   });
   if (!second.load.empty()) seconds_.push_back(std::move(second));
-  if (seconds_.size() > kMostSeconds) seconds_.pop_front();
+  if (seconds_.size() > kMaxSeconds) seconds_.pop_front();
 }
 
 std::string LoadSamples::Json(int64_t after_s) const {

@@ -9,14 +9,14 @@ namespace sixfold::server {
 namespace {
 
 // Whatever a session sets: they are memory that no statement is charged for.
-constexpr uint64_t kMostTraces = 1'000;
-constexpr uint64_t kMostTraceBytes = 16 << 20;
+constexpr uint64_t kMaxTraces = 1'000;
+constexpr uint64_t kMaxTraceBytes = 16 << 20;
 
 }  // namespace
 
 void OptimizerTraces::SetWindow(int64_t offset, uint64_t limit) {
-  offset_ = std::max(offset, -static_cast<int64_t>(kMostTraces));
-  limit_ = std::min(limit, kMostTraces);
+  offset_ = std::max(offset, -static_cast<int64_t>(kMaxTraces));
+  limit_ = std::min(limit, kMaxTraces);
   seen_ = 0;
   traces_.clear();
 }
@@ -28,7 +28,7 @@ void OptimizerTraces::Add(Trace trace, uint64_t most_bytes) {
   } else if (traces_.size() >= static_cast<uint64_t>(-offset_)) {
     traces_.erase(traces_.begin());
   }
-  uint64_t room = std::min(most_bytes, kMostTraceBytes);
+  uint64_t room = std::min(most_bytes, kMaxTraceBytes);
   for (const Trace& kept : traces_) room -= std::min(room, kept.query.size() + kept.json.size());
   for (std::string* text : {&trace.query, &trace.json}) {
     std::string beginning(BeginningOf(*text, room));

@@ -6,7 +6,7 @@ namespace sixfold::server {
 
 void PastStatements::AddSession(Account account, const SumsByEvent& sums) {
   std::lock_guard lock(mutex_);
-  if (accounts_.size() >= kMostPastAccounts && !accounts_.contains(account)) account = {};
+  if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
   Totals& totals = accounts_[std::move(account)];
   ++totals.connections;
   AddSums(&totals.sums, sums);
@@ -24,7 +24,7 @@ void PastStatements::ForgetSums() {
 
 void PastStatements::List(Listed statement) {
   std::lock_guard lock(mutex_);
-  if (listed_.size() >= kMostListed) listed_.pop_front();
+  if (listed_.size() >= kMaxListed) listed_.pop_front();
   listed_.push_back(std::move(statement));
 }
 

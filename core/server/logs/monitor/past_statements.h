@@ -25,7 +25,7 @@ class PastStatements {
   using Listed = std::pair<uint64_t, FinishedStatement>;  // with its connection's id
 
   /// performance_schema_events_statements_history_long_size
-  static constexpr size_t kMostListed = 10'000;
+  static constexpr size_t kMaxListed = 10'000;
 
   void AddSession(Account account, const SumsByEvent& sums);
   std::map<Account, Totals> accounts() const;

@@ -12,7 +12,7 @@ void PastWaits::Add(Account account, const WaitsByKind& waits) {
   if (std::all_of(waits.begin(), waits.end(), [](const WaitSums& sums) { return sums.count == 0; }))
     return;
   std::lock_guard lock(mutex_);
-  if (accounts_.size() >= kMostPastAccounts && !accounts_.contains(account)) account = {};
+  if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
   AddWaits(&accounts_[std::move(account)], waits);
 }
 

@@ -15,7 +15,7 @@ namespace sixfold::server {
 class Server;
 
 /// Beyond so many they are nobody's: clients' hosts have no end.
-inline constexpr size_t kMostPastAccounts = 1'000;
+inline constexpr size_t kMaxPastAccounts = 1'000;
 
 class PastWaits {
  public:

@@ -12,9 +12,9 @@ namespace sixfold::server {
 namespace {
 
 constexpr double kBucketsADoubling = 3;
-constexpr size_t kMostSampleBytes = 1024;
-constexpr size_t kMostTokens = 2'000;
-constexpr size_t kMostDigestBytes = 4096;
+constexpr size_t kMaxSampleBytes = 1024;
+constexpr size_t kMaxTokens = 2'000;
+constexpr size_t kMaxDigestBytes = 4096;
 
 size_t BucketOf(uint64_t us) {
   const double place =
@@ -75,13 +75,13 @@ void StatementDigest::Forget() {
 StatementDigest& StatementDigests::Find(std::string_view schema, std::string_view text,
                                         uint64_t sql_mode) {
   std::string digest_text(
-      BeginningOf(sql::DigestText(text, sql_mode, kMostTokens), kMostDigestBytes));
+      BeginningOf(sql::DigestText(text, sql_mode, kMaxTokens), kMaxDigestBytes));
   std::string key = fmt::format("{}\n{}", schema, digest_text);
   {
     std::lock_guard lock(mutex_);
     const auto found = digests_.find(key);
     if (found != digests_.end()) return *found->second;
-    if (digests_.size() >= kMostDigests) {
+    if (digests_.size() >= kMaxDigests) {
       ++lost_;
       return rest_;
     }
@@ -90,7 +90,7 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
   const std::string sample = LoggedText(text, {}, sql_mode);
   auto digest =
       std::make_unique<StatementDigest>(std::string(schema), std::move(digest_text),
-                                        std::string(BeginningOf(sample, kMostSampleBytes)));
+                                        std::string(BeginningOf(sample, kMaxSampleBytes)));
   std::lock_guard lock(mutex_);
   return *digests_.try_emplace(std::move(key), std::move(digest)).first->second;
 }

@@ -2,7 +2,7 @@
 // performance_schema.events_statements_summary_by_digest.
 //
 // A session finds the Digest of a statement once for each plan it keeps; adding to it takes a lock
-// that sessions share only where their ids meet. Beyond kMostDigests new kinds of statements go to
+// that sessions share only where their ids meet. Beyond kMaxDigests new kinds of statements go to
 // one Digest without a text. Thread-safe.
 #pragma once
 
@@ -56,7 +56,7 @@ class StatementDigest {
 
 class StatementDigests {
  public:
-  static constexpr size_t kMostDigests = 10'000;
+  static constexpr size_t kMaxDigests = 10'000;
 
   /// It lives as long as this.
   StatementDigest& Find(std::string_view schema, std::string_view text, uint64_t sql_mode);

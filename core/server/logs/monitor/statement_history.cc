@@ -17,15 +17,15 @@ void StatementHistory::Add(FinishedStatement* statement) {
   sums_[statement->event].Add(statement->run);
   if (const auto found = prepared_.find(statement->prepared); found != prepared_.end())
     found->second.sums.Add(statement->run);
-  std::swap(recent_[last_id_ % kMostRecent], *statement);
+  std::swap(recent_[last_id_ % kMaxRecent], *statement);
   statement->event_id = 0;
 }
 
 std::vector<FinishedStatement> StatementHistory::Recent() const {
-  const uint64_t count = std::min<uint64_t>(last_id_ - forgotten_id_, kMostRecent);
+  const uint64_t count = std::min<uint64_t>(last_id_ - forgotten_id_, kMaxRecent);
   std::vector<FinishedStatement> recent;
   for (uint64_t id = last_id_ - count + 1; id <= last_id_; ++id)
-    recent.push_back(recent_[id % kMostRecent]);
+    recent.push_back(recent_[id % kMaxRecent]);
   return recent;
 }
 

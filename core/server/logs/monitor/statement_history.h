@@ -40,12 +40,12 @@ struct PreparedFigures {
 
 class StatementHistory {
  public:
-  static constexpr size_t kMostRecent = 10;  // performance_schema_events_statements_history_size
-  static constexpr size_t kMostTextBytes = 1024;  // performance_schema_max_sql_text_length
+  static constexpr size_t kMaxRecent = 10;  // performance_schema_events_statements_history_size
+  static constexpr size_t kMaxTextBytes = 1024;  // performance_schema_max_sql_text_length
 
   /// Takes it, and leaves one that is none in its place, for its buffers.
   void Add(FinishedStatement* statement);
-  const FinishedStatement& last() const { return recent_[last_id_ % kMostRecent]; }
+  const FinishedStatement& last() const { return recent_[last_id_ % kMaxRecent]; }
   uint64_t last_id() const { return last_id_; }
   /// The oldest first.
   std::vector<FinishedStatement> Recent() const;
@@ -56,7 +56,7 @@ class StatementHistory {
   std::map<uint64_t, PreparedFigures>& prepared() { return prepared_; }
 
  private:
-  std::array<FinishedStatement, kMostRecent> recent_;  // by event_id, round and round
+  std::array<FinishedStatement, kMaxRecent> recent_;  // by event_id, round and round
   uint64_t last_id_ = 0, forgotten_id_ = 0;
   SumsByEvent sums_;
   std::map<uint64_t, PreparedFigures> prepared_;

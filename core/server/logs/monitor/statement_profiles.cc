@@ -11,7 +11,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMostProfiledBytes = 300;  // as MySQL keeps of a statement
+constexpr size_t kMaxProfiledBytes = 300;  // as MySQL keeps of a statement
 
 StatementProfiles::Usage UsageOfThisThread() {
   rusage own{};
@@ -61,7 +61,7 @@ void StatementProfiles::Lap() {
 void StatementProfiles::Finish(std::string_view text, size_t most) {
   Lap();
   profiles_.push_back(
-      {++last_id_, std::string(BeginningOf(text, kMostProfiledBytes)), std::exchange(stages_, {})});
+      {++last_id_, std::string(BeginningOf(text, kMaxProfiledBytes)), std::exchange(stages_, {})});
   if (profiles_.size() > most)
     profiles_.erase(profiles_.begin(), profiles_.end() - static_cast<ptrdiff_t>(most));
 }

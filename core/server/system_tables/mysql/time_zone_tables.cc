@@ -14,22 +14,22 @@ namespace {
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
-constexpr std::string_view kZoneFolder = "/usr/share/zoneinfo/";
+constexpr std::string_view kZoneDirectory = "/usr/share/zoneinfo/";
 
-/// Names of the zone files below a folder; the folder's own other files are no zones.
+/// Names of the zone files below a directory; the directory's own other files are no zones.
 void CollectZones(const std::string& below, std::vector<std::string>* names) {
-  DIR* folder = ::opendir((std::string(kZoneFolder) + below).c_str());
-  if (folder == nullptr) return;
-  while (const dirent* entry = ::readdir(folder)) {
+  DIR* directory = ::opendir((std::string(kZoneDirectory) + below).c_str());
+  if (directory == nullptr) return;
+  while (const dirent* entry = ::readdir(directory)) {
     const std::string_view file = entry->d_name;
     // Zones begin with a capital; "posix" and "right" hold the same ones again.
     if (file.empty() || file[0] < 'A' || file[0] > 'Z' || file == "SystemV") continue;
     const std::string name = below + entry->d_name;
     struct stat about {};
-    if (::stat((std::string(kZoneFolder) + name).c_str(), &about) != 0) continue;
+    if (::stat((std::string(kZoneDirectory) + name).c_str(), &about) != 0) continue;
     S_ISDIR(about.st_mode) ? CollectZones(name + "/", names) : names->push_back(name);
   }
-  ::closedir(folder);
+  ::closedir(directory);
 }
 
 const std::vector<std::string>& ZoneNames() {

@@ -78,7 +78,7 @@ CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
   return {
       {.event_id = last.event_id + 1,
        .event = session.running_event(),
-       .text = std::string(BeginningOf(process.info, StatementHistory::kMostTextBytes)),
+       .text = std::string(BeginningOf(process.info, StatementHistory::kMaxTextBytes)),
        .schema = process.schema,
        .run = {.began_us = now_us - static_cast<int64_t>(elapsed_us), .elapsed_us = elapsed_us}},
       true};

@@ -1,9 +1,9 @@
-// Uses the console as a person does, in headless Chromium: node console_app.js LINK FOLDER_FOR_PICTURES
+// Uses the console as a person does, in headless Chromium: node console_app.js LINK DIRECTORY_FOR_PICTURES
 const { chromium } = require("playwright-core");
 const assert = require("assert");
 
 (async () => {
-  const [, , link, folder] = process.argv;
+  const [, , link, directory] = process.argv;
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--no-sandbox"] });
   const page = await browser.newPage({ viewport: { width: 1280, height: 1500 } });
   const troubles = [];
@@ -92,12 +92,12 @@ const assert = require("assert");
   // It fits a telephone, and goes by the colours that the system has.
   const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const light = await background();
-  await page.screenshot({ path: `${folder}/console.png`, fullPage: true });
+  await page.screenshot({ path: `${directory}/console.png`, fullPage: true });
   await page.emulateMedia({ colorScheme: "dark" });
   assert.notStrictEqual(await background(), light);
   await page.setViewportSize({ width: 390, height: 800 });
   assert.strictEqual(await page.evaluate(() => document.documentElement.scrollWidth), 390);
-  await page.screenshot({ path: `${folder}/console-small.png`, fullPage: true });
+  await page.screenshot({ path: `${directory}/console-small.png`, fullPage: true });
   await browser.close();
   // The browser also reports what was refused (409), and a health that lacks the new reader while it starts (503).
   assert.deepStrictEqual(troubles.filter((text) => !/ (409|503) /.test(text)), []);
