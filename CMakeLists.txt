@@ -34,6 +34,9 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 endif()
 add_compile_options(-Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers -Werror=return-type
   $<IF:$<CXX_COMPILER_ID:GNU>,-Wno-subobject-linkage,-Wno-unused-private-field>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(-Wthread-safety -Werror=thread-safety)  # See core/base/mutex.h.
+endif()
 option(SIXFOLD_FUZZ "for long runs of the fuzzers (clang): all that guides them, and no tests" OFF)
 if(SIXFOLD_FUZZ)
   set(SIXFOLD_TESTS OFF)
