@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "core/exec/result_sink.h"
-#include "core/server/logs/monitor/statement_measures.h"
+#include "core/server/monitor/statement_measures.h"
 #include "core/server/mysql/wire_sink.h"
 
 namespace sixfold {

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/server/logs/monitor/statement_run.h"
+#include "core/server/monitor/statement_run.h"
 
 namespace sixfold {
 class Clock;

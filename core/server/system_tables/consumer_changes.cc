@@ -6,7 +6,7 @@
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/types/names.h"

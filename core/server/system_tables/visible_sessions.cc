@@ -1,7 +1,7 @@
 #include "core/server/system_tables/visible_sessions.h"
 
 #include "core/server/auth/accounts.h"
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/virtual_table_registry.h"

@@ -4,7 +4,7 @@
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
-#include "core/server/logs/monitor/statement_profiles.h"
+#include "core/server/monitor/statement_profiles.h"
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
 

@@ -1,7 +1,7 @@
 // What a session has asked to be told of its own statements: information_schema.PROFILING and
 // OPTIMIZER_TRACE.
-#include "core/server/logs/monitor/optimizer_traces.h"
-#include "core/server/logs/monitor/statement_profiles.h"
+#include "core/server/monitor/optimizer_traces.h"
+#include "core/server/monitor/statement_profiles.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/table_text.h"
 

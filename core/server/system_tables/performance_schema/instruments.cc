@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/table_text.h"

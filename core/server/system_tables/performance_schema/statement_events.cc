@@ -4,7 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/performance_schema/statement_figures.h"
 #include "core/server/system_tables/table_text.h"

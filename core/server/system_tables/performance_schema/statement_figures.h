@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/server/logs/monitor/statement_sums.h"
+#include "core/server/monitor/statement_sums.h"
 
 namespace sixfold::server {
 

@@ -1,7 +1,7 @@
 // Sums of statements in performance_schema: by their kind, for all sessions or by thread, account,
 // user or host; those of each prepared statement; and the status variables that follow from them.
 // Kinds that nobody has run have no row.
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/performance_schema/statement_figures.h"

@@ -1,5 +1,5 @@
 // performance_schema.events_statements_summary_by_digest: times in picoseconds.
-#include "core/server/logs/monitor/statement_digests.h"
+#include "core/server/monitor/statement_digests.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/performance_schema/statement_figures.h"

@@ -8,7 +8,7 @@
 
 #include "core/base/clock.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/logs/monitor/past_waits.h"
+#include "core/server/monitor/past_waits.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/past_waits.h"
+#include "core/server/monitor/past_waits.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_profiles.h"
+#include "core/server/monitor/statement_profiles.h"
 
 #include <sys/resource.h>
 #include <unistd.h>

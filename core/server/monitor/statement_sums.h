@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/server/logs/monitor/statement_run.h"
+#include "core/server/monitor/statement_run.h"
 
 namespace sixfold::server {
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_measures.h"
+#include "core/server/monitor/statement_measures.h"
 
 #include <fmt/format.h>
 
@@ -16,11 +16,11 @@
 #include "core/server/instance.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/logged_text.h"
-#include "core/server/logs/monitor/optimizer_traces.h"
-#include "core/server/logs/monitor/statement_digests.h"
-#include "core/server/logs/monitor/statement_profiles.h"
-#include "core/server/logs/monitor/statement_variants.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/optimizer_traces.h"
+#include "core/server/monitor/statement_digests.h"
+#include "core/server/monitor/statement_profiles.h"
+#include "core/server/monitor/statement_variants.h"
 #include "core/server/server.h"
 #include "core/server/session/plan_cache.h"
 #include "core/server/session/session.h"

@@ -16,7 +16,7 @@
 #include <unordered_map>
 
 #include "core/base/ids.h"
-#include "core/server/logs/monitor/statement_sums.h"
+#include "core/server/monitor/statement_sums.h"
 
 namespace sixfold::server {
 

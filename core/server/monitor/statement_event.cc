@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_event.h"
+#include "core/server/monitor/statement_event.h"
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "core/server/logs/monitor/wait_meter.h"
+#include "core/server/monitor/wait_meter.h"
 
 namespace sixfold::server {
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_digests.h"
+#include "core/server/monitor/statement_digests.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/optimizer_traces.h"
+#include "core/server/monitor/optimizer_traces.h"
 
 #include <algorithm>
 #include <utility>

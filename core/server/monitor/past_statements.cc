@@ -1,6 +1,6 @@
-#include "core/server/logs/monitor/past_statements.h"
+#include "core/server/monitor/past_statements.h"
 
-#include "core/server/logs/monitor/past_waits.h"
+#include "core/server/monitor/past_waits.h"
 
 namespace sixfold::server {
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_variants.h"
+#include "core/server/monitor/statement_variants.h"
 
 #include <algorithm>
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/server/logs/monitor/statement_history.h"
+#include "core/server/monitor/statement_history.h"
 
 namespace sixfold::server {
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_history.h"
+#include "core/server/monitor/statement_history.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/statement_sums.h"
+#include "core/server/monitor/statement_sums.h"
 
 #include <algorithm>
 

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "core/server/logs/monitor/statement_event.h"
-#include "core/server/logs/monitor/statement_sums.h"
+#include "core/server/monitor/statement_event.h"
+#include "core/server/monitor/statement_sums.h"
 
 namespace sixfold::server {
 

@@ -1,4 +1,4 @@
-#include "core/server/logs/monitor/wait_meter.h"
+#include "core/server/monitor/wait_meter.h"
 
 #include <algorithm>
 

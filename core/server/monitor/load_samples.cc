@@ -1,11 +1,11 @@
-#include "core/server/logs/monitor/load_samples.h"
+#include "core/server/monitor/load_samples.h"
 
 #include <nlohmann/json.hpp>
 #include <unordered_map>
 #include <vector>
 
 #include "core/base/text.h"
-#include "core/server/logs/monitor/wait_meter.h"
+#include "core/server/monitor/wait_meter.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
