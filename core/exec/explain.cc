@@ -8,7 +8,8 @@
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/text/collation.h"
 
@@ -229,7 +230,8 @@ void SetTraditionalColumns(Plan* plan) {
 std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement& tree,
                                   std::string_view text, const plan::KnownParameters& known) {
   const auto& explain = sql::As<sql::ExplainStatement>(tree);
-  if (explain.statement == nullptr) Raise(kErNotSupported, "EXPLAIN FOR CONNECTION");
+  if (explain.statement == nullptr)
+    throw MakeError(ErrorCode::kNotSupportedYet, "EXPLAIN FOR CONNECTION");
   auto plan = std::make_unique<ExplainPlan>();
   plan->inner_ = MakePlan(session, *explain.statement, text, known);
   plan->memory.privileges = plan->inner_->memory.privileges;

@@ -16,7 +16,8 @@
 #include "core/txn/lock/definition_hold.h"
 #include "core/txn/table/table_reader.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
 namespace sixfold::exec {
@@ -37,10 +38,11 @@ std::string_view NameOf(const sql::HandlerStatement& tree) {
 uint32_t IndexOrdinal(const catalog::TableDef& table, std::string_view name) {
   if (name.empty()) return 0;
   const catalog::IndexDef* found = table.FindIndex(name);
-  if (found == nullptr || !found->stored()) Raise(kErKeyMissing, std::string(name), table.name);
+  if (found == nullptr || !found->stored())
+    throw MakeError(ErrorCode::kKeyDoesNotExist, std::string(name), table.name);
   // The next entry may be the same row's.
   if (table.ArrayPart(*found) != nullptr)
-    Raise(kErNotSupported, "HANDLER through a multi-valued index");
+    throw MakeError(ErrorCode::kNotSupportedYet, "HANDLER through a multi-valued index");
   return static_cast<uint32_t>(found - table.indexes.data());
 }
 
@@ -157,7 +159,7 @@ class HandlerRead {
 
   void SearchKey(RowWork& work) {
     const auto& parts = table_.indexes[index_].parts;
-    if (key_.size() > parts.size()) Raise(1070, parts.size());
+    if (key_.size() > parts.size()) throw MakeError(ErrorCode::kTooManyKeyParts, parts.size());
     HandlerPosition& position = handler_.position;
     position.arena = std::make_shared<Arena>();
     txn::AppendIndexPrefix(&position.entry, table_.id, table_.indexes[index_].id);
@@ -288,7 +290,7 @@ Handlers::~Handlers() = default;
 void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) {
   const std::string schema(tree.table.schema.empty() ? std::string_view(session.current_schema())
                                                      : tree.table.schema);
-  if (schema.empty()) Raise(kErNoDatabase);
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   const std::string name = LowerName(NameOf(tree));
   txn::CatalogView& catalog = session.transaction().catalog();
   if (const auto known = open_.find(name); known != open_.end()) {
@@ -296,7 +298,7 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
     const catalog::TableDef& table = *known->second.table;
     const catalog::TablePtr now = catalog.FindTable(table.schema, table.name);
     if (known->second.gave_way || (now != nullptr && now->version == table.version))
-      Raise(kErNonUniqTable, std::string(NameOf(tree)));
+      throw MakeError(ErrorCode::kNonuniqTable, std::string(NameOf(tree)));
     open_.erase(known);
   }
   const catalog::TablePtr seen = catalog.FindTable(schema, tree.table.table);
@@ -307,7 +309,7 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
   const catalog::TablePtr table = catalog.FindTable(schema, tree.table.table);
   if (table == nullptr) {
     if (catalog.FindView(schema, tree.table.table) != nullptr) {
-      Raise(1347, schema, std::string(tree.table.table), "BASE TABLE");
+      throw MakeError(ErrorCode::kWrongObject, schema, std::string(tree.table.table), "BASE TABLE");
     }
     txn::ThrowMissingTable(session.transaction().catalog(), schema, tree.table.table);
   }
@@ -337,14 +339,14 @@ std::map<std::string, OpenHandler>::iterator Handlers::Find(SessionContext& sess
         session.transaction().catalog().FindTable(table->schema, table->name);
     if (handler.gave_way) {
       if (now == nullptr) handler.hold.reset();
-      if (now == nullptr) Raise(kErNoSuchTable, table->schema, table->name);
+      if (now == nullptr) throw MakeError(ErrorCode::kNoSuchTable, table->schema, table->name);
       Take(session, now, &handler);
       handler.gave_way = false;
     }
     if (now != nullptr && now->version == handler.table->version) return found;
     open_.erase(found);
   }
-  Raise(kErUnknownTable, std::string(tree.table.table), "HANDLER");
+  throw MakeError(ErrorCode::kUnknownTable, std::string(tree.table.table), "HANDLER");
 }
 
 void Handlers::LosePositions(std::string_view schema, std::string_view table) {

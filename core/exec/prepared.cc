@@ -11,7 +11,8 @@
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/diagnostics.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
@@ -221,7 +222,7 @@ std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tr
     case Kind::kExplain:
       return PlanExplain(session, tree, text, known);
     default:
-      Raise(kErNotSupported, "this statement");
+      throw MakeError(ErrorCode::kNotSupportedYet, "this statement");
   }
 }
 

@@ -7,7 +7,8 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/format.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
@@ -89,12 +90,13 @@ class SelectIntoFilePlan final : public Plan {
     StatementResult result;
     while (RowBatch* batch = cursor->Next()) {
       execution.session().CheckInterrupted();
-      if (dump_ && result.affected_rows + batch->rows() > 1) Raise(1172);
+      if (dump_ && result.affected_rows + batch->rows() > 1)
+        throw MakeError(ErrorCode::kTooManyRows);
       for (uint32_t row = 0; row < batch->rows(); row++) WriteRow(*batch, row, execution, &file);
       result.affected_rows += batch->rows();
     }
     if (dump_ && result.affected_rows == 0)
-      execution.session().diagnostics().Warn(static_cast<ErrorCode>(1329));
+      execution.session().diagnostics().Warn(ErrorCode::kSpFetchNoData);
     file.Finish();
     return result;
   }
@@ -153,7 +155,8 @@ std::unique_ptr<Plan> PlanSelectIntoFile(SessionContext& session, const sql::Que
   plan->dump_ = query.into.kind == sql::IntoKind::kDumpfile;
   if (!query.into.charset.empty()) {
     plan->charset_ = types::FindCharset(query.into.charset);
-    if (plan->charset_ == nullptr) Raise(kErUnknownCharset, std::string(query.into.charset));
+    if (plan->charset_ == nullptr)
+      throw MakeError(ErrorCode::kUnknownCharacterSet, std::string(query.into.charset));
   }
   return plan;
 }

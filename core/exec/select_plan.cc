@@ -15,7 +15,6 @@
 #include "core/txn/table/table_reader.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
@@ -122,7 +121,7 @@ class SelectIntoPlan final : public Plan {
     RowBatch* batch = cursor->Next();
     SessionContext& session = execution.session();
     if (batch == nullptr) {
-      session.diagnostics().Warn(static_cast<ErrorCode>(1329));
+      session.diagnostics().Warn(ErrorCode::kSpFetchNoData);
       return result;
     }
     const bool more = batch->rows() > 1;
@@ -136,7 +135,7 @@ class SelectIntoPlan final : public Plan {
       session.SetUserVariable(names_[i], batch->at(static_cast<uint32_t>(i), 0),
                               query_->columns[i].type);
     }
-    if (more || cursor->Next() != nullptr) Raise(1172);
+    if (more || cursor->Next() != nullptr) throw MakeError(ErrorCode::kTooManyRows);
     result.affected_rows = 1;
     return result;
   }
@@ -168,7 +167,8 @@ class DoPlan final : public Plan {
 std::unique_ptr<Plan> PlanSelectInto(Binder& binder, std::unique_ptr<SelectIntoPlan> plan,
                                      const sql::QueryExpression& query) {
   plan->query_ = binder.BindTopQuery(query);
-  if (plan->query_->columns.size() != query.into.variables.size()) Raise(kErWrongColumns);
+  if (plan->query_->columns.size() != query.into.variables.size())
+    throw MakeError(ErrorCode::kWrongNumberOfColumnsInSelect);
   for (const sql::Expression* target : query.into.variables) {
     const auto* variable = sql::TryAs<sql::UserVariable>(target);
     plan->for_program_ |= variable == nullptr;

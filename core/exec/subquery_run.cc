@@ -12,6 +12,7 @@
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/error/require_stack.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/numeric/decimal.h"
@@ -200,8 +201,8 @@ class SubqueryRun final : public RunState {
 
   /// More than one row: NULL and a warning under IGNORE.
   void RefuseRows(SubqueryResult* result) {
-    if (!execution_.ignores_errors) throw MakeError(static_cast<ErrorCode>(1242));
-    execution_.session().diagnostics().Warn(static_cast<ErrorCode>(1242));
+    if (!execution_.ignores_errors) throw MakeError(ErrorCode::kSubqueryNo1Row);
+    execution_.session().diagnostics().Warn(ErrorCode::kSubqueryNo1Row);
     std::fill(result->row.begin(), result->row.end(), Value::Null());
   }
 

@@ -1,8 +1,8 @@
 // From SQL text to a syntax tree (ast.h), one statement at a time.
 //
 // Text is utf8mb4. Throws SqlError: kParseError 1064 with MySQL's text, kEmptyQuery 1065,
-// kStackOverrun 1436 for nesting deeper than the stack, and others where MySQL's grammar raises
-// them. Nothing is executed and no name is looked up here.
+// kStackOverrunNeedMore 1436 for nesting deeper than the stack, and others where MySQL's grammar
+// raises them. Nothing is executed and no name is looked up here.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,6 @@
 #include "core/sql/ast/ast.h"
 #include "core/txn/table/table_writer.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
@@ -131,10 +130,11 @@ const FromTable& FindTarget(const Scope& scope, const sql::TableName& name,
     const std::string_view schema = name.schema.empty() ? current_schema : name.schema;
     if (table.alias != name.table) continue;
     if (aliased ? !name.schema.empty() : table.schema != schema) continue;
-    if (found != nullptr) Raise(kErNonUniqTable, table.alias);
+    if (found != nullptr) throw MakeError(ErrorCode::kNonuniqTable, table.alias);
     found = &table;
   }
-  if (found == nullptr) Raise(kErUnknownTable, std::string(name.table), "MULTI DELETE");
+  if (found == nullptr)
+    throw MakeError(ErrorCode::kUnknownTable, std::string(name.table), "MULTI DELETE");
   return *found;
 }
 
@@ -163,9 +163,9 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
       throw MakeError(ErrorCode::kViewDeleteMergeView, view->schema, view->name);
     if (table.ref != nullptr && table.ref->kind == plan::TableKind::kVirtual)
       binder.session().RequirePrivilege("DELETE", table.ref->schema, table.ref->name, "");
-    if (ref == nullptr) Raise(kErNonUpdatable, table.alias, "DELETE");
+    if (ref == nullptr) throw MakeError(ErrorCode::kNonUpdatableTable, table.alias, "DELETE");
     for (const ChangeTarget& other : plan->targets_) {
-      if (other.ref == ref) Raise(kErNonUniqTable, table.alias);
+      if (other.ref == ref) throw MakeError(ErrorCode::kNonuniqTable, table.alias);
     }
     ChangeTarget& target = plan->targets_.emplace_back();
     target.ref = ref;

@@ -23,7 +23,7 @@
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
 
@@ -139,7 +139,7 @@ class InsertBinder {
     if (insert_.query != nullptr) {
       plan_->query_ = binder_.BindTopQuery(*QueryWithSources(*table));
       if (plan_->query_->columns.size() != plan_->columns_.size() + sources_.size())
-        Raise(kErWrongValueCount, 1);
+        throw MakeError(ErrorCode::kWrongValueCountOnRow, 1);
       RefuseNamesOfBoth();
       target.program->extra_values = static_cast<uint32_t>(sources_.size());
       for (const uint32_t c : plan_->columns_)
@@ -162,7 +162,7 @@ class InsertBinder {
     const std::string schema(insert_.table.schema.empty()
                                  ? std::string_view(session_.current_schema())
                                  : insert_.table.schema);
-    if (schema.empty()) Raise(kErNoDatabase);
+    if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
     binder_.RequireSight(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
                          insert_.table.table);
     catalog::TablePtr table =
@@ -185,7 +185,7 @@ class InsertBinder {
       if (insert_.columns.empty() && !view_.computed.empty())
         view_.RequireStored(view_.computed.front().name);
       if (view_.table == nullptr || !view_.computed.empty() || ShowsColumnTwice(view_))
-        Raise(1471, view->name, "INSERT");
+        throw MakeError(ErrorCode::kNonInsertableTable, view->name, "INSERT");
       view_def_ = view;
       table = view_.table;
       binder_.memory().UseTable(table->schema, table->name, *table, "", /*writes=*/true);
@@ -202,7 +202,7 @@ class InsertBinder {
     const int ordinal = own ? OrdinalOf(table, name.column) : -1;
     if (ordinal >= 0) return static_cast<uint32_t>(ordinal);
     const std::string qualifier = name.table.empty() ? "" : std::string(name.table) + ".";
-    Raise(kErBadField, qualifier + std::string(name.column), "field list");
+    throw MakeError(ErrorCode::kBadFieldError, qualifier + std::string(name.column), "field list");
   }
 
   /// Of a column under the name it has in the statement's target; -1: none.
@@ -231,10 +231,11 @@ class InsertBinder {
     }
     for (const sql::ColumnReference* name : insert_.columns) {
       const int ordinal = OrdinalOf(table, name->column);
-      if (ordinal < 0) Raise(kErBadField, std::string(name->column), "field list");
+      if (ordinal < 0)
+        throw MakeError(ErrorCode::kBadFieldError, std::string(name->column), "field list");
       for (uint32_t other : plan_->columns_) {
         if (other == static_cast<uint32_t>(ordinal))
-          Raise(kErFieldTwice, table.columns[other].name);
+          throw MakeError(ErrorCode::kFieldSpecifiedTwice, table.columns[other].name);
       }
       plan_->columns_.push_back(static_cast<uint32_t>(ordinal));
     }
@@ -244,7 +245,8 @@ class InsertBinder {
     size_t number = 0;
     for (const sql::RowExpression* row : insert_.rows) {
       number++;
-      if (row->items.size() != plan_->columns_.size()) Raise(kErWrongValueCount, number);
+      if (row->items.size() != plan_->columns_.size())
+        throw MakeError(ErrorCode::kWrongValueCountOnRow, number);
       std::vector<Expression*> bound;
       for (size_t i = 0; i < row->items.size(); i++) {
         const sql::Expression& item = *row->items[i];
@@ -269,7 +271,7 @@ class InsertBinder {
   /// switches the mode off to have them read again.
   void RefuseValueOf(const catalog::ColumnDef& column, const catalog::TableDef& table) {
     if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
-      Raise(kErGeneratedValue, column.name, table.name);
+      throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, column.name, table.name);
     std::vector<std::string>& known = plan_->computed_anyway_;
     if (std::find(known.begin(), known.end(), column.name) == known.end())
       known.push_back(column.name);
@@ -327,8 +329,8 @@ class InsertBinder {
     for (const sql::ColumnReference* name : own_names_) {
       FromColumn storage;
       if (binder_.FindColumn(*plan_->query_->blocks[0].scope, *name, &storage) != nullptr)
-        Raise(
-            kErAmbiguous,
+        throw MakeError(
+            ErrorCode::kNonUniqError,
             (name->table.empty() ? "" : std::string(name->table) + ".") + std::string(name->column),
             "field list");
     }
@@ -362,7 +364,8 @@ class InsertBinder {
         continue;
       }
       if (table.columns[column].generated)
-        Raise(kErGeneratedValue, table.columns[column].name, table.name);
+        throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, table.columns[column].name,
+                        table.name);
       Expression* value =
           binder_.BindScalarIn(*assignment.value, program->scope, plan::Clause::kSelect);
       plan_->target_.updates.push_back({column, value});

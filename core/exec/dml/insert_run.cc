@@ -6,7 +6,6 @@
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/numeric/integer_range.h"
@@ -214,7 +213,7 @@ void InsertRun::WriteRow() {
 
 void InsertRun::Skip(int index) {
   GiveNumberBack();
-  session_.diagnostics().Add(types::Severity::kWarning, static_cast<ErrorCode>(kErDupEntry),
+  session_.diagnostics().Add(types::Severity::kWarning, ErrorCode::kDupEntry,
                              DuplicateMessage(session_, *target_.table, index, work_.Row()));
 }
 

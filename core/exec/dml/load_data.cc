@@ -20,7 +20,8 @@
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/missing_table.h"
 #include "core/types/error/diagnostics.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/labels.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
@@ -200,7 +201,7 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
                           catalog::ViewPtr* view) {
   const std::string schema(name.schema.empty() ? std::string_view(session.current_schema())
                                                : name.schema);
-  if (schema.empty()) Raise(kErNoDatabase);
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   ViewTarget target;
   binder.RequireSight("INSERT", schema, name.table);
   target.table = binder.FindTable(schema, name.table, name.table, /*writes=*/true);
@@ -282,7 +283,8 @@ void BindLoadFile(SessionContext& session, const sql::LoadDataStatement& load, L
   plan->text_type_.collation = collation != nullptr ? collation : &types::kUtf8mb4Collation;
   if (!load.charset.empty()) {
     const types::Charset* charset = types::FindCharset(load.charset);
-    if (charset == nullptr) Raise(kErUnknownCharset, std::string(load.charset));
+    if (charset == nullptr)
+      throw MakeError(ErrorCode::kUnknownCharacterSet, std::string(load.charset));
     plan->text_type_.collation = &types::DefaultCollation(*charset);
   }
 }
@@ -295,7 +297,8 @@ void BindLoadFields(const sql::LoadDataStatement& load,
   auto column_of = [&](std::string_view name) {
     const auto found = std::ranges::find_if(
         columns, [name](const auto& column) { return EqualNames(column.name, name); });
-    if (found == columns.end()) Raise(kErBadField, std::string(name), "field list");
+    if (found == columns.end())
+      throw MakeError(ErrorCode::kBadFieldError, std::string(name), "field list");
     plan->target_.assigned[found->ordinal] = true;
     return found->ordinal;
   };
@@ -339,7 +342,7 @@ std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement
   auto plan = std::make_unique<LoadDataPlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
   const auto& load = sql::As<sql::LoadDataStatement>(tree);
-  if (load.from_s3) Raise(kErNotSupported, "LOAD DATA FROM S3");
+  if (load.from_s3) throw MakeError(ErrorCode::kNotSupportedYet, "LOAD DATA FROM S3");
   const std::vector<ViewTarget::Column> columns = BindLoadTarget(session, load, plan.get(), binder);
   BindLoadFile(session, load, plan.get());
   BindLoadFields(load, columns, plan.get(), binder);

@@ -8,7 +8,6 @@
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/labels.h"
 #include "core/types/numeric/decimal.h"
@@ -243,10 +242,10 @@ Value RowWork::NullFor(uint32_t c, bool several_rows) {
       execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
     return StatementTimestamp(execution_.session(), def.type);
   const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.bends;
-  if (!ignore_ && (strict || !several_rows)) Raise(kErBadNull, def.name);
+  if (!ignore_ && (strict || !several_rows)) throw MakeError(ErrorCode::kBadNullError, def.name);
   if (HasNoEmptyValue(def.type)) throw MakeError(ErrorCode::kBadNullErrorNotIgnored, def.name);
   if (nulls_told_.empty() || !nulls_told_[c])
-    execution_.session().diagnostics().Warn(static_cast<ErrorCode>(kErBadNull), def.name);
+    execution_.session().diagnostics().Warn(ErrorCode::kBadNullError, def.name);
   if (!nulls_told_.empty()) nulls_told_[c] = true;
   return EmptyValue(c);
 }
@@ -283,7 +282,7 @@ void RowWork::ComputeGenerated() {
   for (const RowProgram::Computed& computed : program_.generated) {
     const catalog::ColumnDef& def = program_.table->columns[computed.column];
     const Value value = computed.expression->Eval(context_);
-    if (value.is_null() && !def.type.nullable) Raise(kErBadNull, def.name);
+    if (value.is_null() && !def.type.nullable) throw MakeError(ErrorCode::kBadNullError, def.name);
     column(computed.column) =
         value.is_null()
             ? value
@@ -295,14 +294,14 @@ bool RowWork::Check() {
   for (const RowProgram::Check& check : program_.checks) {
     const Value value = check.expression->Eval(context_);
     if (value.is_null() || IsTrue(value)) continue;
-    if (!ignore_) Raise(kErCheckViolated, check.name);
-    execution_.session().diagnostics().Warn(static_cast<ErrorCode>(kErCheckViolated), check.name);
+    if (!ignore_) throw MakeError(ErrorCode::kCheckConstraintViolated, check.name);
+    execution_.session().diagnostics().Warn(ErrorCode::kCheckConstraintViolated, check.name);
     return false;
   }
   for (const RowProgram::Check& check : program_.view_checks) {
     if (IsTrue(check.expression->Eval(context_))) continue;
-    if (!ignore_) Raise(1369, check.schema, check.name);
-    execution_.session().diagnostics().Warn(static_cast<ErrorCode>(1369), check.schema, check.name);
+    if (!ignore_) throw MakeError(ErrorCode::kViewCheckFailed, check.schema, check.name);
+    execution_.session().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema, check.name);
     return false;
   }
   return true;
@@ -317,9 +316,12 @@ bool TryChange(bool ignore, SessionContext& session, const std::function<void()>
     change();
     return true;
   } catch (const SqlError& error) {
-    const int number = error.number();
+    const ErrorCode code = error.code();
     // A foreign key, or no partition that takes the row.
-    if (number != 1451 && number != 1452 && number != 1526 && number != 1748) throw;
+    if (code != ErrorCode::kRowIsReferenced2 && code != ErrorCode::kNoReferencedRow2 &&
+        code != ErrorCode::kNoPartitionForGivenValue &&
+        code != ErrorCode::kRowDoesNotMatchGivenPartitionSet)
+      throw;
     session.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
     return false;
   }
@@ -349,7 +351,7 @@ std::string DuplicateMessage(SessionContext& session, const catalog::TableDef& t
                              std::span<const Value> row) {
   const catalog::IndexDef& def = table.indexes[static_cast<size_t>(index)];
   return FormatError(
-      static_cast<ErrorCode>(kErDupEntry),
+      ErrorCode::kDupEntry,
       txn::DuplicateText(table, def, row, types::TimeZone::Find(session.time_zone())),
       table.name + "." + def.name);
 }
@@ -357,9 +359,9 @@ std::string DuplicateMessage(SessionContext& session, const catalog::TableDef& t
 void RaiseDuplicate(SessionContext& session, const catalog::TableDef& table, int index,
                     std::span<const Value> row) {
   const catalog::IndexDef& def = table.indexes[static_cast<size_t>(index)];
-  Raise(kErDupEntry,
-        txn::DuplicateText(table, def, row, types::TimeZone::Find(session.time_zone())),
-        table.name + "." + def.name);
+  throw MakeError(ErrorCode::kDupEntry,
+                  txn::DuplicateText(table, def, row, types::TimeZone::Find(session.time_zone())),
+                  table.name + "." + def.name);
 }
 
 }  // namespace sixfold::exec

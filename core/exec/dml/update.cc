@@ -31,7 +31,6 @@
 #include "core/txn/table/table_writer.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
@@ -303,7 +302,7 @@ class UpdatePlan final : public Plan {
     }
     if (!ignore_)
       RaiseDuplicate(*work.context().session, *target.change.table, result.duplicate_index, row);
-    work.context().diagnostics->Add(types::Severity::kWarning, static_cast<ErrorCode>(kErDupEntry),
+    work.context().diagnostics->Add(types::Severity::kWarning, ErrorCode::kDupEntry,
                                     DuplicateMessage(*work.context().session, *target.change.table,
                                                      result.duplicate_index, row));
     return false;
@@ -360,18 +359,22 @@ class UpdateBinder {
     FromColumn storage;
     binder_.set_clause(plan::Clause::kSelect);
     const FromColumn* found = binder_.FindColumn(*scope, name, &storage);
-    if (found == nullptr) Raise(kErBadField, std::string(name.column), "field list");
+    if (found == nullptr)
+      throw MakeError(ErrorCode::kBadFieldError, std::string(name.column), "field list");
     FromColumn column = *found;
     const std::string& written = column.table->alias;
     while (column.table->merged != nullptr) {
       // A derived table is only read, also where it is merged.
-      if (plan::ViewOf(*column.table) == nullptr) Raise(kErNonUpdatable, written, "UPDATE");
-      if (!FollowBehind(binder_, &column)) Raise(1348, std::string(name.column));
+      if (plan::ViewOf(*column.table) == nullptr)
+        throw MakeError(ErrorCode::kNonUpdatableTable, written, "UPDATE");
+      if (!FollowBehind(binder_, &column))
+        throw MakeError(ErrorCode::kNonupdateableColumn, std::string(name.column));
     }
     const TableRef& table = *column.table->ref;
     if (table.kind == plan::TableKind::kVirtual)
       session_.RequirePrivilege("UPDATE", table.schema, table.name, "");
-    if (table.kind != plan::TableKind::kBase) Raise(kErNonUpdatable, written, "UPDATE");
+    if (table.kind != plan::TableKind::kBase)
+      throw MakeError(ErrorCode::kNonUpdatableTable, written, "UPDATE");
     return column;
   }
 
@@ -400,7 +403,7 @@ class UpdateBinder {
     const TableRef& table = *behind.table->ref;
     if (view != nullptr &&
         changed_by_view_.emplace(column.table->merged, &table).first->second != &table)
-      Raise(1393, view->schema, view->name);
+      throw MakeError(ErrorCode::kViewMultiupdate, view->schema, view->name);
     RequireUpdateOf(binder_, column);
   }
 
@@ -416,7 +419,8 @@ class UpdateBinder {
       const auto* keyword = sql::TryAs<sql::Default>(assignment.value);
       const bool is_default = keyword != nullptr && keyword->column == nullptr;
       if (def.generated && !is_default)
-        Raise(kErGeneratedValue, def.name, target.change.table->name);
+        throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, def.name,
+                        target.change.table->name);
       if (!is_default && plan_->single_) {
         bound.value =
             binder_.BindScalarIn(*assignment.value, target.program->scope, plan::Clause::kSelect);

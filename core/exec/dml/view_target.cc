@@ -10,7 +10,7 @@
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog/catalog_view.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
@@ -157,7 +157,7 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
       !AddLeaves(*select->from, &leaves)) {
     return none;
   }
-  if (wanted.empty()) Raise(1394, view->schema, view->name);
+  if (wanted.empty()) throw MakeError(ErrorCode::kViewNoInsertFieldList, view->schema, view->name);
   // The view's columns: which table each is of, and its name there.
   struct Item {
     std::string name;
@@ -174,9 +174,11 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
   for (const std::string_view name : wanted) {
     const auto item = std::find_if(items.begin(), items.end(),
                                    [&](const Item& i) { return EqualNames(i.name, name); });
-    if (item == items.end()) Raise(kErBadField, std::string(name), "field list");
-    if (item->column == nullptr) Raise(1348, item->name);
-    if (!owner.empty() && owner != item->column->table) Raise(1393, view->schema, view->name);
+    if (item == items.end())
+      throw MakeError(ErrorCode::kBadFieldError, std::string(name), "field list");
+    if (item->column == nullptr) throw MakeError(ErrorCode::kNonupdateableColumn, item->name);
+    if (!owner.empty() && owner != item->column->table)
+      throw MakeError(ErrorCode::kViewMultiupdate, view->schema, view->name);
     owner = item->column->table;
     names.push_back(item->column->column);
   }
@@ -211,7 +213,8 @@ bool FollowBehind(Binder& binder, FromColumn* column) {
   if (inner == nullptr) return false;
   FromColumn storage;
   const FromColumn* found = binder.FindColumn(*column->table->merged->scope, *inner, &storage);
-  if (found == nullptr) Raise(kErBadField, std::string(inner->column), "field list");
+  if (found == nullptr)
+    throw MakeError(ErrorCode::kBadFieldError, std::string(inner->column), "field list");
   *column = *found;
   return true;
 }

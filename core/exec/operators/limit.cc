@@ -1,6 +1,7 @@
 #include "core/exec/operators/node_cursors.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/numeric/decimal.h"
 
 namespace sixfold::exec {
@@ -10,7 +11,7 @@ uint64_t RowsOf(const Value& value) {
   const bool negative =
       (value.kind() == types::ValueKind::kInt && value.int_value() < 0) ||
       (value.kind() == types::ValueKind::kDecimal && value.decimal().is_negative());
-  if (negative) Raise(1210, "EXECUTE");
+  if (negative) throw MakeError(ErrorCode::kWrongArguments, "EXECUTE");
   return ToCount(value);
 }
 

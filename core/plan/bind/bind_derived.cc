@@ -8,7 +8,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog/missing_table.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
@@ -56,7 +56,8 @@ bool HasSubqueryOperand(const sql::Expression& expression) {
 void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
                         std::string_view alias, const std::vector<std::string>& names, Scope* scope,
                         JoinNest* nest, bool lateral, uint32_t temporary_id) {
-  if (!names.empty() && names.size() != query->columns.size()) Raise(kErColumnCountView);
+  if (!names.empty() && names.size() != query->columns.size())
+    throw MakeError(ErrorCode::kViewWrongList);
   RequireDerivedWidth(query->columns.size());
   SetRole(query.get(), "DERIVED");
   TableRef* ref = NewTableRef(scope, TableKind::kDerived);
@@ -71,7 +72,8 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
     if (!names.empty()) column.info.name = names[c];
     CountWork(c);
     for (const OutputColumn& other : ref->columns) {
-      if (EqualNames(other.info.name, column.info.name)) Raise(kErDupFieldName, column.info.name);
+      if (EqualNames(other.info.name, column.info.name))
+        throw MakeError(ErrorCode::kDupFieldname, column.info.name);
     }
     column.info.table = std::string(alias);
     if (!schema.empty()) column.info.schema = schema;
@@ -100,7 +102,7 @@ std::vector<FromColumn> Binder::ShowAllTables(Scope* scope) {
 }
 
 void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest) {
-  if (derived.alias.empty()) Raise(kErDerivedAlias);
+  if (derived.alias.empty()) throw MakeError(ErrorCode::kDerivedMustHaveAlias);
   const Deeper within(&derived_depth_);
   std::vector<std::string> names;
   for (std::string_view name : derived.columns) names.push_back(std::string(name));
@@ -194,11 +196,12 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
           view->algorithm != "TEMPTABLE" && HasRowsOfItsTables(*query);
     }
   } catch (const SqlError& error) {
-    const int number = error.number();
+    const ErrorCode code = error.code();
     // Of views over views the one is named that the statement names.
-    if (number == kErNoSuchTable || number == kErBadDatabase || number == kErBadField ||
-        number == kErFunctionMissing || number == kErViewInvalid) {
-      Raise(kErViewInvalid, view->schema, view->name);
+    if (code == ErrorCode::kNoSuchTable || code == ErrorCode::kBadDbError ||
+        code == ErrorCode::kBadFieldError || code == ErrorCode::kSpDoesNotExist ||
+        code == ErrorCode::kViewInvalid) {
+      throw MakeError(ErrorCode::kViewInvalid, view->schema, view->name);
     }
     throw;
   }
@@ -240,9 +243,11 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
     merged->items.push_back({item.expression, {ResultName(*inner, item), nullptr, 0}});
   }
   RequireDerivedWidth(merged->items.size());
-  if (!names.empty() && names.size() != merged->items.size()) Raise(kErColumnCountView);
+  if (!names.empty() && names.size() != merged->items.size())
+    throw MakeError(ErrorCode::kViewWrongList);
   for (const FromTable& other : scope->tables) {
-    if (other.alias == alias && other.schema == schema) Raise(kErNonUniqTable, std::string(alias));
+    if (other.alias == alias && other.schema == schema)
+      throw MakeError(ErrorCode::kNonuniqTable, std::string(alias));
   }
   FromTable& table = scope->tables.emplace_back();
   table.schema = schema;
@@ -253,7 +258,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
     const std::string& name = names.empty() ? merged->items[i].column.name : names[i];
     CountWork(i);
     for (const std::string& other : table.column_names) {
-      if (EqualNames(other, name)) Raise(kErDupFieldName, name);
+      if (EqualNames(other, name)) throw MakeError(ErrorCode::kDupFieldname, name);
     }
     table.column_names.push_back(name);
     scope->columns.push_back({name, &table, i});

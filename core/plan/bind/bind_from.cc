@@ -8,7 +8,8 @@
 #include "core/plan/virtual_table.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/missing_table.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
 namespace sixfold::plan {
@@ -48,7 +49,8 @@ OutputColumn ColumnOf(const catalog::TableDef& table, const TableRef& ref, uint3
 
 TableRef* Binder::NewTableRef(Scope* scope, TableKind kind) {
   QueryBlock* block = scope->block;
-  if (block->tables.size() >= kMaxTablesPerBlock) Raise(kErTooManyTables, kMaxTablesPerBlock);
+  if (block->tables.size() >= kMaxTablesPerBlock)
+    throw MakeError(ErrorCode::kTooManyTables, kMaxTablesPerBlock);
   TableRef& ref = block->tables.emplace_back();
   ref.kind = kind;
   ref.block = block;
@@ -60,7 +62,7 @@ TableRef* Binder::NewTableRef(Scope* scope, TableKind kind) {
 FromTable* Binder::AddFromTable(Scope* scope, TableRef* ref, bool with_columns) {
   for (const FromTable& other : scope->tables) {
     if (other.alias == ref->alias && other.schema == ref->schema)
-      Raise(kErNonUniqTable, ref->alias);
+      throw MakeError(ErrorCode::kNonuniqTable, ref->alias);
   }
   FromTable& table = scope->tables.emplace_back();
   table.schema = ref->schema;
@@ -108,7 +110,7 @@ TableRef* Binder::AddBaseTable(QueryBlock* block, Scope* scope, const sql::Table
                                std::string_view alias) {
   std::string schema(name.schema.empty() ? std::string_view(session_.current_schema())
                                          : name.schema);
-  if (schema.empty()) Raise(kErNoDatabase);
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   const std::string_view called = InView() ? "" : alias.empty() ? name.table : alias;
   catalog::TablePtr table = FindTable(schema, name.table, called);
   const VirtualTable* virtual_table = nullptr;
@@ -172,7 +174,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   }
   const std::string schema(base.name.schema.empty() ? std::string_view(session_.current_schema())
                                                     : base.name.schema);
-  if (schema.empty()) Raise(kErNoDatabase);
+  if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   RequireSight(changed_depth_ > 0 ? changing_command_ : "SELECT", schema, base.name.table);
   if (resolved != nullptr && !InView()) resolved->AddTable(base, arena()->Copy(schema));
   txn::CatalogView& catalog = session_.transaction().catalog();
@@ -184,8 +186,8 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
     if (view != nullptr) {
       for (const sql::IndexHint& hint : base.hints) {
         for (std::string_view index : hint.indexes)
-          Raise(kErKeyMissing, std::string(index),
-                std::string(base.alias.empty() ? base.name.table : base.alias));
+          throw MakeError(ErrorCode::kKeyDoesNotExist, std::string(index),
+                          std::string(base.alias.empty() ? base.name.table : base.alias));
       }
       BindView(view, base.alias.empty() ? base.name.table : base.alias, scope, nest);
       scope->tables.back().aliased = !base.alias.empty();
@@ -201,7 +203,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
     if (hint.kind == sql::IndexHintKind::kUse) ref->hints.has_use = true;
     for (std::string_view index : hint.indexes) {
       if (ref->table->FindIndex(index) == nullptr)
-        Raise(kErKeyMissing, std::string(index), ref->alias);
+        throw MakeError(ErrorCode::kKeyDoesNotExist, std::string(index), ref->alias);
       list->push_back(std::string(index));
     }
   }

@@ -2,7 +2,8 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
 #include "core/plan/expression/nodes.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
 namespace sixfold::plan {
@@ -30,7 +31,7 @@ std::vector<FromColumn> Binder::ColumnsOfTable(const sql::Wildcard& wildcard, co
       columns.push_back({table.column_names[c], &table, c});
     }
   }
-  if (!found) Raise(kErBadTable, std::string(wildcard.table));
+  if (!found) throw MakeError(ErrorCode::kBadTableError, std::string(wildcard.table));
   return columns;
 }
 
@@ -96,7 +97,7 @@ void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<Fro
     for (const FromColumn& l : left) {
       int matches = 0;
       for (const FromColumn& r : right) matches += EqualNames(l.name, r.name) ? 1 : 0;
-      if (matches > 1) Raise(kErAmbiguous, l.name, "from clause");
+      if (matches > 1) throw MakeError(ErrorCode::kNonUniqError, l.name, "from clause");
       if (matches == 1) names.push_back(l.name);
     }
   } else {
@@ -108,10 +109,10 @@ void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<Fro
     int found = -1;
     for (size_t i = 0; i < side.size(); i++) {
       if (!EqualNames(side[i].name, name)) continue;
-      if (found >= 0) Raise(kErAmbiguous, name, "from clause");
+      if (found >= 0) throw MakeError(ErrorCode::kNonUniqError, name, "from clause");
       found = static_cast<int>(i);
     }
-    if (found < 0) Raise(kErBadField, name, "from clause");
+    if (found < 0) throw MakeError(ErrorCode::kBadFieldError, name, "from clause");
     return static_cast<size_t>(found);
   };
   std::vector<bool> left_used(left.size()), right_used(right.size());

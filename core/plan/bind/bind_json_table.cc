@@ -6,8 +6,8 @@
 #include "core/plan/session_context.h"
 #include "core/sql/ast/expression.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/require_stack.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/text/collation.h"
 
@@ -15,13 +15,11 @@ namespace sixfold::plan {
 
 namespace {
 
-constexpr int kErInvalidDefault = 1067, kErJsonPath = 3143;
-
 types::JsonPath PathOf(const sql::Expression& written) {
   types::JsonPath path;
   size_t error_at;
   if (!types::ParseJsonPath(sql::As<sql::Literal>(written).text, &path, &error_at))
-    Raise(kErJsonPath, error_at);
+    throw MakeError(ErrorCode::kInvalidJsonPath, error_at);
   return path;
 }
 
@@ -36,7 +34,7 @@ JsonTableColumn::Fallback FallbackOf(const sql::JsonFallback& written, std::stri
   size_t error_at;
   if (literal == nullptr || literal->type != sql::LiteralType::kString ||
       !types::ParseJson(literal->text, &fallback.value, &error, &error_at)) {
-    Raise(kErInvalidDefault, std::string(column));
+    throw MakeError(ErrorCode::kInvalidDefault, std::string(column));
   }
   return fallback;
 }

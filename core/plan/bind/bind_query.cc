@@ -9,7 +9,7 @@
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/result_type.h"
 #include "core/types/text/collation.h"
@@ -96,9 +96,10 @@ void CheckRecursivePart(const BoundQuery& part, std::string_view name) {
   for (const QueryBlock& block : part.blocks) {
     int references = 0;
     for (const TableRef& table : block.tables) references += table.kind == TableKind::kRecursive;
-    if (references > 1) Raise(3577, std::string(name));
+    if (references > 1)
+      throw MakeError(ErrorCode::kCteRecursiveRequiresSingleReference, std::string(name));
     if (references == 1 && (block.grouped || !block.windows.empty()))
-      Raise(3575, std::string(name));
+      throw MakeError(ErrorCode::kCteRecursiveForbidsAggregation, std::string(name));
   }
 }
 
@@ -237,7 +238,8 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
     BindBody(*bodies[i], nullptr, parent, level, ctes, &sides[i]);
     for (QueryBlock& block : sides[i].blocks) CHECK(block.level == level);
   }
-  if (sides[0].columns.size() != sides[1].columns.size()) Raise(kErWrongColumns);
+  if (sides[0].columns.size() != sides[1].columns.size())
+    throw MakeError(ErrorCode::kWrongNumberOfColumnsInSelect);
   query->columns = sides[0].columns;
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
@@ -299,7 +301,8 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
         throw MakeError(ErrorCode::kValuesClauseCannotUseDefaultValues);
       bound.push_back(Scalar(BindIn(*item, scope, Clause::kValues)));
     }
-    if (!rows.empty() && rows[0].size() != bound.size()) Raise(kErWrongValueCount, rows.size() + 1);
+    if (!rows.empty() && rows[0].size() != bound.size())
+      throw MakeError(ErrorCode::kWrongValueCountOnRow, rows.size() + 1);
     rows.push_back(std::move(bound));
   }
   level_ = saved_level;
@@ -332,7 +335,8 @@ void CheckOuterOrder(const sql::QueryExpression& query, bool outermost) {
     ++position;
     const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
     if (name != nullptr && !name->table.empty())
-      Raise(1250, std::string(name->table), "global ORDER clause");
+      throw MakeError(ErrorCode::kTablenameNotAllowedHere, std::string(name->table),
+                      "global ORDER clause");
     if (outermost && ContainsAggregate(*item.expression)) throw MakeError(of_aggregate, position);
   }
 }
@@ -378,7 +382,8 @@ const CteEntry* Binder::AddCtes(const sql::List<sql::CommonTableExpression*>& wi
                                 const CteEntry* outer, Scope* scope) {
   std::set<std::string_view> names;
   for (const sql::CommonTableExpression* cte : with) {
-    if (!names.insert(cte->name).second) Raise(kErNonUniqTable, std::string(cte->name));
+    if (!names.insert(cte->name).second)
+      throw MakeError(ErrorCode::kNonuniqTable, std::string(cte->name));
     auto* entry = arena()->New<CteEntry>();
     entry->cte = cte;
     entry->outer = outer;
@@ -406,7 +411,8 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   const auto* operation = sql::TryAs<sql::SetOperation>(entry->cte->query->body);
   const bool recursive =
       entry->recursive && BodyRefersTo(*entry->cte->query->body, entry->cte->name);
-  if (recursive && operation == nullptr) Raise(3573, std::string(entry->cte->name));
+  if (recursive && operation == nullptr)
+    throw MakeError(ErrorCode::kCteRecursiveRequiresUnion, std::string(entry->cte->name));
   if (!recursive &&
       TryMerge(*entry->cte->query, "", alias, names, scope, entry->scope, entry->outer, nest))
     return;
@@ -424,7 +430,8 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
     if (was_narrowed) entry->bound->readers++;  // so it is computed twice at most
   }
   depth_.AddSubtree(entry->height);
-  if (!names.empty() && names.size() != entry->bound->columns.size()) Raise(kErColumnCountView);
+  if (!names.empty() && names.size() != entry->bound->columns.size())
+    throw MakeError(ErrorCode::kViewWrongList);
   AddDerived(entry->bound, "", alias, names, scope, nest, false, entry->temporary_id);
   // Whoever reads it next shares its plan, which can run only once at a time: its rows are kept.
   scope->tables.back().ref->shared = true;
@@ -437,7 +444,8 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
   if (BodyRefersTo(*operation.left, entry->cte->name)) {
     // Several recursive parts: the left ones are bound with the working table as well.
     if (operation.left->kind != sql::QueryBody::Kind::kSetOperation)
-      Raise(3574, std::string(entry->cte->name));
+      throw MakeError(ErrorCode::kCteRecursiveRequiresNonrecursiveFirst,
+                      std::string(entry->cte->name));
   }
   auto bound = std::make_shared<BoundQuery>();
   bound->level = level;
@@ -471,7 +479,8 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
   for (const sql::QueryBody* part : parts) {
     BoundQuery recursive;
     BindBody(*part, nullptr, entry->scope, level, self, &recursive);
-    if (recursive.columns.size() != bound->columns.size()) Raise(kErWrongColumns);
+    if (recursive.columns.size() != bound->columns.size())
+      throw MakeError(ErrorCode::kWrongNumberOfColumnsInSelect);
     CheckRecursivePart(recursive, entry->cte->name);
     recursive_roots.push_back(recursive.root);
     std::vector<types::DataType> list;

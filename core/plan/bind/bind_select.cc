@@ -10,7 +10,7 @@
 #include "core/sql/ast/select.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
 
@@ -156,7 +156,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   for (const sql::SelectItem& item : select.items) {
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {
       const bool for_existence = UseOf(owner) == SubqueryUse::kExistence;
-      if (select.from == nullptr && !for_existence) Raise(1096);
+      if (select.from == nullptr && !for_existence) throw MakeError(ErrorCode::kNoTablesUsed);
       const bool read = !for_existence || NamesItsOutput(select, *owner);
       std::vector<FromColumn> columns;
       if (select.from != nullptr) columns = ExpandWildcard(*wildcard, *scope, read);
@@ -263,7 +263,8 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
   *output = -1;
   if (const sql::Literal* literal = IntegerLiteral(written)) {
     if (literal->integer == 0 || literal->integer > scope->aliases->size())
-      Raise(kErBadField, std::to_string(literal->integer), "group statement");
+      throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer),
+                      "group statement");
     alias = &(*scope->aliases)[literal->integer - 1];
   } else if (const auto* name = sql::TryAs<sql::ColumnReference>(&written);
              name != nullptr && name->table.empty()) {
@@ -284,10 +285,10 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
   if (alias == nullptr) return BindIn(written, scope, Clause::kGroupBy);
   if (alias->expression != nullptr &&
       (ContainsAggregate(*alias->expression) || ContainsWindowCall(*alias->expression)))
-    Raise(1056, alias->name);
+    throw MakeError(ErrorCode::kWrongGroupField, alias->name);
   *output = static_cast<int>(alias - scope->aliases->data());
   Expression* item = block.output[static_cast<size_t>(*output)];
-  if (ReadsResultsOf(block, item)) Raise(1056, alias->name);
+  if (ReadsResultsOf(block, item)) throw MakeError(ErrorCode::kWrongGroupField, alias->name);
   if (dynamic_cast<ColumnExpr*>(item) == nullptr) return item;
   clause_ = Clause::kGroupBy;
   return BindAlias(*scope, *alias);
@@ -324,7 +325,8 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
     int output = -1;
     if (const sql::Literal* literal = IntegerLiteral(*item.expression)) {
       if (literal->integer == 0 || literal->integer > block->visible) {
-        Raise(kErBadField, std::to_string(literal->integer), "order clause");
+        throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer),
+                        "order clause");
       }
       output = static_cast<int>(literal->integer) - 1;
     } else if (const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
@@ -335,7 +337,7 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
         if (output < 0) {
           output = static_cast<int>(i);
         } else if (!SameExpression(block->output[output], block->output[i])) {
-          Raise(kErAmbiguous, std::string(name->column), "order clause");
+          throw MakeError(ErrorCode::kNonUniqError, std::string(name->column), "order clause");
         }
       }
     }
@@ -360,7 +362,8 @@ void Binder::InheritOrder(Scope* scope, QueryBlock* block) {
     Expression* key = nullptr;
     if (const sql::Literal* literal = IntegerLiteral(*item.expression)) {
       if (literal->integer == 0 || literal->integer > view.items.size())
-        Raise(kErBadField, std::to_string(literal->integer), "order clause");
+        throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer),
+                        "order clause");
       const auto ordinal = static_cast<uint32_t>(literal->integer - 1);
       key = BindFromColumn({"", &scope->tables[0], ordinal});
     } else {

@@ -6,7 +6,6 @@
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/text/collation.h"
 
@@ -75,7 +74,7 @@ Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::T
     if (column.auto_increment) return IntLiteral(0);
     if (column.defaults_to_null()) return NullLiteral();
     if (column.type.id != types::TypeId::kEnum || column.default_dropped)
-      Raise(kErNoDefault, column.name);
+      throw MakeError(ErrorCode::kNoDefaultForField, column.name);
     return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy((*column.type.labels)[0])),
                                      session_text_type());
   }

@@ -4,7 +4,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 

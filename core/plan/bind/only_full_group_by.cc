@@ -8,7 +8,8 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/sargs.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -54,7 +55,9 @@ class DependencyChecker {
       return;
     const std::string name =
         table->schema + "." + table->alias + "." + table->columns[column.ordinal()].info.name;
-    Raise(block_.single_group ? kErMixOfGroup : kErWrongFieldWithGroup, number, clause, name);
+    throw MakeError(
+        block_.single_group ? ErrorCode::kMixOfGroupFuncAndFields : ErrorCode::kWrongFieldWithGroup,
+        number, clause, name);
   }
 
   bool Known(Expression* e) const {
@@ -124,9 +127,10 @@ void CheckDistinctOrder(const QueryBlock& block) {
         if (SameExpression(block.output[i], column)) return;
       }
       const TableRef& table = *column->table();
-      Raise(3065, o + 1,
-            table.schema + "." + table.alias + "." + table.columns[column->ordinal()].info.name,
-            "DISTINCT");
+      throw MakeError(
+          ErrorCode::kFieldInOrderNotSelect, o + 1,
+          table.schema + "." + table.alias + "." + table.columns[column->ordinal()].info.name,
+          "DISTINCT");
     });
   }
 }

@@ -3,7 +3,8 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/result_type.h"
 #include "core/types/text/collation.h"
 
@@ -81,7 +82,7 @@ DataType BitsType(const DataType& arg) {
   constexpr uint64_t kMaxBytes = 511;
   if (!IsByteString(arg)) return BigInt(true, false);
   const uint64_t length = types::TextLengthOf(arg);
-  if (length > kMaxBytes) Raise(3514);
+  if (length > kMaxBytes) throw MakeError(ErrorCode::kInvalidBitwiseAggregateOperandsSize);
   DataType type;
   type.id = TypeId::kVarbinary;
   type.collation = &types::kBinaryCollation;
@@ -134,7 +135,7 @@ types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> a
     case AggregateKind::kJsonObjectAgg:
       if (const types::Collation* keys = args[0]->type().collation;
           keys != nullptr && keys->IsBinary())
-        Raise(3144, "binary");
+        throw MakeError(ErrorCode::kInvalidJsonCharset, "binary");
       [[fallthrough]];
     case AggregateKind::kJsonArrayAgg:
       return JsonType();

@@ -8,7 +8,8 @@
 #include "core/plan/physical/scans.h"
 #include "core/plan/virtual_table.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -180,7 +181,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
     case TableKind::kRecursive:
       return arena->New<WorkingScan>(OutputOf(table, std::move(filters)), table.temporary_id);
   }
-  Raise(kErNotSupported, "this table");
+  throw MakeError(ErrorCode::kNotSupportedYet, "this table");
 }
 
 const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNode* left,

@@ -19,7 +19,8 @@
 #include "core/plan/virtual_table.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -404,9 +405,10 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   if (!found) {
     // Laterals that refer to each other's right, or outer joins whose tables come later: in order.
     for (TableRef* table : nest->tables) {
-      if ((available & table->mask()) == 0) Raise(kErBadField, table->alias, "from clause");
+      if ((available & table->mask()) == 0)
+        throw MakeError(ErrorCode::kBadFieldError, table->alias, "from clause");
     }
-    Raise(kErBadField, "on", "on clause");
+    throw MakeError(ErrorCode::kBadFieldError, "on", "on clause");
   }
   if (best_outer != SIZE_MAX) nest->outer_joins[best_outer].done = true;
   nest->outer_of_step.push_back(best_outer);

@@ -377,7 +377,7 @@ bool Session::WaitFor(const std::function<bool()>& condition, uint64_t timeout_m
 std::string Session::ReadLocalInfile(std::string_view name, bool first) {
   if (!local_infile || !(capabilities_ & protocol::capability::kLocalFiles) ||
       server_.globals().Get(vars::LocalInfile()).integer == 0) {
-    throw SqlError(static_cast<ErrorCode>(3948), "42000",
+    throw SqlError(ErrorCode::kClientLocalFilesDisabled, "42000",
                    "Loading local data is disabled; this must be enabled on both the client and "
                    "server sides");
   }

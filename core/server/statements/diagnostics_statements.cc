@@ -75,7 +75,7 @@ exec::StatementResult GetDiagnostics(StatementContext& context,
                                      const sql::GetDiagnosticsStatement& statement) {
   const ProgramRun::Handled* handled = context.runner.programs().handled();
   if (statement.stacked && handled == nullptr) {
-    throw MakeError(ErrorCode::kDaNoActiveHandler);
+    throw MakeError(ErrorCode::kGetStackedDaWithoutActiveHandler);
   }
   const std::vector<types::Condition> conditions =
       statement.stacked ? handled->conditions : context.session.diagnostics().conditions();

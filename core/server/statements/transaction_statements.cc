@@ -14,7 +14,6 @@
 namespace sixfold::server {
 namespace {
 
-constexpr ErrorCode kCreatedTablesStay{1751}, kDroppedTablesStay{1752};
 constexpr int64_t kCompletionChain = 1;
 constexpr int64_t kCompletionRelease = 2;
 
@@ -67,8 +66,10 @@ void EndTransactionScope(Session& session, bool chain) {
 
 void WarnOfTemporaryTables(Session& session) {
   const Session::TemporaryChanges changes = session.temporary_changes();
-  if (changes.created) session.diagnostics().Warn(kCreatedTablesStay);
-  if (changes.dropped) session.diagnostics().Warn(kDroppedTablesStay);
+  if (changes.created)
+    session.diagnostics().Warn(ErrorCode::kWarningNotCompleteRollbackWithCreatedTempTable);
+  if (changes.dropped)
+    session.diagnostics().Warn(ErrorCode::kWarningNotCompleteRollbackWithDroppedTempTable);
 }
 
 exec::StatementResult StartTransaction(StatementContext& context,

@@ -173,7 +173,7 @@ void Printer::Word(std::string_view name) {
 
 void Printer::GuardStack() const {
   if (CheckStack()) return;
-  throw MakeError(ErrorCode::kStackOverrun, kStackReserveBytes, kStackReserveBytes,
+  throw MakeError(ErrorCode::kStackOverrunNeedMore, kStackReserveBytes, kStackReserveBytes,
                   kStackReserveBytes);
 }
 

@@ -367,7 +367,7 @@ void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr&
   if (computes && complete != nullptr) complete(child, changed, arena);
   const WriteResult result = writer.Update(row, changed, row_id, arena);
   if (!result.ok) {
-    throw SqlError(static_cast<ErrorCode>(1761), "23000",
+    throw SqlError(ErrorCode::kForeignDuplicateKeyWithChildInfo, "23000",
                    "Foreign key constraint for table '" + table_.name +
                        "' would lead to a duplicate entry in table '" + child->name + "', key '" +
                        child->indexes[result.duplicate_index].name + "'");

@@ -1,5 +1,9 @@
-// The MySQL 8.0 errors and warnings this server raises, by number. The names follow MySQL's symbols
-// (ER_DUP_ENTRY is kDupEntry); sql_error.cc holds SQLSTATE and text of each.
+// Defines the codes of all SQL errors and warnings that the server raises. The value of an
+// enumerator is MySQL 8.0's error number, and its name follows MySQL's symbol: ER_DUP_ENTRY is
+// kDupEntry. Spelling errors in MySQL's symbols are corrected.
+//
+// The error table in sql_error.cc holds the SQLSTATE and the message text of each code. For the few
+// codes that are not in the table, the code that raises them supplies both.
 #pragma once
 
 #include <cstdint>
@@ -112,7 +116,7 @@ enum class ErrorCode : uint16_t {
   kTooManyTables = 1116,
   kTooManyFields = 1117,
   kTooBigRowsize = 1118,
-  kThreadStackOverrun = 1119,
+  kStackOverrun = 1119,
   kWrongOuterJoin = 1120,
   kNullColumnInIndex = 1121,
   kCantFindUdf = 1122,
@@ -357,7 +361,7 @@ enum class ErrorCode : uint16_t {
   kWrongLockOfSystemTable = 1428,
   kConnectToForeignDataSource = 1429,
   kTrgInWrongSchema = 1435,
-  kStackOverrun = 1436,
+  kStackOverrunNeedMore = 1436,
   kTooLongBody = 1437,
   kWarnCantDropDefaultKeycache = 1438,
   kTooBigDisplaywidth = 1439,
@@ -431,6 +435,7 @@ enum class ErrorCode : uint16_t {
   kSameNamePartition = 1517,
   kConsecutiveReorgPartitions = 1519,
   kReorgOutsideRange = 1520,
+  kPluginIsNotLoaded = 1524,  // Not in the error table.
   kWrongValue = 1525,
   kNoPartitionForGivenValue = 1526,
   kFilegroupOptionOnlyOnce = 1527,
@@ -532,8 +537,11 @@ enum class ErrorCode : uint16_t {
   kPartitionExchangeForeignKey = 1740,
   kPartitionClauseOnNonpartitioned = 1747,
   kRowDoesNotMatchGivenPartitionSet = 1748,
+  kWarningNotCompleteRollbackWithCreatedTempTable = 1751,
+  kWarningNotCompleteRollbackWithDroppedTempTable = 1752,
   kDaInvalidConditionNumber = 1758,
   kInsecurePlainText = 1759,
+  kForeignDuplicateKeyWithChildInfo = 1761,  // Not in the error table.
   kTableHasNoFt = 1764,
   kVariableNotSettableInSfOrTrigger = 1765,
   kVariableNotSettableInTransaction = 1766,
@@ -582,7 +590,7 @@ enum class ErrorCode : uint16_t {
   kAesInvalidIv = 1882,
   kServerLost = 2013,
   kFileCorrupt = 3000,
-  kDaNoActiveHandler = 3004,
+  kGetStackedDaWithoutActiveHandler = 3004,
   kWarnLegacySyntaxConverted = 3005,
   kFkDepthExceeded = 3008,
   kReferencedTrgDoesNotExist = 3011,
@@ -662,7 +670,7 @@ enum class ErrorCode : uint16_t {
   kAesInvalidKdfName = 3235,
   kAesInvalidKdfIterations = 3236,
   kUnsupportCompressedTemporaryTable = 3500,
-  kSchemaNotExist = 3503,
+  kSchemaNotExists = 3503,
   kTablespaceMissingWithName = 3510,
   kInvalidBitwiseOperandsSize = 3513,
   kInvalidBitwiseAggregateOperandsSize = 3514,
@@ -841,13 +849,14 @@ enum class ErrorCode : uint16_t {
   kCurrentPasswordCannotBeRetained = 3895,
   kPartialRevokesExist = 3896,
   kUnitNotFound = 3902,
-  kInvalidJsonValueForFuncIdx = 3903,
-  kJsonValueOutOfRangeForFuncIdx = 3904,
+  kInvalidJsonValueForFuncIndex = 3903,
+  kJsonValueOutOfRangeForFuncIndex = 3904,
   kFunctionalIndexDataIsTooLong = 3907,
   kWrongMviValue = 3908,
   kConstraintNotUniqueName = 3939,
   kConstraintNotFound = 3940,
   kValuesClauseCannotUseDefaultValues = 3943,
+  kClientLocalFilesDisabled = 3948,  // Not in the error table.
   kMisplacedInto = 3954,
   kUserAccessDeniedForUserAccountBlockedByPasswordLock = 3955,
   kDependentByCheckConstraint = 3959,

@@ -2,13 +2,14 @@
 #pragma once
 
 #include "core/base/stack_guard.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold {
 
 inline void RequireStack() {
   if (!CheckStack()) [[unlikely]] {
-    throw MakeError(static_cast<ErrorCode>(1436), kStackReserveBytes, kStackReserveBytes,
+    throw MakeError(ErrorCode::kStackOverrunNeedMore, kStackReserveBytes, kStackReserveBytes,
                     kStackReserveBytes);
   }
 }

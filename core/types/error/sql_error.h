@@ -15,8 +15,7 @@
 
 namespace sixfold {
 
-enum class ErrorCode : uint16_t;  // core/types/error/error_codes.h lists them: ErrorCode::kDupEntry
-                                  // …
+enum class ErrorCode : uint16_t;  // Defined in core/types/error/error_codes.h.
 
 struct ErrorInfo {
   ErrorCode code;

@@ -58,7 +58,7 @@ class TreeDepth {
     return level;
   }
   [[noreturn]] static void ThrowTooDeep() {
-    throw SqlError(ErrorCode::kStackOverrun, "HY000",
+    throw SqlError(ErrorCode::kStackOverrunNeedMore, "HY000",
                    "Thread stack overrun: the statement is nested too deeply. Use fewer chained "
                    "operators, nested queries or views");
   }

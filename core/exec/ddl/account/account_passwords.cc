@@ -7,6 +7,7 @@
 #include "core/exec/ddl/account/password_strength.h"
 #include "core/plan/session_context.h"
 #include "core/protocol/password.h"
+#include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::exec {
@@ -113,7 +114,7 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
     return;
   }
   if (!auth.plugin.empty() && !protocol::KnownAuthPlugin(auth.plugin)) {
-    throw SqlError(static_cast<ErrorCode>(1524), "HY000",
+    throw SqlError(ErrorCode::kPluginIsNotLoaded, "HY000",
                    fmt::format("Plugin '{}' is not loaded", auth.plugin));
   }
   if (!is_new) CheckCurrentPassword(auth, *account);

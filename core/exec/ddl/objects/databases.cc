@@ -88,7 +88,7 @@ StatementResult AlterDatabase(SessionContext& session, const sql::AlterDatabaseS
   RequireNotSystem(name);
   session.transaction().catalog_writer().LockTable(name, "");
   const catalog::SchemaPtr found = session.transaction().catalog().FindSchema(name);
-  if (found == nullptr) throw MakeError(ErrorCode::kSchemaNotExist, name);
+  if (found == nullptr) throw MakeError(ErrorCode::kSchemaNotExists, name);
   catalog::SchemaDef schema = *found;
   ChangeReadOnly(session, tree.options, &schema);
   schema.collation =

@@ -40,7 +40,7 @@ void RefuseTemporaryTables(SessionContext& session, const PlanMemory& memory) {
     const catalog::TablePtr table =
         session.transaction().catalog().FindTable(used.schema, used.name);
     if (table != nullptr && table->temporary)
-      throw MakeError(static_cast<ErrorCode>(1352), std::string(used.name));
+      throw MakeError(ErrorCode::kViewSelectTmptable, std::string(used.name));
   }
 }
 

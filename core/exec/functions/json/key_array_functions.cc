@@ -50,7 +50,7 @@ std::string_view LiteralText(const FunctionCall& call, size_t i) {
     case ElementFit::kNested:
       throw MakeError(ErrorCode::kWrongMviValue, index);
     case ElementFit::kBeyond:
-      throw MakeError(ErrorCode::kJsonValueOutOfRangeForFuncIdx, index);
+      throw MakeError(ErrorCode::kJsonValueOutOfRangeForFuncIndex, index);
     case ElementFit::kOutOfRange:
       throw MakeError(ErrorCode::kWarnDataOutOfRangeFunctionalIndex, index, row);
     case ElementFit::kNoTime:
@@ -58,7 +58,7 @@ std::string_view LiteralText(const FunctionCall& call, size_t i) {
     case ElementFit::kTooLong:
       throw MakeError(ErrorCode::kFunctionalIndexDataIsTooLong, index);
     default:
-      throw MakeError(ErrorCode::kInvalidJsonValueForFuncIdx, index);
+      throw MakeError(ErrorCode::kInvalidJsonValueForFuncIndex, index);
   }
 }
 

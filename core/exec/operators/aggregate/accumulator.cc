@@ -359,7 +359,7 @@ class GroupConcatAccumulator final : public Accumulator {
     uint64_t& row = execution_.concatenated[&aggregate_];
     row += appended_;
     if (truncated_)
-      session_.diagnostics().Warn(static_cast<ErrorCode>(1260), row, "GROUP_CONCAT()");
+      session_.diagnostics().Warn(ErrorCode::kCutValueGroupConcat, row, "GROUP_CONCAT()");
     return Value::String(arena->Copy(text_));
   }
 

@@ -12,7 +12,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/result_type.h"
 #include "core/types/sql_mode.h"
 
@@ -83,7 +84,7 @@ AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star) {
     case F::kGrouping:
       return AggregateKind::kGrouping;
     default:
-      Raise(kErNotSupported, "this window function");
+      throw MakeError(ErrorCode::kNotSupportedYet, "this window function");
   }
 }
 
@@ -101,7 +102,8 @@ Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
     if (const auto* literal = sql::TryAs<sql::Literal>(key);
         literal != nullptr && literal->type == sql::LiteralType::kInteger) {
       if (literal->integer == 0 || literal->integer > call.arguments.size())
-        Raise(kErBadField, std::to_string(literal->integer), "order clause");
+        throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer),
+                        "order clause");
       key = call.arguments[literal->integer - 1];
     }
     aggregate.order_by.push_back({BindScalar(*key), item.descending});
@@ -124,12 +126,13 @@ Scope* Binder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
   Scope* owner =
       EnclosingScope(*scope_, [&](const QueryBlock& block) { return block.level == *read; });
   if (owner != nullptr && owner->block->aggregates_allowed) return owner;
-  if ((session_.sql_mode() & types::kSqlModeAnsi) != 0) Raise(kErInvalidGroupFunc);
+  if ((session_.sql_mode() & types::kSqlModeAnsi) != 0)
+    throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   return nullptr;
 }
 
 SlotExpr* Binder::BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner) {
-  if (!owner->block->aggregates_allowed) Raise(kErInvalidGroupFunc);
+  if (!owner->block->aggregates_allowed) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const uint32_t level = owner->block->level;
   std::vector<OpenQuery> between;
   for (; !open_queries_.empty() && open_queries_.back().level > level; open_queries_.pop_back())
@@ -164,13 +167,14 @@ SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
 Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   if (call.over != nullptr) return BindWindow(call);
   if (call.function == sql::AggregateFunction::kAnyValue) return BindAnyValue(call);
-  if (scope_ == nullptr || scope_->block == nullptr) Raise(kErInvalidGroupFunc);
+  if (scope_ == nullptr || scope_->block == nullptr)
+    throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const bool is_grouping = call.function == sql::AggregateFunction::kGrouping;
   if (is_grouping && scope_->specification != nullptr && !scope_->specification->with_rollup)
-    Raise(kErInvalidGroupFunc);
+    throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   // A subquery has named an enclosing query's item by its alias.
   if (scope_->block->level < level_) return BindEnclosingAggregate(call, scope_);
-  if (inside_aggregate_ && binding_alias_ > 0) Raise(kErInvalidGroupFunc);
+  if (inside_aggregate_ && binding_alias_ > 0) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const bool allowed = scope_->block->aggregates_allowed;
 
   std::vector<size_t> references;
@@ -187,13 +191,14 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
     memory_.blocks.resize(blocks);
     return BindEnclosingAggregate(call, owner);
   }
-  if (!allowed) Raise(kErInvalidGroupFunc);
+  if (!allowed) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   return AddAggregate(std::move(aggregate), scope_->block);
 }
 
 /// No aggregate: its argument, for which ONLY_FULL_GROUP_BY asks nothing.
 Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
-  if (call.arguments.size() != 1) Raise(kErWrongParamCount, "ANY_VALUE");
+  if (call.arguments.size() != 1)
+    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, "ANY_VALUE");
   const bool trusted = std::exchange(trusted_, true);
   Expression* value = BindScalar(*call.arguments[0]);
   trusted_ = trusted;

@@ -6,7 +6,8 @@
 #include "core/plan/expression/stored_call.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/expression.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/result_type.h"
 #include "core/types/text/collation.h"
@@ -17,13 +18,13 @@ namespace {
 
 const types::Collation& CollationOrRaise(std::string_view name) {
   const types::Collation* collation = types::FindCollation(name);
-  if (collation == nullptr) Raise(kErUnknownCollation, std::string(name));
+  if (collation == nullptr) throw MakeError(ErrorCode::kUnknownCollation, std::string(name));
   return *collation;
 }
 
 const types::Collation& CharsetDefaultOrRaise(std::string_view name) {
   const types::Charset* charset = types::FindCharset(name);
-  if (charset == nullptr) Raise(kErUnknownCharset, std::string(name));
+  if (charset == nullptr) throw MakeError(ErrorCode::kUnknownCharacterSet, std::string(name));
   return types::DefaultCollation(*charset);
 }
 
@@ -48,13 +49,14 @@ Expression* Binder::BindFunction(const sql::FunctionCall& call) {
   if (def == nullptr) {
     if (Expression* stored = BindStoredFunction(call)) return stored;
     if (!call.schema.empty()) {
-      Raise(kErFunctionMissing, "FUNCTION",
-            std::string(call.schema) + "." + std::string(call.written_name));
+      throw MakeError(ErrorCode::kSpDoesNotExist, "FUNCTION",
+                      std::string(call.schema) + "." + std::string(call.written_name));
     }
-    Raise(kErFunctionMissing, "FUNCTION",
-          std::string(session_function_schema()) + "." + std::string(call.written_name));
+    throw MakeError(ErrorCode::kSpDoesNotExist, "FUNCTION",
+                    std::string(session_function_schema()) + "." + std::string(call.written_name));
   }
-  if (call.names_arguments) Raise(kErNamedArguments, std::string(call.name));
+  if (call.names_arguments)
+    throw MakeError(ErrorCode::kWrongParametersToNativeFct, std::string(call.name));
   CheckArgumentCount(*def, call.arguments.size(), call.written_name);
   std::vector<Expression*> args;
   for (const sql::Expression* argument : call.arguments) args.push_back(BindScalar(*argument));
@@ -83,14 +85,16 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   if (function == nullptr) return nullptr;
   function->called_by = view;
   if (call.names_arguments) {
-    Raise(kErNamedStoredArguments, function->schema + "." + function->name);
+    throw MakeError(ErrorCode::kWrongParametersToStoredFct,
+                    function->schema + "." + function->name);
   }
   function->called_as = !InView() && call.span.end <= text_.size()
                             ? text_.substr(call.span.begin, call.span.end - call.span.begin)
                             : call.written_name;
   if (function->parameters.size() != call.arguments.size()) {
-    Raise(kErProgramArguments, "FUNCTION", function->schema + "." + function->name,
-          function->parameters.size(), call.arguments.size());
+    throw MakeError(ErrorCode::kSpWrongNoOfArgs, "FUNCTION",
+                    function->schema + "." + function->name, function->parameters.size(),
+                    call.arguments.size());
   }
   std::vector<Expression*> args;
   for (const sql::Expression* argument : call.arguments) {
@@ -107,7 +111,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
 Expression* Binder::BindCast(const sql::Cast& cast) {
   const types::DataType type = CastType(cast.type, session_);
   const FunctionDef* def = functions_.Find("cast");
-  if (def == nullptr) Raise(kErNotSupported, "CAST");
+  if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "CAST");
   Expression* operand = BindScalar(*cast.operand);
   if (cast.at_time_zone != nullptr) {
     const std::string_view zone = sql::As<sql::Literal>(*cast.at_time_zone).text;
@@ -133,14 +137,14 @@ Expression* Binder::CastTo(Expression* expression, const types::DataType& type) 
 Expression* Binder::BindConvertUsing(const sql::ConvertUsing& convert) {
   const types::DataType type = TypeWithCollation(&CharsetDefaultOrRaise(convert.charset));
   const FunctionDef* def = functions_.Find("convert using");
-  if (def == nullptr) Raise(kErNotSupported, "CONVERT USING");
+  if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "CONVERT USING");
   return CallDef(def, {BindScalar(*convert.operand)}, &type);
 }
 
 Expression* Binder::BindCollate(const sql::Collate& collate) {
   const types::DataType type = TypeWithCollation(&CollationOrRaise(collate.collation));
   const FunctionDef* def = functions_.Find("collate");
-  if (def == nullptr) Raise(kErNotSupported, "COLLATE");
+  if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "COLLATE");
   return CallDef(def, {BindScalar(*collate.operand)}, &type);
 }
 
@@ -181,12 +185,13 @@ Expression* Binder::BindMatch(const sql::MatchAgainst& match) {
 }
 
 Expression* Binder::BindDefault(const sql::Default& node) {
-  if (node.column == nullptr) Raise(kErSyntax, "DEFAULT");
+  if (node.column == nullptr) throw MakeError(ErrorCode::kParseError, "DEFAULT");
   Expression* bound = Unpadded(BindColumn(*node.column));
   auto* column = dynamic_cast<ColumnExpr*>(bound);
   catalog::TablePtr table =
       column != nullptr && column->table() != nullptr ? column->table()->table : nullptr;
-  if (table == nullptr) Raise(kErNoDefault, std::string(node.column->column));
+  if (table == nullptr)
+    throw MakeError(ErrorCode::kNoDefaultForField, std::string(node.column->column));
   const catalog::ColumnDef& definition = table->columns[column->ordinal()];
   Expression* value = DefaultOf(definition, *table);
   const auto* literal = dynamic_cast<const LiteralExpr*>(value);
@@ -207,7 +212,7 @@ Expression* Binder::BindJsonValue(const sql::JsonValue& node) {
   types::DataType type;
   if (node.has_type) type = CastType(node.type, session_);
   const FunctionDef* def = functions_.Find("json_value");
-  if (def == nullptr) Raise(kErNotSupported, "JSON_VALUE");
+  if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "JSON_VALUE");
   return CallDef(def, std::move(args), &type);
 }
 

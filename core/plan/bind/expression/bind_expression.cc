@@ -6,7 +6,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -38,7 +39,7 @@ Expression* Binder::Bind(const sql::Expression& e) {
     case Kind::kColumnReference:
       return BindColumn(sql::As<sql::ColumnReference>(e));
     case Kind::kWildcard:
-      Raise(kErSyntax, "*");
+      throw MakeError(ErrorCode::kParseError, "*");
     case Kind::kUserVariable:
       return BindUserVariable(sql::As<sql::UserVariable>(e));
     case Kind::kUserVariableAssignment:
@@ -109,7 +110,7 @@ Expression* Binder::Bind(const sql::Expression& e) {
     case Kind::kJsonValue:
       return BindJsonValue(sql::As<sql::JsonValue>(e));
   }
-  Raise(kErNotSupported, "this expression");
+  throw MakeError(ErrorCode::kNotSupportedYet, "this expression");
 }
 
 Expression* Binder::BindIn(const sql::Expression& expression, Scope* scope, Clause clause) {
@@ -128,10 +129,10 @@ Expression* Binder::BindIn(const sql::Expression& expression, Scope* scope, Clau
 }
 
 Expression* Binder::Scalar(Expression* operand) {
-  if (dynamic_cast<RowExpr*>(operand) != nullptr) Raise(kErOperandColumns, 1);
+  if (dynamic_cast<RowExpr*>(operand) != nullptr) throw MakeError(ErrorCode::kOperandColumns, 1);
   if (auto* subquery = dynamic_cast<SubqueryExpr*>(operand);
       subquery != nullptr && subquery->kind() == SubqueryKind::kScalar && subquery->is_row()) {
-    Raise(kErOperandColumns, 1);
+    throw MakeError(ErrorCode::kOperandColumns, 1);
   }
   return operand;
 }

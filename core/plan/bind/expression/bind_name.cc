@@ -5,7 +5,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
 
@@ -87,7 +88,8 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
     const FromColumn* found = nullptr;
     for (const FromColumn& column : scope.columns) {
       if (!EqualNames(column.name, name.column)) continue;
-      if (found != nullptr) Raise(kErAmbiguous, std::string(name.column), ClauseName(clause_));
+      if (found != nullptr)
+        throw MakeError(ErrorCode::kNonUniqError, std::string(name.column), ClauseName(clause_));
       found = &column;
     }
     if (found != nullptr) return found;
@@ -107,7 +109,7 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
     if (!NameMatchesTable(table, name)) continue;
     for (uint32_t c = 0; c < table.column_names.size(); c++) {
       if (!EqualNames(table.column_names[c], name.column)) continue;
-      if (found) Raise(kErAmbiguous, FullName(name), ClauseName(clause_));
+      if (found) throw MakeError(ErrorCode::kNonUniqError, FullName(name), ClauseName(clause_));
       *storage = {table.column_names[c], &table, c};
       found = true;
     }
@@ -129,7 +131,8 @@ const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name) 
 
 Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   if (alias.expression == nullptr) return BindFromColumn(alias.column);
-  if (binding_alias_ > 16) Raise(kErIllegalReference, alias.name, "forward reference in item list");
+  if (binding_alias_ > 16)
+    throw MakeError(ErrorCode::kIllegalReference, alias.name, "forward reference in item list");
   // Windows are computed last: only the query's own ORDER BY sees them.
   const bool sorts_by_it = clause_ == Clause::kOrderBy && scope.block->level == level_;
   if (!sorts_by_it && ContainsWindowCall(*alias.expression))
@@ -222,7 +225,8 @@ void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name
 
 Expression* Binder::BindColumn(const sql::ColumnReference& name) {
   // A name in LIMIT can only be a routine's variable: there is no row to take a column from.
-  if (clause_ == Clause::kLimit) Raise(kErUndeclaredVariable, std::string(name.column));
+  if (clause_ == Clause::kLimit)
+    throw MakeError(ErrorCode::kSpUndeclaredVar, std::string(name.column));
   FromColumn storage;
   Scope* start = scope_;
   for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
@@ -261,7 +265,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
         // An alias of an enclosing query: bound with that query's names, seen from this depth.
         if (clause_ != Clause::kHaving && alias->expression != nullptr &&
             ContainsAggregate(*alias->expression))
-          Raise(kErIllegalReference, alias->name, "reference to group function");
+          throw MakeError(ErrorCode::kIllegalReference, alias->name, "reference to group function");
         const Deeper within(&named_items_);
         Scope* saved = scope_;
         scope_ = scope;
@@ -278,26 +282,26 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
       for (const FromTable& table : scope->tables) table_known |= NameMatchesTable(table, name);
     }
     if (!table_known && clause_ == Clause::kSelect && name.column == "*")
-      Raise(kErUnknownTable, std::string(name.table), ClauseName(clause_));
+      throw MakeError(ErrorCode::kUnknownTable, std::string(name.table), ClauseName(clause_));
   }
   if (fallback_column) {
     if (Expression* found = fallback_column(name)) return found;
   }
   if (!name.table.empty() && !AnyTables(start)) {
-    Raise(kErUnknownTable, std::string(name.table), ClauseName(clause_));
+    throw MakeError(ErrorCode::kUnknownTable, std::string(name.table), ClauseName(clause_));
   }
-  Raise(kErBadField, FullName(name), ClauseName(clause_));
+  throw MakeError(ErrorCode::kBadFieldError, FullName(name), ClauseName(clause_));
 }
 
 Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression& item) {
   try {
     return Bind(item);
   } catch (const SqlError& error) {
-    const int number = error.number();
-    const bool gone =
-        number == kErBadField || number == kErFunctionMissing || number == kErViewInvalid;
+    const ErrorCode code = error.code();
+    const bool gone = code == ErrorCode::kBadFieldError || code == ErrorCode::kSpDoesNotExist ||
+                      code == ErrorCode::kViewInvalid;
     if (!gone || merged.view == nullptr) throw;
-    Raise(kErViewInvalid, merged.view->schema, merged.view->name);
+    throw MakeError(ErrorCode::kViewInvalid, merged.view->schema, merged.view->name);
   }
 }
 

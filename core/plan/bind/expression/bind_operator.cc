@@ -6,7 +6,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::plan {
@@ -95,7 +96,7 @@ Expression* Binder::BindUnary(const sql::Unary& unary) {
     case sql::UnaryOperator::kBitNot:
       return Call("~", {HexToNumber(BindScalar(*unary.operand))});
   }
-  Raise(kErNotSupported, "this operator");
+  throw MakeError(ErrorCode::kNotSupportedYet, "this operator");
 }
 
 Expression* Binder::BindBinary(const sql::Binary& binary) {
@@ -130,7 +131,7 @@ Expression* Binder::Compare(BinaryOperator op, Expression* left, Expression* rig
     return Call(OperatorName(op), {left, right});
   }
   if (left_items.size() != right_items.size()) {
-    Raise(kErOperandColumns, std::max<size_t>(1, left_items.size()));
+    throw MakeError(ErrorCode::kOperandColumns, std::max<size_t>(1, left_items.size()));
   }
   return CompareRows(op, left_items, right_items);
 }
@@ -224,7 +225,7 @@ Expression* Binder::BindInList(const sql::InList& in) {
     std::vector<Expression*> alternatives;
     for (const sql::Expression* item : in.items) {
       const std::vector<Expression*> right = RowItems(Bind(*item));
-      if (right.size() != left.size()) Raise(kErOperandColumns, left.size());
+      if (right.size() != left.size()) throw MakeError(ErrorCode::kOperandColumns, left.size());
       // Operands are used once per alternative; they are bound anew, as nodes are never shared.
       const std::vector<Expression*> fresh =
           alternatives.empty() ? left : RowItems(Bind(*in.operand));

@@ -3,14 +3,15 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/user_variable.h"
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
 namespace sixfold::plan {
 
 /// A view means the same for everybody.
 void Binder::RefuseInView() const {
-  if (resolved != nullptr) Raise(1351);
+  if (resolved != nullptr) throw MakeError(ErrorCode::kViewSelectVariable);
 }
 
 Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {

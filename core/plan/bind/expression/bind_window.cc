@@ -7,7 +7,6 @@
 #include "core/plan/expression/nodes.h"
 #include "core/sql/printer.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/raise.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 
@@ -25,27 +24,29 @@ const sql::WindowSpecification* NamedWindow(const Scope& scope, std::string_view
       if (EqualNames(named->name, name)) return named;
     }
   }
-  Raise(kErNoSuchWindow, std::string(name));
+  throw MakeError(ErrorCode::kWindowNoSuchWindow, std::string(name));
 }
 
 /// What a window built on another must leave to it.
 void CheckInheritance(const sql::WindowSpecification& over, const sql::WindowSpecification& base,
                       const std::string& name) {
   if (over.is_reference) return;
-  if (!over.partition_by.empty()) Raise(3581);
-  if (base.has_frame) Raise(3582, std::string(base.name));
-  if (!over.order_by.empty() && !base.order_by.empty()) Raise(3583, name, std::string(base.name));
+  if (!over.partition_by.empty()) throw MakeError(ErrorCode::kWindowNoChildPartitioning);
+  if (base.has_frame) throw MakeError(ErrorCode::kWindowNoInheritFrame, std::string(base.name));
+  if (!over.order_by.empty() && !base.order_by.empty())
+    throw MakeError(ErrorCode::kWindowNoRedefineOrderBy, name, std::string(base.name));
 }
 
 /// Bounds in an order that no row can satisfy.
 void CheckFrame(const sql::WindowSpecification& over, const std::string& name) {
   using Kind = sql::FrameBoundKind;
   const Kind start = over.frame_start.kind, end = over.frame_end.kind;
-  if (start == Kind::kUnboundedFollowing) Raise(3584, name);
-  if (end == Kind::kUnboundedPreceding) Raise(3585, name);
+  if (start == Kind::kUnboundedFollowing)
+    throw MakeError(ErrorCode::kWindowFrameStartIllegal, name);
+  if (end == Kind::kUnboundedPreceding) throw MakeError(ErrorCode::kWindowFrameEndIllegal, name);
   if ((start == Kind::kCurrentRow && end == Kind::kPreceding) ||
       (start == Kind::kFollowing && (end == Kind::kPreceding || end == Kind::kCurrentRow))) {
-    Raise(3586, name);
+    throw MakeError(ErrorCode::kWindowFrameIllegal, name);
   }
 }
 
@@ -78,14 +79,15 @@ void CheckNamedWindows(const sql::QuerySpecification& select) {
   for (const sql::WindowSpecification* window : select.windows) {
     CountWork();
     if (!by_name.try_emplace(LowerName(window->name), Named{window}).second)
-      Raise(3591, std::string(window->name));
+      throw MakeError(ErrorCode::kWindowDuplicateName, std::string(window->name));
   }
   for (const sql::WindowSpecification* window : select.windows) {
     for (const sql::WindowSpecification* at = window; !at->base_name.empty();) {
       const auto found = by_name.find(LowerName(at->base_name));
-      if (found == by_name.end()) Raise(kErNoSuchWindow, std::string(at->base_name));
+      if (found == by_name.end())
+        throw MakeError(ErrorCode::kWindowNoSuchWindow, std::string(at->base_name));
       Named& base = found->second;
-      if (base.reached_from == window) Raise(3580);
+      if (base.reached_from == window) throw MakeError(ErrorCode::kWindowCircularityInWindowGraph);
       if (base.reached_from != nullptr) break;  // the rest of the chain has been checked
       base.reached_from = window;
       at = base.window;
@@ -98,10 +100,12 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   QueryBlock* block = scope_ == nullptr ? nullptr : scope_->block;
   const bool in_query = block != nullptr && block->windows_allowed && !inside_aggregate_;
   if (!in_query || (clause_ != Clause::kSelect && clause_ != Clause::kOrderBy))
-    Raise(kErWindowMisuse, std::string(sql::AggregateName(call.function)));
+    throw MakeError(ErrorCode::kWindowInvalidWindowFuncUse,
+                    std::string(sql::AggregateName(call.function)));
   using F = sql::AggregateFunction;
-  if (IsAggregateWithoutWindow(call)) Raise(kErNotSupported, "group_concat as window function");
-  if (call.distinct) Raise(kErNotSupported, "<window function>(DISTINCT ..)");
+  if (IsAggregateWithoutWindow(call))
+    throw MakeError(ErrorCode::kNotSupportedYet, "group_concat as window function");
+  if (call.distinct) throw MakeError(ErrorCode::kNotSupportedYet, "<window function>(DISTINCT ..)");
   WindowCall window;
   window.function = call.function;
   window.is_aggregate = call.function < F::kRowNumber;
@@ -110,7 +114,8 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
   for (const sql::Expression* argument : call.arguments)
     window.args.push_back(BindScalar(*argument));
   if (block->windows.size() > index)
-    Raise(kErWindowMisuse, std::string(sql::AggregateName(block->windows[index].function)));
+    throw MakeError(ErrorCode::kWindowInvalidWindowFuncUse,
+                    std::string(sql::AggregateName(block->windows[index].function)));
   CheckCount(window);
   window.name = call.over->is_reference ? call.over->base_name : kUnnamed;
   BindWindowSpecification(*call.over, &window, 0);
@@ -132,7 +137,7 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
 
 void Binder::BindWindowSpecification(const sql::WindowSpecification& over, WindowCall* window,
                                      int depth) {
-  if (depth > kWindowDepthMax) Raise(3580);
+  if (depth > kWindowDepthMax) throw MakeError(ErrorCode::kWindowCircularityInWindowGraph);
   if (!over.base_name.empty()) {
     const sql::WindowSpecification* base = NamedWindow(*scope_, over.base_name);
     CheckInheritance(over, *base, window->name);
@@ -172,12 +177,16 @@ void Binder::BindRangeFrame(const sql::WindowSpecification& over, WindowCall* wi
   for (int side = 0; side < 2; side++) {
     const sql::FrameBound& bound = side == 0 ? over.frame_start : over.frame_end;
     if (bound.offset == nullptr) continue;
-    if (window->order_by.size() != 1) Raise(3587, window->name);
+    if (window->order_by.size() != 1)
+      throw MakeError(ErrorCode::kWindowRangeFrameOrderType, window->name);
     const SortKey& key = window->order_by[0];
     const types::DataType& type = key.expression->type();
-    if (!type.IsNumeric() && !type.IsTemporal()) Raise(3587, window->name);
-    if (type.IsTemporal() && !bound.is_interval) Raise(3588, window->name);
-    if (type.IsNumeric() && bound.is_interval) Raise(3589, window->name);
+    if (!type.IsNumeric() && !type.IsTemporal())
+      throw MakeError(ErrorCode::kWindowRangeFrameOrderType, window->name);
+    if (type.IsTemporal() && !bound.is_interval)
+      throw MakeError(ErrorCode::kWindowRangeFrameTemporalType, window->name);
+    if (type.IsNumeric() && bound.is_interval)
+      throw MakeError(ErrorCode::kWindowRangeFrameNumericType, window->name);
     const bool back = (bound.kind == sql::FrameBoundKind::kPreceding) != key.descending;
     Expression* offset = BindScalar(*bound.offset);
     (side == 0 ? window->frame_start_offset : window->frame_end_offset) = offset;

@@ -8,7 +8,8 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/temporal/temporal.h"
 #include "core/types/temporal/time_zone.h"
@@ -76,7 +77,7 @@ std::string_view IntroducedText(std::string_view text, const types::Charset& cha
   std::string hex;
   for (const char byte : text.substr(well_formed, kShownBytes))
     hex += fmt::format("{:02X}", static_cast<unsigned char>(byte));
-  Raise(1300, charset.name, hex);
+  throw MakeError(ErrorCode::kInvalidCharacterString, charset.name, hex);
 }
 
 }  // namespace
@@ -146,7 +147,8 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
       type.length = negative ? kLongestReal : static_cast<uint32_t>(literal.text.size());
       type.nullable = false;
       const double value = std::strtod(std::string(literal.text).c_str(), nullptr);
-      if (!std::isfinite(value)) Raise(1367, "double", std::string(literal.text));
+      if (!std::isfinite(value))
+        throw MakeError(ErrorCode::kIllegalValueForType, "double", std::string(literal.text));
       made = arena()->New<LiteralExpr>(Value::Double(negative ? -value : value), type);
       break;
     }
@@ -227,7 +229,8 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   const types::Collation* collation = session_.connection_collation();
   if (!literal.introducer.empty()) {
     const types::Charset* charset = types::FindCharset(literal.introducer);
-    if (charset == nullptr) Raise(kErUnknownCharset, std::string(literal.introducer));
+    if (charset == nullptr)
+      throw MakeError(ErrorCode::kUnknownCharacterSet, std::string(literal.introducer));
     collation = &types::DefaultCollation(*charset);
   } else if (literal.type != sql::LiteralType::kString) {
     collation = &types::kBinaryCollation;
@@ -266,7 +269,7 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     const bool ok = types::ParseTime(literal.text, &parsed) && !parsed.warnings.any() &&
                     parsed.value.kind == types::TemporalKind::kTime;
     if (!ok && literal.is_odbc) return StringLiteral(literal.text);
-    if (!ok) Raise(1525, "TIME", std::string(literal.text));
+    if (!ok) throw MakeError(ErrorCode::kWrongValue, "TIME", std::string(literal.text));
     type.id = TypeId::kTime;
     type.scale = static_cast<uint8_t>(FractionDigits(parsed));
     value = Value::Time(
@@ -276,7 +279,9 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     const bool ok = types::ParseDatetime(literal.text, rules, &parsed) && !parsed.warnings.any() &&
                     (parsed.value.kind == types::TemporalKind::kDate) == date;
     if (!ok && literal.is_odbc) return StringLiteral(literal.text);
-    if (!ok) Raise(1525, date ? "DATE" : "DATETIME", std::string(literal.text));
+    if (!ok)
+      throw MakeError(ErrorCode::kWrongValue, date ? "DATE" : "DATETIME",
+                      std::string(literal.text));
     types::WarnOfDelimiter(parsed, literal.text, &session_.diagnostics());
     type.id = date ? TypeId::kDate : TypeId::kDatetime;
     type.scale = date ? uint8_t{0} : static_cast<uint8_t>(FractionDigits(parsed));

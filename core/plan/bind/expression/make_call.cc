@@ -7,7 +7,8 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 namespace {
@@ -58,7 +59,7 @@ bool IsTemporalText(const Expression& expression, types::DataType* temporal) {
 void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view written_name) {
   const int given = static_cast<int>(count);
   if (given < def.min_args || (def.max_args >= 0 && given > def.max_args))
-    Raise(kErWrongParamCount, std::string(written_name));
+    throw MakeError(ErrorCode::kWrongParamcountToNativeFct, std::string(written_name));
 }
 
 Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> args,
@@ -96,7 +97,7 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
 
 Expression* Binder::Call(std::string_view function, std::vector<Expression*> args) {
   const FunctionDef* def = functions_.Find(function);
-  if (def == nullptr) Raise(kErNotSupported, std::string(function));
+  if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, std::string(function));
   return CallDef(def, std::move(args));
 }
 

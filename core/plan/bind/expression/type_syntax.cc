@@ -3,7 +3,8 @@
 #include <absl/strings/ascii.h>
 
 #include "core/plan/session_context.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/metadata.h"
 #include "core/types/text/collation.h"
 
@@ -13,9 +14,9 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
   using types::TypeId;
   types::DataType type;
   if (syntax.array) {
-    Raise(kErNotSupported,
-          "Use of CAST( .. AS .. ARRAY) outside of functional index in "
-          "CREATE(non-SELECT)/ALTER TABLE or in general expressions");
+    throw MakeError(ErrorCode::kNotSupportedYet,
+                    "Use of CAST( .. AS .. ARRAY) outside of functional index in "
+                    "CREATE(non-SELECT)/ALTER TABLE or in general expressions");
   }
   switch (syntax.keyword) {
     case sql::TypeKeyword::kSigned:
@@ -28,9 +29,9 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
       type.id = TypeId::kDecimal;
       type.precision = static_cast<uint8_t>(syntax.length <= 0 ? 10 : syntax.length);
       type.scale = static_cast<uint8_t>(std::max(0, syntax.decimals));
-      if (syntax.length > 65) Raise(1426, syntax.length, "", 65);
-      if (syntax.decimals > 30) Raise(1425, syntax.decimals, "", 30);
-      if (type.scale > type.precision) Raise(1427, "");
+      if (syntax.length > 65) throw MakeError(ErrorCode::kTooBigPrecision, syntax.length, "", 65);
+      if (syntax.decimals > 30) throw MakeError(ErrorCode::kTooBigScale, syntax.decimals, "", 30);
+      if (type.scale > type.precision) throw MakeError(ErrorCode::kMBiggerThanD, "");
       type.length = type.precision + 2u;
       return type;
     case sql::TypeKeyword::kFloat:
@@ -48,7 +49,7 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
     case sql::TypeKeyword::kDateTime:
       type.id = syntax.keyword == sql::TypeKeyword::kTime ? TypeId::kTime : TypeId::kDatetime;
       type.scale = static_cast<uint8_t>(std::max<int64_t>(0, syntax.length));
-      if (type.scale > 6) Raise(1426, type.scale, "CAST", 6);
+      if (type.scale > 6) throw MakeError(ErrorCode::kTooBigPrecision, type.scale, "CAST", 6);
       return type;
     case sql::TypeKeyword::kYear:
       type.id = TypeId::kYear;
@@ -73,7 +74,8 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
       if (syntax.national) type.collation = &types::kUtf8mb3Collation;
       if (!syntax.charset.empty()) {
         const types::Charset* charset = types::FindCharset(syntax.charset);
-        if (charset == nullptr) Raise(kErUnknownCharset, std::string(syntax.charset));
+        if (charset == nullptr)
+          throw MakeError(ErrorCode::kUnknownCharacterSet, std::string(syntax.charset));
         type.collation = &types::DefaultCollation(*charset);
       }
       if (syntax.binary) type.collation = &types::BinCollation(*type.collation->charset);
@@ -92,7 +94,7 @@ types::DataType CastType(const sql::TypeSyntax& syntax, SessionContext& session)
                     static_cast<uint32_t>(sql::TypeKeyword::kGeometry);
       return type;
     default:
-      Raise(kErNotSupported, "CAST to this type");
+      throw MakeError(ErrorCode::kNotSupportedYet, "CAST to this type");
   }
 }
 
@@ -104,15 +106,16 @@ types::DataType ElementType(const sql::TypeSyntax& syntax, SessionContext& sessi
   types::DataType type = CastType(plain, session);
   if (type.id == TypeId::kYear || type.id == TypeId::kFloat || type.id == TypeId::kDouble ||
       type.id == TypeId::kJson || type.id == TypeId::kGeometry) {
-    Raise(kErNotSupported,
-          "CAST-ing data to array of " + absl::AsciiStrToUpper(types::DataTypeName(type)));
+    throw MakeError(
+        ErrorCode::kNotSupportedYet,
+        "CAST-ing data to array of " + absl::AsciiStrToUpper(types::DataTypeName(type)));
   }
   if (!type.IsString()) return type;
   const bool bytes = type.collation->IsBinary();
   if (syntax.national || syntax.binary || (!syntax.charset.empty() && !bytes))
-    Raise(kErNotSupported, "specifying charset for multi-valued index");
+    throw MakeError(ErrorCode::kNotSupportedYet, "specifying charset for multi-valued index");
   if (type.length > kMaxCharacters)
-    Raise(kErNotSupported, "CAST-ing data to array of char/binary BLOBs");
+    throw MakeError(ErrorCode::kNotSupportedYet, "CAST-ing data to array of char/binary BLOBs");
   type.id = bytes ? TypeId::kVarbinary : TypeId::kVarchar;
   if (!bytes) type.collation = types::FindCollation("utf8mb4_0900_bin");
   return type;

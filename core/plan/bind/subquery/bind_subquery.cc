@@ -4,7 +4,8 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/types/compare_values.h"
-#include "core/types/error/raise.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::plan {
 
@@ -100,7 +101,8 @@ Expression* Binder::BindInSubquery(const sql::InSubquery& in) {
   std::vector<Expression*> left = RowItems(operand);
   if (left.empty()) left.push_back(operand);
   auto query = BindNested(*in.query, SubqueryUse::kUnordered);
-  if (query->columns.size() != left.size()) Raise(kErOperandColumns, left.size());
+  if (query->columns.size() != left.size())
+    throw MakeError(ErrorCode::kOperandColumns, left.size());
   SubqueryExpr* node = NewIn(std::move(left), query.get());
   AddProbe(*in.query, node);
   return in.negated ? Call("not", {node}) : node;
@@ -139,10 +141,11 @@ Expression* Binder::BindQuantified(const sql::Quantified& quantified) {
   std::vector<Expression*> left = RowItems(operand);
   if (left.empty()) left.push_back(operand);
   auto query = BindNested(*quantified.query, SubqueryUse::kUnordered);
-  if (query->columns.size() != left.size()) Raise(kErOperandColumns, left.size());
+  if (query->columns.size() != left.size())
+    throw MakeError(ErrorCode::kOperandColumns, left.size());
   auto* node =
       arena()->New<SubqueryExpr>(SubqueryKind::kQuantified, query.get(), BooleanType(), NewState());
-  if (left.size() > 1) Raise(kErOperandColumns, 1);
+  if (left.size() > 1) throw MakeError(ErrorCode::kOperandColumns, 1);
   std::vector<Expression*> compares;
   for (uint32_t i = 0; i < left.size(); i++) {
     auto* a = arena()->New<SlotExpr>(0, 0, left[i]->type());

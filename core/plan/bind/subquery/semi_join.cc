@@ -9,7 +9,6 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
-#include "core/types/error/raise.h"
 
 namespace sixfold::plan {
 
