@@ -65,7 +65,7 @@ Status Instance::OpenReader(uint64_t timeout_ms) {
 }
 
 Status Instance::Promote() {
-  std::lock_guard lock(promoting_);
+  MutexLock lock(promoting_);
   if (is_writer()) return OkStatus();
   auto writer = storage::OpenVolumeWriter(Options());
   if (!writer.ok()) return WithContext(writer.status(), "open the volume for writing");

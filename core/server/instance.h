@@ -9,10 +9,10 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/random.h"
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
@@ -69,7 +69,7 @@ class Instance {
   const InstanceConfig self_;
   Clock& clock_;
   std::unique_ptr<TlsIdentity> tls_;  // of a cluster on several hosts
-  std::mutex promoting_;
+  Mutex promoting_;                   // serializes calls of Promote()
   SystemRandom random_;
   std::unique_ptr<StandingReader> reader_;
   std::unique_ptr<storage::VolumeWriter> writer_;

@@ -1,20 +1,19 @@
 #include "core/server/worker_pool.h"
 
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
 
 #include "core/base/check.h"
 #include "core/base/memory_account.h"
+#include "core/base/mutex.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/runtime/event_loop.h"
 
 namespace sixfold::server {
 namespace {
 
-constexpr auto kStall = std::chrono::milliseconds(2);
-constexpr auto kIdleWatch = std::chrono::milliseconds(20);
+constexpr int64_t kStallUs = 2'000;
+constexpr int64_t kIdleWatchUs = 20'000;
 constexpr size_t kMaxThreads = 4096;
 constexpr size_t kAnswersTogether = 8;
 
@@ -32,13 +31,13 @@ LoopSlot::LoopSlot() : events_(std::make_unique<EventLoop>()), queue_(std::make_
 LoopSlot::~LoopSlot() = default;
 
 struct WorkerPool::Shared {
-  std::mutex mutex;
-  std::condition_variable orphaned;
-  std::condition_variable stopping;
-  std::deque<LoopSlot*> orphans;    // guarded by mutex
-  std::deque<std::thread> threads;  // guarded by mutex
-  size_t idle = 0;                  // guarded by mutex
-  bool stop = false;                // guarded by mutex
+  Mutex mutex;
+  ConditionVariable orphaned;
+  ConditionVariable stopping;
+  std::deque<LoopSlot*> orphans ABSL_GUARDED_BY(mutex);
+  std::deque<std::thread> threads ABSL_GUARDED_BY(mutex);
+  size_t idle ABSL_GUARDED_BY(mutex) = 0;
+  bool stop ABSL_GUARDED_BY(mutex) = false;
   std::atomic<bool> stop_flag{false};
   std::thread watcher;
 };
@@ -94,18 +93,18 @@ void WorkerPool::Start() {
 
 void WorkerPool::Stop() {
   {
-    std::lock_guard lock(shared_->mutex);
+    MutexLock lock(shared_->mutex);
     if (shared_->stop) return;
     shared_->stop = true;
     shared_->stop_flag.store(true);
   }
-  shared_->orphaned.notify_all();
-  shared_->stopping.notify_all();
+  shared_->orphaned.NotifyAll();
+  shared_->stopping.NotifyAll();
   for (auto& slot : slots_) slot->events().Stop();
   for (;;) {
     std::thread thread;
     {
-      std::lock_guard lock(shared_->mutex);
+      MutexLock lock(shared_->mutex);
       if (shared_->threads.empty()) break;
       thread = std::move(shared_->threads.front());
       shared_->threads.pop_front();
@@ -124,7 +123,7 @@ LoopSlot& WorkerPool::LeastLoaded() {
 }
 
 uint32_t WorkerPool::threads() const {
-  std::lock_guard lock(shared_->mutex);
+  MutexLock lock(shared_->mutex);
   return static_cast<uint32_t>(shared_->threads.size());
 }
 
@@ -139,16 +138,17 @@ bool WorkerPool::TakeAway(LoopSlot& slot, uint64_t ticket) {
 }
 
 void WorkerPool::AddOrphan(LoopSlot& slot) {
-  std::lock_guard lock(shared_->mutex);
+  MutexLock lock(shared_->mutex);
   shared_->orphans.push_back(&slot);
   if (shared_->idle < shared_->orphans.size() && shared_->threads.size() < kMaxThreads &&
       !shared_->stop) {
     StartThread();
   }
-  shared_->orphaned.notify_one();
+  shared_->orphaned.NotifyOne();
 }
 
 void WorkerPool::StartThread() {
+  shared_->mutex.AssertHeld();  // by AddOrphan()
   shared_->threads.emplace_back([this] {
     const AlternateSignalStack signal_stack;
     Worker worker(*this);
@@ -162,9 +162,9 @@ void WorkerPool::DriveLoops(Worker& worker) {
   for (;;) {
     LoopSlot* slot = nullptr;
     {
-      std::unique_lock lock(shared_->mutex);
+      MutexLock lock(shared_->mutex);
       ++shared_->idle;
-      shared_->orphaned.wait(lock, [this] { return shared_->stop || !shared_->orphans.empty(); });
+      while (!shared_->stop && shared_->orphans.empty()) shared_->orphaned.Wait(shared_->mutex);
       --shared_->idle;
       if (shared_->stop) return;
       slot = shared_->orphans.front();
@@ -225,10 +225,10 @@ void WorkerPool::FinishAnswered(LoopSlot& slot) {
 
 void WorkerPool::Watch() {
   bool active = false;
-  std::unique_lock lock(shared_->mutex);
+  MutexLock lock(shared_->mutex);
   while (!shared_->stop) {
-    shared_->stopping.wait_for(lock, active ? kStall : kIdleWatch);
-    lock.unlock();
+    shared_->stopping.WaitFor(shared_->mutex, active ? kStallUs : kIdleWatchUs);
+    lock.Unlock();
     active = false;
     for (auto& slot : slots_) {
       const uint64_t ticket = slot->ticket_.load(std::memory_order_acquire);
@@ -239,7 +239,7 @@ void WorkerPool::Watch() {
       }
       slot->watched_ = ticket;
     }
-    lock.lock();
+    lock.Lock();
   }
 }
 

@@ -2,7 +2,7 @@
 //
 // A loop moves bytes and queues ready tasks (sessions); its driver runs them between two turns of
 // the loop, so a request costs one wake-up and no hop between threads. A driver that waits
-// (BlockingScope) or runs one task for longer than kStallMs loses its loop: a spare thread takes it
+// (BlockingScope) or runs one task for longer than kStallUs loses its loop: a spare thread takes it
 // over, and the loser finishes its task, gives it back to the loop by Post() and becomes a spare.
 //
 // Tasks that have run are finished (their answers sent) a few at a time: the clients they wake then

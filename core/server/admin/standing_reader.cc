@@ -31,7 +31,7 @@ storage::VolumeProgress StandingReader::Progress() const {
     return now;
   if (IsFor(now)) return Stand(now);
   if (stands_.load()) {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     stands_.store(false);
     stood_at_.reset();
     held_.reset();
@@ -41,7 +41,7 @@ storage::VolumeProgress StandingReader::Progress() const {
 }
 
 storage::VolumeProgress StandingReader::Stand(const storage::VolumeProgress& now) const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (!stands_.exchange(true)) log::Warning("simulated failure of this reader: it stands still");
   const bool news = looked_at_ < now.durable;
   looked_at_ = now.durable;

@@ -9,11 +9,11 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
 #include "core/base/clock.h"
+#include "core/base/mutex.h"
 #include "core/base/random.h"
 #include "storage/client/volume.h"
 
@@ -48,10 +48,10 @@ class StandingReader final : public storage::VolumeReader {
   Random& random_;
   std::atomic<bool> of_writer_{false};
   mutable std::atomic<bool> stands_{false};
-  mutable std::mutex mutex_;
-  mutable std::optional<storage::VolumeProgress> stood_at_;  // guarded by mutex_
-  mutable Lsn looked_at_;                                    // guarded by mutex_
-  mutable std::unique_ptr<storage::SnapshotHold> held_;      // guarded by mutex_
+  mutable Mutex mutex_;
+  mutable std::optional<storage::VolumeProgress> stood_at_ ABSL_GUARDED_BY(mutex_);
+  mutable Lsn looked_at_ ABSL_GUARDED_BY(mutex_);
+  mutable std::unique_ptr<storage::SnapshotHold> held_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

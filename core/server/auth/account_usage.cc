@@ -37,7 +37,7 @@ void AccountUsage::CountLogin(const Account& account, std::string_view host, boo
                               int64_t now_us) {
   const PasswordPolicy& policy = account.policy;
   if (policy.failed_logins == 0 || policy.lock_days == 0) return;
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   Use& use = Of(account, now_us / 1'000'000);
   const bool unbounded = policy.lock_days == PasswordPolicy::kUnbounded;
   const bool over = !unbounded && (now_us - use.failed_us) / kDayMicros >= policy.lock_days;
@@ -59,7 +59,7 @@ void AccountUsage::CountLogin(const Account& account, std::string_view host, boo
 
 AccountUsage::Seat AccountUsage::Connect(const Account& account, uint64_t most_at_once,
                                          int64_t now_s) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   Use& use = Of(account, now_s);
   const uint64_t own = account.limits.user_connections;
   if (own == 0 && most_at_once != 0 && use.open >= most_at_once) {
@@ -72,7 +72,7 @@ AccountUsage::Seat AccountUsage::Connect(const Account& account, uint64_t most_a
   ++use.open;
   const AccountName name{account.user, account.host};
   return Seat(static_cast<void*>(this), [this, name](void*) {
-    std::lock_guard give_back(mutex_);
+    MutexLock give_back(mutex_);
     Use& left = uses_[name];
     CHECK_GT(left.open, 0u);
     --left.open;
@@ -80,19 +80,19 @@ AccountUsage::Seat AccountUsage::Connect(const Account& account, uint64_t most_a
 }
 
 void AccountUsage::CountStatement(const Account& account, bool changes_rows, int64_t now_s) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   Use& use = Of(account, now_s);
   Spend(&use.questions, account.limits.questions, account, "max_questions");
   if (changes_rows) Spend(&use.updates, account.limits.updates, account, "max_updates");
 }
 
 void AccountUsage::ResetHours() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [name, use] : uses_) use.hour_s = 0;
 }
 
 void AccountUsage::ForgetFailures() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [name, use] : uses_) {
     use.failures = 0;
     use.closed = false;

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 
+#include "core/base/mutex.h"
 #include "core/catalog/accounts.h"
 
 namespace sixfold::server {
@@ -41,10 +41,10 @@ class AccountUsage {
     uint64_t open = 0;  // connections now
   };
 
-  Use& Of(const catalog::Account& account, int64_t now_s);
+  Use& Of(const catalog::Account& account, int64_t now_s) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
-  std::mutex mutex_;
-  std::map<catalog::AccountName, Use> uses_;  // guarded by mutex_
+  Mutex mutex_;
+  std::map<catalog::AccountName, Use> uses_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

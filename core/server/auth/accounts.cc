@@ -61,7 +61,7 @@ catalog::AccountSetPtr Accounts::Current() {
   // The first commit creates this schema together with the master account. If it exists, every
   // account was dropped, and that must not bring the initial password back.
   if (manager.catalog().Schema("mysql").definition != nullptr) return manager.Accounts();
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (initial_ == nullptr) {
     initial_ = std::make_shared<AccountSet>(std::vector<Account>{Master()});
   }

@@ -6,13 +6,13 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/catalog/accounts.h"
 #include "core/catalog/definitions.h"
 #include "core/protocol/server_auth.h"
@@ -120,8 +120,8 @@ class Accounts {
 
   Server& server_;
   AccountUsage usage_;
-  std::mutex mutex_;
-  catalog::AccountSetPtr initial_;  // guarded by mutex_; before the catalog has accounts
+  Mutex mutex_;
+  catalog::AccountSetPtr initial_ ABSL_GUARDED_BY(mutex_);  // before the catalog has accounts
 };
 
 }  // namespace sixfold::server

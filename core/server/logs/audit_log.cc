@@ -58,7 +58,7 @@ void AuditLog::Configure(const GlobalVariables& globals) {
   std::unique_ptr<LogFile> old_file;
   std::unique_ptr<JournalLog> old_journal;
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     host_ = globals.Get(vars::Hostname()).text;
     included_ = NamesIn(globals.Get(vars::ServerAuditInclUsers()).text);
     excluded_ = NamesIn(globals.Get(vars::ServerAuditExclUsers()).text);
@@ -80,21 +80,21 @@ bool AuditLog::IsAudited(std::string_view user) const {
 }
 
 void AuditLog::NoteConnection(const Session& session, std::string_view operation, uint16_t error) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   Write(session, 0, operation, session.current_schema(), "", error);
 }
 
 void AuditLog::NoteQuery(const Session& session, uint64_t query, std::string_view text,
                          uint16_t error) {
   const std::string quoted = Quoted(text);
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (IsAudited(session.user()))
     Write(session, query, "QUERY", session.current_schema(), quoted, error);
 }
 
 void AuditLog::NoteTable(const Session& session, uint64_t query, std::string_view operation,
                          std::string_view schema, std::string_view object) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (IsAudited(session.user())) Write(session, query, operation, schema, object, 0);
 }
 
@@ -113,7 +113,7 @@ void AuditLog::Write(const Session& session, uint64_t query, std::string_view op
 }
 
 void AuditLog::Reopen() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (file_ != nullptr) file_->Reopen();
 }
 

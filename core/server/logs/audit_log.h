@@ -12,10 +12,11 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "core/base/mutex.h"
 
 namespace sixfold {
 class Clock;
@@ -63,19 +64,21 @@ class AuditLog {
   void Reopen();
 
  private:
-  bool IsAudited(std::string_view user) const;
+  bool IsAudited(std::string_view user) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Write(const Session& session, uint64_t query, std::string_view operation,
-             std::string_view schema, std::string_view object, uint16_t error);
+             std::string_view schema, std::string_view object, uint16_t error)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const Clock& clock_;
   const std::string instance_, path_;
   std::atomic<uint32_t> events_{0};
   std::atomic<uint64_t> queries_{0};
-  mutable std::mutex mutex_;  // guards what follows
-  std::string host_;
-  std::vector<std::string> included_, excluded_;
-  std::unique_ptr<LogFile> file_;  // one of the two, or none
-  std::unique_ptr<JournalLog> journal_;
+  mutable Mutex mutex_;
+  std::string host_ ABSL_GUARDED_BY(mutex_);
+  std::vector<std::string> included_ ABSL_GUARDED_BY(mutex_);
+  std::vector<std::string> excluded_ ABSL_GUARDED_BY(mutex_);
+  std::unique_ptr<LogFile> file_ ABSL_GUARDED_BY(mutex_);  // one of the two, or none
+  std::unique_ptr<JournalLog> journal_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

@@ -19,12 +19,12 @@ void DeadlockLog::Note(const txn::Deadlock& deadlock) {
   std::string text = Describe(deadlock);
   if (server_.globals().Get(vars::InnodbPrintAllDeadlocks()).integer != 0)
     log::Info("transactions deadlock detected, dumping detailed information.\n{}", text);
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   latest_ = std::move(text);
 }
 
 std::string DeadlockLog::latest() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return latest_;
 }
 

@@ -3,8 +3,9 @@
 // log. Thread-safe.
 #pragma once
 
-#include <mutex>
 #include <string>
+
+#include "core/base/mutex.h"
 
 namespace sixfold::txn {
 struct Deadlock;
@@ -25,8 +26,8 @@ class DeadlockLog {
   std::string Describe(const txn::Deadlock& deadlock) const;
 
   Server& server_;
-  mutable std::mutex mutex_;
-  std::string latest_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::string latest_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

@@ -13,16 +13,16 @@ LogQueue::LogQueue(Taker take) : take_(std::move(take)), thread_([this] { Loop()
 
 LogQueue::~LogQueue() {
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     stopping_ = true;
   }
-  wake_.notify_one();
+  wake_.NotifyOne();
   thread_.Join();
 }
 
 void LogQueue::Append(std::string_view entry) {
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     if (waiting_.size() + entry.size() > kMaxWaitingBytes) {
       ++left_out_;
       return;
@@ -31,21 +31,21 @@ void LogQueue::Append(std::string_view entry) {
     waiting_ += entry;
     if (!asleep) return;
   }
-  wake_.notify_one();
+  wake_.NotifyOne();
 }
 
 void LogQueue::Loop() {
   std::string entries;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (true) {
-    wake_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
+    while (!stopping_ && waiting_.empty()) wake_.Wait(mutex_);
     if (waiting_.empty()) return;
     entries.clear();
     entries.swap(waiting_);
     const uint64_t left_out = std::exchange(left_out_, 0);
-    lock.unlock();
+    lock.Unlock();
     take_(entries, left_out);
-    lock.lock();
+    lock.Lock();
   }
 }
 

@@ -2,13 +2,12 @@
 // takes away what has gathered: no client waits. What does not fit is left out, and counted.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
-#include <mutex>
 #include <string>
 #include <string_view>
 
+#include "core/base/mutex.h"
 #include "core/base/runtime/background_thread.h"
 
 namespace sixfold::server {
@@ -30,11 +29,11 @@ class LogQueue {
   void Loop();
 
   const Taker take_;
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  std::string waiting_;      // guarded by mutex_
-  uint64_t left_out_ = 0;    // guarded by mutex_
-  bool stopping_ = false;    // guarded by mutex_
+  Mutex mutex_;
+  ConditionVariable wake_;
+  std::string waiting_ ABSL_GUARDED_BY(mutex_);
+  uint64_t left_out_ ABSL_GUARDED_BY(mutex_) = 0;
+  bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   BackgroundThread thread_;  // last: it uses the others
 };
 

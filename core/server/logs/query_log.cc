@@ -83,7 +83,7 @@ void QueryLog::Configure(const GlobalVariables& globals) {
   std::unique_ptr<LogFile> old_command_file, old_slow_file;
   std::unique_ptr<JournalLog> old_journal;
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     to_files_ = (output & kToFiles) != 0;
     to_tables_ = (output & kToTables) != 0;
     in_utc_ = globals.Get(vars::LogTimestamps()).integer == kUtc;
@@ -122,7 +122,7 @@ void QueryLog::NoteCommand(const Session& session, std::string_view command,
   LoggedCommand row;
   row.time_us = clock_.WallMicros();
   row.connection = session.connection_id().value();
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (command_file_ != nullptr)
     command_file_->Append(fmt::format("{}\t{:5} {}\t{}\n", Timestamp(row.time_us, in_utc_),
                                       row.connection, command, argument));
@@ -148,7 +148,7 @@ void QueryLog::NoteSlow(const Session& session, const StatementRun& run, std::st
   row.insert_id = session.statement_insert_id();
   row.last_insert_id = session.last_insert_id();
   row.text = std::move(text);
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (slow_file_ != nullptr) {
     std::string entry = fmt::format(
         "# Time: {}\n# User@Host: {}  Id: {:5}\n"
@@ -181,29 +181,29 @@ void QueryLog::SendToJournal(std::string_view user, const LoggedStatement& state
 }
 
 void QueryLog::Reopen() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   last_schema_.clear();
   for (const auto& file : {command_file_.get(), slow_file_.get()})
     if (file != nullptr) file->Reopen();
 }
 
 std::vector<LoggedCommand> QueryLog::commands() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return {command_rows_.begin(), command_rows_.end()};
 }
 
 std::vector<LoggedStatement> QueryLog::slow_statements() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return {slow_rows_.begin(), slow_rows_.end()};
 }
 
 void QueryLog::ForgetCommands() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   command_rows_.clear();
 }
 
 void QueryLog::ForgetSlowStatements() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   slow_rows_.clear();
 }
 

@@ -11,11 +11,11 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/server/monitor/statement_run.h"
 
 namespace sixfold {
@@ -73,21 +73,26 @@ class QueryLog {
   void ForgetSlowStatements();
 
  private:
-  std::unique_ptr<LogFile> Place(std::unique_ptr<LogFile>* file, std::string_view name);
-  void SendToJournal(std::string_view user, const LoggedStatement& statement) const;
+  std::unique_ptr<LogFile> Place(std::unique_ptr<LogFile>* file, std::string_view name)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void SendToJournal(std::string_view user, const LoggedStatement& statement) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   bool IsAllowedFile(std::string_view name) const;
 
   const Clock& clock_;
   const std::string instance_, directory_, banner_;
   std::atomic<bool> commands_{false}, slow_{false};
-  mutable std::mutex mutex_;  // guards what follows
-  bool to_files_ = false, to_tables_ = false, in_utc_ = true;
-  std::unique_ptr<LogFile> command_file_, slow_file_;
-  std::unique_ptr<JournalLog> journal_;
-  std::string last_schema_;  // in the slow log's file
-  std::deque<LoggedCommand> command_rows_;
-  std::deque<LoggedStatement> slow_rows_;
+  mutable Mutex mutex_;
+  bool to_files_ ABSL_GUARDED_BY(mutex_) = false;
+  bool to_tables_ ABSL_GUARDED_BY(mutex_) = false;
+  bool in_utc_ ABSL_GUARDED_BY(mutex_) = true;
+  std::unique_ptr<LogFile> command_file_ ABSL_GUARDED_BY(mutex_);
+  std::unique_ptr<LogFile> slow_file_ ABSL_GUARDED_BY(mutex_);
+  std::unique_ptr<JournalLog> journal_ ABSL_GUARDED_BY(mutex_);
+  std::string last_schema_ ABSL_GUARDED_BY(mutex_);  // in the slow log's file
+  std::deque<LoggedCommand> command_rows_ ABSL_GUARDED_BY(mutex_);
+  std::deque<LoggedStatement> slow_rows_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

@@ -5,7 +5,7 @@
 namespace sixfold::server {
 
 void PastStatements::AddSession(Account account, const SumsByEvent& sums) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
   Totals& totals = accounts_[std::move(account)];
   ++totals.connections;
@@ -13,28 +13,28 @@ void PastStatements::AddSession(Account account, const SumsByEvent& sums) {
 }
 
 std::map<PastStatements::Account, PastStatements::Totals> PastStatements::accounts() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return accounts_;
 }
 
 void PastStatements::ForgetSums() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [account, totals] : accounts_) totals.sums.clear();
 }
 
 void PastStatements::List(Listed statement) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (listed_.size() >= kMaxListed) listed_.pop_front();
   listed_.push_back(std::move(statement));
 }
 
 std::vector<PastStatements::Listed> PastStatements::listed() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return {listed_.begin(), listed_.end()};
 }
 
 void PastStatements::ForgetListed() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   listed_.clear();
 }
 

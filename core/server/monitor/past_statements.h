@@ -6,11 +6,11 @@
 #include <atomic>
 #include <deque>
 #include <map>
-#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/server/monitor/statement_history.h"
 
 namespace sixfold::server {
@@ -41,9 +41,9 @@ class PastStatements {
 
  private:
   std::atomic<bool> lists_{false};
-  mutable std::mutex mutex_;
-  std::map<Account, Totals> accounts_;  // guarded by mutex_
-  std::deque<Listed> listed_;           // guarded by mutex_
+  mutable Mutex mutex_;
+  std::map<Account, Totals> accounts_ ABSL_GUARDED_BY(mutex_);
+  std::deque<Listed> listed_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

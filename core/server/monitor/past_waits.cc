@@ -11,19 +11,19 @@ namespace sixfold::server {
 void PastWaits::Add(Account account, const WaitsByKind& waits) {
   if (std::all_of(waits.begin(), waits.end(), [](const WaitSums& sums) { return sums.count == 0; }))
     return;
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
   AddWaits(&accounts_[std::move(account)], waits);
 }
 
 void PastWaits::ForEach(
     const std::function<void(const Account& account, const WaitsByKind& waits)>& visit) const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (const auto& [account, waits] : accounts_) visit(account, waits);
 }
 
 void PastWaits::Forget() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   accounts_.clear();
 }
 

@@ -4,10 +4,10 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 #include <utility>
 
+#include "core/base/mutex.h"
 #include "core/server/monitor/wait_meter.h"
 
 namespace sixfold::server {
@@ -27,8 +27,8 @@ class PastWaits {
   void Forget();
 
  private:
-  mutable std::mutex mutex_;
-  std::map<Account, WaitsByKind> accounts_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::map<Account, WaitsByKind> accounts_ ABSL_GUARDED_BY(mutex_);
 };
 
 /// With those of the sessions that are there.

@@ -52,14 +52,14 @@ uint64_t StatementDigest::Sums::Quantile(double share) const {
 
 void StatementDigest::Add(ConnectionId session, const StatementRun& run) {
   Part& part = parts_[session.value() % parts_.size()];
-  std::lock_guard lock(part.mutex);
+  MutexLock lock(part.mutex);
   part.sums.Add(run);
 }
 
 StatementDigest::Sums StatementDigest::sums() const {
   Sums all;
   for (const Part& part : parts_) {
-    std::lock_guard lock(part.mutex);
+    MutexLock lock(part.mutex);
     all.Add(part.sums);
   }
   return all;
@@ -67,7 +67,7 @@ StatementDigest::Sums StatementDigest::sums() const {
 
 void StatementDigest::Forget() {
   for (Part& part : parts_) {
-    std::lock_guard lock(part.mutex);
+    MutexLock lock(part.mutex);
     part.sums = {};
   }
 }
@@ -78,7 +78,7 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
       BeginningOf(sql::DigestText(text, sql_mode, kMaxTokens), kMaxDigestBytes));
   std::string key = fmt::format("{}\n{}", schema, digest_text);
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     const auto found = digests_.find(key);
     if (found != digests_.end()) return *found->second;
     if (digests_.size() >= kMaxDigests) {
@@ -91,19 +91,19 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
   auto digest =
       std::make_unique<StatementDigest>(std::string(schema), std::move(digest_text),
                                         std::string(BeginningOf(sample, kMaxSampleBytes)));
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return *digests_.try_emplace(std::move(key), std::move(digest)).first->second;
 }
 
 uint64_t StatementDigests::lost() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return lost_;
 }
 
 void StatementDigests::ForEach(const std::function<void(const StatementDigest&)>& visit) const {
   std::vector<const StatementDigest*> all;
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     for (const auto& entry : digests_) all.push_back(entry.second.get());
   }
   all.push_back(&rest_);
@@ -111,7 +111,7 @@ void StatementDigests::ForEach(const std::function<void(const StatementDigest&)>
 }
 
 void StatementDigests::Forget() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (const auto& entry : digests_) entry.second->Forget();
   rest_.Forget();
 }

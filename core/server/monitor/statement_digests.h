@@ -10,12 +10,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/server/monitor/statement_sums.h"
 
 namespace sixfold::server {
@@ -46,8 +46,8 @@ class StatementDigest {
 
  private:
   struct alignas(64) Part {
-    mutable std::mutex mutex;
-    Sums sums;  // guarded by mutex
+    mutable Mutex mutex;
+    Sums sums ABSL_GUARDED_BY(mutex);
   };
 
   const std::string schema_, text_, sample_;
@@ -67,9 +67,10 @@ class StatementDigests {
   uint64_t lost() const;
 
  private:
-  mutable std::mutex mutex_;
-  uint64_t lost_ = 0;                                                          // guarded by mutex_
-  std::unordered_map<std::string, std::unique_ptr<StatementDigest>> digests_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  uint64_t lost_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::unordered_map<std::string, std::unique_ptr<StatementDigest>> digests_
+      ABSL_GUARDED_BY(mutex_);
   StatementDigest rest_{"", "", ""};
 };
 

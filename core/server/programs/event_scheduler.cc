@@ -4,7 +4,6 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "core/base/blocking.h"
@@ -56,21 +55,21 @@ EventScheduler::EventScheduler(Server& server) : server_(server), thread_([this]
 
 EventScheduler::~EventScheduler() {
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     stopping_ = true;
     for (Run& run : runs_) {
       if (run.session != nullptr) run.session->Interrupt(static_cast<int>(KillKind::kConnection));
     }
-    wake_.notify_all();
+    wake_.NotifyAll();
   }
   thread_.Join();
   for (Run& run : runs_) run.thread.Join();
 }
 
 void EventScheduler::Loop() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (!stopping_) {
-    lock.unlock();
+    lock.Unlock();
     const bool runs = server_.instance().is_writer() && !server_.instance().fenced() &&
                       server_.globals().Get(vars::EventScheduler()).integer == kSchedulerOn;
     if (runs) {
@@ -82,12 +81,12 @@ void EventScheduler::Loop() {
         log::Warning("event scheduler: {} ({})", error.message(), error.number());
       }
     }
-    lock.lock();
+    lock.Lock();
     if (!runs) {
       entries_.clear();
       catalog_ = Lsn();
     }
-    if (!stopping_) wake_.wait_for(lock, std::chrono::microseconds(UntilNext()));
+    if (!stopping_) wake_.WaitFor(mutex_, UntilNext());
   }
 }
 
@@ -107,7 +106,7 @@ void EventScheduler::Refresh() {
   const int64_t now_us = server_.clock().WallMicros();
   if (now_us + catalog::kClockToleranceUs < std::exchange(refreshed_us_, now_us)) {
     log::Warning("event scheduler: the system clock was set back; rescheduling all events");
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     entries_.clear();
     catalog_ = Lsn();
   }
@@ -122,7 +121,7 @@ void EventScheduler::Refresh() {
       }
     }
   });
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [name, entry] : entries) {
     const auto known = entries_.find(name);
     if (known != entries_.end() && known->second.event->version == entry.event->version)
@@ -133,7 +132,7 @@ void EventScheduler::Refresh() {
 }
 
 void EventScheduler::StartDue() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   std::erase_if(runs_, [](const Run& run) { return run.ended; });
   const int64_t now_us = server_.clock().WallMicros();
   for (auto& [name, entry] : entries_) {
@@ -144,9 +143,9 @@ void EventScheduler::StartDue() {
     Run* run = &runs_.emplace_back();
     run->thread = BackgroundThread([this, run, event = entry.event, due_us] {
       RunOne(*event, due_us, run);
-      std::lock_guard done(mutex_);
+      MutexLock done(mutex_);
       run->ended = true;
-      wake_.notify_all();
+      wake_.NotifyAll();
     });
   }
 }
@@ -193,7 +192,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   zone.text = event.time_zone;
   session.ApplyVariable(vars::TimeZone(), zone);
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     if (stopping_) return;
     run->session = &session;
   }
@@ -202,7 +201,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
     Run* run;
     ~Leave() {
       SetThreadBlockingHook(nullptr);
-      std::lock_guard lock(scheduler.mutex_);
+      MutexLock lock(scheduler.mutex_);
       run->session = nullptr;
     }
   } leave{*this, run};

@@ -10,14 +10,13 @@
 // goes wrong in one is logged.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <list>
 #include <map>
-#include <mutex>
 #include <string>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/base/runtime/background_thread.h"
 #include "core/catalog/definitions.h"
 
@@ -47,7 +46,7 @@ class EventScheduler {
 
   void Loop();
   /// How long the loop may sleep, in microseconds.
-  int64_t UntilNext() const;
+  int64_t UntilNext() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Reads the definitions again if they changed or if the clock was set back.
   void Refresh();
   void StartDue();
@@ -58,13 +57,13 @@ class EventScheduler {
   void Retire(const catalog::EventDef& event);
 
   Server& server_;
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  Lsn catalog_;                           // what entries_ are as of; the loop's
-  int64_t refreshed_us_ = 0;              // wall clock at the last Refresh(); the loop's
-  std::map<std::string, Entry> entries_;  // by schema and name; guarded by mutex_
-  std::list<Run> runs_;                   // guarded by mutex_
+  Mutex mutex_;
+  ConditionVariable wake_;
+  bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
+  Lsn catalog_;               // what entries_ are as of; the loop's
+  int64_t refreshed_us_ = 0;  // wall clock at the last Refresh(); the loop's
+  std::map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);  // by schema and name
+  std::list<Run> runs_ ABSL_GUARDED_BY(mutex_);
   BackgroundThread thread_;
 };
 

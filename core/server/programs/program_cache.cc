@@ -11,14 +11,14 @@ constexpr size_t kMaxPrograms = 4096;
 template <typename Compile>
 std::shared_ptr<const ProgramCode> ProgramCache::FindOr(uint64_t version, Compile compile) {
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     const auto found = by_version_.find(version);
     if (found != by_version_.end()) return found->second;
   }
   const MemoryGrowth growth;
   std::shared_ptr<const ProgramCode> code = compile();
   const size_t bytes = growth.bytes();
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (by_version_.size() >= kMaxPrograms || bytes_ + bytes > max_bytes_) {
     by_version_.clear();
     bytes_ = 0;

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <unordered_map>
 
+#include "core/base/mutex.h"
 #include "core/catalog/definitions.h"
 
 namespace sixfold::server {
@@ -26,9 +26,10 @@ class ProgramCache {
   std::shared_ptr<const ProgramCode> FindOr(uint64_t version, Compile compile);
 
   const size_t max_bytes_;
-  std::mutex mutex_;
-  size_t bytes_ = 0;                                                             // guarded
-  std::unordered_map<uint64_t, std::shared_ptr<const ProgramCode>> by_version_;  // guarded
+  Mutex mutex_;
+  size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::unordered_map<uint64_t, std::shared_ptr<const ProgramCode>> by_version_
+      ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

@@ -12,7 +12,7 @@ constexpr size_t kMaxSeen = 1024;  // of a shard; then it forgets them all
 SharedPlans::Answer SharedPlans::Find(std::string_view key) {
   const uint64_t hash = Checksum64(key);
   Shard& shard = shards_[hash % kShards];
-  std::lock_guard lock(shard.mutex);
+  MutexLock lock(shard.mutex);
   const auto found = shard.by_key.find(key);
   if (found != shard.by_key.end()) {
     shard.entries.splice(shard.entries.begin(), shard.entries, found->second);
@@ -26,8 +26,9 @@ void SharedPlans::Put(std::string_view key, std::shared_ptr<const SharedPlan> pl
   if (plan->bytes > max_shard_bytes_) return;
   Shard& shard = shards_[Checksum64(key) % kShards];
   Entries evicted;  // freed without the lock
-  std::lock_guard lock(shard.mutex);
+  MutexLock lock(shard.mutex);
   const auto evict = [&](Entries::iterator entry) {
+    shard.mutex.AssertHeld();
     shard.bytes -= entry->plan->bytes;
     shard.by_key.erase(entry->key);
     evicted.splice(evicted.end(), shard.entries, entry);
@@ -43,7 +44,7 @@ void SharedPlans::Put(std::string_view key, std::shared_ptr<const SharedPlan> pl
 size_t SharedPlans::size() const {
   size_t size = 0;
   for (const Shard& shard : shards_) {
-    std::lock_guard lock(shard.mutex);
+    MutexLock lock(shard.mutex);
     size += shard.entries.size();
   }
   return size;

@@ -14,13 +14,13 @@
 #include <cstdint>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 
 #include "core/base/arena.h"
+#include "core/base/mutex.h"
 #include "core/exec/statement.h"
 
 namespace sixfold::sql {
@@ -65,12 +65,11 @@ class SharedPlans {
   };
   using Entries = std::list<Entry>;
   struct Shard {
-    mutable std::mutex mutex;
-    // Guarded by mutex.
-    Entries entries;  // most recently used first
-    std::unordered_map<std::string_view, Entries::iterator> by_key;
-    std::unordered_set<uint64_t> seen;  // hashes of keys
-    size_t bytes = 0;                   // of all plans
+    mutable Mutex mutex;
+    Entries entries ABSL_GUARDED_BY(mutex);  // most recently used first
+    std::unordered_map<std::string_view, Entries::iterator> by_key ABSL_GUARDED_BY(mutex);
+    std::unordered_set<uint64_t> seen ABSL_GUARDED_BY(mutex);  // hashes of keys
+    size_t bytes ABSL_GUARDED_BY(mutex) = 0;                   // of all plans
   };
 
   const size_t max_shard_bytes_;

@@ -20,8 +20,8 @@ constexpr size_t kMaxValueBytes = 64 << 10;
 }  // namespace
 
 const UserVariables::Slot* UserVariables::Find(std::string_view name) const {
-  const auto found = slots_.find(LowerName(name));
-  return found == slots_.end() ? nullptr : &found->second;
+  const auto found = all().find(LowerName(name));
+  return found == all().end() ? nullptr : &found->second;
 }
 
 void UserVariables::Set(std::string_view name, const types::Value& given,
@@ -37,7 +37,7 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
   // The value may consist of the old value's own bytes, so it is copied before those are freed.
   std::string bytes(text);
   CountWork();
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   Slot& slot = slots_[LowerName(name)];
   slot.type = own;
   slot.bytes.swap(bytes);
@@ -53,14 +53,14 @@ void UserVariables::Set(std::string_view name, const types::Value& given,
 }
 
 void UserVariables::Clear() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   slots_.clear();
 }
 
 std::map<std::string, std::optional<std::string>> UserVariables::Texts() const {
   std::map<std::string, std::optional<std::string>> texts;
   Arena arena;
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (const auto& [name, slot] : slots_) {
     std::optional<std::string>& text = texts[name];
     if (slot.value.is_null()) continue;

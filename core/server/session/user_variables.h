@@ -3,11 +3,11 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "core/base/mutex.h"
 #include "core/types/data_type.h"
 #include "core/types/value.h"
 
@@ -31,13 +31,15 @@ class UserVariables {
   /// Leaves the variable unchanged if the session's memory limit refuses the value.
   void Set(std::string_view name, const types::Value& value, const types::DataType& type);
   void Clear();
-  const std::map<std::string, Slot>& all() const { return slots_; }
+  /// Returns all variables. Only the owning thread may call this. It needs no lock, because no
+  /// other thread changes them.
+  const std::map<std::string, Slot>& all() const ABSL_NO_THREAD_SAFETY_ANALYSIS { return slots_; }
   /// By name, the first 64 KiB of each; nothing for NULL. Thread-safe.
   std::map<std::string, std::optional<std::string>> Texts() const;
 
  private:
-  mutable std::mutex mutex_;           // held to change slots_, and by other threads to read them
-  std::map<std::string, Slot> slots_;  // by name in small letters
+  mutable Mutex mutex_;  // held to change slots_, and by other threads to read them
+  std::map<std::string, Slot> slots_ ABSL_GUARDED_BY(mutex_);  // by name in small letters
 };
 
 }  // namespace sixfold::server

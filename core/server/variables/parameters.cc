@@ -43,7 +43,7 @@ const VariableValue& Parameters::Wanted(VariableIndex index) const {
 }
 
 Status Parameters::Begin(const Configuration& configuration) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   CHECK(defaults_ == nullptr);
   defaults_ = globals_.Snapshot();
   ASSIGN_OR_RETURN(settings_, Resolve(configuration));
@@ -60,7 +60,7 @@ Status Parameters::Begin(const Configuration& configuration) {
 
 Status Parameters::Change(const Configuration& configuration) {
   ASSIGN_OR_RETURN(Settings settings, Resolve(configuration));
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   CHECK(defaults_ != nullptr);
   const auto all = AllVariables();
   std::set<VariableIndex> changed;
@@ -90,7 +90,7 @@ bool Parameters::IsPending(VariableIndex index) const {
 }
 
 std::vector<std::string> Parameters::Pending() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   std::vector<std::string> names;
   if (class_now_ != class_at_start_) names.push_back("class");
   if (az_now_ != az_at_start_) names.push_back("az");
@@ -114,7 +114,7 @@ std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& 
 }
 
 std::vector<Parameters::Row> Parameters::Rows() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   std::vector<Row> rows;
   const auto all = AllVariables();
   for (VariableIndex index = 0; index < all.size(); ++index) {

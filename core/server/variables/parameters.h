@@ -13,12 +13,12 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 #include "core/server/variables/session_variables.h"
 
@@ -67,16 +67,21 @@ class Parameters {
 
   static StatusOr<Settings> Resolve(const Configuration& configuration);
   /// What the YAML makes of it; the default where it says nothing.
-  const VariableValue& Wanted(VariableIndex index) const;
-  bool IsPending(VariableIndex index) const;
-  std::string_view SourceOf(VariableIndex index, const VariableValue& value) const;
+  const VariableValue& Wanted(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool IsPending(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  std::string_view SourceOf(VariableIndex index, const VariableValue& value) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   GlobalVariables& globals_;
   const Persisted persisted_;
-  mutable std::mutex mutex_;  // guards what follows
-  VariableSnapshot defaults_;
-  Settings settings_, at_start_;
-  std::string class_now_, class_at_start_, az_now_, az_at_start_;
+  mutable Mutex mutex_;
+  VariableSnapshot defaults_ ABSL_GUARDED_BY(mutex_);
+  Settings settings_ ABSL_GUARDED_BY(mutex_);
+  Settings at_start_ ABSL_GUARDED_BY(mutex_);
+  std::string class_now_ ABSL_GUARDED_BY(mutex_);
+  std::string class_at_start_ ABSL_GUARDED_BY(mutex_);
+  std::string az_now_ ABSL_GUARDED_BY(mutex_);
+  std::string az_at_start_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

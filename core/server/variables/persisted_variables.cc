@@ -80,7 +80,7 @@ bool IsPersistable(const VariableDef& def) {
 }
 
 void PersistedVariables::Load() {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   try {
     auto now = txn::ReadPersistedVariables(*server_.instance().transactions());
     for (const txn::PersistedVariable& variable : now) {
@@ -104,7 +104,7 @@ void PersistedVariables::Persist(Session& session, VariableIndex index,
   variable.host = session.host();
   variable.set_us = server_.clock().WallMicros();
   txn::WritePersistedVariable(*server_.instance().transactions(), variable);
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   std::erase_if(held_, [&](const auto& held) { return held.name == variable.name; });
   held_.push_back(std::move(variable));
 }
@@ -123,7 +123,7 @@ void PersistedVariables::Reset(Session& session, std::string_view name, bool if_
     }
   }
   txn::RemovePersistedVariables(manager, all);
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   std::erase_if(held_, [&](const auto& held) {
     return std::any_of(all.begin(), all.end(),
                        [&](const auto& removed) { return removed.name == held.name; });
@@ -131,7 +131,7 @@ void PersistedVariables::Reset(Session& session, std::string_view name, bool if_
 }
 
 std::optional<std::string> PersistedVariables::Held(std::string_view name) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   for (const txn::PersistedVariable& held : held_)
     if (held.name == name) return held.value;
   return std::nullopt;

@@ -5,12 +5,12 @@
 // Thread-safe.
 #pragma once
 
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/server/variables/variable_def.h"
 #include "core/txn/catalog/persisted_variables.h"
 
@@ -37,8 +37,8 @@ class PersistedVariables {
 
  private:
   Server& server_;
-  mutable std::mutex mutex_;
-  std::vector<txn::PersistedVariable> held_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::vector<txn::PersistedVariable> held_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

@@ -62,14 +62,14 @@ GlobalVariables::GlobalVariables() {
 }
 
 VariableSnapshot GlobalVariables::Snapshot() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return values_;
 }
 
 VariableValue GlobalVariables::Get(VariableIndex index) const { return (*Snapshot())[index]; }
 
 void GlobalVariables::Set(VariableIndex index, VariableValue value) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   auto changed = std::make_shared<std::vector<VariableValue>>(*values_);
   CHECK_LT(index, changed->size());
   (*changed)[index] = std::move(value);
@@ -125,21 +125,19 @@ void GlobalVariables::SetText(std::string_view name, std::string_view text) {
 }
 
 void SessionVariables::Set(VariableIndex index, VariableValue value) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   own_[index] = std::move(value);
 }
 
 void SessionVariables::Reset(VariableSnapshot globals) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   base_ = std::move(globals);
   own_.clear();
 }
 
 std::unique_ptr<SessionVariables> SessionVariables::Copy() const {
-  std::lock_guard lock(mutex_);
-  auto copy = std::make_unique<SessionVariables>(base_);
-  copy->own_ = own_;
-  return copy;
+  MutexLock lock(mutex_);
+  return std::make_unique<SessionVariables>(base_, own_);
 }
 
 }  // namespace sixfold::server

@@ -7,10 +7,10 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/server/variables/variable_def.h"
 
 namespace sixfold::server {
@@ -37,16 +37,20 @@ class GlobalVariables {
   void SetText(std::string_view name, std::string_view text);
 
  private:
-  mutable std::mutex mutex_;
-  VariableSnapshot values_;  // guarded by mutex_; copied on write
+  mutable Mutex mutex_;
+  VariableSnapshot values_ ABSL_GUARDED_BY(mutex_);  // copied on write
 };
 
 /// One thread reads and writes; others take a Copy().
 class SessionVariables {
  public:
-  explicit SessionVariables(VariableSnapshot globals) : base_(std::move(globals)) {}
+  explicit SessionVariables(VariableSnapshot globals,
+                            std::map<VariableIndex, VariableValue> own = {})
+      : base_(std::move(globals)), own_(std::move(own)) {}
 
-  const VariableValue& Get(VariableIndex index) const {
+  /// Returns the session's value. Only the owning thread may call this. It needs no lock, because
+  /// no other thread changes the values.
+  const VariableValue& Get(VariableIndex index) const ABSL_NO_THREAD_SAFETY_ANALYSIS {
     if (!own_.empty()) {
       const auto found = own_.find(index);
       if (found != own_.end()) return found->second;
@@ -60,9 +64,9 @@ class SessionVariables {
   std::unique_ptr<SessionVariables> Copy() const;
 
  private:
-  mutable std::mutex mutex_;  // held to change what follows, and by other threads to read it
-  VariableSnapshot base_;
-  std::map<VariableIndex, VariableValue> own_;
+  mutable Mutex mutex_;  // held to change what follows, and by other threads to read it
+  VariableSnapshot base_ ABSL_GUARDED_BY(mutex_);
+  std::map<VariableIndex, VariableValue> own_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server
