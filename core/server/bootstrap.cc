@@ -3,15 +3,14 @@
 #include "core/base/log.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/instance.h"
-#include "core/server/server.h"
 #include "core/txn/catalog/bootstrap.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::server {
 
-Status BootstrapCatalog(Server& server) {
+Status BootstrapCatalog(Instance& instance, Accounts& accounts) {
   try {
-    if (txn::BootstrapCatalog(*server.instance().transactions(), server.accounts().Master())) {
+    if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master())) {
       log::Info("wrote the catalog of a new volume");
     }
   } catch (const SqlError& error) {

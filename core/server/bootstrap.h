@@ -5,9 +5,10 @@
 
 namespace sixfold::server {
 
-class Server;
+class Accounts;
+class Instance;
 
 /// Does nothing where the catalog is there already. Blocks until it is durable.
-Status BootstrapCatalog(Server& server);
+Status BootstrapCatalog(Instance& instance, Accounts& accounts);
 
 }  // namespace sixfold::server

@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/protocol/password.h"
 #include "core/server/admin/master_account.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/mysql/connection.h"
@@ -53,9 +54,9 @@ std::string MaskedStatement(std::string_view text) {
   return LoggedText(text.substr(0, end), {}, /*sql_mode=*/0) + (truncated ? " ..." : "");
 }
 
-std::vector<ListedSession> SessionsAfter(Server& server, uint64_t after) {
+std::vector<ListedSession> SessionsAfter(const ConnectionRegistry& connections, uint64_t after) {
   std::vector<ListedSession> sessions;
-  server.ForEachConnectionOrEvent([&](Connection& connection) {
+  connections.ForEachConnectionOrEvent([&](Connection& connection) {
     if (connection.id().value() <= after) return;
     ProcessInfo process = connection.session().Describe();
     process.info = process.info.substr(0, kListedStatementBytes);
@@ -112,19 +113,21 @@ StatusOr<MasterAccountReset> CommitMasterAccount(Server& server, std::string_vie
 
 }  // namespace
 
-std::string ListSessions(Server& server, uint64_t after) {
-  const std::vector<ListedSession> sessions = SessionsAfter(server, after);
+std::string ListSessions(const ConnectionRegistry& connections, Clock& clock, uint64_t after) {
+  const std::vector<ListedSession> sessions = SessionsAfter(connections, after);
   nlohmann::ordered_json page = nlohmann::ordered_json::array();
   for (size_t bytes = 0; page.size() < sessions.size() && bytes < kSessionPageBytes;) {
-    page.push_back(SessionJson(sessions[page.size()], server.clock()));
+    page.push_back(SessionJson(sessions[page.size()], clock));
     bytes += ReplyLine(page.back()).size();
   }
   const bool more = page.size() < sessions.size();
   return ReplyLine({{"ok", true}, {"sessions", std::move(page)}, {"more", more}});
 }
 
-StatusOr<std::string> KillSession(Server& server, uint64_t session, bool query_only) {
-  if (!server.Kill(ConnectionId(session), query_only ? KillKind::kQuery : KillKind::kConnection))
+StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t session,
+                                  bool query_only) {
+  if (!connections.Kill(ConnectionId(session),
+                        query_only ? KillKind::kQuery : KillKind::kConnection))
     return NotFound("there is no session {}; `sixfoldctl sessions` lists them", session);
   return ReplyLine({{"ok", true}, {"session", session}, {"query_only", query_only}});
 }

@@ -8,17 +8,22 @@
 #include "core/base/runtime/event_loop.h"
 #include "core/server/admin/admin_commands.h"
 #include "core/server/bootstrap.h"
+#include "core/server/connection_registry.h"
 #include "core/server/handoff/departure.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/load_samples.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_waits.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
+#include "core/server/server_state.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/parameter_value.h"
 #include "core/server/variables/parameters.h"
 #include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/server_variables.h"
+#include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
 #include "core/txn/lock/lock_table.h"
 #include "core/txn/transaction_manager.h"
@@ -94,11 +99,13 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
   if (command == "load") {
     const json after = parsed.value("after", json(0));
-    return reply(server_.load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
+    return reply(
+        server_.monitoring().load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
   }
   if (command == "check_parameters")
     return RunBeside([this, parsed, reply = std::move(reply)] {
-      reply(AnswerOrFailure([&] { return CheckParameters(parsed, server_.persisted()); }));
+      reply(AnswerOrFailure(
+          [&] { return CheckParameters(parsed, server_.variables().persisted()); }));
     });
   if (command == "parameters")
     return RunBeside([this, reply = std::move(reply)] { reply(ShowParameters()); });
@@ -107,11 +114,13 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
       reply(AnswerOrFailure([&] { return Configure(request); }));
     });
   if (command == "sessions")
-    return reply(
-        AnswerOrFailure([&] { return ListSessions(server_, parsed.value("after", uint64_t{0})); }));
+    return reply(AnswerOrFailure([&] {
+      return ListSessions(server_.connections(), server_.clock(),
+                          parsed.value("after", uint64_t{0}));
+    }));
   if (command == "kill")
     return reply(AnswerOrFailure([&] {
-      return ReplyOrFailure(KillSession(server_, parsed.at("session").get<uint64_t>(),
+      return ReplyOrFailure(KillSession(server_.connections(), parsed.at("session").get<uint64_t>(),
                                         parsed.value("query_only", false)));
     }));
   if (command == "reset_password")
@@ -130,7 +139,7 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   }
   if (command == "undrain") {
     server_.departure().StopPreparing();
-    server_.SetDraining(false);
+    server_.state().SetDraining(false);
     return reply(json{{"ok", true}}.dump());
   }
   reply(Failure(fmt::format("unknown command \"{}\"", command)));
@@ -148,17 +157,17 @@ std::string ControlRequests::Status() const {
               {"role", instance.is_writer() ? "writer" : "reader"},
               {"state", fenced ? "fenced" : "ready"},
               {"without_quorum", writer != nullptr && !writer->writable()},
-              {"super_read_only", server_.globals_flag("super_read_only")},
+              {"super_read_only", server_.globals().IsOn("super_read_only")},
               {"epoch", progress.epoch.value()},
               {"durable_lsn", progress.durable.value()},
               {"applied_lsn", progress.applied.value()},
               {"replica_lag_us", instance.is_writer() ? 0 : instance.LagMicros()},
-              {"sessions", server_.connection_count()}}
+              {"sessions", server_.connections().connection_count()}}
       .dump();
 }
 
 std::string ControlRequests::Counters() const {
-  const StatusCounters& counters = server_.counters();
+  const StatusCounters& counters = server_.monitoring().counters();
   json counted{{"ok", true},
                {"uptime_s", (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000}};
   const std::pair<const char*, uint64_t> named[] = {
@@ -176,13 +185,14 @@ std::string ControlRequests::Counters() const {
     counted["lock_waits"] = transactions->locks().waits();
   }
   uint64_t open = 0, blocked = 0;
-  server_.ForEachConnection([&](Connection& connection) {
+  server_.connections().ForEachConnection([&](Connection& connection) {
     open += connection.session().transaction_since_us() != 0 ? 1 : 0;
     blocked += connection.session().waits_for() == txn::WaitFor::kRow ? 1 : 0;
   });
   counted["active_transactions"] = open;
   counted["blocked_transactions"] = blocked;
-  const WaitSums rows = AllWaits(server_)[static_cast<size_t>(txn::WaitFor::kRow)];
+  const WaitSums rows = AllWaits(server_.monitoring().past_waits(),
+                                 server_.connections())[static_cast<size_t>(txn::WaitFor::kRow)];
   counted["row_lock_ms"] = rows.total_ns / 1'000'000;
   constexpr const char* kWorks[StatusCounters::kWorks] = {"select", "insert", "update", "delete",
                                                           "ddl",    "commit", "other"};
@@ -205,7 +215,7 @@ void ControlRequests::RunBeside(std::function<void()> job) {
 
 std::string ControlRequests::ShowParameters() const {
   json rows = json::array();
-  for (const Parameters::Row& row : server_.parameters().Rows())
+  for (const Parameters::Row& row : server_.variables().parameters().Rows())
     rows.push_back({{"name", row.name},
                     {"value", row.value},
                     {"source", row.source},
@@ -219,14 +229,14 @@ std::string ControlRequests::ShowParameters() const {
 
 std::string ControlRequests::Configure(const std::string& request) {
   const json parsed = json::parse(request);
-  const sixfold::Status changed =
-      server_.parameters().Change({parsed.at("class").get<std::string>(),
-                                   parsed.at("cluster").get<std::map<std::string, std::string>>(),
-                                   parsed.at("instance").get<std::map<std::string, std::string>>(),
-                                   parsed.at("az").get<std::string>()});
+  const sixfold::Status changed = server_.variables().parameters().Change(
+      {parsed.at("class").get<std::string>(),
+       parsed.at("cluster").get<std::map<std::string, std::string>>(),
+       parsed.at("instance").get<std::map<std::string, std::string>>(),
+       parsed.at("az").get<std::string>()});
   if (!changed.ok()) return Failure(MessageOf(changed));
   server_.GlobalsChanged();
-  return json{{"ok", true}, {"pending", server_.parameters().Pending()}}.dump();
+  return json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}}.dump();
 }
 
 void ControlRequests::Promote(Reply reply) {
@@ -235,9 +245,9 @@ void ControlRequests::Promote(Reply reply) {
   promoting_ = true;
   promotion_ = BackgroundThread([this, reply = std::move(reply)] {
     sixfold::Status status = server_.instance().Promote();
-    if (status.ok()) status = BootstrapCatalog(server_);
+    if (status.ok()) status = BootstrapCatalog(server_.instance(), server_.accounts());
     if (status.ok()) {
-      server_.persisted().Load();
+      server_.variables().persisted().Load();
       server_.GlobalsChanged();
     }
     std::string answer;
@@ -250,7 +260,7 @@ void ControlRequests::Promote(Reply reply) {
     loop_.Post([this, reply, answer] {
       promoting_ = false;
       // Who asked looks at the page next: it must not find the reader that this was.
-      server_.PublishStatus();
+      server_.state().Publish(server_.instance());
       reply(answer);
     });
   });

@@ -12,7 +12,6 @@
 #include "core/protocol/tls_session.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/variables/session_variables.h"
@@ -48,14 +47,14 @@ bool HasOnSomeColumn(const BoundAccount& bound, Privilege privilege, std::string
 }  // namespace
 
 Account Accounts::Master() {
-  const ClusterConfig& cluster = server_.instance().cluster();
-  return catalog::MasterAccount(cluster.master_user, cluster.master_auth_plugin,
-                                protocol::HashPassword(cluster.master_auth_plugin,
-                                                       cluster.master_password, &server_.random()));
+  const ClusterConfig& cluster = instance_.cluster();
+  return catalog::MasterAccount(
+      cluster.master_user, cluster.master_auth_plugin,
+      protocol::HashPassword(cluster.master_auth_plugin, cluster.master_password, &random_));
 }
 
 catalog::AccountSetPtr Accounts::Current() {
-  txn::TransactionManager& manager = *server_.instance().transactions();
+  txn::TransactionManager& manager = *instance_.transactions();
   catalog::AccountSetPtr set = manager.Accounts();
   if (set != nullptr && !set->accounts().empty()) return set;
   // The first commit creates this schema together with the master account. If it exists, every
@@ -87,19 +86,18 @@ protocol::AuthAccount Accounts::Login(Session& session) {
   return answer;
 }
 
-int64_t Accounts::NowSeconds() const { return server_.clock().WallMicros() / 1'000'000; }
+int64_t Accounts::NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
 void Accounts::Refuse(Session& session) {
   const BoundAccount& bound = *session.bound_account;
   if (bound.exists)
-    usage_.CountLogin(bound.account, session.host(), /*allowed=*/false,
-                      server_.clock().WallMicros());
+    usage_.CountLogin(bound.account, session.host(), /*allowed=*/false, clock_.WallMicros());
 }
 
 /// REQUIRE SSL, X509 and the rest, and require_secure_transport.
 void Accounts::RequireTransport(Session& session, const Account& account) const {
   if (session.tls == nullptr && !session.client().ip.empty() &&
-      server_.globals_flag("require_secure_transport")) {
+      globals_.IsOn("require_secure_transport")) {
     throw MakeError(ErrorCode::kSecureTransportRequired);
   }
   if (account.tls_requirement.empty()) return;
@@ -121,7 +119,7 @@ void Accounts::RequireTransport(Session& session, const Account& account) const 
 }
 
 std::vector<AccountName> Accounts::RolesAtLogin(const Account& account) const {
-  if (!account.all_roles_default && !server_.globals_flag("activate_all_roles_on_login"))
+  if (!account.all_roles_default && !globals_.IsOn("activate_all_roles_on_login"))
     return account.default_roles;
   std::vector<AccountName> roles;
   for (const auto& [role, admin] : GrantedRoles(account)) roles.push_back(role);
@@ -131,19 +129,19 @@ std::vector<AccountName> Accounts::RolesAtLogin(const Account& account) const {
 void Accounts::Admit(Session& session) {
   BoundAccount& bound = *session.bound_account;
   CHECK(bound.exists);
-  usage_.CountLogin(bound.account, session.host(), /*allowed=*/true, server_.clock().WallMicros());
+  usage_.CountLogin(bound.account, session.host(), /*allowed=*/true, clock_.WallMicros());
   if (bound.account.locked) {
-    StatusCounters::Add(server_.counters().locked_connects);
+    StatusCounters::Add(counters_.locked_connects);
     throw MakeError(ErrorCode::kAccountHasBeenLocked, session.user(), session.host());
   }
   RequireTransport(session, bound.account);
   session.must_change_password = PasswordHasExpired(bound.account);
   if (session.must_change_password &&
       (session.capabilities() & protocol::capability::kCanHandleExpiredPasswords) == 0 &&
-      server_.globals_flag("disconnect_on_expired_password")) {
+      globals_.IsOn("disconnect_on_expired_password")) {
     throw MakeError(ErrorCode::kMustChangePasswordLogin);
   }
-  const auto most = server_.globals().Get(FindVariable("max_user_connections")).integer;
+  const auto most = globals_.Get(FindVariable("max_user_connections")).integer;
   bound.seat = usage_.Connect(bound.account, static_cast<uint64_t>(most), NowSeconds());
   bound.active_roles = RolesAtLogin(bound.account);
   session.set_account(PlainName(bound.account));
@@ -159,7 +157,7 @@ void Accounts::Readmit(Session& session, const AccountName& name, std::vector<Ac
     throw MakeError(ErrorCode::kAccountHasBeenLocked, session.user(), session.host());
   bound->account = *found;
   bound->exists = true;
-  const auto most = server_.globals().Get(FindVariable("max_user_connections")).integer;
+  const auto most = globals_.Get(FindVariable("max_user_connections")).integer;
   bound->seat = usage_.Connect(bound->account, static_cast<uint64_t>(most), NowSeconds());
   const auto granted = GrantedRoles(bound->account);
   std::erase_if(roles, [&](const AccountName& role) { return !granted.contains(role); });
@@ -173,7 +171,7 @@ void Accounts::CountStatement(Session& session, bool changes_rows) {
 }
 
 std::vector<AccountName> Accounts::MandatoryRoles() const {
-  return exec::ParseRoleNames(server_.globals().Get(FindVariable("mandatory_roles")).text);
+  return exec::ParseRoleNames(globals_.Get(FindVariable("mandatory_roles")).text);
 }
 
 std::map<AccountName, bool> Accounts::GrantedRoles(const Account& account) const {
@@ -185,8 +183,8 @@ std::map<AccountName, bool> Accounts::GrantedRoles(const Account& account) const
 }
 
 bool Accounts::PasswordHasExpired(const Account& account) const {
-  const auto lifetime = server_.globals().Get(FindVariable("default_password_lifetime")).integer;
-  return account.PasswordHasExpired(server_.clock().WallMicros() / 1'000'000, lifetime);
+  const auto lifetime = globals_.Get(FindVariable("default_password_lifetime")).integer;
+  return account.PasswordHasExpired(clock_.WallMicros() / 1'000'000, lifetime);
 }
 
 void Accounts::RequireChangedPassword(Session& session) {
@@ -198,7 +196,7 @@ BoundAccount& Accounts::Refreshed(Session& session) {
   CHECK(session.bound_account != nullptr);
   BoundAccount& bound = *session.bound_account;
   // Read before the accounts: what they are newer than is not missed.
-  const Lsn catalog = server_.instance().transactions()->CatalogLsn();
+  const Lsn catalog = instance_.transactions()->CatalogLsn();
   if (catalog == bound.catalog && catalog != Lsn()) return bound;
   catalog::AccountSetPtr set = Current();
   bound.catalog = catalog;
@@ -264,6 +262,10 @@ void Accounts::RequireRoutine(Session& session, Privilege privilege,
 bool Accounts::HasGlobal(Session& session, Privilege privilege) {
   const BoundAccount& bound = Refreshed(session);
   return bound.set->HasGlobal(bound.account, bound.active_roles, privilege);
+}
+
+bool Accounts::IsAdministrator(Session& session) {
+  return HasGlobal(session, Privilege::kSuper) || HasDynamic(session, "CONNECTION_ADMIN");
 }
 
 bool Accounts::WasGranted(Session& session, Privilege privilege, std::string_view schema,

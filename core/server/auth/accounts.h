@@ -11,8 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
+#include "core/base/random.h"
 #include "core/catalog/accounts.h"
 #include "core/catalog/definitions.h"
 #include "core/protocol/server_auth.h"
@@ -20,8 +22,10 @@
 
 namespace sixfold::server {
 
-class Server;
+class GlobalVariables;
+class Instance;
 class Session;
+class StatusCounters;
 
 /// A session's account with its active roles, as of one account set.
 struct BoundAccount {
@@ -35,7 +39,13 @@ struct BoundAccount {
 
 class Accounts {
  public:
-  explicit Accounts(Server& server) : server_(server) {}
+  Accounts(const Clock& clock, Random& random, Instance& instance, const GlobalVariables& globals,
+           StatusCounters& counters)
+      : clock_(clock),
+        random_(random),
+        instance_(instance),
+        globals_(globals),
+        counters_(counters) {}
 
   /// What to authenticate the session's user against.
   protocol::AuthAccount Login(Session& session);
@@ -66,6 +76,8 @@ class Accounts {
   void RequireDynamic(Session& session, std::string_view privilege);
   bool HasDynamic(Session& session, std::string_view privilege);
   bool HasGlobal(Session& session, catalog::Privilege privilege);
+  /// Returns true if the session has SUPER or CONNECTION_ADMIN.
+  bool IsAdministrator(Session& session);
   /// By what was granted, also in performance_schema, where Require() lets nobody write.
   bool WasGranted(Session& session, catalog::Privilege privilege, std::string_view schema,
                   std::string_view table);
@@ -118,7 +130,11 @@ class Accounts {
   int64_t NowSeconds() const;
   bool PasswordHasExpired(const catalog::Account& account) const;
 
-  Server& server_;
+  const Clock& clock_;
+  Random& random_;
+  Instance& instance_;
+  const GlobalVariables& globals_;
+  StatusCounters& counters_;
   AccountUsage usage_;
   Mutex mutex_;
   catalog::AccountSetPtr initial_ ABSL_GUARDED_BY(mutex_);  // before the catalog has accounts

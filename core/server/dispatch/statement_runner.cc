@@ -18,6 +18,7 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/monitor/status_counters.h"
@@ -671,7 +672,7 @@ void StatementRunner::ReplyError(const SqlError& error) {
   // Nothing of this reply has left yet: the client need not see half a result.
   if (!flushed_ && !pending_.has_rows) out.Truncate(reply_start_, reply_sequence_);
   session_.diagnostics().Add(types::Severity::kError, error);
-  StatusCounters::Add(server_.counters().errors);
+  StatusCounters::Add(server_.monitoring().counters().errors);
   pending_.error = error.number();
   std::string converted;
   protocol::WriteError(&out, error.number(), error.sqlstate(),

@@ -2,10 +2,11 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/server/connection_registry.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/instance.h"
 #include "core/server/mysql/connection.h"
-#include "core/server/server.h"
+#include "core/server/server_state.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {
@@ -19,43 +20,43 @@ constexpr uint64_t kLeaveMs = 3'000;      // for those on their way
 }  // namespace
 
 void Departure::Prepare(uint64_t patience_ms, Done done) {
-  if (server_.leaving()) return done();
+  if (state_.leaving()) return done();
   StopPreparing();
   done_.push_back(std::move(done));
-  prepared_us_ = server_.clock().WallMicros();
-  began_ms_ = server_.clock().MonotonicMillis();
+  prepared_us_ = clock_.WallMicros();
+  began_ms_ = clock_.MonotonicMillis();
   patience_ms_ = patience_ms;
-  if (!server_.instance().is_writer()) server_.SetDraining(true);
+  if (!instance_.is_writer()) state_.SetDraining(true);
   watch_ = loop_.Every(kLookWhilePreparingUs, [this] { Look(); });
   Look();
 }
 
 void Departure::StopPreparing() {
-  if (!server_.leaving()) Finish();
+  if (!state_.leaving()) Finish();
 }
 
 void Departure::Leave(Done done) {
   if (left_) return done();
   StopPreparing();
   done_.push_back(std::move(done));
-  if (server_.leaving()) return;
-  began_ms_ = server_.clock().MonotonicMillis();
+  if (state_.leaving()) return;
+  began_ms_ = clock_.MonotonicMillis();
   patience_ms_ = kLeaveMs;
-  server_.BeginLeaving();
-  if (server_.connection_count() == 0) return Finish();
+  state_.BeginLeaving();
+  if (connections_.connection_count() == 0) return Finish();
   // What held a client at the last look may be gone.
-  server_.VisitConnections(&Connection::ConsiderLeaving);
+  connections_.PostToEachConnection(pool_, &Connection::ConsiderLeaving);
   watch_ = loop_.Every(kLookWhileLeavingUs, [this] { Look(); });
 }
 
 void Departure::Look() {
-  const uint64_t elapsed_ms = server_.clock().MonotonicMillis() - began_ms_;
+  const uint64_t elapsed_ms = clock_.MonotonicMillis() - began_ms_;
   size_t waiting = 0;
-  server_.ForEachConnection(
+  connections_.ForEachConnection(
       [&](Connection& connection) { waiting += NeedsTime(connection, elapsed_ms); });
-  const bool pointless = server_.leaving() && !handoffs_.has_proxy();
+  const bool pointless = state_.leaving() && !handoffs_.has_proxy();
   if (waiting == 0 || pointless || elapsed_ms >= patience_ms_) return Finish();
-  server_.VisitConnections(&Connection::ConsiderLeaving);
+  connections_.PostToEachConnection(pool_, &Connection::ConsiderLeaving);
 }
 
 bool Departure::NeedsTime(Connection& connection, uint64_t elapsed_ms) const {
@@ -63,16 +64,16 @@ bool Departure::NeedsTime(Connection& connection, uint64_t elapsed_ms) const {
   const int64_t since_us = connection.session().transaction_since_us();
   // A younger one belongs to a client that is busy: it ends by itself, and the next one begins.
   const bool old_transaction = since_us != 0 && since_us <= prepared_us_;
-  if (!server_.leaving())
+  if (!state_.leaving())
     return old_transaction ||
-           (!server_.instance().is_writer() && (hold == Hold::kUnknown || hold == Hold::kBound));
+           (!instance_.is_writer() && (hold == Hold::kUnknown || hold == Hold::kBound));
   if (hold == Hold::kNothing) return true;
   return hold != Hold::kBound && !old_transaction && elapsed_ms < kLeaveWorkMs;
 }
 
 void Departure::Finish() {
   watch_.Cancel();
-  if (server_.leaving()) {
+  if (state_.leaving()) {
     left_ = true;
     handoffs_.KeepTheRest();
   }

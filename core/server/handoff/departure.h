@@ -12,20 +12,32 @@
 #include <functional>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 
 namespace sixfold::server {
 
 class Connection;
+class ConnectionRegistry;
 class HandoffPort;
-class Server;
+class Instance;
+class ServerState;
+class WorkerPool;
 
 class Departure {
  public:
   using Done = std::function<void()>;
 
-  Departure(Server& server, EventLoop& loop, HandoffPort& handoffs)
-      : server_(server), loop_(loop), handoffs_(handoffs) {}
+  Departure(const Clock& clock, const Instance& instance, ServerState& state,
+            ConnectionRegistry& connections, WorkerPool& pool, EventLoop& loop,
+            HandoffPort& handoffs)
+      : clock_(clock),
+        instance_(instance),
+        state_(state),
+        connections_(connections),
+        pool_(pool),
+        loop_(loop),
+        handoffs_(handoffs) {}
 
   /// Transactions open now, and on a reader clients that cannot go elsewhere, get so much time.
   void Prepare(uint64_t patience_ms, Done done);
@@ -38,7 +50,11 @@ class Departure {
   bool NeedsTime(Connection& connection, uint64_t elapsed_ms) const;
   void Finish();
 
-  Server& server_;
+  const Clock& clock_;
+  const Instance& instance_;
+  ServerState& state_;
+  ConnectionRegistry& connections_;
+  WorkerPool& pool_;
   EventLoop& loop_;
   HandoffPort& handoffs_;
   EventLoop::Watch watch_;  // while preparing or leaving

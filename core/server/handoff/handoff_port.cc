@@ -5,7 +5,7 @@
 
 #include "core/base/log.h"
 #include "core/server/handoff/session_state.h"
-#include "core/server/server.h"
+#include "core/server/mysql/client_acceptor.h"
 #include "core/server/worker_pool.h"
 #include "core/topology/instance_status.h"
 #include "core/topology/unix_socket.h"
@@ -26,8 +26,9 @@ void AtItsLoop(Connection& connection, void (Connection::*what)()) {
 
 }  // namespace
 
-HandoffPort::HandoffPort(Server& server, EventLoop& loop, topology::InstanceStatusWriter& status)
-    : server_(server), loop_(loop), status_(status) {}
+HandoffPort::HandoffPort(ClientAcceptor& acceptor, EventLoop& loop,
+                         topology::InstanceStatusWriter& status)
+    : acceptor_(acceptor), loop_(loop), status_(status) {}
 HandoffPort::~HandoffPort() = default;
 
 Status HandoffPort::Listen(const std::string& path) {
@@ -73,7 +74,7 @@ void HandoffPort::Read(uint64_t id) {
 
 void HandoffPort::Take(uint64_t id, topology::Handoff handoff) {
   Answer answer;
-  answer.reply = {handoff.id, server_.Judge(handoff)};
+  answer.reply = {handoff.id, acceptor_.Judge(handoff)};
   answer.origin.endpoint = handoff.endpoint;
   answer.origin.address = handoff.client_address;
   answer.origin.local_socket = handoff.client_address == "localhost";
@@ -98,7 +99,7 @@ bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOri
   }
   origin.has_session = true;
   origin.endpoint_index = status_.BeginSession(handoff.endpoint);
-  server_.AdoptSession(
+  acceptor_.AdoptSession(
       std::move(handoff.client), std::move(origin), *std::move(state),
       [this, id, handoff_id = handoff.id](Connection& connection, HandoffVerdict verdict) {
         loop_.Post([this, id, handoff_id, &connection, verdict] {
@@ -145,7 +146,7 @@ void HandoffPort::Settle(Answer answer, bool sent) {
     return AtItsLoop(*answer.restored, ours ? &Connection::Serve : &Connection::LetGo);
   if (!answer.client.valid()) return;
   if (!ours) return status_.EndSession(answer.origin.endpoint_index);
-  server_.Adopt(std::move(answer.client), std::move(answer.origin));
+  acceptor_.Adopt(std::move(answer.client), std::move(answer.origin));
 }
 
 // ---- clients that go ----

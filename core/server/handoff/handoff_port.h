@@ -24,11 +24,11 @@ class InstanceStatusWriter;
 
 namespace sixfold::server {
 
-class Server;
+class ClientAcceptor;
 
 class HandoffPort {
  public:
-  HandoffPort(Server& server, EventLoop& loop, topology::InstanceStatusWriter& status);
+  HandoffPort(ClientAcceptor& acceptor, EventLoop& loop, topology::InstanceStatusWriter& status);
   ~HandoffPort();
 
   Status Listen(const std::string& path);
@@ -74,7 +74,7 @@ class HandoffPort {
   void OnReply(Proxy& proxy, const topology::HandoffReply& reply);
   void Close(uint64_t id);
 
-  Server& server_;
+  ClientAcceptor& acceptor_;
   EventLoop& loop_;
   topology::InstanceStatusWriter& status_;
   UniqueFd listener_;

@@ -6,9 +6,9 @@
 
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/server/connection_registry.h"
 #include "core/server/monitor/monitor_text.h"
 #include "core/server/mysql/connection.h"
-#include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/txn/lock/lock_table.h"
@@ -17,7 +17,7 @@ namespace sixfold::server {
 
 void DeadlockLog::Note(const txn::Deadlock& deadlock) {
   std::string text = Describe(deadlock);
-  if (server_.globals().Get(vars::InnodbPrintAllDeadlocks()).integer != 0)
+  if (globals_.Get(vars::InnodbPrintAllDeadlocks()).integer != 0)
     log::Info("transactions deadlock detected, dumping detailed information.\n{}", text);
   MutexLock lock(mutex_);
   latest_ = std::move(text);
@@ -34,12 +34,12 @@ std::string DeadlockLog::Describe(const txn::Deadlock& deadlock) const {
     const uint64_t id = member.wanted.connection.value();
     transactions[id].connection = id;  // a session may have gone: of an XA transaction, say
   }
-  server_.ForEachConnection([&transactions](Connection& connection) {
+  connections_.ForEachConnection([&transactions](Connection& connection) {
     const auto found = transactions.find(connection.session().connection_id().value());
     if (found != transactions.end()) found->second = MonitoredTransaction::Of(connection.session());
   });
 
-  const int64_t now_us = server_.clock().WallMicros();
+  const int64_t now_us = clock_.WallMicros();
   std::string text = MonitorTime(now_us) + " 0x0\n";
   size_t number = 0, victim = 0;
   for (const auto& member : deadlock.members) {
@@ -52,9 +52,9 @@ std::string DeadlockLog::Describe(const txn::Deadlock& deadlock) const {
     text += fmt::format("*** ({}) TRANSACTION:\n{}", number, transaction.Text(now_us));
     if (!member.held.index.empty())
       text += fmt::format("*** ({}) HOLDS THE LOCK(S):\n{}\n", number,
-                          LockText(server_, member.held, id, false));
+                          LockText(instance_, member.held, id, false));
     text += fmt::format("*** ({}) WAITING FOR THIS LOCK TO BE GRANTED:\n{} waiting\n", number,
-                        LockText(server_, member.wanted.lock, id, member.wanted.inserts));
+                        LockText(instance_, member.wanted.lock, id, member.wanted.inserts));
   }
   return text + fmt::format("*** WE ROLL BACK TRANSACTION ({})\n", victim);
 }

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "core/base/clock.h"
 #include "core/base/mutex.h"
 
 namespace sixfold::txn {
@@ -13,11 +14,15 @@ struct Deadlock;
 
 namespace sixfold::server {
 
-class Server;
+class ConnectionRegistry;
+class GlobalVariables;
+class Instance;
 
 class DeadlockLog {
  public:
-  explicit DeadlockLog(Server& server) : server_(server) {}
+  DeadlockLog(const Clock& clock, Instance& instance, const GlobalVariables& globals,
+              const ConnectionRegistry& connections)
+      : clock_(clock), instance_(instance), globals_(globals), connections_(connections) {}
   void Note(const txn::Deadlock& deadlock);
   /// Empty: there was none.
   std::string latest() const;
@@ -25,7 +30,10 @@ class DeadlockLog {
  private:
   std::string Describe(const txn::Deadlock& deadlock) const;
 
-  Server& server_;
+  const Clock& clock_;
+  Instance& instance_;
+  const GlobalVariables& globals_;
+  const ConnectionRegistry& connections_;
   mutable Mutex mutex_;
   std::string latest_ ABSL_GUARDED_BY(mutex_);
 };

@@ -5,10 +5,11 @@
 #include <vector>
 
 #include "core/base/text.h"
+#include "core/server/connection_registry.h"
 #include "core/server/monitor/wait_meter.h"
 #include "core/server/mysql/connection.h"
-#include "core/server/server.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/session_variables.h"
 #include "core/sql/digest_text.h"
 
 namespace sixfold::server {
@@ -27,9 +28,9 @@ std::string_view WaitName(txn::WaitFor what) {
 }  // namespace
 
 void LoadSamples::Take() {
-  if (!server_.globals_flag("sixfold_performance_insights")) return;
-  Second second{server_.clock().WallMicros() / 1'000'000, {}};
-  server_.ForEachConnection([&](Connection& connection) {
+  if (!globals_.IsOn("sixfold_performance_insights")) return;
+  Second second{clock_.WallMicros() / 1'000'000, {}};
+  connections_.ForEachConnection([&](Connection& connection) {
     if (!connection.logged_in()) return;
     const Session& session = connection.session();
     const txn::WaitFor waits_for = session.waits_for();
@@ -67,7 +68,7 @@ std::string LoadSamples::Json(int64_t after_s) const {
                       place_of(kind.host), place_of(kind.schema), count});
     seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
   }
-  const int64_t now_s = server_.clock().WallMicros() / 1'000'000;
+  const int64_t now_s = clock_.WallMicros() / 1'000'000;
   return nlohmann::json{
       {"ok", true}, {"now", now_s}, {"texts", texts}, {"seconds", std::move(seconds)}}
       .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -9,9 +9,12 @@
 #include <map>
 #include <string>
 
+#include "core/base/clock.h"
+
 namespace sixfold::server {
 
-class Server;
+class ConnectionRegistry;
+class GlobalVariables;
 
 struct LoadKind {
   std::string wait;       // "CPU", or what it waits for, as Aurora calls it
@@ -23,7 +26,9 @@ struct LoadKind {
 
 class LoadSamples {
  public:
-  explicit LoadSamples(Server& server) : server_(server) {}
+  LoadSamples(const Clock& clock, const GlobalVariables& globals,
+              const ConnectionRegistry& connections)
+      : clock_(clock), globals_(globals), connections_(connections) {}
 
   void Take();
   /// The samples taken after that second (UTC, since 1970), as JSON:
@@ -38,7 +43,9 @@ class LoadSamples {
     std::map<LoadKind, uint32_t> load;
   };
 
-  Server& server_;
+  const Clock& clock_;
+  const GlobalVariables& globals_;
+  const ConnectionRegistry& connections_;
   std::deque<Second> seconds_;
 };
 

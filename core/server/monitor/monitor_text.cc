@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/logs/deadlock_log.h"
 #include "core/server/logs/logged_text.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -43,12 +45,11 @@ std::string_view ModeName(txn::LockMode mode) {
 }
 
 /// Of the key space: "index PRIMARY of table `shop`.`orders`".
-std::string IndexText(Server& server, std::string_view prefix, uint64_t* table_id) {
+std::string IndexText(Instance& instance, std::string_view prefix, uint64_t* table_id) {
   uint64_t index_id = 0;
   txn::TakeOrderedVarint(&prefix, table_id);
   txn::TakeOrderedVarint(&prefix, &index_id);
-  const catalog::TablePtr table =
-      server.instance().transactions()->catalog().KnownTable(TableId(*table_id));
+  const catalog::TablePtr table = instance.transactions()->catalog().KnownTable(TableId(*table_id));
   if (table == nullptr) return fmt::format("index {} of table `?`.`?`", index_id);
   const auto index = std::find_if(table->indexes.begin(), table->indexes.end(),
                                   [&](const auto& one) { return one.id == IndexId(index_id); });
@@ -63,7 +64,7 @@ std::string IndexText(Server& server, std::string_view prefix, uint64_t* table_i
 /// By connection.
 std::map<uint64_t, MonitoredTransaction> OpenTransactions(Server& server) {
   std::map<uint64_t, MonitoredTransaction> all;
-  server.ForEachConnection([&all](Connection& connection) {
+  server.connections().ForEachConnection([&all](Connection& connection) {
     MonitoredTransaction one = MonitoredTransaction::Of(connection.session());
     if (one.since_us != 0) all.emplace(one.connection, std::move(one));
   });
@@ -107,13 +108,14 @@ std::string MonitoredTransaction::Text(int64_t now_us) const {
   return text;
 }
 
-std::string LockText(Server& server, const txn::HeldLock& lock, uint64_t connection, bool inserts) {
+std::string LockText(Instance& instance, const txn::HeldLock& lock, uint64_t connection,
+                     bool inserts) {
   if (const std::optional<txn::LockedName> name = txn::NameOfLock(lock.low)) {
     return fmt::format("TABLE LOCK table `{}`.`{}` trx id {} lock mode {}", name->schema,
                        name->name, connection, ModeName(lock.mode));
   }
   uint64_t table = 0;
-  const std::string index = IndexText(server, lock.index, &table);
+  const std::string index = IndexText(instance, lock.index, &table);
   const bool gap = inserts || (lock.range && lock.mode == txn::LockMode::kNone);
   return fmt::format("RECORD LOCKS space id {} page no 0 n bits 0 {} trx id {} lock_mode {}{}{}",
                      table, index, connection, ModeName(lock.mode),
@@ -136,7 +138,7 @@ std::string MonitorOutput(Server& server) {
   const std::string frame(37, '=');
   std::string text =
       fmt::format("\n{}\n{} 0x0 INNODB MONITOR OUTPUT\n{}\n", frame, MonitorTime(now_us), frame);
-  if (const std::string deadlock = server.deadlock_log().latest(); !deadlock.empty())
+  if (const std::string deadlock = server.monitoring().deadlock_log().latest(); !deadlock.empty())
     text += Heading("LATEST DETECTED DEADLOCK") + deadlock;
   text += Heading("TRANSACTIONS") + "LIST OF TRANSACTIONS FOR EACH SESSION:\n";
   size_t running = 0;
@@ -149,7 +151,7 @@ std::string MonitorOutput(Server& server) {
   text += fmt::format("Log sequence number {}\nLog flushed up to   {}\nApplied up to       {}\n",
                       progress.durable, progress.durable, progress.applied);
   text += fmt::format("Epoch {}\n", progress.epoch);
-  const StatusCounters& counters = server.counters();
+  const StatusCounters& counters = server.monitoring().counters();
   text += Heading("ROW OPERATIONS");
   text += fmt::format("{} queries inside InnoDB, 0 queries in queue\n", running);
   text += fmt::format("Number of rows inserted {}, updated {}, deleted {}, read {}\n",

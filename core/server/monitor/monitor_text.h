@@ -12,6 +12,7 @@ struct HeldLock;
 
 namespace sixfold::server {
 
+class Instance;
 class Server;
 class Session;
 
@@ -30,7 +31,8 @@ struct MonitoredTransaction {
 };
 
 /// One line. `inserts`: it is asked for to insert a row there.
-std::string LockText(Server& server, const txn::HeldLock& lock, uint64_t connection, bool inserts);
+std::string LockText(Instance& instance, const txn::HeldLock& lock, uint64_t connection,
+                     bool inserts);
 
 /// In the machine's time zone.
 std::string MonitorTime(int64_t us);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "core/server/connection_registry.h"
 #include "core/server/mysql/connection.h"
-#include "core/server/server.h"
 #include "core/server/session/session.h"
 
 namespace sixfold::server {
@@ -27,11 +27,11 @@ void PastWaits::Forget() {
   accounts_.clear();
 }
 
-WaitsByKind AllWaits(Server& server) {
+WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& connections) {
   WaitsByKind all;
-  server.past_waits().ForEach(
+  past_waits.ForEach(
       [&](const PastWaits::Account&, const WaitsByKind& waits) { AddWaits(&all, waits); });
-  server.ForEachConnection(
+  connections.ForEachConnection(
       [&](Connection& connection) { AddWaits(&all, connection.session().waits().sums()); });
   return all;
 }

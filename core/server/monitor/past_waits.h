@@ -12,7 +12,7 @@
 
 namespace sixfold::server {
 
-class Server;
+class ConnectionRegistry;
 
 /// Beyond so many they are nobody's: clients' hosts have no end.
 inline constexpr size_t kMaxPastAccounts = 1'000;
@@ -32,6 +32,6 @@ class PastWaits {
 };
 
 /// With those of the sessions that are there.
-WaitsByKind AllWaits(Server& server);
+WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& connections);
 
 }  // namespace sixfold::server

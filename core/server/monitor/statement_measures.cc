@@ -17,6 +17,7 @@
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/monitor/statement_profiles.h"
@@ -159,9 +160,9 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   session_.set_running_event(binary ? StatementEvent::kExecute : EventOf(tree));
   if (session_.profiles().on()) session_.profiles().Begin();
   session_.traces().BeginStatement();
-  const bool audited = server_.audit_log().wants(~0u);
+  const bool audited = server_.monitoring().audit_log().wants(~0u);
   audit_events_ = audited ? AuditEventsOf(tree) : 0;
-  if (audited) audit_query_ = server_.audit_log().NextQuery();
+  if (audited) audit_query_ = server_.monitoring().audit_log().NextQuery();
   const auto* show = sql::TryAs<sql::ShowStatement>(&tree);
   shows_status_ = show != nullptr && show->show == sql::ShowKind::kStatus;
   session_.counters().Add(Counted::kQuestions);
@@ -174,10 +175,10 @@ void StatementMeasures::Count(const Statement& tree) const {
 }
 
 void StatementMeasures::LogBegun(const StatementRequest& request) const {
-  if (!server_.query_log().wants_commands()) return;
+  if (!server_.monitoring().query_log().wants_commands()) return;
   const SharedWorkScope for_instance;
   const bool binary = request.protocol == WireSink::Protocol::kBinary;
-  server_.query_log().NoteCommand(
+  server_.monitoring().query_log().NoteCommand(
       session_, binary ? "Execute" : "Query",
       LoggedText(request.statement_text, request.parameters, session_.sql_mode()));
 }
@@ -187,14 +188,14 @@ StatementDigest* StatementMeasures::DigestOf(const StatementRequest& request) co
   StatementDigest** kept = request.cached != nullptr ? &request.cached->digest : request.digest;
   if (kept != nullptr && *kept != nullptr) return *kept;
   const SharedWorkScope for_instance;
-  StatementDigest& found = server_.statement_digests().Find(
+  StatementDigest& found = server_.monitoring().statement_digests().Find(
       session_.current_schema(), request.statement_text, session_.sql_mode());
   if (kept != nullptr) *kept = &found;
   return &found;
 }
 
 void StatementMeasures::NoteTables(std::span<const txn::Transaction::NamedTable> tables) const {
-  AuditLog& log = server_.audit_log();
+  AuditLog& log = server_.monitoring().audit_log();
   if (!log.wants(AuditLog::kTable)) return;
   for (const auto& used : tables)
     if (!used.is_view)
@@ -214,7 +215,7 @@ void StatementMeasures::Trace(const exec::PreparedStatement& plan) const {
 }
 
 void StatementMeasures::NoteDefinition(const Statement& tree) const {
-  AuditLog& log = server_.audit_log();
+  AuditLog& log = server_.monitoring().audit_log();
   if (!log.wants(AuditLog::kTable)) return;
   for (const auto& [from, to] : TablesRenamedBy(session_, tree))
     log.NoteTable(session_, audit_query_, "RENAME", from.first,
@@ -247,16 +248,16 @@ void StatementMeasures::Finish(const Answer& answer) {
     Remember(text_, run);
   }
   const auto kind = static_cast<size_t>(work_);
-  StatusCounters::Add(server_.counters().work_count[kind]);
-  StatusCounters::Add(server_.counters().work_us[kind], run.elapsed_us);
-  if (server_.audit_log().wants(audit_events_))
-    server_.audit_log().NoteQuery(
+  StatusCounters::Add(server_.monitoring().counters().work_count[kind]);
+  StatusCounters::Add(server_.monitoring().counters().work_us[kind], run.elapsed_us);
+  if (server_.monitoring().audit_log().wants(audit_events_))
+    server_.monitoring().audit_log().NoteQuery(
         session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), answer.error);
   const bool slow = run.elapsed_us > session_.long_statement_us() + run.work.lock_wait_us;
   if (slow) session_.counters().Add(Counted::kSlowQueries);
   if (ErrorCode{answer.error} == ErrorCode::kQueryTimeout)
     session_.counters().Add(Counted::kTimeLimitsExceeded);
-  if (server_.query_log().wants_slow_statements()) LogSlow(run, slow);
+  if (server_.monitoring().query_log().wants_slow_statements()) LogSlow(run, slow);
 }
 
 void StatementMeasures::Remember(std::string_view text, const StatementRun& run) const {
@@ -273,7 +274,8 @@ void StatementMeasures::LogSlow(const StatementRun& run, bool slow) const {
   const int64_t least_rows = session_.Variable(vars::MinExaminedRowLimit()).integer;
   if (run.work.rows_examined < static_cast<uint64_t>(least_rows)) return;
   if (administers_ && !is_on(vars::LogSlowAdminStatements())) return;
-  server_.query_log().NoteSlow(session_, run, LoggedText(text_, parameters_, session_.sql_mode()));
+  server_.monitoring().query_log().NoteSlow(session_, run,
+                                            LoggedText(text_, parameters_, session_.sql_mode()));
 }
 
 }  // namespace sixfold::server

@@ -6,11 +6,13 @@
 #include "core/protocol/execute_request.h"
 #include "core/protocol/reply.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/limits/statement_crash_context.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/mysql/wire_sink.h"
@@ -176,7 +178,7 @@ CommandRunner::Outcome CommandRunner::Dispatch(uint8_t code, std::string_view bo
   if (session_.must_change_password && !ServesExpiredPassword(command)) {
     server_.accounts().RequireChangedPassword(session_);
   }
-  if (server_.query_log().wants_commands()) LogCommand(command, body);
+  if (server_.monitoring().query_log().wants_commands()) LogCommand(command, body);
   switch (command) {
     case Command::kQuit:
       return Outcome::kClose;
@@ -243,14 +245,14 @@ void CommandRunner::LogCommand(Command command, std::string_view body) {
   switch (command) {
     case Command::kInitDb:
     case Command::kFieldList:
-      return server_.query_log().NoteCommand(session_, CommandName(command),
-                                             body.substr(0, body.find('\0')));
+      return server_.monitoring().query_log().NoteCommand(session_, CommandName(command),
+                                                          body.substr(0, body.find('\0')));
     case Command::kQuit:
     case Command::kStatistics:
     case Command::kStmtClose:
     case Command::kStmtReset:
     case Command::kResetConnection:
-      return server_.query_log().NoteCommand(session_, CommandName(command), "");
+      return server_.monitoring().query_log().NoteCommand(session_, CommandName(command), "");
     default:  // statements are logged once they are parsed
       return;
   }
@@ -267,7 +269,7 @@ CommandRunner::Outcome CommandRunner::Query(std::string_view body) {
 }
 
 CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
-  StatusCounters::Add(server_.counters().queries);
+  StatusCounters::Add(server_.monitoring().counters().queries);
   // Copied: LOAD DATA LOCAL reads more packets while trees point into the text. The parser takes
   // utf8mb4.
   const types::Collation* client = session_.client_collation();
@@ -434,7 +436,7 @@ CommandRunner::Outcome CommandRunner::SetOption(std::string_view body) {
 }
 
 CommandRunner::Outcome CommandRunner::Statistics() {
-  const StatusCounters& c = server_.counters();
+  const StatusCounters& c = server_.monitoring().counters();
   const uint64_t uptime_s = (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000;
   const uint64_t questions = c.Get(Counted::kQuestions);
   auto& out = connection_.channel().out();
@@ -442,7 +444,7 @@ CommandRunner::Outcome CommandRunner::Statistics() {
   out.PutBytes(fmt::format(
       "Uptime: {}  Threads: {}  Questions: {}  Slow queries: {}  Opens: 0  Flush tables: 0  "
       "Open tables: 0  Queries per second avg: {:.3f}",
-      uptime_s, server_.connection_count(), questions, c.Get(Counted::kSlowQueries),
+      uptime_s, server_.connections().connection_count(), questions, c.Get(Counted::kSlowQueries),
       uptime_s == 0 ? 0.0 : static_cast<double>(questions) / static_cast<double>(uptime_s)));
   out.EndPacket();
   return Outcome::kReplied;

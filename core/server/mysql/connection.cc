@@ -14,17 +14,22 @@
 #include "core/protocol/tls_session.h"
 #include "core/server/admin/connection_limit.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/mysql/client_address.h"
 #include "core/server/mysql/command_runner.h"
 #include "core/server/mysql/init_connect.h"
 #include "core/server/server.h"
+#include "core/server/server_state.h"
 #include "core/server/session/prepared_statements.h"
 #include "core/server/session/session.h"
+#include "core/server/variables/server_variables.h"
+#include "core/topology/instance_status.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -86,7 +91,7 @@ void Connection::FinishEviction() {
   if (queued_ || !evicted_) return;
   if (logged_in()) evicted_ = false;
   if (logged_in() || closing_) return;
-  StatusCounters::Add(server_.counters().max_connections_errors);
+  StatusCounters::Add(server_.monitoring().counters().max_connections_errors);
   const SqlError error = MakeError(ErrorCode::kConCountError);
   // The client reads this as the answer to its next packet.
   channel_.out().set_sequence(static_cast<uint8_t>(channel_.out().sequence() + 1));
@@ -243,7 +248,7 @@ void Connection::Finished() {
   if (closing_) return;
   CountTraffic();
   channel_.in().ReleaseLargeBuffers();
-  if (server_.leaving()) ConsiderLeaving();
+  if (server_.state().leaving()) ConsiderLeaving();
   ResumeReading();
   if (channel_.in().HasPacket()) NoticePacket();
 }
@@ -278,7 +283,8 @@ void Connection::CheckIdle(uint64_t now_ms) {
     Kill(KillKind::kConnection);
   }
   if (queued_ || parked_ || closing_ || in_transit_) return;
-  const uint64_t limit_ms = logged_in() ? session_->idle_timeout_ms() : server_.login_timeout_ms();
+  const uint64_t limit_ms =
+      logged_in() ? session_->idle_timeout_ms() : server_.variables().connect_timeout_ms();
   if (now_ms > last_active_ms_ + limit_ms) EndIdle();
 }
 
@@ -308,14 +314,15 @@ void Connection::CountTraffic() {
 void Connection::End() {
   CountTraffic();
   if (logged_in() && !said_goodbye_ && !in_transit_)
-    StatusCounters::Add(server_.counters().aborted_clients);
-  if (logged_in() && server_.audit_log().wants(AuditLog::kConnect))
-    server_.audit_log().NoteConnection(*session_, "DISCONNECT", 0);
+    StatusCounters::Add(server_.monitoring().counters().aborted_clients);
+  if (logged_in() && server_.monitoring().audit_log().wants(AuditLog::kConnect))
+    server_.monitoring().audit_log().NoteConnection(*session_, "DISCONNECT", 0);
   readable_.Cancel();
   writable_.Cancel();
   reading_ = false;
-  if (std::exchange(admitted_, false)) server_.connection_limit().Release();
-  server_.Forget(*this);
+  if (std::exchange(admitted_, false)) server_.connections().limit().Release();
+  server_.state().status_page().EndSession(origin_.endpoint_index);
+  server_.connections().RemoveLater(*this);
 }
 
 // ---- from process to process ----
@@ -384,7 +391,7 @@ Hold Connection::LookForHold() const {
 
 void Connection::ConsiderLeaving() {
   hold_ = LookForHold();
-  if (hold_ == Hold::kNothing && server_.leaving() && !in_transit_) GiveBack();
+  if (hold_ == Hold::kNothing && server_.state().leaving() && !in_transit_) GiveBack();
 }
 
 void Connection::GiveBack() {
@@ -484,9 +491,10 @@ void Connection::ContinueExchange(std::string_view payload) {
 }
 
 void Connection::LogConnect(std::string_view refusal, uint16_t error) {
-  if (server_.audit_log().wants(AuditLog::kConnect))
-    server_.audit_log().NoteConnection(*session_, error == 0 ? "CONNECT" : "FAILED_CONNECT", error);
-  if (!server_.query_log().wants_commands()) return;
+  if (server_.monitoring().audit_log().wants(AuditLog::kConnect))
+    server_.monitoring().audit_log().NoteConnection(
+        *session_, error == 0 ? "CONNECT" : "FAILED_CONNECT", error);
+  if (!server_.monitoring().query_log().wants_commands()) return;
   std::string text(refusal);
   if (text.empty()) {
     const char* way = session_->tls != nullptr        ? "SSL/TLS"
@@ -495,11 +503,11 @@ void Connection::LogConnect(std::string_view refusal, uint16_t error) {
     text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
                        session_->current_schema(), way);
   }
-  server_.query_log().NoteCommand(*session_, "Connect", text);
+  server_.monitoring().query_log().NoteCommand(*session_, "Connect", text);
 }
 
 bool Connection::TryAdmit() {
-  admitted_ = server_.connection_limit().TryAdmit(server_.IsAdministrator(*session_));
+  admitted_ = server_.connections().limit().TryAdmit(server_.accounts().IsAdministrator(*session_));
   return admitted_;
 }
 
@@ -518,8 +526,8 @@ void Connection::FinishExchange(bool allowed) {
   } catch (const SqlError& error) {
     // Any error refuses the login and is sent to the client.
     if (error.code() == ErrorCode::kConCountError)
-      StatusCounters::Add(server_.counters().max_connections_errors);
-    server_.CountAbortedConnect();
+      StatusCounters::Add(server_.monitoring().counters().max_connections_errors);
+    StatusCounters::Add(server_.monitoring().counters().aborted_connects);
     LogConnect(error.message(), error.number());
     return Fail(error.number(), error.sqlstate(), error.message());
   }

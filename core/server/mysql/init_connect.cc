@@ -6,6 +6,7 @@
 
 #include "core/base/arena.h"
 #include "core/exec/result_sink.h"
+#include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -50,7 +51,7 @@ Status RunInitConnect(StatementRunner& runner) {
   const std::string statements = runner.server().globals().Get(vars::InitConnect()).text;
   if (statements.empty() || session.must_change_password) return OkStatus();
   try {
-    if (runner.server().IsAdministrator(session)) return OkStatus();
+    if (runner.server().accounts().IsAdministrator(session)) return OkStatus();
   } catch (const SqlError& error) {
     // Any error in reading the privileges is returned to the caller as a Status.
     return Unavailable("{} ({})", error.message(), error.number());

@@ -4,6 +4,7 @@
 #include "core/protocol/reply.h"
 #include "core/server/logs/logged_text.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/mysql/wire_sink.h"
@@ -23,8 +24,8 @@ PreparedCommands::PreparedCommands(Server& server, Connection& connection, Sessi
       connection_(connection),
       session_(session),
       runner_(runner),
-      statements_(
-          std::make_unique<PreparedStatements>(session, server.counters().prepared_statements)) {}
+      statements_(std::make_unique<PreparedStatements>(
+          session, server.monitoring().counters().prepared_statements)) {}
 
 PreparedCommands::~PreparedCommands() = default;
 
@@ -53,8 +54,9 @@ void PreparedCommands::Prepare(std::string_view text) {
   statements_->RequireRoom(
       static_cast<uint64_t>(server_.globals().Get(vars::MaxPreparedStmtCount()).integer));
   Prepared& prepared = statements_->Add(PrepareText(session_, text));
-  if (server_.query_log().wants_commands())
-    server_.query_log().NoteCommand(session_, "Prepare", LoggedText(text, {}, session_.sql_mode()));
+  if (server_.monitoring().query_log().wants_commands())
+    server_.monitoring().query_log().NoteCommand(session_, "Prepare",
+                                                 LoggedText(text, {}, session_.sql_mode()));
   std::span<const plan::ResultColumn> columns;
   if (prepared.plan != nullptr) columns = prepared.plan->columns();
   auto& out = connection_.channel().out();

@@ -11,6 +11,7 @@
 #include "core/base/log.h"
 #include "core/catalog/event_schedule.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
 #include "core/server/mysql/command_runner.h"
@@ -180,7 +181,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   const UniqueFd nobody(ends[1]);
   ClientOrigin origin;
   origin.address = "localhost";
-  Connection connection(server_, server_.pool().slot(0), server_.NewConnectionId(),
+  Connection connection(server_, server_.pool().slot(0), server_.connections().NewConnectionId(),
                         UniqueFd(ends[0]), std::move(origin));
   Session& session = connection.session();
   const MemoryAccountScope account(session.limits().account());
@@ -207,8 +208,8 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   } leave{*this, run};
   session.SetCommand("Connect", event.body, true);
   connection.set_logged_in();
-  server_.RegisterEvent(connection);
-  const absl::Cleanup unregister = [&] { server_.UnregisterEvent(connection); };
+  server_.connections().RegisterEvent(connection);
+  const absl::Cleanup unregister = [&] { server_.connections().UnregisterEvent(connection); };
   SetThreadBlockingHook(&session.waits());
   StatementRunner& runner = connection.commands().statements();
   exec::DiscardingSink rows;

@@ -5,6 +5,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -85,7 +86,7 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
     entry = found->second->get();
   } else if (const SharedPlans::Answer answer = shared_.Find(key_); answer.plan != nullptr) {
     entry = Insert(Adopt(*answer.plan));
-    StatusCounters::Add(session.server().counters().adopted_plans);
+    StatusCounters::Add(session.server().monitoring().counters().adopted_plans);
   } else if (answer.seen_before) {
     entry = Insert(Parse(session, text));
   }

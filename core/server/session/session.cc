@@ -14,13 +14,16 @@
 #include "core/protocol/constants.h"
 #include "core/protocol/tls_session.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/monitor/past_waits.h"
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/server.h"
+#include "core/server/server_state.h"
 #include "core/server/session/xa_branch.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/txn/lock/instance_lock.h"
@@ -57,7 +60,7 @@ Session::Session(Server& server, ConnectionId id, ClientAddress client)
       client_(std::move(client)),
       variables_(server.globals().Snapshot()),
       diagnostics_(std::make_unique<types::Diagnostics>()),
-      counters_(std::make_unique<SessionCounters>(server.counters())),
+      counters_(std::make_unique<SessionCounters>(server.monitoring().counters())),
       profiles_(std::make_unique<StatementProfiles>(server.clock())),
       traces_(std::make_unique<OptimizerTraces>()),
       waits_(server.clock()) {
@@ -90,8 +93,8 @@ void Session::LeaveAccount() {
     sums.swap(history.sums());
   });
   if (!described_.user.empty()) {
-    server_.past_waits().Add({described_.user, client_.host}, waits_.sums());
-    server_.past_statements().AddSession({described_.user, client_.host}, sums);
+    server_.monitoring().past_waits().Add({described_.user, client_.host}, waits_.sums());
+    server_.monitoring().past_statements().AddSession({described_.user, client_.host}, sums);
   }
   waits_.Forget();
 }
@@ -124,7 +127,7 @@ std::vector<std::pair<std::string, std::string>> Session::connect_attributes() c
 }
 
 bool Session::IsConnected(ConnectionId connection) const {
-  return server_.HasConnection(connection);
+  return server_.connections().HasConnection(connection);
 }
 
 void Session::RequirePrivilege(std::string_view privilege, std::string_view schema,
@@ -191,7 +194,7 @@ txn::Transaction& Session::OpenTransaction(bool explicitly) {
     options.killed = &killed_;
     options.waiting = waits_.note();
     options.autocommit = !explicitly;
-    options.progress = server_.worker_progress();
+    options.progress = server_.state().worker_progress();
     options.work = &statement_work_;
     options.uses = &table_uses_;
     options.changes_refused = &changes_refused_;
@@ -339,7 +342,7 @@ void Session::CheckInterrupted() {
 
 void Session::CheckKilledOrTimedOut() {
   // A statement that computes for long is not a hang.
-  if (auto* progress = server_.worker_progress(); progress != nullptr) {
+  if (auto* progress = server_.state().worker_progress(); progress != nullptr) {
     progress->fetch_add(1, std::memory_order_relaxed);
   }
   if (killed_.load(std::memory_order_relaxed) != 0) throw MakeError(ErrorCode::kQueryInterrupted);
@@ -519,7 +522,7 @@ void Session::NoteFinished(std::string_view text, uint64_t prepared, const State
   finished_.run = run;
   finished_.error = 0;
   if (run.failed) NoteError(diagnostics_->conditions(), &finished_);
-  PastStatements& past = server_.past_statements();
+  PastStatements& past = server_.monitoring().past_statements();
   if (past.lists()) past.List({id_.value(), finished_});
 }
 

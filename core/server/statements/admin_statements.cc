@@ -4,6 +4,7 @@
 #include "core/exec/statement.h"
 #include "core/plan/virtual_table.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -17,6 +18,7 @@
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
 #include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/server_variables.h"
 #include "core/txn/lock/table_locks.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/error_classes.h"
@@ -166,16 +168,16 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   const KillKind kind = statement.query_only ? KillKind::kQuery : KillKind::kConnection;
   bool found = false;
   bool mine = false;
-  context.server.ForEachConnectionOrEvent([&](Connection& connection) {
+  context.server.connections().ForEachConnectionOrEvent([&](Connection& connection) {
     if (connection.id() != id) return;
     found = true;
     mine = connection.session().Describe().user == context.session.user();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
-  if (!mine && !context.server.IsAdministrator(context.session)) {
+  if (!mine && !context.server.accounts().IsAdministrator(context.session)) {
     throw MakeError(ErrorCode::kKillDeniedError, id.value());
   }
-  context.server.Kill(id, kind);
+  context.server.connections().Kill(id, kind);
   if (id == context.session.connection_id()) throw MakeError(ErrorCode::kQueryInterrupted);
   return {};
 }
@@ -322,7 +324,7 @@ exec::StatementResult RunServerStatement(StatementContext& context, const Statem
     case Kind::kResetPersist: {
       const auto& reset = sql::As<sql::ResetPersistStatement>(tree);
       context.server.accounts().RequireGlobal(session, catalog::Privilege::kSuper);
-      context.server.persisted().Reset(session, reset.name, reset.if_exists);
+      context.server.variables().persisted().Reset(session, reset.name, reset.if_exists);
       return {};
     }
     case Kind::kXa:

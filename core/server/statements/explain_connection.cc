@@ -2,6 +2,7 @@
 // database.
 #include "core/catalog/accounts.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
@@ -66,7 +67,7 @@ exec::StatementResult ExplainConnection(StatementContext& context,
   const ConnectionId id{
       EvaluateConstant(context.runner, *statement.connection, context.text).AsUint()};
   std::optional<ProcessInfo> found;
-  context.server.ForEachConnection([&](Connection& connection) {
+  context.server.connections().ForEachConnection([&](Connection& connection) {
     if (connection.id() == id) found = connection.session().Describe();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());

@@ -3,11 +3,13 @@
 #include "core/base/clock.h"
 #include "core/exec/handler.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/with_catalog.h"
 #include "core/server/instance.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -48,8 +50,8 @@ void AddFlushed(Session& session, const FullName& name, bool for_export,
 void FlushStatus(Session& session) {
   Server& server = session.server();
   session.counters().Clear();
-  server.counters().max_used_connections = server.connection_count();
-  server.counters().flushed_status_ms = server.clock().MonotonicMillis();
+  server.monitoring().counters().max_used_connections = server.connections().connection_count();
+  server.monitoring().counters().flushed_status_ms = server.clock().MonotonicMillis();
 }
 
 /// What lets somebody without RELOAD flush this; empty: nothing does.
@@ -86,10 +88,11 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
   for (const sql::FlushKind kind : statement.kinds) {
     if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
     if (kind == sql::FlushKind::kStatus) FlushStatus(session);
-    if (kind == sql::FlushKind::kTables) StatusCounters::Add(context.server.counters().flushes);
+    if (kind == sql::FlushKind::kTables)
+      StatusCounters::Add(context.server.monitoring().counters().flushes);
     if (kind == sql::FlushKind::kLogs) {
-      context.server.query_log().Reopen();
-      context.server.audit_log().Reopen();
+      context.server.monitoring().query_log().Reopen();
+      context.server.monitoring().audit_log().Reopen();
     }
     if (kind == sql::FlushKind::kTables && session.handlers != nullptr) {
       if (statement.tables.empty()) session.handlers->LosePositions("", "");

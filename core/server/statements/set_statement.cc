@@ -4,16 +4,19 @@
 #include "core/exec/ddl/table/stopword_tables.h"
 #include "core/server/admin/connection_limit.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/deprecation_warnings.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"
 #include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/server_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_checks.h"
 #include "core/server/variables/variable_effects.h"
@@ -140,7 +143,7 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
   VariableValue value = given.value.is_string() ? FromText(session, def, index, given, global)
                                                 : FromNumber(session, def, given);
   if (index == vars::MaxConnections()) {
-    const auto ceiling = static_cast<int64_t>(session.server().connection_limit().ceiling());
+    const auto ceiling = static_cast<int64_t>(session.server().connections().limit().ceiling());
     const bool lowered = value.integer > ceiling;
     value.integer = std::min(value.integer, ceiling);
     value = Fitted(session, def, given, lowered, std::move(value));
@@ -214,13 +217,13 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
   if (index == vars::GeneralLogFile() || index == vars::SlowQueryLogFile()) {
-    server.query_log().CheckFile(AllVariables()[index].name, value.text);
+    server.monitoring().query_log().CheckFile(AllVariables()[index].name, value.text);
   }
   if (scope != sql::VariableScope::kPersistOnly) {
     server.globals().Assign(index, value);
     server.GlobalsChanged();
   }
-  if (persists) server.persisted().Persist(session, index, value);
+  if (persists) server.variables().persisted().Persist(session, index, value);
 }
 
 /// Before a dot stands a component, or the name of one of MyISAM's key caches, which are all one.

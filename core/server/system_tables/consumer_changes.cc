@@ -6,6 +6,7 @@
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -49,7 +50,7 @@ bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
     const std::string_view name = consumer[0].bytes();
     if (consumer[1].bytes() == wanted) continue;
     if (name == "events_statements_history_long") {
-      runner.server().past_statements().set_lists(wanted == "YES");
+      runner.server().monitoring().past_statements().set_lists(wanted == "YES");
       ++result->affected_rows;
     } else {
       session.diagnostics().Warn(ErrorCode::kNotSupportedYet, fmt::format("switching {}", name));

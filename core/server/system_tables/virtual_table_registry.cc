@@ -273,9 +273,7 @@ bool IsVirtualSchema(std::string_view schema) {
          types::EqualsIgnoreAsciiCase(schema, "performance_schema");
 }
 
-std::unique_ptr<plan::VirtualTables> MakeVirtualTables(Server&) {
-  return std::make_unique<SpecTables>();
-}
+std::unique_ptr<plan::VirtualTables> MakeVirtualTables() { return std::make_unique<SpecTables>(); }
 
 bool CanForget(Session& session, std::string_view schema, std::string_view table) {
   // All of a server's virtual tables are made here.

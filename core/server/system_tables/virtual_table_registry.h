@@ -13,7 +13,6 @@ namespace sixfold::server {
 
 inline constexpr std::string_view kInformationSchema = "information_schema";
 
-class Server;
 class Session;
 
 /// One column of a virtual table.
@@ -112,7 +111,7 @@ bool MaySeeBody(Session& session, const catalog::RoutineDef& routine);
 /// information_schema, performance_schema.
 bool IsVirtualSchema(std::string_view schema);
 
-std::unique_ptr<plan::VirtualTables> MakeVirtualTables(Server& server);
+std::unique_ptr<plan::VirtualTables> MakeVirtualTables();
 /// Sums that TRUNCATE TABLE begins anew?
 bool CanForget(Session& session, std::string_view schema, std::string_view table);
 /// Begins them anew. Throws 1227 without the privilege DROP.

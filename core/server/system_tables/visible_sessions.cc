@@ -1,6 +1,8 @@
 #include "core/server/system_tables/visible_sessions.h"
 
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -17,7 +19,7 @@ bool SeesAllSessions(Session& session) {
 }
 
 void ForEachSession(Session& session, bool all, const std::function<void(Session&)>& visit) {
-  session.server().ForEachConnectionOrEvent([&](Connection& connection) {
+  session.server().connections().ForEachConnectionOrEvent([&](Connection& connection) {
     Session& other = connection.session();
     if (connection.logged_in() && (all || other.Describe().user == session.user())) visit(other);
   });
@@ -36,7 +38,7 @@ std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session
                     HasHost(grouping) ? host : ""}];
   };
   const bool all = grouping == Grouping::kAll || SeesAllSessions(session);
-  for (const auto& [account, past] : session.server().past_statements().accounts()) {
+  for (const auto& [account, past] : session.server().monitoring().past_statements().accounts()) {
     if (grouping == Grouping::kThread || (!all && account.first != session.user())) continue;
     GroupTotals* totals = group_of(0, account.first, account.second);
     totals->total_connections += past.connections;

@@ -6,7 +6,6 @@
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/server/instance.h"
-#include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/session_variables.h"
 #include "core/types/error/error_codes.h"
@@ -82,10 +81,10 @@ bool IsPersistable(const VariableDef& def) {
 void PersistedVariables::Load() {
   MutexLock lock(mutex_);
   try {
-    auto now = txn::ReadPersistedVariables(*server_.instance().transactions());
+    auto now = txn::ReadPersistedVariables(*instance_.transactions());
     for (const txn::PersistedVariable& variable : now) {
       const bool known = std::find(held_.begin(), held_.end(), variable) != held_.end();
-      if (!known) ApplyPersisted(server_.globals(), variable);
+      if (!known) ApplyPersisted(globals_, variable);
     }
     held_ = std::move(now);
   } catch (const SqlError& error) {
@@ -102,15 +101,15 @@ void PersistedVariables::Persist(Session& session, VariableIndex index,
   variable.value = VariableText(def, value);
   variable.user = session.user();
   variable.host = session.host();
-  variable.set_us = server_.clock().WallMicros();
-  txn::WritePersistedVariable(*server_.instance().transactions(), variable);
+  variable.set_us = clock_.WallMicros();
+  txn::WritePersistedVariable(*instance_.transactions(), variable);
   MutexLock lock(mutex_);
   std::erase_if(held_, [&](const auto& held) { return held.name == variable.name; });
   held_.push_back(std::move(variable));
 }
 
 void PersistedVariables::Reset(Session& session, std::string_view name, bool if_exists) {
-  txn::TransactionManager& manager = *server_.instance().transactions();
+  txn::TransactionManager& manager = *instance_.transactions();
   auto all = txn::ReadPersistedVariables(manager);
   if (!name.empty()) {
     std::erase_if(all, [name](const txn::PersistedVariable& variable) {

@@ -10,13 +10,15 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "core/base/mutex.h"
 #include "core/server/variables/variable_def.h"
 #include "core/txn/catalog/persisted_variables.h"
 
 namespace sixfold::server {
 
-class Server;
+class GlobalVariables;
+class Instance;
 class Session;
 
 /// False for what the machine or the program decides: SET PERSIST_ONLY is refused then.
@@ -24,7 +26,8 @@ bool IsPersistable(const VariableDef& def);
 
 class PersistedVariables {
  public:
-  explicit PersistedVariables(Server& server) : server_(server) {}
+  PersistedVariables(const Clock& clock, Instance& instance, GlobalVariables& globals)
+      : clock_(clock), instance_(instance), globals_(globals) {}
 
   /// Sets the globals to what was persisted since the last call. Logs what it does not understand.
   void Load();
@@ -36,7 +39,9 @@ class PersistedVariables {
   std::optional<std::string> Held(std::string_view name) const;
 
  private:
-  Server& server_;
+  const Clock& clock_;
+  Instance& instance_;
+  GlobalVariables& globals_;
   mutable Mutex mutex_;
   std::vector<txn::PersistedVariable> held_ ABSL_GUARDED_BY(mutex_);
 };

@@ -68,6 +68,10 @@ VariableSnapshot GlobalVariables::Snapshot() const {
 
 VariableValue GlobalVariables::Get(VariableIndex index) const { return (*Snapshot())[index]; }
 
+bool GlobalVariables::IsOn(std::string_view name) const {
+  return Get(FindVariable(name)).integer != 0;
+}
+
 void GlobalVariables::Set(VariableIndex index, VariableValue value) {
   MutexLock lock(mutex_);
   auto changed = std::make_shared<std::vector<VariableValue>>(*values_);

@@ -29,6 +29,8 @@ class GlobalVariables {
 
   VariableSnapshot Snapshot() const;
   VariableValue Get(VariableIndex index) const;
+  /// Returns the value of the boolean variable `name`, which must exist.
+  bool IsOn(std::string_view name) const;
   void Set(VariableIndex index, VariableValue value);
   /// As SET GLOBAL does: of a pair of character set and collation the other follows. Throws 1115,
   /// 1273.

@@ -6,6 +6,7 @@
 #include "core/base/clock.h"
 #include "core/catalog/storage_engines.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/session/session.h"
@@ -97,7 +98,7 @@ void FillProcesslist(Session& session, const VirtualHints&, VirtualRow& row) {
   Server& server = session.server();
   const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
   std::vector<ProcessInfo> processes;
-  server.ForEachConnectionOrEvent([&](Connection& connection) {
+  server.connections().ForEachConnectionOrEvent([&](Connection& connection) {
     ProcessInfo info = connection.session().Describe();
     if (!connection.logged_in()) info.user = "unauthenticated user";
     if (all || info.user == session.user()) processes.push_back(std::move(info));

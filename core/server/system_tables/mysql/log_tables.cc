@@ -1,5 +1,6 @@
 // mysql.general_log and mysql.slow_log.
 #include "core/server/logs/query_log.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
@@ -37,7 +38,7 @@ std::string Duration(uint64_t us) {
 }
 
 void FillGeneralLog(Session& session, const VirtualHints&, VirtualRow& row) {
-  for (const LoggedCommand& entry : session.server().query_log().commands()) {
+  for (const LoggedCommand& entry : session.server().monitoring().query_log().commands()) {
     row.Datetime(LocalDatetimeOfMicros(session, entry.time_us))
         .Text(entry.account)
         .Uint(entry.connection);
@@ -46,7 +47,7 @@ void FillGeneralLog(Session& session, const VirtualHints&, VirtualRow& row) {
 }
 
 void FillSlowLog(Session& session, const VirtualHints&, VirtualRow& row) {
-  for (const LoggedStatement& entry : session.server().query_log().slow_statements()) {
+  for (const LoggedStatement& entry : session.server().monitoring().query_log().slow_statements()) {
     const StatementRun& run = entry.run;
     row.Datetime(LocalDatetimeOfMicros(session, run.began_us)).Text(entry.account);
     row.Text(Duration(run.elapsed_us)).Text(Duration(run.work.lock_wait_us));
@@ -56,8 +57,12 @@ void FillSlowLog(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-void ForgetGeneralLog(Session& session) { session.server().query_log().ForgetCommands(); }
-void ForgetSlowLog(Session& session) { session.server().query_log().ForgetSlowStatements(); }
+void ForgetGeneralLog(Session& session) {
+  session.server().monitoring().query_log().ForgetCommands();
+}
+void ForgetSlowLog(Session& session) {
+  session.server().monitoring().query_log().ForgetSlowStatements();
+}
 
 constexpr VirtualTableSpec kLogTables[] = {
     {kSchemaOfLogs, "general_log", kGeneralLog, FillGeneralLog, ForgetGeneralLog},

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -22,7 +23,7 @@ void FillConsumers(Session& session, const VirtualHints&, VirtualRow& row) {
       {"events_statements_cpu", false},
       {"events_statements_current", true},
       {"events_statements_history", true},
-      {"events_statements_history_long", session.server().past_statements().lists()},
+      {"events_statements_history_long", session.server().monitoring().past_statements().lists()},
       {"events_transactions_current", true},
       {"events_transactions_history", false},
       {"events_transactions_history_long", false},

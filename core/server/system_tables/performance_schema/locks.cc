@@ -7,6 +7,7 @@
 #include "core/base/checksum.h"
 #include "core/base/clock.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -199,7 +200,7 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   }
   std::vector<Open> all;
   const int64_t now_us = session.server().clock().WallMicros();
-  session.server().ForEachConnectionOrEvent([&](Connection& connection) {
+  session.server().connections().ForEachConnectionOrEvent([&](Connection& connection) {
     const Session& other = connection.session();
     const int64_t since_us = other.transaction_since_us();
     if (since_us == 0) return;

@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/performance_schema/statement_figures.h"
@@ -114,12 +115,14 @@ void ForgetStatementHistory(Session& session) {
 void FillLongHistory(Session& session, const VirtualHints&, VirtualRow& row) {
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
   StatementRows rows(session, row);
-  for (const auto& [thread, statement] : session.server().past_statements().listed()) {
+  for (const auto& [thread, statement] : session.server().monitoring().past_statements().listed()) {
     if (all || thread == session.connection_id().value()) rows.Send(thread, statement);
   }
 }
 
-void ForgetLongHistory(Session& session) { session.server().past_statements().ForgetListed(); }
+void ForgetLongHistory(Session& session) {
+  session.server().monitoring().past_statements().ForgetListed();
+}
 
 /// The open ones. A transaction's number is when it began: no two of a session have the same.
 void FillCurrentTransactions(Session& session, const VirtualHints&, VirtualRow& row) {

@@ -1,6 +1,8 @@
 // Sums of statements in performance_schema: by their kind, for all sessions or by thread, account,
 // user or host; those of each prepared statement; and the status variables that follow from them.
 // Kinds that nobody has run have no row.
+#include "core/server/connection_registry.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -26,8 +28,8 @@ void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
 
 /// TRUNCATE of the sums of everybody: the others begin anew with them, as in MySQL.
 void ForgetStatementSums(Session& session) {
-  session.server().past_statements().ForgetSums();
-  session.server().ForEachConnection([](Connection& connection) {
+  session.server().monitoring().past_statements().ForgetSums();
+  session.server().connections().ForEachConnection([](Connection& connection) {
     connection.session().WithHistory([](StatementHistory& history) { history.sums().clear(); });
   });
 }

@@ -1,4 +1,5 @@
 // performance_schema.events_statements_summary_by_digest: times in picoseconds.
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -53,7 +54,7 @@ constexpr Column kDigests[] = {{"SCHEMA_NAME"},
                                {"QUERY_SAMPLE_TIMER_WAIT", Type::kUint}};
 
 void FillDigests(Session& session, const VirtualHints&, VirtualRow& row) {
-  session.server().statement_digests().ForEach([&](const StatementDigest& digest) {
+  session.server().monitoring().statement_digests().ForEach([&](const StatementDigest& digest) {
     const StatementDigest::Sums sums = digest.sums();
     if (sums.runs == 0) return;
     const auto picos = [&row](uint64_t us) { row.Uint(us * kPicosAMicro); };
@@ -71,7 +72,7 @@ void FillDigests(Session& session, const VirtualHints&, VirtualRow& row) {
   });
 }
 
-void ForgetDigests(Session& session) { session.server().statement_digests().Forget(); }
+void ForgetDigests(Session& session) { session.server().monitoring().statement_digests().Forget(); }
 
 constexpr VirtualTableSpec kStatementTables[] = {
     {"performance_schema", "events_statements_summary_by_digest", kDigests, FillDigests,

@@ -5,7 +5,9 @@
 #include "core/protocol/compression.h"
 #include "core/protocol/key_pair.h"
 #include "core/protocol/tls_session.h"
+#include "core/server/connection_registry.h"
 #include "core/server/instance.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_waits.h"
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/monitor/statement_event.h"
@@ -305,15 +307,15 @@ void AddTlsStatus(Session& session, StatusLines* lines) {
 void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   Server& server = session.server();
   for (const auto& [name, counter] : kOfInstance)
-    lines.emplace_back(name, fmt::format("{}", (server.counters().*counter).load()));
+    lines.emplace_back(name, fmt::format("{}", (server.monitoring().counters().*counter).load()));
   for (const auto& [name, what] : kOfAllSessions)
-    lines.emplace_back(name, fmt::format("{}", server.counters().Get(what)));
+    lines.emplace_back(name, fmt::format("{}", server.monitoring().counters().Get(what)));
   uint64_t running = 0, waiting = 0;
-  server.ForEachConnection([&](Connection& connection) {
+  server.connections().ForEachConnection([&](Connection& connection) {
     if (connection.session().Describe().has_info) ++running;
     if (connection.session().waits_for() == txn::WaitFor::kRow) ++waiting;
   });
-  const WaitsByKind all_waits = AllWaits(server);
+  const WaitsByKind all_waits = AllWaits(server.monitoring().past_waits(), server.connections());
   const WaitSums& table_waits = all_waits[static_cast<size_t>(txn::WaitFor::kTableMetadata)];
   lines.emplace_back("Table_locks_waited", std::to_string(table_waits.count));
   const WaitSums& waits = all_waits[static_cast<size_t>(txn::WaitFor::kRow)];
@@ -325,11 +327,12 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back("Innodb_row_lock_time_max", fmt::format("{}", waits.max_ns / kNanosAMilli));
   const storage::VolumeProgress progress = server.instance().Progress();
   lines.emplace_back("Sixfold_plans_shared", fmt::format("{}", server.shared_plans().size()));
-  lines.emplace_back("Threads_connected", fmt::format("{}", server.connection_count()));
+  lines.emplace_back("Threads_connected",
+                     fmt::format("{}", server.connections().connection_count()));
   lines.emplace_back("Threads_running", fmt::format("{}", running));
   lines.emplace_back("Threads_created", fmt::format("{}", server.pool().threads()));
   const uint64_t flushed_ms =
-      std::max(server.started_ms(), server.counters().flushed_status_ms.load());
+      std::max(server.started_ms(), server.monitoring().counters().flushed_status_ms.load());
   const uint64_t now_ms = server.clock().MonotonicMillis();
   lines.emplace_back("Uptime", fmt::format("{}", (now_ms - server.started_ms()) / 1000));
   lines.emplace_back("Uptime_since_flush_status", fmt::format("{}", (now_ms - flushed_ms) / 1000));
@@ -342,7 +345,7 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back("Global_connection_memory",
                      std::to_string(server.memory_limits().pool->bytes()));
   lines.emplace_back("Performance_schema_digest_lost",
-                     std::to_string(server.statement_digests().lost()));
+                     std::to_string(server.monitoring().statement_digests().lost()));
   AddTlsStatus(session, &lines);
   const std::string_view compression = protocol::Compression::NameOf(session.capabilities());
   lines.emplace_back("Compression", compression.empty() ? "OFF" : "ON");
@@ -361,7 +364,7 @@ void FillSessionStatus(Session& session, const VirtualHints&, VirtualRow& row) {
 
 void FillGlobalStatus(Session& session, const VirtualHints&, VirtualRow& row) {
   StatusLines lines;
-  AddCounts(session.server().counters(), &lines);
+  AddCounts(session.server().monitoring().counters(), &lines);
   SendStatus(session, std::move(lines), row);
 }
 

@@ -8,6 +8,8 @@
 
 #include "core/base/clock.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/connection_registry.h"
+#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_waits.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
@@ -70,7 +72,8 @@ void SendWaits(const WaitsByKind& waits, VirtualRow& row, Prefix prefix) {
 }
 
 void FillAllWaits(Session& session, const VirtualHints&, VirtualRow& row) {
-  SendWaits(AllWaits(session.server()), row, [] {});
+  SendWaits(AllWaits(session.server().monitoring().past_waits(), session.server().connections()),
+            row, [] {});
 }
 
 void FillThreadWaits(Session& session, const VirtualHints&, VirtualRow& row) {
@@ -87,7 +90,7 @@ void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) 
     AddWaits(&accounts[{by_user ? user : "", by_host ? host : ""}], waits);
   };
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
-  session.server().past_waits().ForEach(
+  session.server().monitoring().past_waits().ForEach(
       [&](const PastWaits::Account& account, const WaitsByKind& waits) {
         if (all || account.first == session.user()) add(account.first, account.second, waits);
       });
@@ -156,8 +159,8 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
 
 /// TRUNCATE of the sums of everybody: those by account begin anew with them, as in MySQL.
 void ForgetWaits(Session& session) {
-  session.server().past_waits().Forget();
-  session.server().ForEachConnection(
+  session.server().monitoring().past_waits().Forget();
+  session.server().connections().ForEachConnection(
       [](Connection& connection) { connection.session().waits().Forget(); });
 }
 

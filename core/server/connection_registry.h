@@ -1,0 +1,94 @@
+// ConnectionRegistry owns the client connections of a compute process. It assigns connection ids,
+// finds the target of KILL, and holds the max_connections limit. It also lists the connections in
+// which scheduled events run. Those belong to the event scheduler and do not count as clients.
+//
+// Invariants
+// 1. While the workers run, a client connection is destroyed only on its own event loop. That loop
+//    may therefore use the connection without holding the mutex.
+// 2. Other threads reach a connection only in a visitor, which runs with the mutex held.
+//
+// Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/base/mutex.h"
+#include "core/server/admin/connection_limit.h"
+
+namespace sixfold::server {
+
+class Connection;
+class GlobalVariables;
+class LoopSlot;
+class WorkerPool;
+enum class KillKind : int;
+
+class ConnectionRegistry {
+ public:
+  using Visitor = std::function<void(Connection&)>;
+  using Factory = std::function<std::unique_ptr<Connection>(ConnectionId)>;
+
+  /// The arguments are those of ConnectionLimit.
+  ConnectionRegistry(GlobalVariables& globals, uint64_t open_files, uint64_t workers);
+  ~ConnectionRegistry();
+
+  ConnectionLimit& limit() { return limit_; }
+  /// Returns the number of client connections, including those that have not logged in yet.
+  size_t connection_count() const;
+  /// Returns true if a client has this id. Events are not considered.
+  bool HasConnection(ConnectionId id) const;
+
+  struct Added {
+    Connection& connection;
+    size_t connection_count;  // including the new one
+  };
+  /// Assigns an id and stores the connection that `create` makes for it. `create` runs with the
+  /// mutex held. A migrated session passes its former id as `wanted_id` and keeps it, unless this
+  /// process may have used that id. A new client passes 0.
+  Added Add(uint64_t wanted_id, const Factory& create);
+  /// Destroys the connection once the current callback has returned. Call it on the connection's
+  /// event loop.
+  void RemoveLater(Connection& connection);
+  /// Destroys all client connections. The workers must have stopped.
+  void Clear();
+
+  /// Returns an unused id for a session that has no client.
+  ConnectionId NewConnectionId();
+  /// Makes the connection of a running event visible to ForEachConnectionOrEvent() and Kill().
+  /// Call UnregisterEvent() before the connection is destroyed.
+  void RegisterEvent(Connection& connection);
+  void UnregisterEvent(Connection& connection);
+
+  /// Calls `visit` for each client connection with the mutex held. `visit` must be brief and must
+  /// not call the registry.
+  void ForEachConnection(const Visitor& visit) const;
+  /// Works like ForEachConnection(), and also visits the connections in which events are running.
+  void ForEachConnectionOrEvent(const Visitor& visit) const;
+  /// Returns the client connections of one event loop. Call it only on that loop.
+  std::vector<Connection*> ConnectionsOf(const LoopSlot& slot) const;
+  /// Has each event loop of `pool` call `method` on its client connections. Does not wait.
+  void PostToEachConnection(WorkerPool& pool, void (Connection::*method)());
+
+  /// Interrupts a client or a running event. Returns false if neither has this id.
+  bool Kill(ConnectionId id, KillKind kind);
+  /// Does the same as KILL CONNECTION for every client. Does not wait for them to close.
+  void KillAllClients();
+  /// Makes room for one more handshake if all login slots are taken.
+  void EvictOldestLogin();
+
+ private:
+  ConnectionId AssignId(uint64_t wanted) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  ConnectionLimit limit_;
+  mutable Mutex mutex_;
+  std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_ ABSL_GUARDED_BY(mutex_);
+  std::vector<Connection*> event_connections_ ABSL_GUARDED_BY(mutex_);
+  uint64_t next_connection_ ABSL_GUARDED_BY(mutex_) = 1;
+};
+
+}  // namespace sixfold::server

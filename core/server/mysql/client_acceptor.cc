@@ -1,0 +1,148 @@
+#include "core/server/mysql/client_acceptor.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <memory>
+#include <utility>
+
+#include "core/base/net/tcp_options.h"
+#include "core/protocol/output_buffer.h"
+#include "core/protocol/reply.h"
+#include "core/server/connection_registry.h"
+#include "core/server/handoff/session_state.h"
+#include "core/server/instance.h"
+#include "core/server/monitor/monitoring.h"
+#include "core/server/mysql/connection.h"
+#include "core/server/server.h"
+#include "core/server/server_state.h"
+#include "core/server/worker_pool.h"
+#include "core/topology/handoff.h"
+#include "core/topology/instance_status.h"
+#include "core/topology/listeners.h"
+#include "core/topology/unix_socket.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+/// Sends ER_CON_COUNT_ERROR in place of the greeting. The empty socket buffer has room for it.
+void RefuseClient(UniqueFd socket) {
+  Channel channel(std::move(socket), /*max_payload=*/0);
+  const SqlError error = MakeError(ErrorCode::kConCountError);
+  protocol::WriteError(&channel.out(), error.number(), error.sqlstate(), error.message());
+  channel.Flush();
+}
+
+/// Call after accept4() has failed. An empty backlog is not an error.
+void CountAcceptError(StatusCounters& counters) {
+  if (errno != EAGAIN && errno != EINTR) StatusCounters::Add(counters.accept_errors);
+}
+
+}  // namespace
+
+ClientAcceptor::ClientAcceptor(Server& server, EventLoop& loop)
+    : server_(server),
+      loop_(loop),
+      connections_(server.connections()),
+      counters_(server.monitoring().counters()) {}
+
+Status ClientAcceptor::ListenLocal(const std::string& path) {
+  ASSIGN_OR_RETURN(local_, topology::ListenUnix(path, SOCK_STREAM));
+  local_watch_ = loop_.WatchFd(local_.get(), EventLoop::kRead, [this](unsigned) { AcceptLocal(); });
+  return OkStatus();
+}
+
+void ClientAcceptor::AcceptLocal() {
+  for (;;) {
+    UniqueFd socket(::accept4(local_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    if (!socket.valid()) return CountAcceptError(counters_);
+    ClientOrigin origin;
+    origin.address = "localhost";
+    origin.local_socket = true;
+    origin.accepts_proxy = true;
+    Adopt(std::move(socket), std::move(origin));
+  }
+}
+
+Status ClientAcceptor::ListenForRelays(uint16_t port) {
+  const ClusterConfig& cluster = server_.instance().cluster();
+  EndpointConfig address;
+  address.name = server_.instance().id();
+  address.listen.host = cluster.FindHost(cluster.this_host)->address;
+  address.listen.port = port;
+  ASSIGN_OR_RETURN(relays_, topology::OpenListener(address));
+  relay_peers_.emplace(cluster);
+  relays_watch_ =
+      loop_.WatchFd(relays_.get(), EventLoop::kRead, [this](unsigned) { AcceptRelays(); });
+  return OkStatus();
+}
+
+void ClientAcceptor::AcceptRelays() {
+  for (;;) {
+    sockaddr_storage peer{};
+    socklen_t length = sizeof(peer);
+    UniqueFd socket(::accept4(relays_.get(), reinterpret_cast<sockaddr*>(&peer), &length,
+                              SOCK_NONBLOCK | SOCK_CLOEXEC));
+    if (!socket.valid()) return CountAcceptError(counters_);
+    if (!relay_peers_->Contains(peer)) {
+      StatusCounters::Add(counters_.peer_address_errors);
+      continue;  // closes it
+    }
+    SetTcpPeerOptions(socket.get());
+    ClientOrigin origin;
+    origin.accepts_proxy = true;
+    Adopt(std::move(socket), std::move(origin));
+  }
+}
+
+topology::HandoffVerdict ClientAcceptor::Judge(const topology::Handoff& handoff) const {
+  if (!server_.state().accepts_clients() ||
+      (handoff.expects_writer && !server_.instance().is_writer()))
+    return topology::HandoffVerdict::kNotReady;
+  if (!handoff.client.valid()) return topology::HandoffVerdict::kBadMessage;
+  if (!connections_.limit().AcceptsClient(connections_.connection_count())) {
+    StatusCounters::Add(counters_.max_connections_errors);
+    return topology::HandoffVerdict::kTooMany;
+  }
+  return topology::HandoffVerdict::kAccepted;
+}
+
+void ClientAcceptor::Adopt(UniqueFd socket, ClientOrigin origin) {
+  if (origin.endpoint.empty())
+    origin.endpoint_index = server_.state().status_page().BeginSession("");
+  if (!connections_.limit().AcceptsClient(connections_.connection_count())) {
+    StatusCounters::Add(counters_.max_connections_errors);
+    server_.state().status_page().EndSession(origin.endpoint_index);
+    return RefuseClient(std::move(socket));
+  }
+  connections_.EvictOldestLogin();
+  Connection& connection = AddConnection(std::move(socket), std::move(origin), 0);
+  connection.slot().events().Post([&connection] { connection.Start(); });
+}
+
+void ClientAcceptor::AdoptSession(UniqueFd socket, ClientOrigin origin, SessionState state,
+                                  std::function<void(Connection&, topology::HandoffVerdict)> done) {
+  Connection& connection = AddConnection(std::move(socket), std::move(origin), state.connection_id);
+  // Shared only because a posted function is copied.
+  auto whole = std::make_shared<SessionState>(std::move(state));
+  connection.slot().events().Post([&connection, whole, done = std::move(done)] {
+    connection.Resume(std::make_unique<SessionState>(std::move(*whole)), done);
+  });
+}
+
+Connection& ClientAcceptor::AddConnection(UniqueFd socket, ClientOrigin origin,
+                                          uint64_t wanted_id) {
+  StatusCounters::Add(counters_.connections);
+  ::fcntl(socket.get(), F_SETFL, ::fcntl(socket.get(), F_GETFL) | O_NONBLOCK);
+  LoopSlot& slot = server_.pool().LeastLoaded();
+  const auto [connection, count] = connections_.Add(wanted_id, [&](ConnectionId id) {
+    return std::make_unique<Connection>(server_, slot, id, std::move(socket), std::move(origin));
+  });
+  if (count > counters_.max_used_connections.load()) counters_.max_used_connections.store(count);
+  return connection;
+}
+
+}  // namespace sixfold::server

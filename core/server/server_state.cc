@@ -1,0 +1,59 @@
+#include "core/server/server_state.h"
+
+#include "core/base/log.h"
+#include "core/server/instance.h"
+#include "core/topology/instance_status.h"
+
+namespace sixfold::server {
+
+ServerState::ServerState(const Clock& clock) : clock_(clock) {}
+
+ServerState::~ServerState() = default;
+
+Status ServerState::Open(const ClusterConfig& cluster, const std::string& instance_id) {
+  ASSIGN_OR_RETURN(
+      status_, topology::InstanceStatusWriter::Create(cluster.StatusPage(instance_id), instance_id,
+                                                      "unix:" + cluster.MysqlSocket(instance_id)));
+  return OkStatus();
+}
+
+void ServerState::Publish(const Instance& instance) {
+  const storage::VolumeProgress progress = instance.Progress();
+  auto& page = status_->page();
+  status_->SetRole(instance.is_writer() ? topology::InstanceRole::kWriter
+                                        : topology::InstanceRole::kReader);
+  page.epoch.store(progress.epoch.value());
+  page.replica_lag_us.store(instance.is_writer() ? 0 : instance.LagMicros());
+  page.durable_lsn.store(progress.durable.value());
+  page.applied_lsn.store(progress.applied.value());
+  page.updated_ns.store(clock_.MonotonicNanos());
+}
+
+void ServerState::SetReady() { status_->SetState(topology::InstanceState::kReady); }
+
+void ServerState::SetDraining(bool draining) {
+  if (fenced_ || leaving() || draining_ == draining) return;
+  draining_ = draining;
+  log::Info("{}", draining ? "taking no new clients" : "taking new clients again");
+  status_->SetState(draining ? topology::InstanceState::kDraining
+                             : topology::InstanceState::kReady);
+}
+
+void ServerState::BeginLeaving() {
+  SetDraining(true);
+  leaving_.store(true, std::memory_order_relaxed);
+}
+
+void ServerState::SetStopping() { status_->SetState(topology::InstanceState::kDraining); }
+
+void ServerState::SetFenced(Epoch epoch) {
+  fenced_ = true;
+  log::Warning("fenced by epoch {}: closing every client", epoch);
+  status_->SetState(topology::InstanceState::kFenced);
+}
+
+std::atomic<uint64_t>* ServerState::worker_progress() {
+  return status_ == nullptr ? nullptr : &status_->page().worker_progress;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,73 @@
+// ServerState tracks whether a compute process accepts clients. It owns the status page, the shared
+// memory in which the proxy and sixfoldd read this state and the instance's role and progress.
+//
+//   ready <--SetDraining()--> draining --BeginLeaving()--> leaving
+//   any state --SetFenced()--> fenced
+//
+// A draining process accepts no new clients but serves those it has. A leaving process also hands
+// its clients back to the proxy. A fenced process has been replaced by a newer writer. Leaving and
+// fenced are final.
+//
+// Call the methods on the main thread unless they are marked thread-safe. All but leaving() and
+// worker_progress() require a successful Open().
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/base/ids.h"
+#include "core/base/status.h"
+#include "core/config/cluster_config.h"
+
+namespace sixfold::topology {
+class InstanceStatusWriter;
+}
+
+namespace sixfold::server {
+
+class Instance;
+
+class ServerState {
+ public:
+  explicit ServerState(const Clock& clock);
+  ~ServerState();
+
+  /// Creates the status page of the instance. Returns an error if the file cannot be created.
+  Status Open(const ClusterConfig& cluster, const std::string& instance_id);
+  /// Writes the instance's current role, epoch, LSNs and replica lag to the status page.
+  void Publish(const Instance& instance);
+
+  /// Announces that startup has finished.
+  void SetReady();
+  /// Stops or resumes accepting new clients. Has no effect once the process is leaving or fenced.
+  void SetDraining(bool draining);
+  /// Stops accepting new clients and tells the connections to hand theirs back to the proxy.
+  void BeginLeaving();
+  /// Announces that the main loop has ended and the process is about to exit.
+  void SetStopping();
+  /// Records that the writer of `epoch` has replaced this one.
+  void SetFenced(Epoch epoch);
+
+  bool accepts_clients() const { return !fenced_ && !draining_; }
+  bool fenced() const { return fenced_; }
+  /// Returns true once BeginLeaving() has been called. Thread-safe.
+  bool leaving() const { return leaving_.load(std::memory_order_relaxed); }
+
+  /// Returns the status page, which also counts the sessions of each endpoint. Thread-safe.
+  topology::InstanceStatusWriter& status_page() { return *status_; }
+  /// Returns the counter that busy sessions increment to show the watchdog that they do not hang,
+  /// or null before Open(). Thread-safe.
+  std::atomic<uint64_t>* worker_progress();
+
+ private:
+  const Clock& clock_;
+  std::unique_ptr<topology::InstanceStatusWriter> status_;
+  bool draining_ = false;
+  bool fenced_ = false;
+  std::atomic<bool> leaving_{false};
+};
+
+}  // namespace sixfold::server

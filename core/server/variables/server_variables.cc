@@ -1,0 +1,50 @@
+#include "core/server/variables/server_variables.h"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/base/disk/open_files.h"
+#include "core/server/variables/variable_ids.h"
+
+namespace sixfold::server {
+
+ServerVariables::ServerVariables(const Clock& clock, Instance& instance)
+    : persisted_(clock, instance, globals_),
+      parameters_(globals_, [this](std::string_view name) { return persisted_.Held(name); }) {}
+
+void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
+                                       const std::string& instance_id) {
+  char host[256] = "localhost";
+  ::gethostname(host, sizeof(host) - 1);
+  globals_.SetText("hostname", host);
+  globals_.SetText("aurora_server_id", instance_id);
+  globals_.SetText("datadir", cluster.data_dir + "/");
+  globals_.SetText("tmpdir", cluster.TmpDir());
+  std::string files = cluster.settings.secure_file_priv;  // for OUTFILE and its like
+  if (files.empty()) files = cluster.data_dir + "/files";
+  if (!files.ends_with('/')) files += '/';
+  ::mkdir(files.c_str(), 0700);
+  globals_.SetText("secure_file_priv", files);
+  globals_.SetText("general_log_file",
+                   fmt::format("{}/{}-general.log", cluster.LogDir(), instance_id));
+  globals_.SetText("slow_query_log_file",
+                   fmt::format("{}/{}-slow.log", cluster.LogDir(), instance_id));
+  globals_.SetText("socket", cluster.MysqlSocket(instance_id));
+  globals_.SetText("max_connections", fmt::format("{}", cluster.settings.max_connections));
+  globals_.SetText("open_files_limit", fmt::format("{}", OpenFileLimit()));
+}
+
+uint64_t ServerVariables::connect_timeout_ms() const {
+  return 1'000 * static_cast<uint64_t>(globals_.Get(vars::ConnectTimeout()).integer);
+}
+
+void ServerVariables::UpdateReadOnlyScope() {
+  const bool everybody = globals_.Get(vars::SuperReadOnly()).integer != 0;
+  const bool ordinary = globals_.Get(vars::ReadOnly()).integer != 0;
+  read_only_.store(everybody  ? ReadOnlyScope::kEverybody
+                   : ordinary ? ReadOnlyScope::kOrdinaryAccounts
+                              : ReadOnlyScope::kNobody);
+}
+
+}  // namespace sixfold::server
