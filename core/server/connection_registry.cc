@@ -1,9 +1,11 @@
 #include "core/server/connection_registry.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/runtime/event_loop.h"
 #include "core/server/mysql/connection.h"
+#include "core/server/session/session.h"
 #include "core/server/worker_pool.h"
 
 namespace sixfold::server {
@@ -62,14 +64,14 @@ ConnectionId ConnectionRegistry::NewConnectionId() {
   return AssignId(0);
 }
 
-void ConnectionRegistry::RegisterEvent(Connection& connection) {
+void ConnectionRegistry::RegisterEvent(Session& session) {
   MutexLock lock(mutex_);
-  event_connections_.push_back(&connection);
+  event_sessions_.push_back(&session);
 }
 
-void ConnectionRegistry::UnregisterEvent(Connection& connection) {
+void ConnectionRegistry::UnregisterEvent(Session& session) {
   MutexLock lock(mutex_);
-  std::erase(event_connections_, &connection);
+  std::erase(event_sessions_, &session);
 }
 
 void ConnectionRegistry::ForEachConnection(const Visitor& visit) const {
@@ -77,10 +79,10 @@ void ConnectionRegistry::ForEachConnection(const Visitor& visit) const {
   for (auto& [id, connection] : connections_) visit(*connection);
 }
 
-void ConnectionRegistry::ForEachConnectionOrEvent(const Visitor& visit) const {
+void ConnectionRegistry::ForEachSession(const SessionVisitor& visit) const {
   MutexLock lock(mutex_);
-  for (auto& [id, connection] : connections_) visit(*connection);
-  for (Connection* connection : event_connections_) visit(*connection);
+  for (auto& [id, connection] : connections_) visit(connection->session(), connection->logged_in());
+  for (Session* session : event_sessions_) visit(*session, /*logged_in=*/true);
 }
 
 std::vector<Connection*> ConnectionRegistry::ConnectionsOf(const LoopSlot& slot) const {
@@ -101,13 +103,15 @@ void ConnectionRegistry::PostToEachConnection(WorkerPool& pool, void (Connection
 }
 
 bool ConnectionRegistry::Kill(ConnectionId id, KillKind kind) {
-  bool found = false;
-  ForEachConnectionOrEvent([&](Connection& connection) {
-    if (connection.id() != id) return;
-    connection.Kill(kind);
-    found = true;
-  });
-  return found;
+  MutexLock lock(mutex_);
+  if (const auto client = connections_.find(id.value()); client != connections_.end()) {
+    client->second->Kill(kind);
+    return true;
+  }
+  const auto event = std::ranges::find(event_sessions_, id, &Session::connection_id);
+  if (event == event_sessions_.end()) return false;
+  (*event)->Interrupt(static_cast<int>(kind));
+  return true;
 }
 
 void ConnectionRegistry::KillAllClients() {

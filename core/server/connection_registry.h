@@ -1,5 +1,5 @@
 // ConnectionRegistry owns the client connections of a compute process. It assigns connection ids,
-// finds the target of KILL, and holds the max_connections limit. It also lists the connections in
+// finds the target of KILL, and holds the max_connections limit. It also lists the sessions in
 // which scheduled events run. Those belong to the event scheduler and do not count as clients.
 //
 // Invariants
@@ -25,12 +25,14 @@ namespace sixfold::server {
 class Connection;
 class GlobalVariables;
 class LoopSlot;
+class Session;
 class WorkerPool;
 enum class KillKind : int;
 
 class ConnectionRegistry {
  public:
   using Visitor = std::function<void(Connection&)>;
+  using SessionVisitor = std::function<void(Session& session, bool logged_in)>;
   using Factory = std::function<std::unique_ptr<Connection>(ConnectionId)>;
 
   /// The arguments are those of ConnectionLimit.
@@ -59,16 +61,17 @@ class ConnectionRegistry {
 
   /// Returns an unused id for a session that has no client.
   ConnectionId NewConnectionId();
-  /// Makes the connection of a running event visible to ForEachConnectionOrEvent() and Kill().
-  /// Call UnregisterEvent() before the connection is destroyed.
-  void RegisterEvent(Connection& connection);
-  void UnregisterEvent(Connection& connection);
+  /// Makes the session of a running event visible to ForEachSession() and Kill().
+  /// Call UnregisterEvent() before the session is destroyed.
+  void RegisterEvent(Session& session);
+  void UnregisterEvent(Session& session);
 
   /// Calls `visit` for each client connection with the mutex held. `visit` must be brief and must
   /// not call the registry.
   void ForEachConnection(const Visitor& visit) const;
-  /// Works like ForEachConnection(), and also visits the connections in which events are running.
-  void ForEachConnectionOrEvent(const Visitor& visit) const;
+  /// Calls `visit` for the session of each client and of each running event, under the same rules
+  /// as ForEachConnection(). An event always counts as logged in.
+  void ForEachSession(const SessionVisitor& visit) const;
   /// Returns the client connections of one event loop. Call it only on that loop.
   std::vector<Connection*> ConnectionsOf(const LoopSlot& slot) const;
   /// Has each event loop of `pool` call `method` on its client connections. Does not wait.
@@ -87,7 +90,7 @@ class ConnectionRegistry {
   ConnectionLimit limit_;
   mutable Mutex mutex_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_ ABSL_GUARDED_BY(mutex_);
-  std::vector<Connection*> event_connections_ ABSL_GUARDED_BY(mutex_);
+  std::vector<Session*> event_sessions_ ABSL_GUARDED_BY(mutex_);
   uint64_t next_connection_ ABSL_GUARDED_BY(mutex_) = 1;
 };
 

@@ -56,13 +56,12 @@ std::string MaskedStatement(std::string_view text) {
 
 std::vector<ListedSession> SessionsAfter(const ConnectionRegistry& connections, uint64_t after) {
   std::vector<ListedSession> sessions;
-  connections.ForEachConnectionOrEvent([&](Connection& connection) {
-    if (connection.id().value() <= after) return;
-    ProcessInfo process = connection.session().Describe();
+  connections.ForEachSession([&](Session& other, bool logged_in) {
+    if (other.connection_id().value() <= after) return;
+    ProcessInfo process = other.Describe();
     process.info = process.info.substr(0, kListedStatementBytes);
     process.info.shrink_to_fit();
-    sessions.push_back(
-        {std::move(process), connection.logged_in(), connection.session().transaction_since_us()});
+    sessions.push_back({std::move(process), logged_in, other.transaction_since_us()});
   });
   std::ranges::sort(sessions, {}, [](const ListedSession& one) { return one.process.id; });
   return sessions;

@@ -105,13 +105,13 @@ ConstantValue EvaluateExpression(StatementRunner& runner, const sql::Expression&
   tree.expressions.Add(&arena, const_cast<sql::Expression*>(&expression));
   std::unique_ptr<exec::PreparedStatement> plan;
   CollectingSink rows;
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = &tree;
   request.text = source;
   request.parameters = runner.parameters();
-  request.kept = &plan;
+  request.slot = {PlanSlot::Owner::kStoredProgram, &plan};
   request.sink = &rows;
-  runner.RunValues(request);
+  runner.EvaluateExpressions(request);
   ConstantValue constant;
   constant.type = rows.columns()[0].type;
   if (rows.rows().empty()) return constant;

@@ -13,7 +13,6 @@
 namespace sixfold::server {
 
 struct ConstantValue;
-class Connection;
 class Server;
 class Session;
 class StatementRunner;
@@ -22,16 +21,11 @@ struct StatementRequest;
 struct StatementContext {
   StatementRunner& runner;
   Server& server;
-  Connection& connection;
   Session& session;
   std::string_view text;  // source of the tree
   exec::ResultSink& sink;
   bool release = false;  // close the connection after the reply
 };
-
-/// Runs any statement but queries, data changes, DDL and COMMIT. Throws; 1235 for what MySQL knows
-/// and this server does not.
-exec::StatementResult RunServerStatement(StatementContext& context, const sql::Statement& tree);
 
 // grant_table_changes.cc
 /// DELETE from a table that shows what accounts have; false: the target is another one.
@@ -70,6 +64,7 @@ exec::StatementResult Describe(StatementContext& context, const sql::DescribeSta
 
 // admin_statements.cc
 void UseSchema(Session& session, std::string_view schema);
+exec::StatementResult Savepoints(StatementContext& context, const sql::Statement& tree);
 exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& statement);
 exec::StatementResult MaintainTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement);

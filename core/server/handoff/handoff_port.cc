@@ -174,7 +174,7 @@ void HandoffPort::SendDeparting() {
     handoff.id = next_handoff_++;
     handoff.endpoint = connection.origin().endpoint;
     handoff.client_address = connection.origin().address;
-    const Status sent = topology::SendClient(proxy.socket.get(), handoff, connection.channel().fd(),
+    const Status sent = topology::SendClient(proxy.socket.get(), handoff, connection.socket_fd(),
                                              departing_.front().session.get());
     const bool full = sent.code() == StatusCode::kResourceExhausted;
     if (full && !proxy.leaving.empty()) return;

@@ -156,7 +156,7 @@ void StatementMeasures::Begin(const StatementRequest& request) {
       request.execute == nullptr ? request.parameters : std::span<const plan::Parameter>();
   digest_ = DigestOf(request);
   prepared_ = request.instance;
-  const bool binary = request.protocol == WireSink::Protocol::kBinary;
+  const bool binary = request.is_execute_command;
   session_.set_running_event(binary ? StatementEvent::kExecute : EventOf(tree));
   if (session_.profiles().on()) session_.profiles().Begin();
   session_.traces().BeginStatement();
@@ -177,7 +177,7 @@ void StatementMeasures::Count(const Statement& tree) const {
 void StatementMeasures::LogBegun(const StatementRequest& request) const {
   if (!server_.monitoring().query_log().wants_commands()) return;
   const SharedWorkScope for_instance;
-  const bool binary = request.protocol == WireSink::Protocol::kBinary;
+  const bool binary = request.is_execute_command;
   server_.monitoring().query_log().NoteCommand(
       session_, binary ? "Execute" : "Query",
       LoggedText(request.statement_text, request.parameters, session_.sql_mode()));
@@ -185,7 +185,7 @@ void StatementMeasures::LogBegun(const StatementRequest& request) const {
 
 /// Kept with the plan, where there is one.
 StatementDigest* StatementMeasures::DigestOf(const StatementRequest& request) const {
-  StatementDigest** kept = request.cached != nullptr ? &request.cached->digest : request.digest;
+  StatementDigest** kept = request.digest;
   if (kept != nullptr && *kept != nullptr) return *kept;
   const SharedWorkScope for_instance;
   StatementDigest& found = server_.monitoring().statement_digests().Find(

@@ -14,7 +14,7 @@
 #include "core/server/logs/query_log.h"
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/server/mysql/connection.h"
+#include "core/server/mysql/channel.h"
 #include "core/server/mysql/wire_sink.h"
 #include "core/server/server.h"
 #include "core/server/session/plan_cache.h"
@@ -106,12 +106,14 @@ CommandRunner::Outcome OutcomeOf(StatementRunner::Outcome outcome) {
 
 }  // namespace
 
-CommandRunner::CommandRunner(Server& server, Connection& connection, Session& session)
+CommandRunner::CommandRunner(Server& server, Session& session, Channel& channel,
+                             CommitListener& listener)
     : server_(server),
-      connection_(connection),
       session_(session),
-      statements_(std::make_unique<StatementRunner>(server, connection, session)),
-      prepared_(server, connection, session, *statements_),
+      channel_(channel),
+      reply_(session, channel),
+      statements_(server, session, reply_, &listener),
+      prepared_(statements_, channel, reply_),
       plans_(
           std::make_unique<PlanCache>(server.shared_plans(), server.memory_limits().cache_bytes)) {
   session_.local_infile = [this](std::string_view name, bool first) {
@@ -125,15 +127,15 @@ void CommandRunner::UseSchema(std::string_view name) { server::UseSchema(session
 
 void CommandRunner::ReplyLoggedIn() {
   session_.SetCommand("Sleep", "", false);
-  statements_->ReplyOk();
+  statements_.ReplyOk();
 }
 
-void CommandRunner::ReplyOk() { statements_->ReplyOk(); }
+void CommandRunner::ReplyOk() { statements_.ReplyOk(); }
 
 void CommandRunner::ReplyEof() {
   protocol::OkPacket ok;
   ok.status = session_.StatusFlags();
-  protocol::WriteResultEnd(&connection_.channel().out(), session_.capabilities(), ok);
+  protocol::WriteResultEnd(&channel_.out(), session_.capabilities(), ok);
 }
 
 void CommandRunner::Reset() {
@@ -144,24 +146,25 @@ void CommandRunner::Reset() {
 
 CommandRunner::Outcome CommandRunner::Run(std::string_view payload) {
   if (payload.empty()) {
-    statements_->ReplyError(MakeError(ErrorCode::kUnknownComError));
+    statements_.ReplyError(MakeError(ErrorCode::kUnknownComError));
     return Outcome::kReplied;
   }
   const auto command = static_cast<uint8_t>(payload[0]);
   Outcome outcome = Outcome::kReplied;
-  statements_->BeginCommand();
+  statements_.BeginCommand();
+  reply_.set_protocol(WireSink::Protocol::kText);
   if (!session_.limits().HasRoom()) plans_->Clear();
   session_.BeginClientStatement();
   try {
     outcome = Dispatch(command, payload.substr(1));
   } catch (const SqlError& error) {
     // Any error is sent to the client.
-    statements_->ReplyError(error);
+    statements_.ReplyError(error);
   } catch (const std::bad_alloc&) {
-    statements_->ReplyError(session_.limits().OutOfMemoryError());
+    statements_.ReplyError(session_.limits().OutOfMemoryError());
   } catch (const std::exception& error) {
     log::Error("command {} failed: {}", command, error.what());
-    statements_->ReplyError(MakeError(ErrorCode::kUnknownError));
+    statements_.ReplyError(MakeError(ErrorCode::kUnknownError));
   }
   if (outcome != Outcome::kParked) EndCommand();
   return outcome;
@@ -296,13 +299,14 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
     return std::nullopt;  // parsing the text reports the error
   }
   if (cached == nullptr) return std::nullopt;
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = cached->source->tree;
   request.text = cached->source->text;
   request.statement_text = text_;
-  request.cached = cached;
+  request.slot = {PlanSlot::Owner::kPlanCache, &cached->plan};
+  request.digest = &cached->digest;
   request.parameters = parameters_;
-  const StatementRunner::Outcome outcome = statements_->Run(request);
+  const StatementRunner::Outcome outcome = statements_.Run(request);
   plans_->NoteRun(cached);
   return outcome;
 }
@@ -330,15 +334,15 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
       }
     } catch (const SqlError& error) {
       // Any error is sent to the client.
-      statements_->ReplyStatementError(error);
+      statements_.ReplyStatementError(error);
       return Outcome::kReplied;
     } catch (const std::bad_alloc&) {
-      statements_->ReplyStatementError(session_.limits().OutOfMemoryError());
+      statements_.ReplyStatementError(session_.limits().OutOfMemoryError());
       return Outcome::kReplied;
     }
     more = !parsed.is_last;
     rest_ = source.substr(parsed.consumed);
-    StatementRunner::Request request;
+    StatementRequest request;
     request.tree = parsed.statement;
     request.text = source;
     request.statement_text = source.substr(0, parsed.consumed);
@@ -346,7 +350,7 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
     const StatementRunner::Outcome outcome =
         parsed.statement->kind == sql::Statement::Kind::kExecute
             ? ExecuteNamed(sql::As<sql::ExecuteStatement>(*parsed.statement), request)
-            : statements_->Run(request);
+            : statements_.Run(request);
     switch (outcome) {
       case StatementRunner::Outcome::kReplied:
         if (more) session_.BeginClientStatement();
@@ -363,13 +367,13 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
 }
 
 CommandRunner::Outcome CommandRunner::FinishCommit() {
-  const StatementRunner::Outcome outcome = statements_->FinishCommit();
+  const StatementRunner::Outcome outcome = statements_.FinishCommit();
   EndCommand();
   return outcome == StatementRunner::Outcome::kClose ? Outcome::kClose : Outcome::kReplied;
 }
 
 StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement& statement,
-                                                     StatementRunner::Request request) {
+                                                     StatementRequest request) {
   Prepared* named = nullptr;
   std::vector<plan::Parameter> parameters;
   try {
@@ -377,19 +381,19 @@ StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement
     named = &prepared().Resolve(session_, statement, &parameters);
   } catch (const SqlError& error) {
     // Any error is sent to the client.
-    statements_->ReplyStatementError(error);
+    statements_.ReplyStatementError(error);
     return StatementRunner::Outcome::kFailed;
   }
   request.tree = named->tree;
   request.text = named->text;
   request.statement_text = named->text;
-  request.prepared = named->plan.get();
+  request.slot = named->slot();
   request.digest = &named->digest;
   request.instance = named->instance;
   request.parameters = parameters;
   request.execute = &statement;
   const RunningStatement running(session_, *named);
-  return statements_->Run(request);
+  return statements_.Run(request);
 }
 
 // ---- small commands ----
@@ -409,8 +413,8 @@ CommandRunner::Outcome CommandRunner::FieldList(std::string_view body) {
     if (c == '`') quoted += c;
   }
   CollectingSink rows;
-  statements_->RunInternal(fmt::format("SELECT * FROM `{}` LIMIT 0", quoted), rows);
-  auto& out = connection_.channel().out();
+  statements_.RunInternal(fmt::format("SELECT * FROM `{}` LIMIT 0", quoted), rows);
+  auto& out = channel_.out();
   for (const plan::ResultColumn& column : rows.columns()) {
     WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/true);
   }
@@ -439,7 +443,7 @@ CommandRunner::Outcome CommandRunner::Statistics() {
   const StatusCounters& c = server_.monitoring().counters();
   const uint64_t uptime_s = (server_.clock().MonotonicMillis() - server_.started_ms()) / 1000;
   const uint64_t questions = c.Get(Counted::kQuestions);
-  auto& out = connection_.channel().out();
+  auto& out = channel_.out();
   out.BeginPacket();
   out.PutBytes(fmt::format(
       "Uptime: {}  Threads: {}  Questions: {}  Slow queries: {}  Opens: 0  Flush tables: 0  "
@@ -457,18 +461,17 @@ CommandRunner::Outcome CommandRunner::KillProcess(std::string_view body) {
 
 std::string CommandRunner::ReadLocalFile(std::string_view name, bool first) {
   const UninterruptibleScope keeps_stream_intact;
-  Channel& channel = connection_.channel();
   const uint64_t timeout_ms =
       static_cast<uint64_t>(session_.Variable(vars::NetReadTimeout()).integer) * 1000;
   if (first) {
-    protocol::WriteLocalInfileRequest(&channel.out(), name);
-    if (!channel.FlushBlocking(timeout_ms)) throw MakeError(ErrorCode::kNetErrorOnWrite);
+    protocol::WriteLocalInfileRequest(&channel_.out(), name);
+    if (!channel_.FlushBlocking(timeout_ms)) throw MakeError(ErrorCode::kNetErrorOnWrite);
   }
   if (auto* transaction = session_.open_transaction()) transaction->ReleaseViews();
   std::string_view piece;
-  if (!channel.ReadPacketBlocking(&piece, timeout_ms)) throw MakeError(ErrorCode::kNetReadError);
-  channel.out().set_sequence(static_cast<uint8_t>(channel.in().sequence() + 1));
-  statements_->BeginCommand();
+  if (!channel_.ReadPacketBlocking(&piece, timeout_ms)) throw MakeError(ErrorCode::kNetReadError);
+  channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
+  reply_.BeginReply();
   return std::string(piece);
 }
 

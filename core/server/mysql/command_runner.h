@@ -14,6 +14,7 @@
 
 #include "core/exec/statement.h"
 #include "core/server/dispatch/statement_runner.h"
+#include "core/server/mysql/packet_reply_writer.h"
 #include "core/server/mysql/prepared_commands.h"
 #include "core/sql/parser.h"
 
@@ -23,7 +24,7 @@ struct ExecuteStatement;
 
 namespace sixfold::server {
 
-class Connection;
+class Channel;
 class PlanCache;
 class PreparedStatements;
 class Server;
@@ -33,7 +34,7 @@ class CommandRunner {
  public:
   enum class Outcome { kReplied, kParked, kClose };
 
-  CommandRunner(Server& server, Connection& connection, Session& session);
+  CommandRunner(Server& server, Session& session, Channel& channel, CommitListener& listener);
   ~CommandRunner();
 
   Outcome Run(std::string_view payload);
@@ -46,8 +47,8 @@ class CommandRunner {
   /// COM_RESET_CONNECTION, COM_CHANGE_USER.
   void Reset();
 
-  PreparedStatements& prepared() { return prepared_.statements(); }
-  StatementRunner& statements() { return *statements_; }
+  PreparedStatements& prepared() { return statements_.prepared_statements(); }
+  StatementRunner& statements() { return statements_; }
 
  private:
   Outcome Dispatch(uint8_t command, std::string_view body);
@@ -61,7 +62,7 @@ class CommandRunner {
   /// The plan cache's way; nothing: parse the text.
   std::optional<StatementRunner::Outcome> RunCached();
   StatementRunner::Outcome ExecuteNamed(const sql::ExecuteStatement& statement,
-                                        StatementRunner::Request request);
+                                        StatementRequest request);
   Outcome InitDb(std::string_view name);
   Outcome FieldList(std::string_view body);
   Outcome SetOption(std::string_view body);
@@ -73,9 +74,10 @@ class CommandRunner {
   void ReplyEof();
 
   Server& server_;
-  Connection& connection_;
   Session& session_;
-  std::unique_ptr<StatementRunner> statements_;
+  Channel& channel_;
+  PacketReplyWriter reply_;
+  StatementRunner statements_;
   PreparedCommands prepared_;
   std::unique_ptr<PlanCache> plans_;
   std::string text_;                         // of the command being run; trees point into it

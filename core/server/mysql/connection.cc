@@ -56,7 +56,7 @@ Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd
       proxy_header_possible_(origin_.accepts_proxy),
       in_transit_(origin_.has_session) {
   session_ = std::make_unique<Session>(server, id, ClientAddress::Parse(origin_.address));
-  commands_ = std::make_unique<CommandRunner>(server, *this, *session_);
+  commands_ = std::make_unique<CommandRunner>(server, *session_, channel_, *this);
   last_active_ms_ = server.clock().MonotonicMillis();
   slot_.attached.fetch_add(1);
 }

@@ -22,6 +22,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/server/dispatch/committer.h"
 #include "core/server/mysql/channel.h"
 #include "core/server/worker_pool.h"
 
@@ -62,7 +63,7 @@ enum class Hold : uint8_t {
   kBound,        // what lives in this process alone, or nobody who could take the client
 };
 
-class Connection final : public Task {
+class Connection final : public Task, public CommitListener {
  public:
   Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd socket, ClientOrigin origin);
   ~Connection() override;
@@ -76,7 +77,7 @@ class Connection final : public Task {
   /// From any thread: interrupts the statement, or ends the connection.
   void Kill(KillKind kind);
   /// From any thread: the outcome of a commit for which the session is parked.
-  void CommitDone();
+  void CommitDone() override;
 
   /// At the loop, instead of Start(): goes on with this session. `done` runs at the loop and hears
   /// whether that works; the client waits for Serve().
@@ -111,13 +112,10 @@ class Connection final : public Task {
 
   ConnectionId id() const { return id_; }
   LoopSlot& slot() { return slot_; }
-  Channel& channel() { return channel_; }
+  int socket_fd() const { return channel_.fd(); }
   Session& session() { return *session_; }
   const Session& session() const { return *session_; }
-  CommandRunner& commands() { return *commands_; }
   const ClientOrigin& origin() const { return origin_; }
-  /// Marks the connection of an event as logged in. An event has no client that could do so.
-  void set_logged_in() { logged_in_.store(true, std::memory_order_relaxed); }
   bool logged_in() const { return logged_in_.load(std::memory_order_relaxed); }
 
  private:

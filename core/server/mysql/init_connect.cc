@@ -8,7 +8,6 @@
 #include "core/exec/result_sink.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
@@ -30,7 +29,7 @@ Status RunInitStatement(StatementRunner& runner, exec::ResultSink& rows, std::st
     // Any error is returned to the caller as a Status.
     return InvalidArgument("{} ({})", error.message(), error.number());
   }
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = parsed.statement;
   request.text = *text;
   request.statement_text = text->substr(0, parsed.consumed);
@@ -58,19 +57,19 @@ Status RunInitConnect(StatementRunner& runner) {
   }
 
   // The client must see none of this: no rows, no replies and no request for a local file.
-  exec::DiscardingSink rows;
-  runner.set_program_rows(&rows);
+  DiscardingReplyWriter discarded;
+  ReplyWriter& client = runner.reply();
+  runner.set_reply(discarded);
   auto local_infile = std::exchange(session.local_infile, nullptr);
-  auto& out = runner.connection().channel().out();
-  const absl::Cleanup restore = [&, position = out.position(), sequence = out.sequence()] {
-    out.Truncate(position, sequence);
-    runner.set_program_rows(nullptr);
+  const absl::Cleanup restore = [&] {
+    runner.set_reply(client);
+    session.TakeChanges();  // Session state tracking does not report these statements either.
     session.local_infile = std::move(local_infile);
     session.SetCommand("Sleep", "", false);
   };
   session.SetCommand("Query", statements, true);
   for (std::string_view rest = statements; !rest.empty();)
-    RETURN_IF_ERROR(RunInitStatement(runner, rows, &rest));
+    RETURN_IF_ERROR(RunInitStatement(runner, discarded, &rest));
   return OkStatus();
 }
 

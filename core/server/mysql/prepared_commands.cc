@@ -6,7 +6,8 @@
 #include "core/server/logs/query_log.h"
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
-#include "core/server/mysql/connection.h"
+#include "core/server/mysql/channel.h"
+#include "core/server/mysql/packet_reply_writer.h"
 #include "core/server/mysql/wire_sink.h"
 #include "core/server/server.h"
 #include "core/server/session/prepared_statements.h"
@@ -18,20 +19,18 @@
 
 namespace sixfold::server {
 
-PreparedCommands::PreparedCommands(Server& server, Connection& connection, Session& session,
-                                   StatementRunner& runner)
-    : server_(server),
-      connection_(connection),
-      session_(session),
+PreparedCommands::PreparedCommands(StatementRunner& runner, Channel& channel,
+                                   PacketReplyWriter& reply)
+    : server_(runner.server()),
+      session_(runner.session()),
       runner_(runner),
-      statements_(std::make_unique<PreparedStatements>(
-          session, server.monitoring().counters().prepared_statements)) {}
-
-PreparedCommands::~PreparedCommands() = default;
+      channel_(channel),
+      reply_(reply),
+      statements_(runner.prepared_statements()) {}
 
 Prepared& PreparedCommands::Find(std::string_view body, std::string_view command) {
   const uint32_t id = protocol::StatementIdOf(body);
-  Prepared* const prepared = statements_->Find(id);
+  Prepared* const prepared = statements_.Find(id);
   if (prepared == nullptr) {
     const std::string name = fmt::format("{}", id);
     throw MakeError(ErrorCode::kUnknownStmtHandler, name, command);
@@ -51,15 +50,15 @@ void PreparedCommands::Prepare(std::string_view text) {
   session_.counters().Add(Counted::kPrepares);
   session_.SetCommand("Prepare", text, true);
   session_.BeginStatement(text, /*keep_diagnostics=*/false);
-  statements_->RequireRoom(
+  statements_.RequireRoom(
       static_cast<uint64_t>(server_.globals().Get(vars::MaxPreparedStmtCount()).integer));
-  Prepared& prepared = statements_->Add(PrepareText(session_, text));
+  Prepared& prepared = statements_.Add(PrepareText(session_, text));
   if (server_.monitoring().query_log().wants_commands())
     server_.monitoring().query_log().NoteCommand(session_, "Prepare",
                                                  LoggedText(text, {}, session_.sql_mode()));
   std::span<const plan::ResultColumn> columns;
   if (prepared.plan != nullptr) columns = prepared.plan->columns();
-  auto& out = connection_.channel().out();
+  auto& out = channel_.out();
   protocol::WritePrepareOk(&out, prepared.id, static_cast<uint16_t>(columns.size()),
                            static_cast<uint16_t>(prepared.parameter_count), 0);
   if (prepared.parameter_count > 0) WriteParameters(prepared.parameter_count);
@@ -75,7 +74,7 @@ void PreparedCommands::WriteParameters(uint32_t count) {
   marker.name = "?";
   marker.type.id = types::TypeId::kVarbinary;
   marker.type.collation = &types::kBinaryCollation;
-  auto& out = connection_.channel().out();
+  auto& out = channel_.out();
   for (uint32_t i = 0; i < count; ++i) {
     WriteColumnMetadata(&out, marker, nullptr, /*with_default=*/false);
   }
@@ -100,18 +99,19 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   session_.SetCommand("Execute", prepared.text, true);
   parameter_arena_.Reset();
   BindParameters(session_, prepared, execute_, &parameter_arena_, &parameters_);
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = prepared.tree;
   request.text = prepared.text;
   request.statement_text = prepared.text;
-  request.protocol = WireSink::Protocol::kBinary;
-  request.prepared = prepared.plan.get();
+  request.is_execute_command = true;
+  request.slot = prepared.slot();
   request.digest = &prepared.digest;
   request.instance = prepared.instance;
   request.parameters = parameters_;
   const bool wants_cursor =
       (execute_.flags & static_cast<uint8_t>(protocol::CursorFlags::kReadOnly)) != 0 &&
       prepared.plan != nullptr && !prepared.plan->columns().empty();
+  reply_.set_protocol(WireSink::Protocol::kBinary);
   const RunningStatement running(session_, prepared);
   const StatementRunner::Outcome outcome =
       wants_cursor ? OpenCursor(prepared, request) : runner_.Run(request);
@@ -121,15 +121,15 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
 
 // The reply has the columns alone.
 StatementRunner::Outcome PreparedCommands::OpenCursor(Prepared& prepared,
-                                                      StatementRunner::Request request) {
+                                                      StatementRequest request) {
   auto cursor = std::make_unique<CursorSink>(session_);
   request.sink = cursor.get();
   request.last = true;
-  session_.suppress_reply = true;
+  reply_.set_omits_ok(true);
   const StatementRunner::Outcome outcome = runner_.Run(request);
-  session_.suppress_reply = false;
+  reply_.set_omits_ok(false);
   if (outcome != StatementRunner::Outcome::kReplied) return outcome;
-  auto& out = connection_.channel().out();
+  auto& out = channel_.out();
   protocol::WriteColumnCount(&out, cursor->columns().size());
   for (const plan::ResultColumn& column : cursor->columns()) {
     WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/false);
@@ -149,7 +149,7 @@ void PreparedCommands::Fetch(std::string_view body) {
   const uint32_t wanted = protocol::StatementIdOf(body.substr(4));
   Prepared& prepared = Find(body, "mysqld_stmt_fetch");
   if (prepared.cursor == nullptr) throw MakeError(ErrorCode::kStmtHasNoOpenCursor, prepared.id);
-  auto& out = connection_.channel().out();
+  auto& out = channel_.out();
   CursorSink& cursor = *prepared.cursor;
   for (uint32_t i = 0; i < wanted && prepared.cursor_row < cursor.row_count(); ++i) {
     out.BeginPacket();
@@ -177,13 +177,13 @@ void PreparedCommands::Reset(std::string_view body) {
 
 void PreparedCommands::Close(std::string_view body) {
   session_.counters().Add(Counted::kCloses);
-  statements_->Close(protocol::StatementIdOf(body));
+  statements_.Close(protocol::StatementIdOf(body));
 }
 
 void PreparedCommands::AddLongData(std::string_view body) {
   session_.counters().Add(Counted::kLongData);
   if (body.size() < 6) return;
-  Prepared* const prepared = statements_->Find(protocol::StatementIdOf(body));
+  Prepared* const prepared = statements_.Find(protocol::StatementIdOf(body));
   if (prepared == nullptr || prepared->long_data_refused) return;
   const size_t parameter = static_cast<uint8_t>(body[4]) | static_cast<uint8_t>(body[5]) << 8;
   if (parameter >= prepared->parameter_count) return;

@@ -16,7 +16,8 @@
 
 namespace sixfold::server {
 
-class Connection;
+class Channel;
+class PacketReplyWriter;
 class PreparedStatements;
 class Server;
 class Session;
@@ -24,12 +25,8 @@ struct Prepared;
 
 class PreparedCommands {
  public:
-  PreparedCommands(Server& server, Connection& connection, Session& session,
-                   StatementRunner& runner);
-  ~PreparedCommands();
+  PreparedCommands(StatementRunner& runner, Channel& channel, PacketReplyWriter& reply);
 
-  /// Those of PREPARE, too.
-  PreparedStatements& statements() { return *statements_; }
   /// One that came from another process is planned when it is run first. Null: does nothing.
   void Complete(Prepared* prepared);
 
@@ -44,13 +41,14 @@ class PreparedCommands {
  private:
   Prepared& Find(std::string_view body, std::string_view command);
   void WriteParameters(uint32_t count);
-  StatementRunner::Outcome OpenCursor(Prepared& prepared, StatementRunner::Request request);
+  StatementRunner::Outcome OpenCursor(Prepared& prepared, StatementRequest request);
 
   Server& server_;
-  Connection& connection_;
   Session& session_;
   StatementRunner& runner_;
-  std::unique_ptr<PreparedStatements> statements_;
+  Channel& channel_;
+  PacketReplyWriter& reply_;
+  PreparedStatements& statements_;
   protocol::ExecuteRequest execute_;         // reused
   std::vector<plan::Parameter> parameters_;  // reused
   Arena parameter_arena_;

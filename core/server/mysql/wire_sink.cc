@@ -135,12 +135,14 @@ WireColumn MakeWireColumn(const DataType& type, const types::Collation* results,
 }
 
 WireSink::WireSink(Session& session, protocol::OutputBuffer* out, Protocol protocol,
-                   std::function<bool(bool)> flush)
-    : session_(session), out_(*out), protocol_(protocol), flush_(std::move(flush)) {}
+                   uint16_t extra_status, std::function<bool(bool)> flush)
+    : session_(session),
+      out_(*out),
+      protocol_(protocol),
+      extra_status_(extra_status),
+      flush_(std::move(flush)) {}
 
 void WireSink::BeginRows(std::span<const plan::ResultColumn> columns) {
-  CHECK(!began_);
-  began_ = true;
   const types::Collation* results = session_.results_collation();
   const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
   protocol::WriteColumnCount(&out_, columns.size());
@@ -150,7 +152,8 @@ void WireSink::BeginRows(std::span<const plan::ResultColumn> columns) {
     columns_.push_back(
         MakeWireColumn(column.type, results, zone, /*computed=*/!column.IsOfTable()));
   }
-  protocol::WriteEofUnlessDeprecated(&out_, session_.capabilities(), session_.StatusFlags(), 0);
+  protocol::WriteEofUnlessDeprecated(&out_, session_.capabilities(),
+                                     session_.StatusFlags() | extra_status_, 0);
 }
 
 void WireSink::AddTextRow(const types::RowBatch& batch, uint32_t row) {
@@ -172,7 +175,6 @@ void WireSink::AddBinaryRow(const types::RowBatch& batch, uint32_t row) {
 }
 
 void WireSink::AddRows(const types::RowBatch& batch) {
-  CHECK(began_);
   for (uint32_t row = 0; row < batch.rows(); ++row) {
     if (protocol_ == Protocol::kText) {
       AddTextRow(batch, row);
@@ -180,7 +182,6 @@ void WireSink::AddRows(const types::RowBatch& batch) {
       AddBinaryRow(batch, row);
     }
   }
-  rows_ += batch.rows();
   if (out_.size() < kFlushBytes) return;
   if (!flush_(/*wait=*/out_.size() > kMaxBytes)) throw MakeError(ErrorCode::kQueryInterrupted);
 }

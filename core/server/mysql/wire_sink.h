@@ -66,15 +66,13 @@ class WireSink final : public exec::ResultSink {
   enum class Protocol { kText, kBinary };
 
   /// `flush(wait)`: sends what the buffer holds; with `wait` until all is out. False: client gone.
-  WireSink(Session& session, protocol::OutputBuffer* out, Protocol protocol,
+  /// `extra_status` is added to the status flags that follow the column definitions.
+  WireSink(Session& session, protocol::OutputBuffer* out, Protocol protocol, uint16_t extra_status,
            std::function<bool(bool wait)> flush);
 
   void BeginRows(std::span<const plan::ResultColumn> columns) override;
   void AddRows(const types::RowBatch& batch) override;
   void EndRows() override {}
-
-  bool began() const { return began_; }
-  uint64_t rows() const { return rows_; }
 
  private:
   void AddTextRow(const types::RowBatch& batch, uint32_t row);
@@ -83,11 +81,10 @@ class WireSink final : public exec::ResultSink {
   Session& session_;
   protocol::OutputBuffer& out_;
   const Protocol protocol_;
+  const uint16_t extra_status_;
   std::function<bool(bool)> flush_;
   std::vector<WireColumn> columns_;
   std::string scratch_;
-  bool began_ = false;
-  uint64_t rows_ = 0;
 };
 
 /// Keeps binary rows for COM_STMT_FETCH: each a packet payload, back to back.

@@ -73,7 +73,7 @@ void CheckCall(StatementContext& context, const sql::CallStatement& call, const 
     if (caller != nullptr && local != nullptr && !local->variable.empty())
       caller->RequireSettable(local->ordinal);
   }
-  if (context.runner.in_function()) sql::RequireAllowedInFunction(program, "function");
+  if (context.runner.bracket().in_function()) sql::RequireAllowedInFunction(program, "function");
   const bool takes_rows =
       (context.session.capabilities() & protocol::capability::kMultiResults) != 0;
   if (program.returns_rows && !takes_rows) throw MakeError(ErrorCode::kSpBadselect, name);
@@ -111,13 +111,11 @@ class ParameterResults {
   }
 
   void Send() const {
-    const bool wanted =
-        (context_.session.capabilities() & protocol::capability::kPsMultiResults) != 0;
-    if (columns_.empty() || !wanted || !context_.runner.binary()) return;
+    if (columns_.empty()) return;
     types::RowBatch row(static_cast<uint32_t>(columns_.size()), 1);
     for (uint32_t i = 0; i < values_.size(); ++i) row.at(i, 0) = values_[i];
     row.set_rows(1);
-    context_.runner.SendOutParameters(columns_, row);
+    context_.runner.reply().WriteOutParameters(columns_, row);
   }
 
  private:
@@ -154,8 +152,8 @@ exec::StatementResult Call(StatementContext& context, const sql::CallStatement& 
   SessionPrograms& programs = context.runner.programs();
   const std::string schema = SchemaOf(context, call.procedure);
   const SessionPrograms::ProcedureHold hold(
-      programs,
-      KeepProcedure(context.session, context.runner.in_function(), schema, call.procedure.table));
+      programs, KeepProcedure(context.session, context.runner.bracket().in_function(), schema,
+                              call.procedure.table));
   const std::shared_ptr<const ProgramCode> code = FindProcedure(context, schema, call.procedure);
   CheckCall(context, call, *code);
   std::unique_ptr<Activation> activation = programs.Take(code);

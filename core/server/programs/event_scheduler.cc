@@ -1,7 +1,6 @@
 #include "core/server/programs/event_scheduler.h"
 
 #include <absl/cleanup/cleanup.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <utility>
@@ -12,9 +11,9 @@
 #include "core/catalog/event_schedule.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
+#include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"
 #include "core/server/limits/statement_crash_context.h"
-#include "core/server/mysql/command_runner.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/programs/program_cache.h"
 #include "core/server/programs/session_programs.h"
@@ -174,16 +173,10 @@ bool EventScheduler::WriteDown(const catalog::EventDef& event, int64_t due_us) {
 }
 
 void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0) {
-    throw MakeError(ErrorCode::kOutOfResources);
-  }
-  const UniqueFd nobody(ends[1]);
-  ClientOrigin origin;
-  origin.address = "localhost";
-  Connection connection(server_, server_.pool().slot(0), server_.connections().NewConnectionId(),
-                        UniqueFd(ends[0]), std::move(origin));
-  Session& session = connection.session();
+  Session session(server_, server_.connections().NewConnectionId(),
+                  ClientAddress::Parse("localhost"));
+  DiscardingReplyWriter reply;
+  StatementRunner runner(server_, session, reply);
   const MemoryAccountScope account(session.limits().account());
   const StatementCrashContext crash_context(session, event.body);
   session.set_user(event.definer.substr(0, event.definer.rfind('@')));
@@ -207,13 +200,9 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
     }
   } leave{*this, run};
   session.SetCommand("Connect", event.body, true);
-  connection.set_logged_in();
-  server_.connections().RegisterEvent(connection);
-  const absl::Cleanup unregister = [&] { server_.connections().UnregisterEvent(connection); };
+  server_.connections().RegisterEvent(session);
+  const absl::Cleanup unregister = [&] { server_.connections().UnregisterEvent(session); };
   SetThreadBlockingHook(&session.waits());
-  StatementRunner& runner = connection.commands().statements();
-  exec::DiscardingSink rows;
-  runner.set_program_rows(&rows);
   session.BeginStatement(event.body, /*keep_diagnostics=*/false);
   Activation activation(server_.program_cache().FindEvent(event));
   ProgramRun program(runner, activation);

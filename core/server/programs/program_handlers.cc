@@ -63,12 +63,12 @@ ProgramRun::Match ProgramRun::FindHandler(std::string_view sqlstate, uint32_t nu
 }
 
 bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
-  if (runner_.outcome_unknown() || session_.killed() != 0) return false;
+  if (runner_.committer().outcome_unknown() || session_.killed() != 0) return false;
   if (error.code() == ErrorCode::kQueryInterrupted || error.code() == ErrorCode::kQueryTimeout) {
     return false;
   }
   // A deadlock has taken the caller's transaction with it.
-  if (runner_.in_function() && error.code() == ErrorCode::kLockDeadlock) return false;
+  if (runner_.bracket().in_function() && error.code() == ErrorCode::kLockDeadlock) return false;
   const Match match = FindHandler(error.sqlstate(), error.number(), Severity::kError);
   if (match.handler == nullptr) return false;
   session_.diagnostics().Add(Severity::kError, error);

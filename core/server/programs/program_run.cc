@@ -182,21 +182,23 @@ void ProgramRun::RunStatement(const Instruction& instruction) {
   if (select != nullptr && WantsProgramsVariables(*select)) {
     return RunSelectInto(instruction, *select);
   }
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = &tree;
   request.text = code_.text;
   request.parameters = activation_.frame.values();
-  request.kept = &activation_.plans[&instruction - code_.code.data()];
+  request.slot = {PlanSlot::Owner::kStoredProgram,
+                  &activation_.plans[&instruction - code_.code.data()]};
   runner_.RunInProgram(request);
 }
 
 void ProgramRun::RunSelectInto(const Instruction& instruction, const sql::SelectStatement& select) {
   CollectingSink row;
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = &select;
   request.text = code_.text;
   request.parameters = activation_.frame.values();
-  request.kept = &activation_.plans[&instruction - code_.code.data()];
+  request.slot = {PlanSlot::Owner::kStoredProgram,
+                  &activation_.plans[&instruction - code_.code.data()]};
   request.sink = &row;
   const auto store = [&] {
     if (row.rows().empty()) return;
@@ -218,15 +220,16 @@ void ProgramRun::RunSelectInto(const Instruction& instruction, const sql::Select
 template <typename Use>
 void ProgramRun::Evaluate(const Instruction& instruction, Use use) {
   // In a function NOW() is its caller's.
-  if (!runner_.in_function()) session_.BeginProgramStatement();
+  if (!runner_.bracket().in_function()) session_.BeginProgramStatement();
   ValueSink<Use> sink(use);
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = instruction.statement;
   request.text = code_.text;
   request.parameters = activation_.frame.values();
-  request.kept = &activation_.plans[&instruction - code_.code.data()];
+  request.slot = {PlanSlot::Owner::kStoredProgram,
+                  &activation_.plans[&instruction - code_.code.data()]};
   request.sink = &sink;
-  runner_.RunValues(request);
+  runner_.EvaluateExpressions(request);
 }
 
 void ProgramRun::Assign(const Instruction& instruction) {
@@ -276,11 +279,11 @@ void ProgramRun::OpenCursorOf(const sql::CursorStatement& statement) {
   if (cursor != nullptr) throw MakeError(ErrorCode::kSpCursorAlreadyOpen);
   auto opened = std::make_unique<OpenCursor>();
   opened->rows = std::make_unique<CollectingSink>();
-  StatementRunner::Request request;
+  StatementRequest request;
   request.tree = code_.program->cursors[statement.cursor].query;
   request.text = code_.text;
   request.parameters = activation_.frame.values();
-  request.kept = &activation_.plans[next_ - 1];
+  request.slot = {PlanSlot::Owner::kStoredProgram, &activation_.plans[next_ - 1]};
   request.sink = opened->rows.get();
   runner_.RunInProgram(request);
   cursor = std::move(opened);

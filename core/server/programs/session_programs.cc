@@ -199,14 +199,14 @@ void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
 
 FunctionScope::FunctionScope(StatementRunner& runner)
     : runner_(runner), before_(runner.session().BeginFunction()) {
-  runner_.EnterFunction();
+  runner_.bracket().EnterFunction();
   runner_.session().transaction().OpenSavepointLevel();
 }
 
 FunctionScope::~FunctionScope() {
   // A deadlock has ended the transaction, but it is still there.
   runner_.session().transaction().CloseSavepointLevel();
-  runner_.LeaveFunction();
+  runner_.bracket().LeaveFunction();
   runner_.session().EndFunction(std::move(before_), first_condition_);
 }
 

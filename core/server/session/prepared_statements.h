@@ -16,6 +16,7 @@
 #include "core/base/arena.h"
 #include "core/exec/statement.h"
 #include "core/protocol/execute_request.h"
+#include "core/server/dispatch/statement_request.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;
@@ -50,6 +51,11 @@ struct Prepared {
   bool running = false;               // neither executed again nor replaced meanwhile (1444)
 
   void ForgetLongData();
+
+  /// Returns the slot of `plan`, or an empty slot if the statement has no plan.
+  PlanSlot slot() {
+    return plan == nullptr ? PlanSlot() : PlanSlot{PlanSlot::Owner::kPreparedStatement, &plan};
+  }
 };
 
 /// A statement without white space around it and semicolons behind it: so errors and other sessions

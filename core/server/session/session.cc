@@ -323,7 +323,7 @@ void Session::SwapAccount(std::unique_ptr<BoundAccount>* account, std::string* n
 void Session::EndStatement(int64_t row_count) { row_count_ = row_count; }
 
 uint16_t Session::StatusFlags() const {
-  uint16_t flags = extra_status;
+  uint16_t flags = 0;
   if (autocommit_) flags |= protocol::server_status::kAutocommit;
   if (in_transaction_) flags |= protocol::server_status::kInTransaction;
   if (in_transaction_ && transaction_read_only_) {

@@ -234,8 +234,6 @@ class Session final : public plan::SessionContext {
   void set_statement_insert_id(uint64_t id) { statement_insert_id_ = id; }
   uint64_t statement_insert_id() const { return statement_insert_id_; }
   uint16_t StatusFlags() const;
-  /// Among the flags while it is set: marks the result set with a procedure's OUT parameters.
-  uint16_t extra_status = 0;
 
   // Stored programs.
   plan::StoredPrograms* stored_programs() override { return programs; }
@@ -266,8 +264,6 @@ class Session final : public plan::SessionContext {
 
   /// What the next OK tells a client with session tracking; forgets it.
   protocol::SessionChanges TakeChanges();
-  /// COM_STMT_EXECUTE with a cursor writes its own reply.
-  bool suppress_reply = false;
 
   /// Everything a RESET CONNECTION or CHANGE USER undoes.
   void Reset();

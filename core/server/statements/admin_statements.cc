@@ -1,5 +1,4 @@
-// USE, KILL, table maintenance, roles and the rest of administration, and the switch over all
-// statements the server executes itself.
+// Executes USE, KILL, savepoint statements, table maintenance statements and SET ROLE.
 #include "core/base/log.h"
 #include "core/exec/statement.h"
 #include "core/plan/virtual_table.h"
@@ -17,8 +16,6 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/server/variables/persisted_variables.h"
-#include "core/server/variables/server_variables.h"
 #include "core/txn/lock/table_locks.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/error_classes.h"
@@ -32,10 +29,6 @@ namespace {
 using sql::Statement;
 
 bool SameWord(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
-
-exec::StatementResult Unsupported(std::string_view what) {
-  throw MakeError(ErrorCode::kNotSupportedYet, what);
-}
 
 std::string_view MaintenanceName(sql::MaintainKind kind) {
   switch (kind) {
@@ -108,13 +101,15 @@ std::string RefusedByLocks(Session& session, std::string_view schema, std::strin
   return {};
 }
 
+}  // namespace
+
 exec::StatementResult Savepoints(StatementContext& context, const Statement& tree) {
   Session& session = context.session;
   txn::Transaction* open = session.open_transaction();
   if (tree.kind == Statement::Kind::kSavepoint) {
     // Outside a transaction a savepoint ends with its own statement.
     if (open == nullptr && session.autocommit()) return {};
-    session.OpenTransaction(/*explicitly=*/!context.runner.in_function())
+    session.OpenTransaction(/*explicitly=*/!context.runner.bracket().in_function())
         .Savepoint(sql::As<sql::SavepointStatement>(tree).name);
     session.counters().Add(Counted::kHandlerSavepoints);
     return {};
@@ -132,8 +127,6 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
   }
   return {};
 }
-
-}  // namespace
 
 void UseSchema(Session& session, std::string_view schema) {
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
@@ -157,7 +150,7 @@ bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& st
   const sql::TableName& name = statement.table;
   const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
   if (!CanForget(session, schema, name.table)) return false;
-  runner.CommitAndWait();  // as every TRUNCATE does
+  runner.committer().CommitAndWait();  // as every TRUNCATE does
   ForgetSums(session, schema, name.table);
   return true;
 }
@@ -168,10 +161,10 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   const KillKind kind = statement.query_only ? KillKind::kQuery : KillKind::kConnection;
   bool found = false;
   bool mine = false;
-  context.server.connections().ForEachConnectionOrEvent([&](Connection& connection) {
-    if (connection.id() != id) return;
+  context.server.connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
+    if (other.connection_id() != id) return;
     found = true;
-    mine = connection.session().Describe().user == context.session.user();
+    mine = other.Describe().user == context.session.user();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
   if (!mine && !context.server.accounts().IsAdministrator(context.session)) {
@@ -268,78 +261,6 @@ exec::StatementResult SetRole(StatementContext& context, const sql::SetRoleState
   }
   context.server.accounts().SetRoles(session, std::move(roles));
   return {};
-}
-
-exec::StatementResult RunServerStatement(StatementContext& context, const Statement& tree) {
-  using Kind = Statement::Kind;
-  Session& session = context.session;
-  switch (tree.kind) {
-    case Kind::kStartTransaction:
-      return StartTransaction(context, sql::As<sql::StartTransactionStatement>(tree));
-    case Kind::kRollback:
-      return Rollback(context, sql::As<sql::RollbackStatement>(tree));
-    case Kind::kSavepoint:
-    case Kind::kRollbackToSavepoint:
-    case Kind::kReleaseSavepoint:
-      return Savepoints(context, tree);
-    case Kind::kSetTransaction:
-      return SetTransaction(context, sql::As<sql::SetTransactionStatement>(tree));
-    case Kind::kSetVariables:
-      return SetVariables(context, sql::As<sql::SetVariablesStatement>(tree));
-    case Kind::kSetRole:
-      return SetRole(context, sql::As<sql::SetRoleStatement>(tree));
-    case Kind::kShow:
-      return Show(context, sql::As<sql::ShowStatement>(tree));
-    case Kind::kDescribe:
-      return Describe(context, sql::As<sql::DescribeStatement>(tree));
-    case Kind::kUse:
-      UseSchema(session, sql::As<sql::UseStatement>(tree).schema);
-      return {};
-    case Kind::kExplain:
-      return ExplainConnection(context, sql::As<sql::ExplainStatement>(tree));
-    case Kind::kKill:
-      return Kill(context, sql::As<sql::KillStatement>(tree));
-    case Kind::kMaintainTable:
-      return MaintainTables(context, sql::As<sql::MaintainTableStatement>(tree));
-    case Kind::kGetDiagnostics:
-      return GetDiagnostics(context, sql::As<sql::GetDiagnosticsStatement>(tree));
-    case Kind::kPrepare:
-      return PrepareFromText(context, sql::As<sql::PrepareStatement>(tree));
-    case Kind::kDeallocate:
-      return Deallocate(context, sql::As<sql::DeallocateStatement>(tree));
-    case Kind::kAlterSystem:
-      return AlterSystem(context, sql::As<sql::AlterSystemStatement>(tree));
-    case Kind::kLockTables:
-      return LockTables(context, sql::As<sql::LockTablesStatement>(tree));
-    case Kind::kUnlockTables:
-      return UnlockTables(context);
-    case Kind::kFlush:
-      return Flush(context, sql::As<sql::FlushStatement>(tree));
-    case Kind::kLockInstance:
-      return LockInstance(context, sql::As<sql::LockInstanceStatement>(tree));
-    case Kind::kShutdown:
-      context.server.accounts().RequireGlobal(session, catalog::Privilege::kShutdown);
-      context.server.RequestStop();
-      return {};
-    case Kind::kResetPersist: {
-      const auto& reset = sql::As<sql::ResetPersistStatement>(tree);
-      context.server.accounts().RequireGlobal(session, catalog::Privilege::kSuper);
-      context.server.variables().persisted().Reset(session, reset.name, reset.if_exists);
-      return {};
-    }
-    case Kind::kXa:
-      return Xa(context, sql::As<sql::XaStatement>(tree));
-    case Kind::kCall:
-      return Call(context, sql::As<sql::CallStatement>(tree));
-    case Kind::kSignal:
-      return Signal(context, sql::As<sql::SignalStatement>(tree));
-    case Kind::kHelp:
-      return Help(context, sql::As<sql::HelpStatement>(tree));
-    case Kind::kUnsupported:
-      return Unsupported(sql::As<sql::UnsupportedStatement>(tree).what);
-    default:
-      return Unsupported("this statement");
-  }
 }
 
 }  // namespace sixfold::server

@@ -111,7 +111,7 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
       session.table_locks->CheckChanged(name.first, name.second);
     }
   }
-  context.runner.CommitAndWait();
+  context.runner.committer().CommitAndWait();
   if (!locks) return {};
   if (statement.tables.empty()) {
     if (session.table_locks == nullptr) LockEverything(session);

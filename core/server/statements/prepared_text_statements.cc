@@ -1,8 +1,7 @@
 // PREPARE … FROM and DEALLOCATE PREPARE. EXECUTE … USING is the command runner's, which runs the
 // statement in its place.
+#include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
-#include "core/server/mysql/command_runner.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/prepared_statements.h"
 #include "core/server/session/session.h"
@@ -28,7 +27,7 @@ exec::StatementResult PrepareFromText(StatementContext& context,
       types::ConvertCharset(std::exchange(text, {}), *type.collation->charset,
                             types::kUtf8mb4Charset, &text);
   }
-  PreparedStatements& prepared = context.connection.commands().prepared();
+  PreparedStatements& prepared = context.runner.prepared_statements();
   prepared.CloseNamed(statement.name);
   prepared.RequireRoom(
       static_cast<uint64_t>(context.server.globals().Get(vars::MaxPreparedStmtCount()).integer));
@@ -40,7 +39,7 @@ exec::StatementResult PrepareFromText(StatementContext& context,
 
 exec::StatementResult Deallocate(StatementContext& context,
                                  const sql::DeallocateStatement& statement) {
-  if (!context.connection.commands().prepared().CloseNamed(statement.name)) {
+  if (!context.runner.prepared_statements().CloseNamed(statement.name)) {
     throw MakeError(ErrorCode::kUnknownStmtHandler, statement.name, "DEALLOCATE PREPARE");
   }
   return {};

@@ -279,7 +279,7 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   // Turning autocommit on ends the open transaction.
   if (index == vars::Autocommit() && value.integer != 0 && !session.autocommit()) {
     if (session.xa != nullptr) session.xa->ThrowWrongState();
-    context.runner.CommitAndWait();
+    context.runner.committer().CommitAndWait();
   }
   session.ApplyVariable(index, std::move(value));
 }

@@ -164,7 +164,7 @@ bool ChangesOwnTablesOnly(Session& session, const Statement& tree) {
 exec::StatementResult LockTables(StatementContext& context,
                                  const sql::LockTablesStatement& statement) {
   Session& session = context.session;
-  context.runner.CommitAndWait();
+  context.runner.committer().CommitAndWait();
   if (session.HasLockedTables()) session.ReleaseTableLocks();
   std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
     std::vector<TableLocks::Wanted> named;
@@ -187,7 +187,7 @@ exec::StatementResult LockTables(StatementContext& context,
 
 exec::StatementResult UnlockTables(StatementContext& context) {
   // The lock on everything is no part of a transaction: what is open goes on without it.
-  if (context.session.HasLockedTables()) context.runner.CommitAndWait();
+  if (context.session.HasLockedTables()) context.runner.committer().CommitAndWait();
   context.session.ReleaseTableLocks();
   return {};
 }

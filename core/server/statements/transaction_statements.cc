@@ -75,7 +75,7 @@ void WarnOfTemporaryTables(Session& session) {
 exec::StatementResult StartTransaction(StatementContext& context,
                                        const sql::StartTransactionStatement& statement) {
   Session& session = context.session;
-  context.runner.CommitAndWait();
+  context.runner.committer().CommitAndWait();
   if (session.HasLockedTables()) session.ReleaseTableLocks();
   if (statement.access != sql::AccessMode::kNotWritten) {
     const bool read_only = statement.access == sql::AccessMode::kReadOnly;

@@ -70,7 +70,7 @@ void Leave(Session& session) {
 
 void CheckOutcome(StatementContext& context, CommitResult result) {
   if (result == CommitResult::kOk) return;
-  if (result == CommitResult::kUnknown) context.runner.GiveUpOutcome();
+  if (result == CommitResult::kUnknown) context.runner.committer().ThrowOutcomeUnknown();
   if (!context.server.instance().is_writer()) {
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
@@ -153,7 +153,7 @@ void Commit(StatementContext& context, const sql::XaStatement& statement) {
     case State::kIdle:
       if (!statement.one_phase) session.xa->ThrowWrongState();
       session.xa.reset();
-      return context.runner.CommitAndWait();
+      return context.runner.committer().CommitAndWait();
     case State::kRollbackOnly: {
       const auto branch = std::move(session.xa);
       Leave(session);

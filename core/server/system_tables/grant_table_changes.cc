@@ -61,7 +61,8 @@ bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
   const auto& statement = sql::As<sql::DeleteStatement>(*request.tree);
   const GrantTable* table = TargetOf(runner.session(), statement);
   if (table == nullptr) return false;
-  if (request.cached != nullptr) {  // its tree has parameters where this text has values
+  if (request.slot.owner ==
+      PlanSlot::Owner::kPlanCache) {  // its tree has parameters where this text has values
     Arena arena;
     const std::string_view text = request.statement_text;
     const sql::ParseResult parsed =

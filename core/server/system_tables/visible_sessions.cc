@@ -4,7 +4,6 @@
 #include "core/server/connection_registry.h"
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 
@@ -19,9 +18,8 @@ bool SeesAllSessions(Session& session) {
 }
 
 void ForEachSession(Session& session, bool all, const std::function<void(Session&)>& visit) {
-  session.server().connections().ForEachConnectionOrEvent([&](Connection& connection) {
-    Session& other = connection.session();
-    if (connection.logged_in() && (all || other.Describe().user == session.user())) visit(other);
+  session.server().connections().ForEachSession([&](Session& other, bool logged_in) {
+    if (logged_in && (all || other.Describe().user == session.user())) visit(other);
   });
 }
 

@@ -8,7 +8,6 @@
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_sessions.h"
@@ -98,9 +97,9 @@ void FillProcesslist(Session& session, const VirtualHints&, VirtualRow& row) {
   Server& server = session.server();
   const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
   std::vector<ProcessInfo> processes;
-  server.connections().ForEachConnectionOrEvent([&](Connection& connection) {
-    ProcessInfo info = connection.session().Describe();
-    if (!connection.logged_in()) info.user = "unauthenticated user";
+  server.connections().ForEachSession([&](Session& other, bool logged_in) {
+    ProcessInfo info = other.Describe();
+    if (!logged_in) info.user = "unauthenticated user";
     if (all || info.user == session.user()) processes.push_back(std::move(info));
   });
   std::sort(processes.begin(), processes.end(),

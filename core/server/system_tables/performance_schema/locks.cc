@@ -9,7 +9,6 @@
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
-#include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
@@ -200,8 +199,7 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   }
   std::vector<Open> all;
   const int64_t now_us = session.server().clock().WallMicros();
-  session.server().connections().ForEachConnectionOrEvent([&](Connection& connection) {
-    const Session& other = connection.session();
+  session.server().connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
     const int64_t since_us = other.transaction_since_us();
     if (since_us == 0) return;
     const auto waited_us = static_cast<int64_t>(other.waits().last().took_ns / 1000);

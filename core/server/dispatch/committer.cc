@@ -1,0 +1,153 @@
+#include "core/server/dispatch/committer.h"
+
+#include <atomic>
+
+#include "core/base/blocking.h"
+#include "core/base/check.h"
+#include "core/base/memory_account.h"
+#include "core/base/work_monitor.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/instance.h"
+#include "core/server/monitor/status_counters.h"
+#include "core/server/session/session.h"
+#include "core/txn/commit_refusal.h"
+#include "core/txn/lock/instance_lock.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+
+namespace sixfold::server {
+
+using txn::CommitResult;
+
+/// Passes the outcome of a commit from the volume writer's thread to the session.
+class Committer::PendingCommit {
+ public:
+  explicit PendingCommit(CommitListener* listener) : listener_(listener) {}
+
+  bool done() const { return state_.load(std::memory_order_acquire) == State::kDone; }
+
+  CommitResult result() const {
+    CHECK(done());
+    return result_;
+  }
+
+  void Wait() {
+    const BlockingScope waiting;
+    state_.wait(State::kInFlight);
+  }
+
+  /// Returns false if the commit has just completed, in which case the listener is not called.
+  bool Park() {
+    State expected = State::kInFlight;
+    return state_.compare_exchange_strong(expected, State::kParked);
+  }
+
+  void Complete(CommitResult result) {
+    result_ = result;
+    const State before = state_.exchange(State::kDone, std::memory_order_acq_rel);
+    if (before == State::kParked) listener_->CommitDone();
+    state_.notify_all();
+  }
+
+ private:
+  enum class State : int { kInFlight, kParked, kDone };
+
+  CommitListener* const listener_;
+  std::atomic<State> state_{State::kInFlight};
+  CommitResult result_ = CommitResult::kUnknown;  // Published by the change to kDone.
+};
+
+Committer::Committer(Instance& instance, Session& session)
+    : instance_(instance), session_(session) {}
+
+Committer::~Committer() = default;
+
+std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listener) {
+  RequireCommitAllowed();
+  txn::Transaction& transaction = *session_.open_transaction();
+  if (!transaction.has_changes()) {
+    transaction.Rollback();  // There is nothing to write, but the locks must be released.
+    EndTransaction(CommitResult::kOk, chain);
+    return CommitResult::kOk;
+  }
+  pending_ = std::make_shared<PendingCommit>(listener);
+  session_.set_waits_for(txn::WaitFor::kCommit);
+  transaction.Commit([pending = pending_](CommitResult result) { pending->Complete(result); });
+  if (pending_->done()) return FinishPendingCommit(chain);
+  if (listener == nullptr) {
+    pending_->Wait();
+    return FinishPendingCommit(chain);
+  }
+  session_.waits().BeginBlocking();  // The wait is measured although it occupies no thread.
+  if (pending_->Park()) return std::nullopt;
+  return FinishParkedCommit(chain);
+}
+
+CommitResult Committer::FinishParkedCommit(bool chain) {
+  session_.waits().EndBlocking();
+  return FinishPendingCommit(chain);
+}
+
+void Committer::CommitAndWait(bool chain) {
+  const UninterruptibleScope uninterruptible;
+  if (session_.open_transaction() == nullptr) return EndTransactionScope(session_, chain);
+  const CommitResult result = *Commit(chain, /*listener=*/nullptr);
+  if (result == CommitResult::kRefused) throw RefusedError();
+  if (result == CommitResult::kUnknown) ThrowOutcomeUnknown();
+}
+
+/// Rolls back changes that were made before SET GLOBAL read_only, whichever statement would commit
+/// them. Changes that were made before FLUSH TABLES WITH READ LOCK wait for that lock instead.
+void Committer::RequireCommitAllowed() {
+  txn::Transaction& transaction = *session_.open_transaction();
+  if (!transaction.has_lasting_changes()) return;
+  try {
+    if (session_.changes_refused()) {
+      throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
+    }
+    transaction.AnnounceCommit();
+  } catch (const SqlError&) {
+    session_.DropTransaction();
+    throw;
+  }
+}
+
+CommitResult Committer::FinishPendingCommit(bool chain) {
+  CHECK(pending_ != nullptr);
+  const CommitResult result = pending_->result();
+  session_.set_waits_for(txn::WaitFor::kNothing);
+  pending_.reset();
+  EndTransaction(result, chain);
+  return result;
+}
+
+void Committer::EndTransaction(CommitResult result, bool chain) {
+  // A parked commit ends on the event loop, where no session's memory account is active.
+  const MemoryAccountScope account(session_.limits().account());
+  if (result == CommitResult::kOk) session_.transaction().CommitTemporaryTables();
+  // An autocommit statement was counted when it ended.
+  if (session_.in_transaction() && result != CommitResult::kUnknown) {
+    session_.counters().Add(result == CommitResult::kOk ? Counted::kHandlerCommits
+                                                        : Counted::kHandlerRollbacks);
+  }
+  EndTransactionScope(session_, chain);
+}
+
+SqlError Committer::RefusedError() const {
+  return txn::CommitRefusedError(instance_.transactions()->writer());
+}
+
+void Committer::ThrowOutcomeUnknown() {
+  outcome_unknown_ = true;
+  throw MakeError(ErrorCode::kErrorDuringCommit, 0, "outcome unknown");
+}
+
+void Committer::AcquireDdlLock() {
+  if (session_.backup_lock != nullptr) return;
+  ddl_lock_ = std::make_unique<txn::InstanceLock>(*instance_.transactions());
+  ddl_lock_->ForChange(session_.MetadataPatience());
+}
+
+void Committer::ReleaseDdlLock() { ddl_lock_.reset(); }
+
+}  // namespace sixfold::server

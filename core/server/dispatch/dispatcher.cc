@@ -1,0 +1,296 @@
+#include "core/server/dispatch/dispatcher.h"
+
+#include <vector>
+
+#include "core/base/work_monitor.h"
+#include "core/catalog/type_builder.h"
+#include "core/exec/ddl.h"
+#include "core/exec/handler.h"
+#include "core/server/auth/accounts.h"
+#include "core/server/dispatch/hinted_variables.h"
+#include "core/server/dispatch/statement_runner.h"
+#include "core/server/dispatch/statements.h"
+#include "core/server/instance.h"
+#include "core/server/programs/session_programs.h"
+#include "core/server/server.h"
+#include "core/server/session/prepared_statements.h"
+#include "core/server/session/session.h"
+#include "core/server/session/xa_branch.h"
+#include "core/server/variables/persisted_variables.h"
+#include "core/server/variables/server_variables.h"
+#include "core/server/variables/variable_ids.h"
+#include "core/sql/ast/ast.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+namespace {
+
+using sql::Statement;
+
+/// Updates the session's current database after a statement that may have dropped or altered it.
+void FollowCurrentSchema(Session& session, const sql::Statement* done) {
+  const std::string& current = session.current_schema();
+  const auto* drop = sql::TryAs<sql::DropDatabaseStatement>(done);
+  if (drop != nullptr && drop->name == current) return session.set_schema("", nullptr);
+  const auto* alter = sql::TryAs<sql::AlterDatabaseStatement>(done);
+  if (alter == nullptr || (!alter->name.empty() && alter->name != current)) return;
+  const sql::DatabaseOptions& options = alter->options;
+  session.set_schema(current,
+                     catalog::ResolveCollation(options.charset, options.collation, nullptr));
+}
+
+/// Releases the tables of open handlers that `tree` may need. A handler keeps other sessions from
+/// changing its table, but not its own session.
+void ReleaseHandlerTables(exec::Handlers& handlers, const Statement& tree) {
+  switch (tree.kind) {
+    case Statement::Kind::kSelect:
+    case Statement::Kind::kInsert:
+    case Statement::Kind::kUpdate:
+    case Statement::Kind::kDelete:
+    case Statement::Kind::kLoadData:
+    case Statement::Kind::kHandler:
+      return handlers.GiveWay(/*all=*/false);
+    case Statement::Kind::kLockTables:
+    case Statement::Kind::kMaintainTable:
+      return handlers.GiveWay(/*all=*/true);
+    case Statement::Kind::kCreateDatabase:
+    case Statement::Kind::kAlterDatabase:
+      return;
+    default:
+      if (exec::IsDdl(tree)) handlers.GiveWay(/*all=*/true);
+  }
+}
+
+exec::StatementResult ExecuteServerStatement(StatementContext& context, const Statement& tree) {
+  using Kind = Statement::Kind;
+  Session& session = context.session;
+  switch (tree.kind) {
+    case Kind::kStartTransaction:
+      return StartTransaction(context, sql::As<sql::StartTransactionStatement>(tree));
+    case Kind::kRollback:
+      return Rollback(context, sql::As<sql::RollbackStatement>(tree));
+    case Kind::kSavepoint:
+    case Kind::kRollbackToSavepoint:
+    case Kind::kReleaseSavepoint:
+      return Savepoints(context, tree);
+    case Kind::kSetTransaction:
+      return SetTransaction(context, sql::As<sql::SetTransactionStatement>(tree));
+    case Kind::kSetVariables:
+      return SetVariables(context, sql::As<sql::SetVariablesStatement>(tree));
+    case Kind::kSetRole:
+      return SetRole(context, sql::As<sql::SetRoleStatement>(tree));
+    case Kind::kShow:
+      return Show(context, sql::As<sql::ShowStatement>(tree));
+    case Kind::kDescribe:
+      return Describe(context, sql::As<sql::DescribeStatement>(tree));
+    case Kind::kUse:
+      UseSchema(session, sql::As<sql::UseStatement>(tree).schema);
+      return {};
+    case Kind::kExplain:
+      return ExplainConnection(context, sql::As<sql::ExplainStatement>(tree));
+    case Kind::kKill:
+      return Kill(context, sql::As<sql::KillStatement>(tree));
+    case Kind::kMaintainTable:
+      return MaintainTables(context, sql::As<sql::MaintainTableStatement>(tree));
+    case Kind::kGetDiagnostics:
+      return GetDiagnostics(context, sql::As<sql::GetDiagnosticsStatement>(tree));
+    case Kind::kPrepare:
+      return PrepareFromText(context, sql::As<sql::PrepareStatement>(tree));
+    case Kind::kDeallocate:
+      return Deallocate(context, sql::As<sql::DeallocateStatement>(tree));
+    case Kind::kAlterSystem:
+      return AlterSystem(context, sql::As<sql::AlterSystemStatement>(tree));
+    case Kind::kLockTables:
+      return LockTables(context, sql::As<sql::LockTablesStatement>(tree));
+    case Kind::kUnlockTables:
+      return UnlockTables(context);
+    case Kind::kFlush:
+      return Flush(context, sql::As<sql::FlushStatement>(tree));
+    case Kind::kLockInstance:
+      return LockInstance(context, sql::As<sql::LockInstanceStatement>(tree));
+    case Kind::kShutdown:
+      context.server.accounts().RequireGlobal(session, catalog::Privilege::kShutdown);
+      context.server.RequestStop();
+      return {};
+    case Kind::kResetPersist: {
+      const auto& reset = sql::As<sql::ResetPersistStatement>(tree);
+      context.server.accounts().RequireGlobal(session, catalog::Privilege::kSuper);
+      context.server.variables().persisted().Reset(session, reset.name, reset.if_exists);
+      return {};
+    }
+    case Kind::kXa:
+      return Xa(context, sql::As<sql::XaStatement>(tree));
+    case Kind::kCall:
+      return Call(context, sql::As<sql::CallStatement>(tree));
+    case Kind::kSignal:
+      return Signal(context, sql::As<sql::SignalStatement>(tree));
+    case Kind::kHelp:
+      return Help(context, sql::As<sql::HelpStatement>(tree));
+    case Kind::kUnsupported:
+      throw MakeError(ErrorCode::kNotSupportedYet, sql::As<sql::UnsupportedStatement>(tree).what);
+    default:
+      throw MakeError(ErrorCode::kNotSupportedYet, "this statement");
+  }
+}
+
+}  // namespace
+
+Dispatcher::Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMeasures& measures)
+    : runner_(runner),
+      server_(runner.server()),
+      session_(runner.session()),
+      bracket_(runner.bracket()),
+      committer_(runner.committer()),
+      plans_(plans),
+      measures_(measures) {}
+
+ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::ResultSink& sink) {
+  using Kind = Statement::Kind;
+  const Statement& tree = *request.tree;
+  session_.limits().Admit(tree);
+  // The steps of two-phase commit must not stop halfway.
+  const WorkMonitorScope monitor(tree.kind == Kind::kXa ? nullptr : &session_.limits());
+  if (session_.xa != nullptr) RequireAllowedInXa(session_, tree);
+  if (session_.handlers != nullptr) ReleaseHandlerTables(*session_.handlers, tree);
+  switch (tree.kind) {
+    case Kind::kSelect:
+    case Kind::kInsert:
+    case Kind::kLoadData:
+    case Kind::kDo:
+      return RunQueryOrChange(request, sink);
+    case Kind::kDelete:
+      if (ExecutedStatement done; DeleteGrants(runner_, request, &done.result)) return done;
+      return RunQueryOrChange(request, sink);
+    case Kind::kUpdate:
+      if (ExecutedStatement done; UpdateConsumers(runner_, request, &done.result)) return done;
+      return RunQueryOrChange(request, sink);
+    case Kind::kExplain:
+      if (sql::As<sql::ExplainStatement>(tree).statement == nullptr) break;
+      return RunQueryOrChange(request, sink);
+    case Kind::kExecute:
+      return RunExecute(request, sink);
+    case Kind::kHandler:
+      return RunHandler(request, sink);
+    case Kind::kCommit:
+      return RunCommit(request);
+    case Kind::kTruncateTable:
+      if (TruncateSums(runner_, sql::As<sql::TruncateTableStatement>(tree))) return {};
+      break;
+    default:
+      break;
+  }
+  plans_.EnterStage("executing");
+  if (exec::IsDdl(tree) || exec::IsAccountStatement(tree)) return RunDdl(request, sink);
+  return RunServerStatement(request, sink);
+}
+
+ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
+                                               exec::ResultSink& sink) {
+  plans_.EnterStage("preparing");
+  const HintedVariables hinted(runner_, session_, *request.tree);
+  if (request.tree->kind == Statement::Kind::kSelect && runner_.programs().running() == nullptr)
+    session_.LimitTime(hinted.time_limit_ms());
+  ExecutedStatement executed = bracket_.Run([&] { return plans_.Run(request, sink); });
+  // SET insert_id applies to one statement.
+  if (request.tree->kind == Statement::Kind::kInsert &&
+      session_.Variable(vars::InsertId()).integer != 0) {
+    session_.ApplyVariable(vars::InsertId(), {});
+  }
+  return executed;
+}
+
+/// Runs EXECUTE in a stored program. The CommandRunner resolves a client's EXECUTE itself, so that
+/// logs and statistics show the prepared statement.
+ExecutedStatement Dispatcher::RunExecute(const StatementRequest& request, exec::ResultSink& sink) {
+  const auto& execute = sql::As<sql::ExecuteStatement>(*request.tree);
+  std::vector<plan::Parameter> parameters;
+  Prepared& named = runner_.prepared_statements().Resolve(session_, execute, &parameters);
+  StatementRequest inner = request;
+  inner.tree = named.tree;
+  inner.text = named.text;
+  inner.slot = named.slot();
+  inner.parameters = parameters;
+  const StatementRunner::ParameterScope scope(runner_, parameters, &execute);
+  const RunningStatement running(session_, named);
+  return Dispatch(inner, sink);
+}
+
+ExecutedStatement Dispatcher::RunHandler(const StatementRequest& request, exec::ResultSink& sink) {
+  if (session_.HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
+  if (session_.handlers == nullptr) session_.handlers = std::make_unique<exec::Handlers>();
+  const auto& statement = sql::As<sql::HandlerStatement>(*request.tree);
+  return bracket_.Run(
+      [&] { return session_.handlers->Run(session_, statement, request.text, sink); });
+}
+
+ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
+  const auto& statement = sql::As<sql::CommitStatement>(*request.tree);
+  ExecutedStatement executed;
+  executed.chain = ChainsTransaction(session_, statement.chain);
+  executed.release = ReleasesConnection(session_, statement.release);
+  executed.needs_commit = session_.open_transaction() != nullptr;
+  if (!executed.needs_commit) EndTransactionScope(session_, executed.chain);
+  return executed;
+}
+
+ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::ResultSink& sink) {
+  const Statement& tree = *request.tree;
+  runner_.programs().GiveUpHolds();
+  if (exec::IsTemporaryDdl(tree)) return RunTemporaryDdl(request, sink);
+  committer_.CommitAndWait();
+  const bool temporary_only = ChangesOwnTablesOnly(session_, tree);
+  if (!server_.instance().is_writer() || session_.changes_refused()) {
+    if (temporary_only) return bracket_.Run([&] { return ExecuteDdl(request, sink); });
+    throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
+  }
+  committer_.AcquireDdlLock();
+  LockedDefinitions locked(session_, tree);
+  session_.OpenTransaction(/*explicitly=*/false);  // DDL commits even if autocommit is off.
+  ExecutedStatement executed = bracket_.Run([&] {
+    if (!temporary_only) session_.transaction().AnnounceChanges();
+    return ExecuteDdl(request, sink);
+  });
+  measures_.NoteDefinition(tree);
+  executed.needs_commit = !locked.follows();
+  if (locked.follows()) {  // The session's table locks can change only after the commit.
+    committer_.CommitAndWait();
+    locked.Committed();
+    committer_.ReleaseDdlLock();
+  }
+  FollowCurrentSchema(session_, &tree);
+  return executed;
+}
+
+/// Creates or drops a temporary table. No other session sees the table, so this causes no implicit
+/// commit and also works on a reader.
+ExecutedStatement Dispatcher::RunTemporaryDdl(const StatementRequest& request,
+                                              exec::ResultSink& sink) {
+  ExecutedStatement executed = bracket_.Run([&] { return ExecuteDdl(request, sink); });
+  if (session_.in_transaction()) {
+    auto& changes = session_.temporary_changes();
+    const bool creates = request.tree->kind == Statement::Kind::kCreateTable;
+    (creates ? changes.created : changes.dropped) = true;
+  }
+  return executed;
+}
+
+exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
+                                             exec::ResultSink& sink) {
+  if (session_.transaction_read_only())
+    throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
+  return exec::IsDdl(*request.tree)
+             ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)
+             : exec::ExecuteAccountStatement(session_, *request.tree, sink);
+}
+
+ExecutedStatement Dispatcher::RunServerStatement(const StatementRequest& request,
+                                                 exec::ResultSink& sink) {
+  StatementContext context{runner_, server_, session_, request.text, sink};
+  ExecutedStatement executed{.result = ExecuteServerStatement(context, *request.tree)};
+  executed.release = context.release;
+  return executed;
+}
+
+}  // namespace sixfold::server

@@ -1,0 +1,50 @@
+// Routes a parsed statement to the code that executes it:
+//
+//   queries and data changes      PlanRunner, in the session's transaction
+//   DDL and account management    core/exec/ddl.h, between two implicit commits
+//   all other statements          core/server/statements (declared in statements.h)
+//
+// The Dispatcher neither performs the statement's final commit nor replies. Both are left to the
+// StatementRunner.
+#pragma once
+
+#include "core/server/dispatch/statement_request.h"
+
+namespace sixfold::server {
+
+class Committer;
+class PlanRunner;
+class Server;
+class Session;
+class StatementMeasures;
+class StatementRunner;
+class TransactionBracket;
+
+class Dispatcher {
+ public:
+  Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMeasures& measures);
+
+  /// Executes the statement and sends its rows to `sink`. Throws SqlError, and in particular
+  /// ER_NOT_SUPPORTED_YET (1235) for a statement that MySQL has and Sixfold does not.
+  ExecutedStatement Dispatch(const StatementRequest& request, exec::ResultSink& sink);
+
+ private:
+  ExecutedStatement RunQueryOrChange(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunExecute(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunHandler(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunCommit(const StatementRequest& request);
+  ExecutedStatement RunDdl(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunTemporaryDdl(const StatementRequest& request, exec::ResultSink& sink);
+  exec::StatementResult ExecuteDdl(const StatementRequest& request, exec::ResultSink& sink);
+  ExecutedStatement RunServerStatement(const StatementRequest& request, exec::ResultSink& sink);
+
+  StatementRunner& runner_;
+  Server& server_;
+  Session& session_;
+  TransactionBracket& bracket_;
+  Committer& committer_;
+  PlanRunner& plans_;
+  StatementMeasures& measures_;
+};
+
+}  // namespace sixfold::server

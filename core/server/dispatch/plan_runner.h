@@ -1,0 +1,47 @@
+// Finds or builds the plan of a query or data change and executes it with core/exec.
+//
+// Plans nest when a statement calls a stored function or fires a trigger. The PlanRunner keeps the
+// stack of running plans, to stop an inner statement from changing a table that an outer one uses.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "core/server/dispatch/statement_request.h"
+
+namespace sixfold::server {
+
+class Session;
+class SessionPrograms;
+class StatementMeasures;
+class TransactionBracket;
+
+class PlanRunner {
+ public:
+  PlanRunner(Session& session, const TransactionBracket& bracket, SessionPrograms& programs,
+             StatementMeasures& measures)
+      : session_(session), bracket_(bracket), programs_(programs), measures_(measures) {}
+
+  /// Plans the statement unless its slot has a plan, and executes it. The caller must be inside
+  /// TransactionBracket::Run(). Throws SqlError.
+  exec::StatementResult Run(const StatementRequest& request, exec::ResultSink& sink);
+
+  /// Records the start of a stage for SHOW PROFILE. Does nothing inside a stored program.
+  void EnterStage(std::string_view stage);
+
+ private:
+  exec::StatementResult RunPrepared(const StatementRequest& request, exec::ResultSink& sink);
+  exec::PreparedStatement& FindOrBuildPlan(const StatementRequest& request);
+  exec::StatementResult Execute(exec::PreparedStatement& plan, const StatementRequest& request,
+                                exec::ResultSink& sink);
+  void RequireUnusedTargets(const exec::PreparedStatement& plan) const;
+  bool IsTopLevel() const;
+
+  Session& session_;
+  const TransactionBracket& bracket_;
+  SessionPrograms& programs_;
+  StatementMeasures& measures_;
+  std::vector<exec::PreparedStatement*> running_;  // The outermost plan comes first.
+};
+
+}  // namespace sixfold::server

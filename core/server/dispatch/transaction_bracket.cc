@@ -1,0 +1,62 @@
+#include "core/server/dispatch/transaction_bracket.h"
+
+#include <new>
+
+#include "core/server/session/session.h"
+#include "core/server/session/xa_branch.h"
+#include "core/txn/transaction.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::server {
+
+ExecutedStatement TransactionBracket::Run(Body body) {
+  if (in_function()) return {.result = RunInCallersStatement(body)};
+  const bool in_xa = session_.xa != nullptr && session_.xa->has_transaction();
+  txn::Transaction& transaction = session_.OpenTransaction(!session_.autocommit() || in_xa);
+  ExecutedStatement executed;
+  try {
+    transaction.BeginStatement();
+    executed.result = RunWithinMemoryLimit(body);
+    transaction.EndStatement();
+  } catch (const SqlError& error) {
+    if (error.code() == ErrorCode::kLockDeadlock) {
+      session_.TakeTransaction().reset();
+      if (in_xa) session_.xa->NoteRollback(error.code());
+    } else if (session_.in_transaction() && !transaction.options().autocommit) {
+      transaction.RollbackStatement();
+    } else {
+      session_.DropTransaction();
+    }
+    throw;
+  } catch (...) {
+    session_.DropTransaction();
+    throw;
+  }
+  executed.needs_commit = !session_.in_transaction();
+  return executed;
+}
+
+exec::StatementResult TransactionBracket::RunInCallersStatement(Body body) {
+  txn::Transaction& transaction = session_.transaction();
+  transaction.BeginInnerStatement();
+  exec::StatementResult result;
+  try {
+    result = RunWithinMemoryLimit(body);
+  } catch (...) {
+    transaction.RollbackInnerStatement();
+    throw;
+  }
+  transaction.EndInnerStatement();
+  return result;
+}
+
+exec::StatementResult TransactionBracket::RunWithinMemoryLimit(Body body) {
+  try {
+    return body();
+  } catch (const std::bad_alloc&) {
+    throw session_.limits().OutOfMemoryError();
+  }
+}
+
+}  // namespace sixfold::server

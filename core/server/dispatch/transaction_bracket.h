@@ -1,0 +1,40 @@
+// Makes each statement atomic within the transaction of its session.
+//
+// A statement that fails is rolled back alone, and the transaction stays open. The exceptions are a
+// deadlock and an autocommit statement, which roll back the whole transaction.
+#pragma once
+
+#include <absl/functional/function_ref.h>
+
+#include "core/server/dispatch/statement_request.h"
+
+namespace sixfold::server {
+
+class Session;
+
+class TransactionBracket {
+ public:
+  using Body = absl::FunctionRef<exec::StatementResult()>;
+
+  explicit TransactionBracket(Session& session) : session_(session) {}
+
+  /// Runs `body` as one statement, and opens a transaction first if none is open. It does not
+  /// commit: the result says whether the caller must. Rolls back and rethrows if `body` throws.
+  /// Throws ER_OUT_OF_RESOURCES (1041) if `body` exceeds the memory limit.
+  ExecutedStatement Run(Body body);
+
+  /// Marks the start of a stored function or trigger. Until LeaveFunction(), statements run inside
+  /// the calling statement and never commit.
+  void EnterFunction() { ++function_depth_; }
+  void LeaveFunction() { --function_depth_; }
+  bool in_function() const { return function_depth_ > 0; }
+
+ private:
+  exec::StatementResult RunInCallersStatement(Body body);
+  exec::StatementResult RunWithinMemoryLimit(Body body);
+
+  Session& session_;
+  int function_depth_ = 0;
+};
+
+}  // namespace sixfold::server
