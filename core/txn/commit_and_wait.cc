@@ -1,27 +1,58 @@
 #include "core/txn/commit_and_wait.h"
 
-#include <condition_variable>
-#include <mutex>
+#include <memory>
 #include <optional>
 
 #include "core/base/blocking.h"
+#include "core/base/check.h"
+#include "core/base/mutex.h"
 
 namespace sixfold::txn {
+namespace {
+
+/// Passes the result of one commit from its callback to the waiting thread.
+template <typename Result>
+class CommitFuture {
+ public:
+  void Set(Result result) {
+    MutexLock lock(mutex_);
+    CHECK(!result_.has_value(), "the callback of a commit runs exactly once");
+    result_ = result;
+    decided_.NotifyOne();
+  }
+
+  Result Wait() {
+    MutexLock lock(mutex_);
+    while (!result_.has_value()) decided_.Wait(mutex_);
+    return *result_;
+  }
+
+ private:
+  Mutex mutex_;
+  ConditionVariable decided_;
+  std::optional<Result> result_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace
 
 CommitResult CommitAndWaitFor(Transaction& transaction) {
-  std::mutex mutex;
-  std::condition_variable decided;
-  std::optional<CommitResult> outcome;
-  transaction.Commit([&](CommitResult result) {
-    std::lock_guard<std::mutex> lock(mutex);
-    outcome = result;
-    decided.notify_one();
+  CommitFuture<CommitResult> future;
+  transaction.Commit([&future](CommitResult result) { future.Set(result); });
+  BlockingScope blocking;
+  const CommitResult result = future.Wait();
+  if (result == CommitResult::kOk) transaction.CommitTemporaryTables();
+  return result;
+}
+
+CommitDecision CommitAndWaitFor(storage::VolumeWriter& writer,
+                                const storage::CommitRequest& request) {
+  // The callback shares ownership, so that it stays valid if an exception ends this call early.
+  const auto future = std::make_shared<CommitFuture<CommitDecision>>();
+  writer.Commit(request, [future](storage::CommitOutcome outcome, Lsn lsn) {
+    future->Set({outcome, lsn});
   });
   BlockingScope blocking;
-  std::unique_lock<std::mutex> lock(mutex);
-  decided.wait(lock, [&] { return outcome.has_value(); });
-  if (*outcome == CommitResult::kOk) transaction.CommitTemporaryTables();
-  return *outcome;
+  return future->Wait();
 }
 
 }  // namespace sixfold::txn

@@ -1,11 +1,26 @@
-// For transactions of the server's own, which no client waits for.
+// Commits that block the calling thread until the outcome is known. The server uses them for its
+// own transactions, for the steps of online DDL and for XA. A client's COMMIT does not block.
 #pragma once
 
+#include "core/base/ids.h"
 #include "core/txn/transaction.h"
+#include "storage/client/volume.h"
 
 namespace sixfold::txn {
 
-/// Commits and waits, bracketed, for the outcome.
+/// Holds the values that a VolumeWriter passes to the callback of a commit.
+struct CommitDecision {
+  storage::CommitOutcome outcome = storage::CommitOutcome::kRefused;
+  Lsn lsn;
+};
+
+/// Commits `transaction` and waits for the result inside a BlockingScope. Applies the changes to
+/// temporary tables if the result is kOk.
 CommitResult CommitAndWaitFor(Transaction& transaction);
+
+/// Submits `request` to `writer` and waits for the outcome inside a BlockingScope. The caller is
+/// responsible for reporting a durable commit to the TransactionManager.
+CommitDecision CommitAndWaitFor(storage::VolumeWriter& writer,
+                                const storage::CommitRequest& request);
 
 }  // namespace sixfold::txn

@@ -1,17 +1,15 @@
 #include "core/txn/online_ddl/build_index.h"
 
 #include <algorithm>
-#include <condition_variable>
 #include <deque>
 #include <map>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/txn/catalog/catalog_writer.h"
+#include "core/txn/commit_and_wait.h"
 #include "core/txn/commit_refusal.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/txn/encoding/keyspace.h"
@@ -37,27 +35,10 @@ Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
   storage::VolumeWriter* writer = manager.writer();
   if (writer == nullptr) throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   request.txn = manager.NewTransactionId();
-  struct Wait {
-    std::mutex mutex;
-    std::condition_variable decided;
-    bool done = false;
-    storage::CommitOutcome outcome{};
-    Lsn lsn;
-  };
-  const auto wait = std::make_shared<Wait>();
-  writer->Commit(request, [wait](storage::CommitOutcome outcome, Lsn lsn) {
-    std::lock_guard<std::mutex> lock(wait->mutex);
-    wait->done = true;
-    wait->outcome = outcome;
-    wait->lsn = lsn;
-    wait->decided.notify_one();
-  });
-  BlockingScope blocking;
-  std::unique_lock<std::mutex> lock(wait->mutex);
-  wait->decided.wait(lock, [&] { return wait->done; });
+  const CommitDecision decision = CommitAndWaitFor(*writer, request);
   // Undecided entries of an index nobody knows do no harm: the statement may simply be repeated.
-  if (wait->outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
-  return wait->lsn;
+  if (decision.outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
+  return decision.lsn;
 }
 
 /// Entries on their way to the volume; those of a temporary table are its transaction's.

@@ -2,11 +2,9 @@
 
 #include <absl/cleanup/cleanup.h>
 
-#include <condition_variable>
-
-#include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/txn/catalog/catalog_store.h"
+#include "core/txn/commit_and_wait.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/transaction_manager.h"
@@ -18,26 +16,6 @@ namespace {
 
 /// Of one row: the volume's rows are small, as those of out-of-row values.
 constexpr size_t kPieceBytes = 64 * 1024;
-
-struct Decided {
-  storage::CommitOutcome outcome = storage::CommitOutcome::kRefused;
-  Lsn lsn;
-};
-
-Decided CommitAndWaitFor(storage::VolumeWriter& writer, const storage::CommitRequest& request) {
-  std::mutex mutex;
-  std::condition_variable told;
-  std::optional<Decided> decided;
-  writer.Commit(request, [&](storage::CommitOutcome outcome, Lsn lsn) {
-    std::lock_guard lock(mutex);
-    decided = Decided{outcome, lsn};
-    told.notify_one();
-  });
-  BlockingScope blocking;
-  std::unique_lock lock(mutex);
-  told.wait(lock, [&] { return decided.has_value(); });
-  return *decided;
-}
 
 /// Calls visit(key, piece) for the pieces of all branches, each branch's in order.
 template <typename Visit>
@@ -103,7 +81,7 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
   // Numbers it took must not be taken again, whoever is the writer when it is decided.
   std::vector<std::string> bytes;
   own->CollectSequences(&request, &bytes);
-  const Decided decided = CommitAndWaitFor(*writer, request);
+  const CommitDecision decided = CommitAndWaitFor(*writer, request);
   branch.transaction = std::move(own);
   if (decided.outcome == storage::CommitOutcome::kRefused) {
     Forget(&branch);
@@ -156,7 +134,7 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
   for (const std::string& key : branch.keys) {
     request.mutations.push_back({storage::MutationKind::kDelete, key, {}});
   }
-  const Decided decided = CommitAndWaitFor(*writer, request);
+  const CommitDecision decided = CommitAndWaitFor(*writer, request);
   if (decided.outcome == storage::CommitOutcome::kRefused) return CommitResult::kRefused;
   std::move(keep_prepared).Cancel();
   if (!commit) own.core()->row_deltas.clear();
