@@ -62,6 +62,21 @@ class ABSL_SCOPED_LOCKABLE MutexLock {
   bool held_ = true;
 };
 
+/// Releases a mutex that the caller holds, and acquires it again at the end of the scope, also when
+/// an exception is thrown.
+class ABSL_SCOPED_LOCKABLE MutexUnlock {
+ public:
+  explicit MutexUnlock(Mutex& mutex) ABSL_UNLOCK_FUNCTION(mutex) : mutex_(mutex) {
+    mutex_.Unlock();
+  }
+  MutexUnlock(const MutexUnlock&) = delete;
+  MutexUnlock& operator=(const MutexUnlock&) = delete;
+  ~MutexUnlock() ABSL_UNLOCK_FUNCTION() { mutex_.Lock(); }
+
+ private:
+  Mutex& mutex_;
+};
+
 /// Lets a thread sleep until another thread changes state that a Mutex protects. A wait can end
 /// spuriously, so the caller tests its condition in a loop.
 class ConditionVariable {

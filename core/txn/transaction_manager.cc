@@ -52,9 +52,9 @@ void TransactionManager::SetWriter(storage::VolumeWriter* writer) {
     ForgetUndecided();
     catalog_.NoteChange(reader_.Progress().catalog);
     ids_.Begin(writer->epoch());
-    std::lock_guard<std::mutex> sequences(sequences_mutex_);
+    MutexLock sequences(sequences_mutex_);
     sequences_.clear();
-    std::lock_guard<std::mutex> rows(rows_mutex_);
+    MutexLock rows(rows_mutex_);
     rows_.clear();
   }
   if (writer != nullptr) {
@@ -100,19 +100,20 @@ void TransactionManager::WaitApplied(Lsn lsn, const std::atomic<int>* killed) {
 
 // ---- sequences ----
 
-uint64_t& TransactionManager::LoadSequence(std::unique_lock<std::mutex>& lock, SequenceKind kind,
-                                           uint64_t id, uint64_t initial) {
+uint64_t& TransactionManager::LoadSequence(SequenceKind kind, uint64_t id, uint64_t initial) {
   const auto key = std::make_pair(kind, id);
   auto it = sequences_.find(key);
   if (it == sequences_.end()) {
-    lock.unlock();
-    // Everything logged before this process became the writer is readable once it is durable.
-    const Lsn newest = SnapshotLsn();
-    WaitApplied(newest, nullptr);
-    auto view = reader_.OpenView(newest);
-    if (!view.ok()) ThrowStorageError(view.status());
-    const uint64_t stored = CatalogReader(**view, nullptr).Sequence(kind, id);
-    lock.lock();
+    uint64_t stored = 0;
+    {
+      const MutexUnlock unlock(sequences_mutex_);
+      // Everything logged before this process became the writer is readable once it is durable.
+      const Lsn newest = SnapshotLsn();
+      WaitApplied(newest, nullptr);
+      auto view = reader_.OpenView(newest);
+      if (!view.ok()) ThrowStorageError(view.status());
+      stored = CatalogReader(**view, nullptr).Sequence(kind, id);
+    }
     it = sequences_.try_emplace(key, std::max(stored, initial)).first;
   }
   return it->second;
@@ -120,9 +121,9 @@ uint64_t& TransactionManager::LoadSequence(std::unique_lock<std::mutex>& lock, S
 
 uint64_t TransactionManager::TakeNumbers(SequenceKind kind, uint64_t id, uint64_t count,
                                          uint64_t* last) {
-  std::unique_lock<std::mutex> lock(sequences_mutex_);
+  MutexLock lock(sequences_mutex_);
   const uint64_t initial = kind == SequenceKind::kIds ? kFirstUserTable.value() - 1 : 0;
-  uint64_t& taken = LoadSequence(lock, kind, id, initial);
+  uint64_t& taken = LoadSequence(kind, id, initial);
   const uint64_t first = taken + 1;
   taken += count;
   *last = taken;
@@ -148,8 +149,8 @@ uint64_t TakeSteps(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t
 uint64_t TransactionManager::TakeAutoIncrement(const catalog::TableDef& table, uint64_t count,
                                                uint64_t increment, uint64_t offset,
                                                uint64_t* last) {
-  std::unique_lock<std::mutex> lock(sequences_mutex_);
-  uint64_t& taken = LoadSequence(lock, SequenceKind::kAutoIncrement, table.id.value(),
+  MutexLock lock(sequences_mutex_);
+  uint64_t& taken = LoadSequence(SequenceKind::kAutoIncrement, table.id.value(),
                                  table.initial_auto_increment - 1);
   const uint64_t first = TakeSteps(&taken, count, increment, offset);
   *last = taken;
@@ -157,30 +158,30 @@ uint64_t TransactionManager::TakeAutoIncrement(const catalog::TableDef& table, u
 }
 
 bool TransactionManager::RaiseSequence(SequenceKind kind, uint64_t id, uint64_t value) {
-  std::unique_lock<std::mutex> lock(sequences_mutex_);
-  uint64_t& taken = LoadSequence(lock, kind, id, 0);
+  MutexLock lock(sequences_mutex_);
+  uint64_t& taken = LoadSequence(kind, id, 0);
   if (value <= taken) return false;
   taken = value;
   return true;
 }
 
 bool TransactionManager::LowerSequence(SequenceKind kind, uint64_t id, uint64_t from, uint64_t to) {
-  std::unique_lock<std::mutex> lock(sequences_mutex_);
-  uint64_t& taken = LoadSequence(lock, kind, id, 0);
+  MutexLock lock(sequences_mutex_);
+  uint64_t& taken = LoadSequence(kind, id, 0);
   if (taken != from) return false;
   taken = to;
   return true;
 }
 
 void TransactionManager::SetSequence(SequenceKind kind, uint64_t id, uint64_t last) {
-  std::lock_guard<std::mutex> lock(sequences_mutex_);
+  MutexLock lock(sequences_mutex_);
   sequences_[{kind, id}] = last;
 }
 
 uint64_t TransactionManager::NextAutoIncrement(const catalog::TableDef& table) {
   if (is_writer()) {
-    std::unique_lock<std::mutex> lock(sequences_mutex_);
-    return LoadSequence(lock, SequenceKind::kAutoIncrement, table.id.value(),
+    MutexLock lock(sequences_mutex_);
+    return LoadSequence(SequenceKind::kAutoIncrement, table.id.value(),
                         table.initial_auto_increment - 1) +
            1;
   }
@@ -193,31 +194,32 @@ uint64_t TransactionManager::NextAutoIncrement(const catalog::TableDef& table) {
 
 // ---- row counts ----
 
-TransactionManager::RowCount& TransactionManager::LoadRows(std::unique_lock<std::mutex>& lock,
-                                                           TableId table) {
+TransactionManager::RowCount& TransactionManager::LoadRows(TableId table) {
   const auto it = rows_.find(table);
   const uint64_t now_ms = clock_.MonotonicMillis();
   const bool old =
       !is_writer() && it != rows_.end() && now_ms - it->second.read_ms > kRowCountAgeMs;
   if (it != rows_.end() && !old) return it->second;
-  lock.unlock();
-  auto view = reader_.OpenView(reader_.Progress().applied);
-  if (!view.ok()) ThrowStorageError(view.status());
-  const int64_t stored = static_cast<int64_t>(CatalogReader(**view, nullptr).TableRows(table));
-  lock.lock();
+  int64_t stored = 0;
+  {
+    const MutexUnlock unlock(rows_mutex_);
+    auto view = reader_.OpenView(reader_.Progress().applied);
+    if (!view.ok()) ThrowStorageError(view.status());
+    stored = static_cast<int64_t>(CatalogReader(**view, nullptr).TableRows(table));
+  }
   RowCount& count = rows_[table];
   if (count.read_ms == 0 || old) count = {stored, stored, now_ms};
   return count;
 }
 
 uint64_t TransactionManager::EstimatedRows(const catalog::TableDef& table) {
-  std::unique_lock<std::mutex> lock(rows_mutex_);
-  return static_cast<uint64_t>(std::max<int64_t>(0, LoadRows(lock, table.id).rows));
+  MutexLock lock(rows_mutex_);
+  return static_cast<uint64_t>(std::max<int64_t>(0, LoadRows(table.id).rows));
 }
 
 bool TransactionManager::RowsToPersist(TableId table, int64_t delta, uint64_t* rows) {
-  std::unique_lock<std::mutex> lock(rows_mutex_);
-  RowCount& count = LoadRows(lock, table);
+  MutexLock lock(rows_mutex_);
+  RowCount& count = LoadRows(table);
   const int64_t after = std::max<int64_t>(0, count.rows + delta);
   const int64_t moved = std::abs(after - count.persisted);
   // Estimates that are off by a sixteenth are good enough.
@@ -228,7 +230,7 @@ bool TransactionManager::RowsToPersist(TableId table, int64_t delta, uint64_t* r
 }
 
 void TransactionManager::AddRows(TableId table, int64_t delta) {
-  std::lock_guard<std::mutex> lock(rows_mutex_);
+  MutexLock lock(rows_mutex_);
   const auto it = rows_.find(table);
   if (it != rows_.end()) it->second.rows += delta;
 }
@@ -244,7 +246,7 @@ void TransactionManager::NoteCommit(Lsn lsn) {
 void TransactionManager::Finish(const std::shared_ptr<TransactionCore>& core,
                                 storage::CommitOutcome outcome, Lsn lsn) {
   if (outcome == storage::CommitOutcome::kUnknown) {
-    std::lock_guard<std::mutex> lock(undecided_mutex_);
+    MutexLock lock(undecided_mutex_);
     undecided_.push_back({core, lsn});
     return;
   }
@@ -267,7 +269,7 @@ void TransactionManager::SettleUndecided() {
   for (const storage::DecidedCommit& commit : writer->TakeDecided()) told[commit.txn] = commit.lsn;
   std::vector<Undecided> decided;
   {
-    std::lock_guard<std::mutex> lock(undecided_mutex_);
+    MutexLock lock(undecided_mutex_);
     for (Undecided& commit : undecided_) {
       const auto named = told.find(commit.core->owner.id());
       if (named != told.end()) commit.lsn = named->second;
@@ -287,7 +289,7 @@ void TransactionManager::SettleUndecided() {
 void TransactionManager::ForgetUndecided() {
   std::vector<Undecided> decided;
   {
-    std::lock_guard<std::mutex> lock(undecided_mutex_);
+    MutexLock lock(undecided_mutex_);
     decided.swap(undecided_);
   }
   for (const Undecided& commit : decided) locks_.ReleaseAll(commit.core->owner);

@@ -16,10 +16,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <unordered_map>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/txn/catalog/catalog_cache.h"
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/freshness.h"
@@ -124,9 +124,12 @@ class TransactionManager {
     uint64_t read_ms = 0;
   };
 
-  uint64_t& LoadSequence(std::unique_lock<std::mutex>& lock, SequenceKind kind, uint64_t id,
-                         uint64_t initial);
-  RowCount& LoadRows(std::unique_lock<std::mutex>& lock, TableId table);
+  /// Returns the highest number taken from a sequence. On first use, releases the mutex while it
+  /// reads the stored value.
+  uint64_t& LoadSequence(SequenceKind kind, uint64_t id, uint64_t initial)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(sequences_mutex_);
+  /// Returns the cached row count of a table. Releases the mutex while it reads the stored count.
+  RowCount& LoadRows(TableId table) ABSL_EXCLUSIVE_LOCKS_REQUIRED(rows_mutex_);
 
   storage::VolumeReader& reader_;
   Clock& clock_;
@@ -141,16 +144,18 @@ class TransactionManager {
   TableUses table_uses_;
   IndexStatistics index_statistics_;
 
-  std::mutex sequences_mutex_;
-  std::map<std::pair<SequenceKind, uint64_t>, uint64_t> sequences_;  // highest number taken
-  std::mutex rows_mutex_;
-  std::unordered_map<TableId, RowCount> rows_;
-  std::mutex undecided_mutex_;
+  Mutex sequences_mutex_;
+  std::map<std::pair<SequenceKind, uint64_t>, uint64_t> sequences_
+      ABSL_GUARDED_BY(sequences_mutex_);  // highest number taken
+  Mutex rows_mutex_;
+  std::unordered_map<TableId, RowCount> rows_ ABSL_GUARDED_BY(rows_mutex_);
+  Mutex undecided_mutex_;
   struct Undecided {
     std::shared_ptr<TransactionCore> core;
     Lsn lsn;
   };
-  std::vector<Undecided> undecided_;  // outcome unknown: locks stay until it is decided
+  std::vector<Undecided> undecided_
+      ABSL_GUARDED_BY(undecided_mutex_);  // outcome unknown: locks stay until it is decided
   const std::unique_ptr<PreparedTransactions> prepared_;
   const std::unique_ptr<ChangeLogs> change_logs_;
 };

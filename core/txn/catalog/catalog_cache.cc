@@ -43,7 +43,7 @@ std::unique_ptr<storage::ReadView> CatalogCache::OpenFreshView() {
 
 std::shared_ptr<CatalogCache::Generation> CatalogCache::Current() {
   const Lsn catalog = CatalogLsn();
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   if (current_ == nullptr || current_->catalog < catalog) {
     current_ = std::make_shared<Generation>();
     current_->catalog = catalog;
@@ -56,7 +56,7 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
                                        Load load) {
   const std::shared_ptr<Generation> generation = Current();
   {
-    std::lock_guard<std::mutex> lock(generation->mutex);
+    MutexLock lock(generation->mutex);
     const auto it = ((*generation).*map).find(key);
     if (it != ((*generation).*map).end()) return it->second;
   }
@@ -67,7 +67,7 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
   loaded.definition = load(reader, &loaded.written);
   // Newer than the generation's LSN is fine to hand out, but it may already be outdated.
   if (CatalogLsn() == generation->catalog) {
-    std::lock_guard<std::mutex> lock(generation->mutex);
+    MutexLock lock(generation->mutex);
     // Clients can ask for any number of names that do not exist.
     constexpr size_t kMaxEntriesWithMisses = 20'000, kMaxMissKeyBytes = 512;
     Definitions<T>& definitions = (*generation).*map;
@@ -110,7 +110,7 @@ catalog::TablePtr CatalogCache::KnownTable(TableId id) {
     return table.id == id;
   };
   const std::shared_ptr<Generation> generation = Current();
-  std::lock_guard<std::mutex> lock(generation->mutex);
+  MutexLock lock(generation->mutex);
   for (const auto& [name, table] : generation->tables)
     if (table.definition != nullptr && has_rows(*table.definition)) return table.definition;
   return nullptr;
@@ -141,7 +141,7 @@ CachedDefinition<geometry::ReferenceSystemPtr> CatalogCache::ReferenceSystem(uin
 catalog::AccountSetPtr CatalogCache::Accounts() {
   const std::shared_ptr<Generation> generation = Current();
   {
-    std::lock_guard<std::mutex> lock(generation->mutex);
+    MutexLock lock(generation->mutex);
     if (generation->accounts != nullptr) return generation->accounts;
   }
   const SharedWorkScope for_instance;
@@ -149,7 +149,7 @@ catalog::AccountSetPtr CatalogCache::Accounts() {
   auto accounts =
       std::make_shared<const catalog::AccountSet>(CatalogReader(*view, nullptr).Accounts());
   if (CatalogLsn() == generation->catalog) {
-    std::lock_guard<std::mutex> lock(generation->mutex);
+    MutexLock lock(generation->mutex);
     generation->accounts = accounts;
   }
   return accounts;

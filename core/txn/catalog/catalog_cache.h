@@ -8,13 +8,13 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
 #include "core/base/checksum.h"
+#include "core/base/mutex.h"
 #include "core/catalog/accounts.h"
 #include "core/catalog/definitions.h"
 #include "core/types/geometry/reference_systems.h"
@@ -56,13 +56,13 @@ class CatalogCache {
   /// What was loaded while one catalog LSN stood.
   struct Generation {
     Lsn catalog;
-    std::mutex mutex;
-    Definitions<catalog::SchemaPtr> schemas;
-    Definitions<catalog::TablePtr> tables;
-    Definitions<catalog::ViewPtr> views;
-    Definitions<catalog::RoutinePtr> routines;
-    Definitions<geometry::ReferenceSystemPtr> reference_systems;
-    catalog::AccountSetPtr accounts;
+    Mutex mutex;
+    Definitions<catalog::SchemaPtr> schemas ABSL_GUARDED_BY(mutex);
+    Definitions<catalog::TablePtr> tables ABSL_GUARDED_BY(mutex);
+    Definitions<catalog::ViewPtr> views ABSL_GUARDED_BY(mutex);
+    Definitions<catalog::RoutinePtr> routines ABSL_GUARDED_BY(mutex);
+    Definitions<geometry::ReferenceSystemPtr> reference_systems ABSL_GUARDED_BY(mutex);
+    catalog::AccountSetPtr accounts ABSL_GUARDED_BY(mutex);
   };
 
   std::shared_ptr<Generation> Current();
@@ -71,8 +71,8 @@ class CatalogCache {
 
   storage::VolumeReader& reader_;
   std::atomic<uint64_t> own_change_{0};
-  std::mutex mutex_;  // guards current_
-  std::shared_ptr<Generation> current_;
+  Mutex mutex_;
+  std::shared_ptr<Generation> current_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn

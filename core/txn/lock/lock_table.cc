@@ -1,8 +1,8 @@
 #include "core/txn/lock/lock_table.h"
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "core/base/blocking.h"
@@ -160,7 +160,7 @@ LockOutcome LockTable::LockGap(LockOwner& owner, std::string_view index_prefix,
 
 LockOutcome LockTable::Acquire(Request& request, const LockPatience& patience) {
   request.owner->touched_ = true;
-  std::unique_lock<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   request.index = &IndexOf(request.prefix);
   if (HeldAlready(request)) return LockOutcome::kAlreadyHeld;
   if (!Blocked(request)) {
@@ -169,11 +169,10 @@ LockOutcome LockTable::Acquire(Request& request, const LockPatience& patience) {
   if (patience.wait != LockWait::kWait || patience.timeout_ms == 0) {
     return patience.wait == LockWait::kWait ? LockOutcome::kTimeout : LockOutcome::kUnavailable;
   }
-  return Wait(lock, request, patience);
+  return Wait(request, patience);
 }
 
-LockOutcome LockTable::Wait(std::unique_lock<std::mutex>& lock, Request& request,
-                            const LockPatience& patience) {
+LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
   waits_.fetch_add(1, std::memory_order_relaxed);
   request.state = Request::State::kWaiting;
   request.index->waiters.push_back(&request);
@@ -183,16 +182,20 @@ LockOutcome LockTable::Wait(std::unique_lock<std::mutex>& lock, Request& request
   }
   const std::vector<Deadlock> deadlocks = BreakDeadlocks(request);
 
-  lock.unlock();
-  if (deadlock_observer_)
-    for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
-  if (patience.waiter != nullptr) patience.waiter->BeforeWait();
-  if (patience.waiting != nullptr)  // first: who hears of the stretch wants to know what it is for
-    patience.waiting->store(patience.what, std::memory_order_relaxed);
-  BlockingScope blocking;
-  const uint64_t began_ns = clock_.MonotonicNanos();
+  std::optional<BlockingScope> blocking;
+  uint64_t began_ns = 0;
+  {
+    const MutexUnlock unlock(mutex_);
+    if (deadlock_observer_)
+      for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
+    if (patience.waiter != nullptr) patience.waiter->BeforeWait();
+    if (patience.waiting !=
+        nullptr)  // first: who hears of the stretch wants to know what it is for
+      patience.waiting->store(patience.what, std::memory_order_relaxed);
+    blocking.emplace();
+    began_ns = clock_.MonotonicNanos();
+  }
   const uint64_t deadline_ms = began_ns / 1'000'000 + patience.timeout_ms;
-  lock.lock();
   LockOutcome outcome = LockOutcome::kWaited;
   while (request.state == Request::State::kWaiting) {
     const uint64_t now_ms = clock_.MonotonicMillis();
@@ -204,8 +207,8 @@ LockOutcome LockTable::Wait(std::unique_lock<std::mutex>& lock, Request& request
       outcome = LockOutcome::kTimeout;
       break;
     }
-    request.owner->wake_.wait_for(
-        lock, std::chrono::milliseconds(std::min(deadline_ms - now_ms, kKillPollMs)));
+    const uint64_t sleep_ms = std::min(deadline_ms - now_ms, kKillPollMs);
+    request.owner->wake_.WaitFor(mutex_, static_cast<int64_t>(sleep_ms * 1000));
   }
   if (patience.waiting != nullptr)
     patience.waiting->store(WaitFor::kNothing, std::memory_order_relaxed);
@@ -394,7 +397,7 @@ void LockTable::GrantWaiters(IndexLocks& index) {
     if (request.state == Request::State::kWaiting && !Blocked(request)) {
       it = index.waiters.erase(it);
       Grant(request);
-      request.owner->wake_.notify_all();
+      request.owner->wake_.NotifyAll();
     } else {
       ++it;
     }
@@ -418,7 +421,7 @@ std::vector<Deadlock> LockTable::BreakDeadlocks(Request& request) {
     CHECK(victim->waiting_ != nullptr);
     found.push_back(Describe(path, victim));
     victim->waiting_->state = Request::State::kVictim;
-    victim->wake_.notify_all();
+    victim->wake_.NotifyAll();
   }
   return found;
 }
@@ -461,6 +464,7 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
   const Request* request = from->waiting_;
   if (request == nullptr || request->state != Request::State::kWaiting) return false;
   return AnyBlocker(*request, [&](LockOwner* blocker) {
+    mutex_.AssertHeld();
     if (blocker->in_front_ != nullptr) blocker = blocker->in_front_;
     if (blocker == target) return true;
     if (std::find(visited->begin(), visited->end(), blocker) != visited->end()) return false;
@@ -474,7 +478,7 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
 
 template <typename ModeOf>
 void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of) {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   IndexLocks& index = IndexOf(IndexPrefixOf(key));
   const auto queue = index.queues.find(key);
   if (queue == index.queues.end()) return;
@@ -501,7 +505,7 @@ void LockTable::TakeBackRecord(LockOwner& owner, std::string_view key) {
 
 void LockTable::ReleaseAll(LockOwner& owner) {
   if (!owner.touched_) return;
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   CHECK(owner.waiting_ == nullptr);
   std::vector<IndexLocks*> waited;
   const auto note = [&waited](IndexLocks* index) {
@@ -523,7 +527,7 @@ void LockTable::ReleaseAll(LockOwner& owner) {
 }
 
 bool LockTable::IsAwaited(const LockOwner& owner) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
     for (const Request* request : l->index->waiters) {
       if (request->state != Request::State::kWaiting) continue;
@@ -535,7 +539,7 @@ bool LockTable::IsAwaited(const LockOwner& owner) const {
 }
 
 std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   std::vector<HeldLock> held;
   for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
     const std::string& key = l->queue->first;
@@ -550,7 +554,7 @@ std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
 }
 
 std::vector<ShownLock> LockTable::All() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   std::vector<ShownLock> all;
   for (const auto& [prefix, index] : indexes_) {
     for (const auto& [key, queue] : index->queues) {
@@ -598,7 +602,7 @@ std::string LockTable::PrefixOf(const IndexLocks& index, std::string_view key) c
 
 void LockTable::Restore(LockOwner& owner, const HeldLock& held) {
   owner.touched_ = true;
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   IndexLocks& index = IndexOf(held.index);
   if (held.range) {
     AddRange(owner, index, held.low, held.high, held.closed, held.mode);
@@ -608,7 +612,7 @@ void LockTable::Restore(LockOwner& owner, const HeldLock& held) {
 }
 
 size_t LockTable::held_locks() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   size_t count = 0;
   for (const auto& [prefix, index] : indexes_) {
     for (const auto& [key, queue] : index->queues) {
@@ -620,7 +624,7 @@ size_t LockTable::held_locks() const {
 }
 
 bool LockTable::HoldsRecord(LockOwner& owner, std::string_view key, LockMode mode) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   const auto index = indexes_.find(IndexPrefixOf(key));
   if (index == indexes_.end()) return false;
   Request request{Request::Kind::kRecord, &owner, index->second.get(), {}, {}, key, mode};
@@ -628,7 +632,7 @@ bool LockTable::HoldsRecord(LockOwner& owner, std::string_view key, LockMode mod
 }
 
 size_t LockTable::waiting() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   size_t count = 0;
   for (const auto& [prefix, index] : indexes_) count += index->waiters.size();
   return count;

@@ -35,11 +35,9 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <cstdint>
 #include <list>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -47,6 +45,7 @@
 
 #include "core/base/checksum.h"
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold {
@@ -179,36 +178,41 @@ class LockTable {
   struct Request;
   using Queues = std::map<std::string, RecordLock*, std::less<>>;
 
-  IndexLocks& IndexOf(std::string_view prefix);
-  std::string PrefixOf(const IndexLocks& index, std::string_view key) const;
+  IndexLocks& IndexOf(std::string_view prefix) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  std::string PrefixOf(const IndexLocks& index, std::string_view key) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   LockOutcome Acquire(Request& request, const LockPatience& patience);
-  LockOutcome Wait(std::unique_lock<std::mutex>& lock, Request& request,
-                   const LockPatience& patience);
-  bool HeldAlready(const Request& request) const;
+  LockOutcome Wait(Request& request, const LockPatience& patience)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool HeldAlready(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   template <typename Visit>
-  bool AnyBlocker(const Request& request, Visit visit) const;
-  bool Blocked(const Request& request) const;
+  bool AnyBlocker(const Request& request, Visit visit) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool Blocked(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// False: the owner held as much already.
-  bool Grant(Request& request);
+  bool Grant(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// `mode_of` says what the owner's lock of the record becomes; kNone: it goes.
   template <typename ModeOf>
   void LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of);
-  bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode);
+  bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void AddRange(LockOwner& owner, IndexLocks& index, std::string_view low, std::string_view high,
-                bool closed, LockMode mode);
-  void RemoveRecord(RecordLock* lock);
-  void GrantWaiters(IndexLocks& index);
-  std::vector<Deadlock> BreakDeadlocks(Request& request);
-  Deadlock Describe(const std::vector<LockOwner*>& circle, const LockOwner* victim) const;
+                bool closed, LockMode mode) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void RemoveRecord(RecordLock* lock) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void GrantWaiters(IndexLocks& index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  std::vector<Deadlock> BreakDeadlocks(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  Deadlock Describe(const std::vector<LockOwner*>& circle, const LockOwner* victim) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// What of the holder's is in the way of the request.
-  HeldLock InTheWay(const Request& request, const LockOwner& holder) const;
-  ShownLock Show(const Request& request) const;
+  HeldLock InTheWay(const Request& request, const LockOwner& holder) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  ShownLock Show(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path,
-                 std::vector<LockOwner*>* visited) const;
+                 std::vector<LockOwner*>* visited) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Clock& clock_;
-  mutable std::mutex mutex_;
-  std::unordered_map<std::string, std::unique_ptr<IndexLocks>, StringHash, StringEq> indexes_;
+  mutable Mutex mutex_;
+  std::unordered_map<std::string, std::unique_ptr<IndexLocks>, StringHash, StringEq> indexes_
+      ABSL_GUARDED_BY(mutex_);
   std::atomic<uint64_t> waits_{0};
   std::atomic<uint64_t> deadlocks_{0};
   std::function<void(const Deadlock&)> deadlock_observer_;
@@ -246,7 +250,7 @@ class LockOwner {
   std::vector<LockTable::RangeLock*> ranges_;
   size_t record_count_ = 0;
   LockTable::Request* waiting_ = nullptr;
-  std::condition_variable wake_;
+  ConditionVariable wake_;
 };
 
 }  // namespace sixfold::txn

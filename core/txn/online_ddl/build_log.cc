@@ -27,7 +27,7 @@ void BuildLog::BeforeChange(VolumeTransaction& changer, std::string_view cluster
   std::vector<std::string> entries;
   if (std::string_view stored; MergedGet(view, &changes, kSeeAllStatements, clustered_key, &stored))
     entries = entries_.KeysOf(view, changes, clustered_key, stored);
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   const auto [row, is_new] = rows_.try_emplace(std::string(clustered_key));
   if (is_new) bytes_ += clustered_key.size();
   for (std::string& entry : entries) {
@@ -38,7 +38,7 @@ void BuildLog::BeforeChange(VolumeTransaction& changer, std::string_view cluster
 }
 
 bool BuildLog::Has(std::string_view clustered_key) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return rows_.contains(clustered_key);
 }
 
@@ -50,7 +50,7 @@ void BuildLog::RequireWhole() const {
 
 BuildLog::Rows BuildLog::Take() {
   RequireWhole();
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return std::exchange(rows_, {});
 }
 

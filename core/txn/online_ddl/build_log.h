@@ -7,10 +7,10 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <set>
 #include <span>
 
+#include "core/base/mutex.h"
 #include "core/txn/online_ddl/change_log.h"
 #include "core/txn/online_ddl/new_entries.h"
 
@@ -39,9 +39,9 @@ class BuildLog final : public ChangeLog {
   const uint64_t bytes_max_;
   std::atomic<bool> overflowed_{false};
 
-  mutable std::mutex mutex_;
-  Rows rows_;
-  uint64_t bytes_ = 0;
+  mutable Mutex mutex_;
+  Rows rows_ ABSL_GUARDED_BY(mutex_);
+  uint64_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace sixfold::txn

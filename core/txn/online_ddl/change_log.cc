@@ -3,20 +3,20 @@
 namespace sixfold::txn {
 
 void ChangeLogs::Open(TableId table, std::shared_ptr<ChangeLog> log) {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   logs_[table] = std::move(log);
   any_.store(true, std::memory_order_release);
 }
 
 void ChangeLogs::Close(TableId table) {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   logs_.erase(table);
   any_.store(!logs_.empty(), std::memory_order_release);
 }
 
 std::shared_ptr<ChangeLog> ChangeLogs::Find(TableId table) const {
   if (!any_.load(std::memory_order_acquire)) return nullptr;
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   const auto found = logs_.find(table);
   return found == logs_.end() ? nullptr : found->second;
 }

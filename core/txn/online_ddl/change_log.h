@@ -14,10 +14,10 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string_view>
 
+#include "core/base/mutex.h"
 #include "core/catalog/definitions.h"
 #include "core/types/value.h"
 
@@ -46,8 +46,8 @@ class ChangeLogs {
 
  private:
   std::atomic<bool> any_{false};
-  mutable std::mutex mutex_;
-  std::map<TableId, std::shared_ptr<ChangeLog>> logs_;
+  mutable Mutex mutex_;
+  std::map<TableId, std::shared_ptr<ChangeLog>> logs_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn

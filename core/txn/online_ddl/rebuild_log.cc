@@ -12,7 +12,7 @@ constexpr uint64_t kEntryBytes = 256;
 
 void RebuildLog::BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) {
   if (overflowed()) return;
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   // Whoever changed the row before has ended: it had the row's lock.
   if (changers_.insert_or_assign(std::string(clustered_key), changer.core()).second)
     bytes_ += clustered_key.size() + kEntryBytes;
@@ -23,7 +23,7 @@ void RebuildLog::BeforeChange(VolumeTransaction& changer, std::string_view clust
 RebuildLog::Keys RebuildLog::TakeSettled() {
   Changers taken;
   {
-    std::lock_guard<std::mutex> lock(mutex_);
+    MutexLock lock(mutex_);
     taken.swap(changers_);
     bytes_ = 0;
   }
@@ -32,7 +32,7 @@ RebuildLog::Keys RebuildLog::TakeSettled() {
     const auto row = next++;
     if (row->second.expired()) settled.insert(settled.end(), std::move(taken.extract(row).key()));
   }
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [key, changer] : taken) {
     // Who has changed the row meanwhile is the later one.
     if (changers_.try_emplace(key, std::move(changer)).second) bytes_ += key.size() + kEntryBytes;
@@ -41,7 +41,7 @@ RebuildLog::Keys RebuildLog::TakeSettled() {
 }
 
 void RebuildLog::AddOpen(Keys* keys) const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   for (const auto& [key, changer] : changers_) keys->insert(key);
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "core/base/mutex.h"
 #include "core/txn/online_ddl/change_log.h"
 
 namespace sixfold::txn {
@@ -36,11 +37,11 @@ class RebuildLog final : public ChangeLog {
   const uint64_t bytes_max_;
   std::atomic<bool> overflowed_{false};
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   /// The core of a transaction lives until its commit is known to the manager, or for ever where
   /// that is undecided.
-  Changers changers_;
-  uint64_t bytes_ = 0;
+  Changers changers_ ABSL_GUARDED_BY(mutex_);
+  uint64_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace sixfold::txn

@@ -156,7 +156,7 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
   const uint64_t now_ms = clock_.MonotonicMillis();
   parts = std::clamp<size_t>(parts, 1, std::min(index.parts.size(), kMaxParts));
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     const auto found = sampled_.find(key);
     if (found != sampled_.end() && IsFresh(found->second, now_ms, table_rows)) {
       return found->second.rows[parts - 1];
@@ -164,7 +164,7 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
   }
   std::vector<double> rows = Sample(table, index, table_rows);
   const double answer = rows[parts - 1];
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (sampled_.size() >= kMaxIndexes) sampled_.clear();
   sampled_[key] = {std::move(rows), now_ms, table_rows};
   return answer;

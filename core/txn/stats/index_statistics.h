@@ -10,12 +10,12 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 
 namespace sixfold {
 class Clock;
@@ -57,8 +57,8 @@ class IndexStatistics {
   storage::VolumeReader& reader_;
   Clock& clock_;
   std::function<Lsn()> newest_;
-  std::mutex mutex_;
-  std::map<std::pair<TableId, IndexId>, Sampled> sampled_;  // guarded by mutex_
+  Mutex mutex_;
+  std::map<std::pair<TableId, IndexId>, Sampled> sampled_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn

@@ -23,7 +23,7 @@ TableUse& UseOf(std::vector<TableUse>* uses, TableId table, IndexId index) {
 void TableUses::Add(ConnectionId connection, std::span<const TableUse> uses) {
   if (uses.empty()) return;
   Part& part = parts_[connection.value() % parts_.size()];
-  std::lock_guard lock(part.mutex);
+  MutexLock lock(part.mutex);
   if (part.uses.size() > kMaxKept) part.uses.clear();
   for (const TableUse& use : uses) {
     const Key key{use.table, use.index};
@@ -34,7 +34,7 @@ void TableUses::Add(ConnectionId connection, std::span<const TableUse> uses) {
 std::map<TableUses::Key, TableUse> TableUses::All() const {
   std::map<Key, TableUse> all;
   for (const Part& part : parts_) {
-    std::lock_guard lock(part.mutex);
+    MutexLock lock(part.mutex);
     for (const auto& [key, use] : part.uses)
       all.try_emplace(key, TableUse{use.table, use.index}).first->second.Add(use);
   }
@@ -43,7 +43,7 @@ std::map<TableUses::Key, TableUse> TableUses::All() const {
 
 void TableUses::Forget() {
   for (Part& part : parts_) {
-    std::lock_guard lock(part.mutex);
+    MutexLock lock(part.mutex);
     part.uses.clear();
   }
 }

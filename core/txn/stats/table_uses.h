@@ -6,12 +6,12 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 
 namespace sixfold::txn {
 
@@ -38,8 +38,8 @@ class TableUses {
  private:
   /// Statements of different connections seldom meet.
   struct alignas(64) Part {
-    mutable std::mutex mutex;
-    std::map<Key, TableUse> uses;  // guarded by mutex
+    mutable Mutex mutex;
+    std::map<Key, TableUse> uses ABSL_GUARDED_BY(mutex);
   };
   std::array<Part, 16> parts_;
 };

@@ -14,24 +14,24 @@ class MemoryCursor final : public storage::RowCursor {
       : volume_(volume), lsn_(lsn), begin_(begin), end_(end) {}
 
   Status SeekForward(std::string_view target) override {
-    std::lock_guard<std::mutex> lock(volume_.mutex_);
+    MutexLock lock(volume_.mutex_);
     Forward(volume_.rows_.lower_bound(std::max(target, std::string_view(begin_))));
     return OkStatus();
   }
   Status SeekBackward(std::string_view target) override {
-    std::lock_guard<std::mutex> lock(volume_.mutex_);
+    MutexLock lock(volume_.mutex_);
     const bool open = target.empty() || (!end_.empty() && target > end_);
     const std::string_view limit = open ? std::string_view(end_) : target;
     Backward(limit.empty() ? volume_.rows_.end() : volume_.rows_.lower_bound(limit));
     return OkStatus();
   }
   Status Next() override {
-    std::lock_guard<std::mutex> lock(volume_.mutex_);
+    MutexLock lock(volume_.mutex_);
     Forward(volume_.rows_.upper_bound(row_.key));
     return OkStatus();
   }
   Status Prev() override {
-    std::lock_guard<std::mutex> lock(volume_.mutex_);
+    MutexLock lock(volume_.mutex_);
     Backward(volume_.rows_.lower_bound(row_.key));
     return OkStatus();
   }
@@ -45,13 +45,13 @@ class MemoryCursor final : public storage::RowCursor {
     row_ = {it->first, version->value, version->lsn};
     return valid_ = true;
   }
-  void Forward(MemoryVolume::Rows::iterator it) {
+  void Forward(MemoryVolume::Rows::iterator it) ABSL_EXCLUSIVE_LOCKS_REQUIRED(volume_.mutex_) {
     valid_ = false;
     for (; it != volume_.rows_.end() && (end_.empty() || it->first < end_); ++it) {
       if (Take(it)) return;
     }
   }
-  void Backward(MemoryVolume::Rows::iterator it) {
+  void Backward(MemoryVolume::Rows::iterator it) ABSL_EXCLUSIVE_LOCKS_REQUIRED(volume_.mutex_) {
     valid_ = false;
     while (it != volume_.rows_.begin()) {
       --it;
@@ -73,7 +73,7 @@ class MemoryView final : public storage::ReadView {
 
   Lsn lsn() const override { return lsn_; }
   StatusOr<bool> Get(std::string_view key, RowView* row) override {
-    std::lock_guard<std::mutex> lock(volume_.mutex_);
+    MutexLock lock(volume_.mutex_);
     const auto it = volume_.rows_.find(key);
     if (it == volume_.rows_.end()) return false;
     const auto* version = MemoryVolume::Visible(it->second, lsn_);
@@ -115,7 +115,7 @@ const MemoryVolume::Version* MemoryVolume::Visible(const std::list<Version>& ver
 }
 
 storage::VolumeProgress MemoryVolume::Progress() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return {Epoch(1), lsn_, lsn_, catalog_lsn_, 0, 0};
 }
 
@@ -148,7 +148,7 @@ void MemoryVolume::AddVersion(std::list<Version>* versions, Version version) {
 
 void MemoryVolume::DiscardOldVersions() {
   constexpr size_t kObsoleteBytesPerRow = 8;  // keeps the amortized cost of the passes constant
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   if (obsolete_bytes_ <= rows_.size() * kObsoleteBytesPerRow) return;
   obsolete_bytes_ = 0;
   for (auto row = rows_.begin(); row != rows_.end();) {
@@ -162,7 +162,7 @@ void MemoryVolume::Commit(const storage::CommitRequest& request, storage::Commit
   storage::CommitOutcome outcome;
   Lsn lsn;
   {
-    std::lock_guard<std::mutex> lock(mutex_);
+    MutexLock lock(mutex_);
     outcome = outcome_;
     if (outcome == storage::CommitOutcome::kDurable) {
       lsn = lsn_ + 64;
@@ -185,12 +185,12 @@ void MemoryVolume::Commit(const storage::CommitRequest& request, storage::Commit
 }
 
 Lsn MemoryVolume::durable() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return lsn_;
 }
 
 void MemoryVolume::DecideUnknown() {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   for (const TxnId txn : std::exchange(unknown_, {})) {
     lsn_ += 64;
     decided_.push_back({txn, lsn_});
@@ -198,17 +198,17 @@ void MemoryVolume::DecideUnknown() {
 }
 
 std::vector<storage::DecidedCommit> MemoryVolume::TakeDecided() {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return std::exchange(decided_, {});
 }
 
 void MemoryVolume::set_outcome(storage::CommitOutcome outcome) {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   outcome_ = outcome;
 }
 
 size_t MemoryVolume::commits() const {
-  std::lock_guard<std::mutex> lock(mutex_);
+  MutexLock lock(mutex_);
   return commits_;
 }
 

@@ -9,11 +9,11 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "storage/client/volume.h"
 
 namespace sixfold::txn {
@@ -62,20 +62,24 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   using Rows = std::map<std::string, std::list<Version>, std::less<>>;
 
   static const Version* Visible(const std::list<Version>& versions, Lsn lsn);
-  void AddVersion(std::list<Version>* versions, Version version);
-  void Apply(const storage::Mutation& mutation, Lsn lsn);
+  void AddVersion(std::list<Version>* versions, Version version)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Apply(const storage::Mutation& mutation, Lsn lsn) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
-  mutable std::mutex mutex_;
-  Rows rows_;
-  size_t obsolete_bytes_ = 0;  // estimated size of what DiscardOldVersions() would free
-  Lsn lsn_{4096};
-  Lsn catalog_lsn_{4096};
-  size_t commits_ = 0;
-  storage::CommitOutcome outcome_ = storage::CommitOutcome::kDurable;
+  // Tests set these two while no other thread uses the volume.
   bool unknown_has_lsn_ = true;
   bool unreadable_ = false;
-  std::vector<TxnId> unknown_;
-  std::vector<storage::DecidedCommit> decided_;
+
+  mutable Mutex mutex_;
+  Rows rows_ ABSL_GUARDED_BY(mutex_);
+  size_t obsolete_bytes_ ABSL_GUARDED_BY(mutex_) =
+      0;  // estimated size of what DiscardOldVersions() would free
+  Lsn lsn_ ABSL_GUARDED_BY(mutex_){4096};
+  Lsn catalog_lsn_ ABSL_GUARDED_BY(mutex_){4096};
+  size_t commits_ ABSL_GUARDED_BY(mutex_) = 0;
+  storage::CommitOutcome outcome_ ABSL_GUARDED_BY(mutex_) = storage::CommitOutcome::kDurable;
+  std::vector<TxnId> unknown_ ABSL_GUARDED_BY(mutex_);
+  std::vector<storage::DecidedCommit> decided_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn

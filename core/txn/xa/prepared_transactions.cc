@@ -48,12 +48,12 @@ void PreparedTransactions::Forget(Branch* branch) {
 }
 
 bool PreparedTransactions::Begin(const Xid& xid) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return branches_.try_emplace(xid).second;
 }
 
 void PreparedTransactions::End(const Xid& xid) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   branches_.erase(xid);
 }
 
@@ -97,7 +97,7 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
 
 /// Under its name, unless another writer's Load() has put the branch there meanwhile.
 void PreparedTransactions::Keep(const Xid& xid, Branch branch) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   const auto found = branches_.find(xid);
   if (found == branches_.end() || found->second.transaction != nullptr) return Forget(&branch);
   found->second = std::move(branch);
@@ -116,7 +116,7 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
   storage::VolumeWriter* writer = manager_.writer();
   Branch branch;
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     const auto found = branches_.find(xid);
     if (found == branches_.end() || found->second.transaction == nullptr) return std::nullopt;
     if (found->first.format_id != xid.format_id) return std::nullopt;
@@ -153,12 +153,13 @@ std::vector<Xid> PreparedTransactions::List() {
 }
 
 void PreparedTransactions::Load(storage::VolumeWriter& writer) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (auto& [xid, branch] : branches_) Forget(&branch);
   branches_.clear();
   std::string text;
   Branch branch;
   const auto finish = [&] {
+    mutex_.AssertHeld();
     if (branch.keys.empty()) return;
     branch.transaction = std::make_unique<VolumeTransaction>(manager_, TransactionOptions{});
     RestorePrepared(text, branch.transaction.get());

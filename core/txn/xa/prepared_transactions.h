@@ -18,12 +18,12 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::txn {
@@ -80,8 +80,8 @@ class PreparedTransactions {
   void Forget(Branch* branch);
 
   TransactionManager& manager_;
-  std::mutex mutex_;
-  std::map<Xid, Branch> branches_;  // guarded by mutex_
+  Mutex mutex_;
+  std::map<Xid, Branch> branches_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn
