@@ -9,6 +9,7 @@
 #include "core/txn/merged_cursor.h"
 #include "core/txn/online_ddl/change_log.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/state/transaction_core.h"
 #include "core/txn/volume_transaction.h"
 #include "core/txn/xa/prepared_transactions.h"
 #include "core/types/error/error_codes.h"

@@ -37,7 +37,6 @@ namespace sixfold::txn {
 
 class ChangeLogs;
 class PreparedTransactions;
-class VolumeTransaction;
 struct TransactionCore;
 
 struct TransactionLimits {

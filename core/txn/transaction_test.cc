@@ -306,7 +306,7 @@ TEST_F(TxnTest, LongValuesLiveOutOfRow) {
   std::string changed = big;
   changed[100'000] = 'y';
   Update(*t, table, 1, {Value::Int(1), Value::String(changed), Value::Int(8)});
-  const uint64_t written = static_cast<VolumeTransaction&>(*t).changes().bytes();
+  const uint64_t written = static_cast<VolumeTransaction&>(*t).parts().changes.permanent().bytes();
   EXPECT_GT(written, kBlobChunkBytes);
   EXPECT_LT(written, 2 * kBlobChunkBytes);
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);

@@ -20,7 +20,7 @@ constexpr std::string_view kCatalogVersion = "1";
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master) {
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
-  CatalogReader reader(transaction.NewestView(), nullptr);
+  CatalogReader reader(transaction.parts().views.NewestView(), nullptr);
   if (const auto version = reader.Fact(kVersionFact); version.has_value()) {
     if (*version == kCatalogVersion) return false;
     throw SqlError(ErrorCode::kUnknownError, "HY000",
@@ -35,7 +35,7 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
     writer.CreateSchema(std::move(schema));
   }
   writer.PutAccount(master);
-  transaction.Put(FactKey(kVersionFact), kCatalogVersion);
+  transaction.parts().changes.Put(FactKey(kVersionFact), kCatalogVersion);
   if (CommitAndWaitFor(transaction) != CommitResult::kOk) {
     throw CommitRefusedError(manager.writer());
   }

@@ -17,9 +17,9 @@ template <typename Change>
 void ChangePersisted(TransactionManager& manager, Change change) {
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
-  transaction.RequireWritable();
-  change(transaction);
-  transaction.MarkCatalogChanged();
+  transaction.parts().context.RequireWritable();
+  change(transaction.parts().changes);
+  transaction.parts().changes.MarkCatalogChanged();
   transaction.EndStatement();
   switch (CommitAndWaitFor(transaction)) {
     case CommitResult::kOk:
@@ -39,16 +39,16 @@ std::vector<PersistedVariable> ReadPersistedVariables(TransactionManager& manage
 }
 
 void WritePersistedVariable(TransactionManager& manager, const PersistedVariable& variable) {
-  ChangePersisted(manager, [&](VolumeTransaction& transaction) {
-    transaction.Put(PersistedKey(variable.name), EncodePersisted(variable));
+  ChangePersisted(manager, [&](PendingChanges& changes) {
+    changes.Put(PersistedKey(variable.name), EncodePersisted(variable));
   });
 }
 
 void RemovePersistedVariables(TransactionManager& manager,
                               const std::vector<PersistedVariable>& variables) {
   if (variables.empty()) return;
-  ChangePersisted(manager, [&](VolumeTransaction& transaction) {
-    for (const PersistedVariable& v : variables) transaction.Delete(PersistedKey(v.name));
+  ChangePersisted(manager, [&](PendingChanges& changes) {
+    for (const PersistedVariable& v : variables) changes.Delete(PersistedKey(v.name));
   });
 }
 

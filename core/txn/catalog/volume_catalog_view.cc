@@ -4,9 +4,11 @@
 
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/encoding/index_range.h"
+#include "core/txn/state/pending_changes.h"
+#include "core/txn/state/read_views.h"
+#include "core/txn/state/transaction_context.h"
 #include "core/txn/table/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::txn {
@@ -14,17 +16,16 @@ namespace sixfold::txn {
 /// `cached` asks the cache, `load` reads through a CatalogReader.
 template <typename Ptr, typename Cached, typename Load>
 Ptr VolumeCatalogView::Find(Cached cached, Load load) {
-  VolumeTransaction& t = transaction_;
-  if (t.catalog_changed()) {
-    CatalogReader reader(t.FreshCatalogView(), &t.changes());
+  if (changes_.catalog_changed()) {
+    CatalogReader reader(views_.FreshCatalogView(), &changes_.permanent());
     return load(reader);
   }
-  const auto entry = cached(t.manager().catalog());
-  if (!t.has_snapshot()) return entry.definition;
-  const Lsn snapshot = t.snapshot().lsn();
-  if (t.manager().CatalogLsn() <= snapshot) return entry.definition;
+  const auto entry = cached(context_.manager().catalog());
+  if (!views_.has_snapshot()) return entry.definition;
+  const Lsn snapshot = views_.Snapshot().lsn();
+  if (context_.manager().CatalogLsn() <= snapshot) return entry.definition;
   if (entry.definition != nullptr && entry.written <= snapshot) return entry.definition;
-  CatalogReader reader(t.snapshot().Use(), nullptr);
+  CatalogReader reader(views_.Snapshot().Use(), nullptr);
   return load(reader);
 }
 
@@ -34,7 +35,7 @@ catalog::SchemaPtr VolumeCatalogView::FindSchema(std::string_view schema) {
 }
 
 catalog::TablePtr VolumeCatalogView::FindTable(std::string_view schema, std::string_view table) {
-  if (const TemporaryTables* temporary = transaction_.temporary(); temporary != nullptr) {
+  if (const TemporaryTables* temporary = context_.temporary_tables(); temporary != nullptr) {
     if (catalog::TablePtr own = temporary->Find(schema, table); own != nullptr) return own;
   }
   return FindPermanentTable(schema, table);
@@ -45,7 +46,7 @@ catalog::TablePtr VolumeCatalogView::FindPermanentTable(std::string_view schema,
   catalog::TablePtr found =
       Find<catalog::TablePtr>([&](CatalogCache& cache) { return cache.Table(schema, table); },
                               [&](CatalogReader& reader) { return reader.Table(schema, table); });
-  if (found != nullptr) transaction_.NoteDefinition(found);
+  if (found != nullptr) views_.RecordResolvedTable(found);
   return found;
 }
 
@@ -64,16 +65,15 @@ catalog::RoutinePtr VolumeCatalogView::FindRoutine(std::string_view schema,
 
 template <typename List>
 auto VolumeCatalogView::ListWith(List list) {
-  VolumeTransaction& t = transaction_;
-  if (t.catalog_changed()) {
-    CatalogReader reader(t.FreshCatalogView(), &t.changes());
+  if (changes_.catalog_changed()) {
+    CatalogReader reader(views_.FreshCatalogView(), &changes_.permanent());
     return list(reader);
   }
-  if (t.has_snapshot()) {
-    CatalogReader reader(t.snapshot().Use(), nullptr);
+  if (views_.has_snapshot()) {
+    CatalogReader reader(views_.Snapshot().Use(), nullptr);
     return list(reader);
   }
-  const auto view = t.manager().catalog().OpenFreshView();
+  const auto view = context_.manager().catalog().OpenFreshView();
   CatalogReader reader(*view, nullptr);
   return list(reader);
 }
@@ -125,16 +125,15 @@ std::vector<catalog::TablespacePtr> VolumeCatalogView::ListTablespaces() {
 }
 
 catalog::AccountSetPtr VolumeCatalogView::Accounts() {
-  VolumeTransaction& t = transaction_;
-  if (!t.catalog_changed()) return t.manager().Accounts();
-  CatalogReader reader(t.FreshCatalogView(), &t.changes());
+  if (!changes_.catalog_changed()) return context_.manager().Accounts();
+  CatalogReader reader(views_.FreshCatalogView(), &changes_.permanent());
   return std::make_shared<const catalog::AccountSet>(reader.Accounts());
 }
 
 double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                                      size_t parts) {
   if (table.temporary || table.merge.active || parts == 0) return 0;
-  TransactionManager& manager = transaction_.manager();
+  TransactionManager& manager = context_.manager();
   if (!table.stores.empty()) {  // the largest partition speaks for all
     const auto largest = std::max_element(
         table.stores.begin(), table.stores.end(), [&](const auto& a, const auto& b) {
@@ -155,7 +154,7 @@ std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& ta
     std::string begin, end;
     if (EncodeRange(store, store.indexes[index], lower, upper, &begin, &end) == RangeShape::kEmpty)
       return 0.0;
-    return transaction_.manager().index_statistics().KeysBetween(begin, end);
+    return context_.manager().index_statistics().KeysBetween(begin, end);
   };
   if (table.stores.empty()) return count(table);
   double rows = 0;
@@ -185,9 +184,9 @@ uint64_t VolumeCatalogView::EstimatedRows(const catalog::TableDef& table) {
     }
     return rows;
   }
-  if (table.stores.empty()) return transaction_.manager().EstimatedRows(table);
+  if (table.stores.empty()) return context_.manager().EstimatedRows(table);
   for (const catalog::TablePtr& store : table.stores) {
-    rows += transaction_.manager().EstimatedRows(*store);
+    rows += context_.manager().EstimatedRows(*store);
   }
   return rows;
 }

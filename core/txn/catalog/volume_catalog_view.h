@@ -10,11 +10,15 @@ class ReadView;
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+class PendingChanges;
+class ReadViews;
+class TransactionContext;
 
 class VolumeCatalogView final : public CatalogView {
  public:
-  explicit VolumeCatalogView(VolumeTransaction& transaction) : transaction_(transaction) {}
+  VolumeCatalogView(const TransactionContext& context, const PendingChanges& changes,
+                    ReadViews& views)
+      : context_(context), changes_(changes), views_(views) {}
 
   catalog::SchemaPtr FindSchema(std::string_view schema) override;
   catalog::TablePtr FindTable(std::string_view schema, std::string_view table) override;
@@ -47,7 +51,9 @@ class VolumeCatalogView final : public CatalogView {
   template <typename List>
   auto ListWith(List list);
 
-  VolumeTransaction& transaction_;
+  const TransactionContext& context_;
+  const PendingChanges& changes_;
+  ReadViews& views_;
 };
 
 }  // namespace sixfold::txn

@@ -11,61 +11,58 @@
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/online_ddl/build_index.h"
 #include "core/txn/online_ddl/rebuild_table.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/temporary_tables.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::txn {
 
 void VolumeCatalogWriter::Put(std::string_view key, std::string_view value) {
-  transaction_.RequireWritable();
-  transaction_.Put(key, value);
-  transaction_.MarkCatalogChanged();
+  transaction_.context.RequireWritable();
+  transaction_.changes.Put(key, value);
+  transaction_.changes.MarkCatalogChanged();
 }
 
 void VolumeCatalogWriter::Delete(std::string_view key) {
-  transaction_.RequireWritable();
-  transaction_.Delete(key);
-  transaction_.MarkCatalogChanged();
+  transaction_.context.RequireWritable();
+  transaction_.changes.Delete(key);
+  transaction_.changes.MarkCatalogChanged();
 }
 
 uint64_t VolumeCatalogWriter::NewId(bool temporary) {
-  if (temporary) return transaction_.temporary()->NewId();
-  transaction_.RequireWritable();
-  uint64_t last = 0;
-  const uint64_t id = transaction_.manager().TakeNumbers(SequenceKind::kIds, 0, 1, &last);
-  transaction_.LogSequence(SequenceKind::kIds, 0, last);
-  return id;
+  if (temporary) return transaction_.context.temporary_tables()->NewId();
+  transaction_.context.RequireWritable();
+  return transaction_.sequences.NewDefinitionId();
 }
 
 void VolumeCatalogWriter::LockTable(std::string_view schema, std::string_view table) {
   if (table.empty()) {
-    transaction_.LockSchemaName(schema, LockMode::kExclusive);
+    transaction_.metadata_locks.LockSchemaName(schema, LockMode::kExclusive);
     return;
   }
   // Fixed order (schema, then table) keeps two DDL statements from waiting for each other.
-  transaction_.LockSchemaName(schema, LockMode::kIntendExclusive);
-  transaction_.LockTableName(schema, table, LockMode::kExclusive);
+  transaction_.metadata_locks.LockSchemaName(schema, LockMode::kIntendExclusive);
+  transaction_.metadata_locks.LockTableName(schema, table, LockMode::kExclusive);
 }
 
 void VolumeCatalogWriter::KeepTable(std::string_view schema, std::string_view table) {
-  transaction_.LockTableName(schema, table, LockMode::kIntendShared);
+  transaction_.metadata_locks.LockTableName(schema, table, LockMode::kIntendShared);
 }
 
 void VolumeCatalogWriter::LockRoutine(std::string_view schema, catalog::RoutineType type,
                                       std::string_view name) {
-  transaction_.LockSchemaName(schema, LockMode::kIntendExclusive);
-  transaction_.LockRoutineName(schema, type, name, LockMode::kExclusive);
+  transaction_.metadata_locks.LockSchemaName(schema, LockMode::kIntendExclusive);
+  transaction_.metadata_locks.LockRoutineName(schema, type, name, LockMode::kExclusive);
 }
 
 // ---- schemas ----
 
 catalog::SchemaPtr VolumeCatalogWriter::CreateSchema(catalog::SchemaDef schema) {
-  transaction_.LockSchemaName(schema.name, LockMode::kExclusive);
-  CatalogReader reader(transaction_.FreshCatalogView(), &transaction_.changes());
+  transaction_.metadata_locks.LockSchemaName(schema.name, LockMode::kExclusive);
+  CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
   if (reader.Schema(schema.name) != nullptr) {
     throw MakeError(ErrorCode::kDbCreateExists, schema.name);
   }
@@ -75,12 +72,12 @@ catalog::SchemaPtr VolumeCatalogWriter::CreateSchema(catalog::SchemaDef schema) 
 }
 
 void VolumeCatalogWriter::AlterSchema(const catalog::SchemaDef& schema) {
-  transaction_.LockSchemaName(schema.name, LockMode::kExclusive);
+  transaction_.metadata_locks.LockSchemaName(schema.name, LockMode::kExclusive);
   Put(SchemaKey(schema.name), catalog::EncodeSchema(schema));
 }
 
 void VolumeCatalogWriter::DropSchema(const catalog::SchemaDef& schema) {
-  transaction_.LockSchemaName(schema.name, LockMode::kExclusive);
+  transaction_.metadata_locks.LockSchemaName(schema.name, LockMode::kExclusive);
   Delete(SchemaKey(schema.name));
 }
 
@@ -104,7 +101,7 @@ void VolumeCatalogWriter::AssignIds(catalog::TableDef* table) {
 }
 
 void VolumeCatalogWriter::MeetRelatives(catalog::TableDef* table) {
-  CatalogReader reader(transaction_.FreshCatalogView(), &transaction_.changes());
+  CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
   for (const catalog::ForeignKeyDef& key : table->foreign_keys) {
     const bool itself = key.parent_schema == table->schema && key.parent_table == table->name;
     if (itself || reader.Table(key.parent_schema, key.parent_table) != nullptr) continue;
@@ -129,12 +126,12 @@ void VolumeCatalogWriter::MeetRelatives(catalog::TableDef* table) {
 catalog::TablePtr VolumeCatalogWriter::PutTemporary(catalog::TableDef table) {
   AssignIds(&table);
   auto made = std::make_shared<const catalog::TableDef>(std::move(table));
-  transaction_.temporary()->Put(made);
+  transaction_.context.temporary_tables()->Put(made);
   return made;
 }
 
 catalog::TablePtr VolumeCatalogWriter::CreateTemporary(catalog::TableDef table) {
-  TemporaryTables* temporary = transaction_.temporary();
+  TemporaryTables* temporary = transaction_.context.temporary_tables();
   if (temporary == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "temporary tables");
   if (temporary->Find(table.schema, table.name) != nullptr) {
     throw MakeError(ErrorCode::kTableExistsError, table.name);
@@ -146,7 +143,7 @@ catalog::TablePtr VolumeCatalogWriter::CreateTemporary(catalog::TableDef table) 
 catalog::TablePtr VolumeCatalogWriter::CreateTable(catalog::TableDef table) {
   if (table.temporary) return CreateTemporary(std::move(table));
   LockTable(table.schema, table.name);
-  CatalogReader reader(transaction_.FreshCatalogView(), &transaction_.changes());
+  CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
   if (reader.Table(table.schema, table.name) != nullptr ||
       reader.View(table.schema, table.name) != nullptr) {
     throw MakeError(ErrorCode::kTableExistsError, table.name);
@@ -154,7 +151,7 @@ catalog::TablePtr VolumeCatalogWriter::CreateTable(catalog::TableDef table) {
   CHECK(!table.indexes.empty(), "a table has a clustered index");
   table.id = TableId(NewId());
   if (table.create_time_s == 0) {
-    table.create_time_s = transaction_.manager().clock().WallMicros() / 1'000'000;
+    table.create_time_s = transaction_.context.manager().clock().WallMicros() / 1'000'000;
   }
   AssignIds(&table);
   MeetRelatives(&table);
@@ -166,14 +163,14 @@ catalog::TablePtr VolumeCatalogWriter::ReplaceTable(const catalog::TableDef& old
                                                     catalog::TableDef new_table) {
   CHECK_EQ(old_table.id, new_table.id);
   if (old_table.temporary) {
-    transaction_.temporary()->Erase(old_table.schema, old_table.name);
+    transaction_.context.temporary_tables()->Erase(old_table.schema, old_table.name);
     return PutTemporary(std::move(new_table));
   }
   LockTable(old_table.schema, old_table.name);
   const bool renamed = old_table.schema != new_table.schema || old_table.name != new_table.name;
   if (renamed) {
     LockTable(new_table.schema, new_table.name);
-    CatalogReader reader(transaction_.FreshCatalogView(), &transaction_.changes());
+    CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
     if (reader.Table(new_table.schema, new_table.name) != nullptr)
       throw MakeError(ErrorCode::kTableExistsError, new_table.name);
     Delete(TableKey(old_table.schema, old_table.name));
@@ -189,7 +186,7 @@ catalog::TablePtr VolumeCatalogWriter::ReplaceTable(const catalog::TableDef& old
     }
   }
   if (old_table.stores.empty()) DropGoneIndexes(old_table, new_table);
-  transaction_.ForgetTable(old_table.id);
+  transaction_.metadata_locks.ForgetTable(old_table.id);
   MeetRelatives(&new_table);
   Put(TableKey(new_table.schema, new_table.name), catalog::EncodeTable(new_table));
   return std::make_shared<const catalog::TableDef>(std::move(new_table));
@@ -200,21 +197,21 @@ void VolumeCatalogWriter::DropGoneIndexes(const catalog::TableDef& rows,
   for (const catalog::IndexDef& index : rows.indexes) {
     const bool kept = std::any_of(new_table.indexes.begin(), new_table.indexes.end(),
                                   [&index](const auto& i) { return i.id == index.id; });
-    if (!kept) transaction_.DropPrefix(IndexPrefix(rows.id, index.id));
+    if (!kept) transaction_.changes.DropPrefix(IndexPrefix(rows.id, index.id));
   }
 }
 
 void VolumeCatalogWriter::DropRows(const catalog::TableDef& rows) {
   Delete(StatisticsKey(rows.id));
-  transaction_.DropPrefix(TablePrefix(rows.id));
-  transaction_.ForgetTable(rows.id);
+  transaction_.changes.DropPrefix(TablePrefix(rows.id));
+  transaction_.metadata_locks.ForgetTable(rows.id);
 }
 
 catalog::TablePtr VolumeCatalogWriter::PrepareStores(catalog::TableDef table) {
   CHECK(table.partitioning.active());
   LockTable(table.schema, table.name);
   AssignIds(&table);
-  transaction_.MarkCatalogChanged();
+  transaction_.changes.MarkCatalogChanged();
   return std::make_shared<const catalog::TableDef>(std::move(table));
 }
 
@@ -232,16 +229,16 @@ uint64_t VolumeCatalogWriter::Rebuild(const catalog::TablePtr& from, const catal
 }
 
 void VolumeCatalogWriter::LetOthersIn(const catalog::TableDef& table, LockMode mode) {
-  if (!table.temporary) transaction_.LetOthersIn(table, mode);
+  if (!table.temporary) transaction_.metadata_locks.Downgrade(table, mode);
 }
 
 void VolumeCatalogWriter::ShutOthersOut(const catalog::TableDef& table) {
-  if (!table.temporary) transaction_.ShutOthersOut(table);
+  if (!table.temporary) transaction_.metadata_locks.UpgradeToExclusive(table);
 }
 
 void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   if (table.temporary) {
-    transaction_.temporary()->Erase(table.schema, table.name);
+    transaction_.context.temporary_tables()->Erase(table.schema, table.name);
     return;
   }
   LockTable(table.schema, table.name);
@@ -263,7 +260,7 @@ void VolumeCatalogWriter::PutHistogram(const catalog::TableDef& table,
                                        const catalog::ColumnDef& column,
                                        std::string_view histogram) {
   LockTable(table.schema, table.name);
-  CatalogReader reader(transaction_.FreshCatalogView(), &transaction_.changes());
+  CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
   const std::string all = reader.HistogramsWith(table.id, column.storage_id, histogram);
   if (all.empty()) {
     Delete(HistogramsKey(table.id));
@@ -287,7 +284,7 @@ uint64_t VolumeCatalogWriter::LargestAutoIncrement(const catalog::TableDef& tabl
     if (index.parts[0].column != static_cast<uint32_t>(column)) continue;
     const uint32_t wanted = static_cast<uint32_t>(column);
     // What was acknowledged just now counts as well, wherever this instance's copy is.
-    transaction_.NewestView();
+    transaction_.views.NewestView();
     VolumeTableReader reader(transaction_, std::make_shared<const catalog::TableDef>(table));
     reader.set_latest();
     reader.set_see_all();  // ALTER TABLE may have copied the rows just now
@@ -314,19 +311,19 @@ void VolumeCatalogWriter::SetAutoIncrement(const catalog::TableDef& table, uint6
   if (table.AutoIncrementColumn() < 0) return;
   const uint64_t last = std::max(next == 0 ? 0 : next - 1, LargestAutoIncrement(table));
   if (table.temporary) {
-    transaction_.temporary()->AutoIncrement(table.id) = last;
+    transaction_.context.temporary_tables()->AutoIncrement(table.id) = last;
     return;
   }
   const std::string key = SequenceKey(SequenceKind::kAutoIncrement, table.id.value());
   Put(key, EncodeSequence(last));
   // Rolled back or not, a lower counter in memory is never below the rows that are there.
-  transaction_.manager().SetSequence(SequenceKind::kAutoIncrement, table.id.value(), last);
+  transaction_.context.manager().SetSequence(SequenceKind::kAutoIncrement, table.id.value(), last);
 }
 
 uint64_t VolumeCatalogWriter::PeekAutoIncrement(const catalog::TableDef& table) {
   if (table.AutoIncrementColumn() < 0) return 0;
-  if (table.temporary) return transaction_.temporary()->AutoIncrement(table.id) + 1;
-  return transaction_.manager().NextAutoIncrement(table);
+  if (table.temporary) return transaction_.context.temporary_tables()->AutoIncrement(table.id) + 1;
+  return transaction_.context.manager().NextAutoIncrement(table);
 }
 
 // ---- views, routines and accounts ----
@@ -343,21 +340,21 @@ void VolumeCatalogWriter::DropView(const catalog::ViewDef& view) {
 }
 
 void VolumeCatalogWriter::PutEvent(catalog::EventDef event) {
-  transaction_.LockSchemaName(event.schema, LockMode::kIntendExclusive);
+  transaction_.metadata_locks.LockSchemaName(event.schema, LockMode::kIntendExclusive);
   event.version = NewId();
   Put(EventKey(event.schema, event.name), catalog::EncodeEvent(event));
 }
 
 void VolumeCatalogWriter::DropEvent(const catalog::EventDef& event) {
-  transaction_.LockSchemaName(event.schema, LockMode::kIntendExclusive);
+  transaction_.metadata_locks.LockSchemaName(event.schema, LockMode::kIntendExclusive);
   Delete(EventKey(event.schema, event.name));
   Delete(EventRunKey(event.schema, event.name));
 }
 
 void VolumeCatalogWriter::NoteEventRun(const catalog::EventDef& event, int64_t ran_us) {
-  transaction_.RequireWritable();
-  transaction_.Put(EventRunKey(event.schema, event.name),
-                   EncodeSequence(static_cast<uint64_t>(ran_us)));
+  transaction_.context.RequireWritable();
+  transaction_.changes.Put(EventRunKey(event.schema, event.name),
+                           EncodeSequence(static_cast<uint64_t>(ran_us)));
 }
 
 void VolumeCatalogWriter::PutRoutine(catalog::RoutineDef routine) {

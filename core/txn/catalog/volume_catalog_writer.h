@@ -11,11 +11,11 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 class VolumeCatalogWriter final : public CatalogWriter {
  public:
-  explicit VolumeCatalogWriter(VolumeTransaction& transaction) : transaction_(transaction) {}
+  explicit VolumeCatalogWriter(const TransactionParts& transaction) : transaction_(transaction) {}
 
   void LockTable(std::string_view schema, std::string_view table) override;
   void KeepTable(std::string_view schema, std::string_view table) override;
@@ -70,7 +70,7 @@ class VolumeCatalogWriter final : public CatalogWriter {
   void Delete(std::string_view key);
   uint64_t LargestAutoIncrement(const catalog::TableDef& table);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
 };
 
 }  // namespace sixfold::txn

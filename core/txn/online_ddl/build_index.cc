@@ -18,10 +18,10 @@
 #include "core/txn/online_ddl/build_log.h"
 #include "core/txn/online_ddl/new_entries.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/several_entries.h"
 #include "core/txn/table/table_store.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -44,7 +44,7 @@ Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
 /// Entries on their way to the volume; those of a temporary table are its transaction's.
 class Chunk {
  public:
-  Chunk(VolumeTransaction& transaction, const catalog::TableDef& table)
+  Chunk(const TransactionParts& transaction, const catalog::TableDef& table)
       : transaction_(transaction), table_(table) {}
 
   void Put(std::string key, std::string_view clustered_key) {
@@ -66,7 +66,7 @@ class Chunk {
   }
   void Flush() {
     if (entries_.empty()) return;
-    transaction_.ReleaseViews();
+    transaction_.views.Pause();
     storage::CommitRequest request;
     request.mutations.reserve(entries_.size());
     for (const auto& [key, value] : entries_) {
@@ -74,7 +74,7 @@ class Chunk {
           value.empty() ? storage::MutationKind::kDelete : storage::MutationKind::kPut;
       request.mutations.push_back({kind, key, value});
     }
-    TransactionManager& manager = transaction_.manager();
+    TransactionManager& manager = transaction_.context.manager();
     last_ = CommitAndWait(manager, std::move(request));
     entries_.clear();
     bytes_ = 0;
@@ -83,12 +83,12 @@ class Chunk {
   void Finish() {
     Flush();
     if (last_ == Lsn()) return;
-    transaction_.manager().freshness().NoteAll(last_);
-    transaction_.manager().NoteCommit(last_);
+    transaction_.context.manager().freshness().NoteAll(last_);
+    transaction_.context.manager().NoteCommit(last_);
   }
 
  private:
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TableDef& table_;
   std::vector<std::pair<std::string, std::string>> entries_;  // without a value: to be deleted
   size_t bytes_ = 0;
@@ -99,7 +99,7 @@ class Chunk {
 /// committed. Lets go of the map now and then.
 class IndexWalk {
  public:
-  IndexWalk(VolumeTransaction& transaction, const catalog::TableDef& table, std::string prefix)
+  IndexWalk(const TransactionParts& transaction, const catalog::TableDef& table, std::string prefix)
       : transaction_(transaction),
         table_(table),
         prefix_(std::move(prefix)),
@@ -109,7 +109,7 @@ class IndexWalk {
 
   /// To the first entry, then to the next one. False: there is none.
   bool Next() {
-    transaction_.CheckInterrupted();
+    transaction_.context.CheckInterrupted();
     if (++steps_ == 1) {
       Seek(prefix_);
     } else {
@@ -135,19 +135,21 @@ class IndexWalk {
   static constexpr size_t kStepsPerLook = 256;
 
   ViewSlot& Slot() {
-    return table_.temporary ? transaction_.temporary_slot() : transaction_.latest();
+    return table_.temporary ? transaction_.views.TemporarySlot() : transaction_.views.latest();
   }
-  storage::ReadView& Open() { return table_.temporary ? Slot().Use() : transaction_.NewestView(); }
+  storage::ReadView& Open() {
+    return table_.temporary ? Slot().Use() : transaction_.views.NewestView();
+  }
   void Seek(std::string_view target) {
     view_ = &Open();
     generation_ = Slot().generation();
     cursor_.SeekForward(target);
   }
   void LookAtTheClock() {
-    if (!table_.temporary) transaction_.EndOldReads();
+    if (!table_.temporary) transaction_.views.PauseExpired();
   }
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TableDef& table_;
   const std::string prefix_;
   const WriteSet& changes_;
@@ -161,15 +163,15 @@ class IndexWalk {
 /// The build in one table, or in one store of a partitioned table. Its log is open while it lives.
 class StoreBuild {
  public:
-  StoreBuild(VolumeTransaction& transaction, NewEntries entries, uint64_t log_bytes_max)
+  StoreBuild(const TransactionParts& transaction, NewEntries entries, uint64_t log_bytes_max)
       : transaction_(transaction),
         log_(std::make_shared<BuildLog>(std::move(entries), log_bytes_max)),
         entries_(log_->entries()),
         table_(entries_.table()) {
-    if (!table_.temporary) transaction_.manager().change_logs().Open(table_.id, log_);
+    if (!table_.temporary) transaction_.context.manager().change_logs().Open(table_.id, log_);
   }
   ~StoreBuild() {
-    if (!table_.temporary) transaction_.manager().change_logs().Close(table_.id);
+    if (!table_.temporary) transaction_.context.manager().change_logs().Close(table_.id);
   }
   StoreBuild(const StoreBuild&) = delete;
   StoreBuild& operator=(const StoreBuild&) = delete;
@@ -228,10 +230,10 @@ class StoreBuild {
 
   /// Empty where the row is gone.
   std::vector<std::string> CurrentKeys(std::string_view clustered_key) {
-    transaction_.CheckInterrupted();
-    transaction_.EndOldReads();
-    storage::ReadView& view = transaction_.NewestView();
-    const WriteSet& changes = transaction_.changes();
+    transaction_.context.CheckInterrupted();
+    transaction_.views.PauseExpired();
+    storage::ReadView& view = transaction_.views.NewestView();
+    const WriteSet& changes = transaction_.changes.permanent();
     std::string_view stored;
     if (!MergedGet(view, &changes, kSeeAllStatements, clustered_key, &stored)) return {};
     return entries_.KeysOf(view, changes, clustered_key, stored);
@@ -273,7 +275,7 @@ class StoreBuild {
                     table_.name + "." + index.name);
   }
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const std::shared_ptr<BuildLog> log_;
   const NewEntries& entries_;
   const catalog::TableDef& table_;
@@ -281,7 +283,7 @@ class StoreBuild {
 
 }  // namespace
 
-void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+void BuildIndexEntries(const TransactionParts& transaction, const catalog::TablePtr& table,
                        std::span<const uint32_t> indexes, const BuildOptions& options) {
   std::vector<uint32_t> stored;
   for (const uint32_t i : indexes) {
@@ -295,9 +297,9 @@ void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& 
   std::vector<std::string> prefixes;
   for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);
   UnfinishedKeys unfinished(transaction, *table, std::move(prefixes));
-  transaction.LetOthersIn(*table, options.lock);
+  transaction.metadata_locks.Downgrade(*table, options.lock);
   for (StoreBuild& build : builds) build.Fill();
-  transaction.ShutOthersOut(*table);
+  transaction.metadata_locks.UpgradeToExclusive(*table);
   for (StoreBuild& build : builds) build.CatchUp();
   unfinished.Finish();
 }

@@ -18,10 +18,10 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 struct BuildOptions;
 
-void BuildIndexEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+void BuildIndexEntries(const TransactionParts& transaction, const catalog::TablePtr& table,
                        std::span<const uint32_t> indexes, const BuildOptions& options);
 
 }  // namespace sixfold::txn

@@ -5,7 +5,7 @@
 
 #include "core/txn/encoding/row_values.h"
 #include "core/txn/merged_cursor.h"
-#include "core/txn/volume_transaction.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -20,10 +20,10 @@ bool BuildLog::MindsUpdate(const catalog::TableDef& earlier, std::span<const typ
   return false;
 }
 
-void BuildLog::BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) {
+void BuildLog::BeforeChange(const TransactionParts& changer, std::string_view clustered_key) {
   if (overflowed_.load(std::memory_order_relaxed)) return;
-  storage::ReadView& view = changer.LatestView();
-  const WriteSet& changes = changer.changes();
+  storage::ReadView& view = changer.views.LatestView();
+  const WriteSet& changes = changer.changes.permanent();
   std::vector<std::string> entries;
   if (std::string_view stored; MergedGet(view, &changes, kSeeAllStatements, clustered_key, &stored))
     entries = entries_.KeysOf(view, changes, clustered_key, stored);

@@ -27,7 +27,7 @@ class BuildLog final : public ChangeLog {
   const NewEntries& entries() const { return entries_; }
   bool MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                    std::span<const types::Value> new_row) const override;
-  void BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) override;
+  void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
   bool Has(std::string_view clustered_key) const;
   /// Throws 1799 where more was changed than the log holds.
   void RequireWhole() const;

@@ -23,7 +23,7 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 class ChangeLog {
  public:
@@ -33,7 +33,7 @@ class ChangeLog {
   virtual bool MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                            std::span<const types::Value> new_row) const = 0;
   /// The row is about to change, come or go.
-  virtual void BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) = 0;
+  virtual void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) = 0;
 };
 
 /// The open logs of an instance, by the table (or partition) whose rows they are of.

@@ -1,6 +1,6 @@
 #include "core/txn/online_ddl/rebuild_log.h"
 
-#include "core/txn/volume_transaction.h"
+#include "core/txn/state/transaction_parts.h"
 
 namespace sixfold::txn {
 namespace {
@@ -10,11 +10,11 @@ constexpr uint64_t kEntryBytes = 256;
 
 }  // namespace
 
-void RebuildLog::BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) {
+void RebuildLog::BeforeChange(const TransactionParts& changer, std::string_view clustered_key) {
   if (overflowed()) return;
   MutexLock lock(mutex_);
   // Whoever changed the row before has ended: it had the row's lock.
-  if (changers_.insert_or_assign(std::string(clustered_key), changer.core()).second)
+  if (changers_.insert_or_assign(std::string(clustered_key), changer.context.core()).second)
     bytes_ += clustered_key.size() + kEntryBytes;
   if (bytes_ > bytes_max_) overflowed_.store(true, std::memory_order_relaxed);
 }

@@ -23,7 +23,7 @@ class RebuildLog final : public ChangeLog {
                    std::span<const types::Value>) const override {
     return true;
   }
-  void BeforeChange(VolumeTransaction& changer, std::string_view clustered_key) override;
+  void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
 
   bool overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
   /// Takes out the keys whose changes every snapshot from now on shows.

@@ -9,6 +9,7 @@
 #include "core/txn/online_ddl/row_conversion.h"
 #include "core/txn/online_ddl/shadow_table.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/table_reader.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
@@ -37,7 +38,7 @@ std::vector<std::string> SuffixesIn(const catalog::TableDef& store, const Rebuil
 /// Its log is open while it lives.
 class TableRebuild {
  public:
-  TableRebuild(VolumeTransaction& transaction, const TablePtr& from, const TablePtr& to,
+  TableRebuild(const TransactionParts& transaction, const TablePtr& from, const TablePtr& to,
                RowConversion& conversion, uint64_t log_bytes_max)
       : transaction_(transaction),
         stores_(catalog::StoresOrWhole(from)),
@@ -82,10 +83,11 @@ class TableRebuild {
  private:
   using Step = void (TableRebuild::*)(std::span<const types::Value> row, uint64_t row_id, Arena*);
 
-  ChangeLogs& logs() { return transaction_.manager().change_logs(); }
+  ChangeLogs& logs() { return transaction_.context.manager().change_logs(); }
 
   std::unique_ptr<VolumeTransaction> NewSnapshot() {
-    std::unique_ptr<VolumeTransaction> snapshot = transaction_.BeginHelper();
+    std::unique_ptr<VolumeTransaction> snapshot =
+        VolumeTransaction::BeginHelper(transaction_.context);
     snapshot->TakeSnapshot();
     return snapshot;
   }
@@ -140,7 +142,7 @@ class TableRebuild {
   void AfterStep() {
     if (shadow_.IsFull()) return Commit();
     snapshot_->EndOldReads();
-    transaction_.EndOldReads();
+    transaction_.views.PauseExpired();
     shadow_.EndOldReads();
   }
 
@@ -149,11 +151,11 @@ class TableRebuild {
 
   void Commit() {
     snapshot_->ReleaseViews();
-    transaction_.ReleaseViews();
+    transaction_.views.Pause();
     shadow_.Commit();
   }
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const std::vector<TablePtr> stores_;  // of the old table
   RowConversion& conversion_;
   const std::shared_ptr<RebuildLog> log_;
@@ -166,7 +168,7 @@ class TableRebuild {
 
 }  // namespace
 
-uint64_t RebuildRows(VolumeTransaction& transaction, const TablePtr& from, const TablePtr& to,
+uint64_t RebuildRows(const TransactionParts& transaction, const TablePtr& from, const TablePtr& to,
                      RowConversion& conversion, const BuildOptions& options) {
   CHECK(!from->temporary && !from->merge.active && !to->merge.active);
   CHECK(options.lock != LockMode::kIntendExclusive || from->implicit_row_id || !to->implicit_row_id,
@@ -176,12 +178,12 @@ uint64_t RebuildRows(VolumeTransaction& transaction, const TablePtr& from, const
     prefixes.push_back(TablePrefix(store->id));
   UnfinishedKeys unfinished(transaction, *to, std::move(prefixes));
   TableRebuild rebuild(transaction, from, to, conversion, options.log_bytes_max);
-  transaction.LetOthersIn(*from, options.lock);
+  transaction.metadata_locks.Downgrade(*from, options.lock);
   rebuild.Fill();
   for (int round = 0; round < kRoundsMax; ++round) {
     if (rebuild.CatchUp() <= kRowsOfLastRound) break;
   }
-  transaction.ShutOthersOut(*from);
+  transaction.metadata_locks.UpgradeToExclusive(*from);
   rebuild.CatchUp();
   unfinished.Finish();
   return rebuild.rows();

@@ -21,11 +21,11 @@
 namespace sixfold::txn {
 
 class RowConversion;
-class VolumeTransaction;
+struct TransactionParts;
 struct BuildOptions;
 
 /// See CatalogWriter::Rebuild().
-uint64_t RebuildRows(VolumeTransaction& transaction, const catalog::TablePtr& from,
+uint64_t RebuildRows(const TransactionParts& transaction, const catalog::TablePtr& from,
                      const catalog::TablePtr& to, RowConversion& conversion,
                      const BuildOptions& options);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/partitioned_table.h"
 #include "core/txn/table/volume_table_writer.h"
 #include "core/txn/transaction_manager.h"
@@ -15,23 +16,24 @@ constexpr uint64_t kShadowPartBytes = 4 << 20;
 
 }  // namespace
 
-ShadowTable::ShadowTable(VolumeTransaction& owner, catalog::TablePtr table)
+ShadowTable::ShadowTable(const TransactionParts& owner, catalog::TablePtr table)
     : owner_(owner), table_(std::move(table)) {}
 
 ShadowTable::~ShadowTable() = default;
 
 VolumeTableWriter& ShadowTable::WriterFor(std::span<const types::Value> row) {
   if (part_ == nullptr) {
-    part_ = owner_.BeginHelper();
-    part_->WriteHiddenTable();
-    part_->NewestView();  // with the parts before it
+    part_ = VolumeTransaction::BeginHelper(owner_.context);
+    part_->parts().metadata_locks.set_writes_hidden_table();
+    part_->parts().views.NewestView();  // with the parts before it
     writers_.resize(std::max<size_t>(1, table_->stores.size()));
   }
   const bool whole = table_->stores.empty();
   const uint32_t store = whole ? 0 : RequireStoreOf(*table_, row);
   std::unique_ptr<VolumeTableWriter>& writer = writers_[store];
   if (writer == nullptr) {
-    writer = std::make_unique<VolumeTableWriter>(*part_, whole ? table_ : table_->stores[store]);
+    writer =
+        std::make_unique<VolumeTableWriter>(part_->parts(), whole ? table_ : table_->stores[store]);
     writer->set_foreign_key_checks(false);
   }
   return *writer;
@@ -47,7 +49,7 @@ void ShadowTable::Delete(std::span<const types::Value> row, uint64_t row_id, Are
 }
 
 bool ShadowTable::IsFull() const {
-  return part_ != nullptr && part_->changes().bytes() >= kShadowPartBytes;
+  return part_ != nullptr && part_->parts().changes.permanent().bytes() >= kShadowPartBytes;
 }
 
 void ShadowTable::Commit() {
@@ -56,8 +58,8 @@ void ShadowTable::Commit() {
   CommitUnfinished(*part_);
   part_.reset();
   if (!table_->implicit_row_id) return;
-  owner_.manager().RaiseSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
-  owner_.LogSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
+  owner_.context.manager().RaiseSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
+  owner_.sequences.RecordHighest(SequenceKind::kRowId, table_->id.value(), row_id_max_);
 }
 
 void ShadowTable::EndOldReads() {

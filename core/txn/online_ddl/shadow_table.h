@@ -13,11 +13,12 @@ namespace sixfold::txn {
 
 class VolumeTableWriter;
 class VolumeTransaction;
+struct TransactionParts;
 
 class ShadowTable {
  public:
   /// `owner`: the transaction that is going to publish the table.
-  ShadowTable(VolumeTransaction& owner, catalog::TablePtr table);
+  ShadowTable(const TransactionParts& owner, catalog::TablePtr table);
   ~ShadowTable();
   ShadowTable(const ShadowTable&) = delete;
   ShadowTable& operator=(const ShadowTable&) = delete;
@@ -36,7 +37,7 @@ class ShadowTable {
  private:
   VolumeTableWriter& WriterFor(std::span<const types::Value> row);
 
-  VolumeTransaction& owner_;
+  const TransactionParts& owner_;
   const catalog::TablePtr table_;
   std::unique_ptr<VolumeTransaction> part_;                  // null: nothing since Commit()
   std::vector<std::unique_ptr<VolumeTableWriter>> writers_;  // of `part_`, by store

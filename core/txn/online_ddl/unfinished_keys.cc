@@ -5,6 +5,7 @@
 #include "core/txn/commit_refusal.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/merged_cursor.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error/sql_error.h"
@@ -38,23 +39,24 @@ void DropUnder(TransactionManager& manager, storage::VolumeWriter& writer,
 
 }  // namespace
 
-UnfinishedKeys::UnfinishedKeys(VolumeTransaction& transaction, const catalog::TableDef& table,
+UnfinishedKeys::UnfinishedKeys(const TransactionParts& transaction, const catalog::TableDef& table,
                                std::vector<std::string> prefixes)
     : transaction_(transaction), prefixes_(std::move(prefixes)) {
-  VolumeTransaction note(transaction.manager(), {});
-  for (const std::string& prefix : prefixes_) note.Put(UnfinishedKey(prefix), {});
-  note.LogSequence(SequenceKind::kIds, 0, table.version);  // taken after all its ids
-  transaction.ReleaseViews();
+  VolumeTransaction note(transaction.context.manager(), {});
+  for (const std::string& prefix : prefixes_) note.parts().changes.Put(UnfinishedKey(prefix), {});
+  note.parts().sequences.RecordHighest(SequenceKind::kIds, 0,
+                                       table.version);  // taken after all its ids
+  transaction.views.Pause();
   CommitUnfinished(note);
 }
 
 UnfinishedKeys::~UnfinishedKeys() {
-  AbandonUnfinished(transaction_.manager(), std::move(prefixes_));
+  AbandonUnfinished(transaction_.context.manager(), std::move(prefixes_));
 }
 
 void UnfinishedKeys::Finish() {
-  for (const std::string& prefix : prefixes_) transaction_.Delete(UnfinishedKey(prefix));
-  transaction_.Publishes(std::exchange(prefixes_, {}));
+  for (const std::string& prefix : prefixes_) transaction_.changes.Delete(UnfinishedKey(prefix));
+  transaction_.changes.AddPrecommittedPrefixes(std::exchange(prefixes_, {}));
 }
 
 void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes) {
@@ -65,7 +67,7 @@ void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> pre
 void CommitUnfinished(VolumeTransaction& part) {
   part.EndStatement();
   if (CommitAndWaitFor(part) != CommitResult::kOk)
-    throw CommitRefusedError(part.manager().writer());
+    throw CommitRefusedError(part.parts().context.manager().writer());
 }
 
 void DropUnfinishedKeys(TransactionManager& manager, storage::VolumeWriter& writer) {

@@ -21,12 +21,13 @@ namespace sixfold::txn {
 
 class TransactionManager;
 class VolumeTransaction;
+struct TransactionParts;
 
 class UnfinishedKeys {
  public:
   /// `prefixes`: of tables or indexes of `table`, which `transaction` is going to publish. Waits
   /// for a commit; throws 1836.
-  UnfinishedKeys(VolumeTransaction& transaction, const catalog::TableDef& table,
+  UnfinishedKeys(const TransactionParts& transaction, const catalog::TableDef& table,
                  std::vector<std::string> prefixes);
   /// Drops the keys, unless they are finished.
   ~UnfinishedKeys();
@@ -37,7 +38,7 @@ class UnfinishedKeys {
   void Finish();
 
  private:
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   std::vector<std::string> prefixes_;
 };
 

@@ -5,7 +5,7 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/encoding/row_values.h"
-#include "core/txn/volume_transaction.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -16,7 +16,7 @@ constexpr uint64_t kDocumentIdStepMax = 65'535;
 
 }  // namespace
 
-std::unique_ptr<DocumentIds> DocumentIds::Of(VolumeTransaction& transaction,
+std::unique_ptr<DocumentIds> DocumentIds::Of(const TransactionParts& transaction,
                                              const catalog::TableDef& table) {
   if (std::ranges::none_of(table.indexes, &catalog::IndexDef::is_fulltext)) return nullptr;
   const int column = table.ColumnOrdinal("FTS_DOC_ID");
@@ -24,12 +24,12 @@ std::unique_ptr<DocumentIds> DocumentIds::Of(VolumeTransaction& transaction,
   return std::make_unique<DocumentIds>(transaction, table, column);
 }
 
-DocumentIds::DocumentIds(VolumeTransaction& transaction, const catalog::TableDef& table,
+DocumentIds::DocumentIds(const TransactionParts& transaction, const catalog::TableDef& table,
                          uint32_t column)
     : transaction_(transaction),
       table_(table),
       column_(column),
-      copies_(transaction.HasForItself(table)) {}
+      copies_(transaction.metadata_locks.HasExclusiveAccess(table)) {}
 
 bool DocumentIds::ChangesText(std::span<const types::Value> row,
                               std::span<const types::Value> old_row) const {
@@ -48,17 +48,17 @@ void DocumentIds::Take(std::span<const types::Value> row, std::span<const types:
   }
   if (!copies_) {
     if (!highest_) {
-      highest_ = CatalogReader(transaction_.NewestView(), nullptr)
+      highest_ = CatalogReader(transaction_.views.NewestView(), nullptr)
                      .Sequence(SequenceKind::kDocumentId, table_.id.value());
     }
     // Of rows that are older than the FULLTEXT key no value is known.
     const bool steps =
-        old_row.empty() && (*highest_ != 0 || transaction_.catalog().EstimatedRows(table_) == 0);
+        old_row.empty() && (*highest_ != 0 || transaction_.catalog.EstimatedRows(table_) == 0);
     if (id <= *highest_ || (steps && id - *highest_ > kDocumentIdStepMax))
       throw MakeError(ErrorCode::kInvalidFtsDocId);
   }
-  transaction_.changes().Max(SequenceKey(SequenceKind::kDocumentId, table_.id.value()),
-                             EncodeSequence(id), transaction_.statement());
+  transaction_.changes.permanent().Max(SequenceKey(SequenceKind::kDocumentId, table_.id.value()),
+                                       EncodeSequence(id), transaction_.statements.number());
 }
 
 }  // namespace sixfold::txn

@@ -16,14 +16,14 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 class DocumentIds {
  public:
   /// Null where the table has no such column or no such key.
-  static std::unique_ptr<DocumentIds> Of(VolumeTransaction& transaction,
+  static std::unique_ptr<DocumentIds> Of(const TransactionParts& transaction,
                                          const catalog::TableDef& table);
-  DocumentIds(VolumeTransaction& transaction, const catalog::TableDef& table, uint32_t column);
+  DocumentIds(const TransactionParts& transaction, const catalog::TableDef& table, uint32_t column);
 
   /// Before the row is written; `old_row` is empty for an insert. Throws 182.
   void Take(std::span<const types::Value> row, std::span<const types::Value> old_row);
@@ -31,7 +31,7 @@ class DocumentIds {
  private:
   bool ChangesText(std::span<const types::Value> row, std::span<const types::Value> old_row) const;
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TableDef& table_;
   const uint32_t column_;
   const bool copies_;                // rows that were let in before, in whatever order

@@ -9,10 +9,10 @@
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/encoding/row_values.h"
 #include "core/txn/freshness.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/referring_values.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/table/volume_table_writer.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -243,7 +243,7 @@ void ForeignKeys::CheckParents(std::span<const types::Value> row,
     }
     if (!changed || has_null) continue;
     const catalog::TablePtr parent =
-        transaction_.catalog().FindPermanentTable(key.parent_schema, key.parent_table);
+        transaction_.catalog.FindPermanentTable(key.parent_schema, key.parent_table);
     bool found = false;
     if (parent != nullptr && parent->id == table_.id) {
       // A row may be its own parent.
@@ -272,7 +272,7 @@ void ForeignKeys::ForEachChild(Visit visit) {
     children.push_back(itself);
   }
   for (const auto& [schema, name] : children) {
-    const catalog::TablePtr child = transaction_.catalog().FindPermanentTable(schema, name);
+    const catalog::TablePtr child = transaction_.catalog.FindPermanentTable(schema, name);
     if (child == nullptr) continue;
     for (const catalog::ForeignKeyDef& key : child->foreign_keys) {
       if (key.parent_schema == table_.schema && key.parent_table == table_.name) {
@@ -283,7 +283,7 @@ void ForeignKeys::ForEachChild(Visit visit) {
 }
 
 void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
-  const size_t mark = transaction_.changes().Mark();
+  const size_t mark = transaction_.changes.permanent().Mark();
   try {
     ForEachChild([&](const catalog::TablePtr& child, const catalog::ForeignKeyDef& key) {
       ActByKey(parent, child, key, arena);
@@ -292,7 +292,7 @@ void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
     // Under IGNORE the statement goes on.
     if (error.code() == ErrorCode::kRowIsReferenced2 ||
         error.code() == ErrorCode::kNoReferencedRow2)
-      transaction_.changes().Undo(mark);
+      transaction_.changes.permanent().Undo(mark);
     throw;
   }
 }
@@ -325,7 +325,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
   request.lock = refuses ? LockMode::kShared : LockMode::kExclusive;
   types::RowBatch batch(static_cast<uint32_t>(columns.size()), 1);
   // A child whose commit let this lock through is not in an older view.
-  transaction_.RefreshLatest(Freshness::SlotOf(IndexPrefix(child->id, index.id)));
+  transaction_.views.RefreshLatest(Freshness::SlotOf(IndexPrefix(child->id, index.id)));
   reader.Open(request);
   while (batch.Reset(), reader.Next(&batch)) {
     if (refuses) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
@@ -363,7 +363,7 @@ void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr&
   const bool computes =
       std::any_of(child->columns.begin(), child->columns.end(),
                   [](const auto& column) { return column.generated.has_value(); });
-  const auto& complete = transaction_.options().complete_row;
+  const auto& complete = transaction_.context.options().complete_row;
   if (computes && complete != nullptr) complete(child, changed, arena);
   const WriteResult result = writer.Update(row, changed, row_id, arena);
   if (!result.ok) {

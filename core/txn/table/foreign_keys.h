@@ -24,7 +24,7 @@ class Arena;
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 /// A parent row whose change is not written yet, because its children come first.
 struct CascadeStep {
@@ -38,7 +38,7 @@ struct CascadeStep {
 
 class ForeignKeys {
  public:
-  ForeignKeys(VolumeTransaction& transaction, const catalog::TableDef& table)
+  ForeignKeys(const TransactionParts& transaction, const catalog::TableDef& table)
       : transaction_(transaction), table_(table) {}
 
   /// `old_row` empty: an insert. Keys whose columns did not change are not looked at, nor is
@@ -61,7 +61,7 @@ class ForeignKeys {
   template <typename Visit>
   void ForEachChild(Visit visit);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TableDef& table_;
 };
 

@@ -6,7 +6,7 @@
 #include "core/base/checksum.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/encoding/keyspace.h"
-#include "core/txn/volume_transaction.h"
+#include "core/txn/transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -33,7 +33,7 @@ bool SameColumns(const TableDef& a, const TableDef& b) {
   return true;
 }
 
-std::vector<TablePtr> TablesUnder(VolumeTransaction& transaction, const TableDef& merge) {
+std::vector<TablePtr> TablesUnder(Transaction& transaction, const TableDef& merge) {
   std::vector<TablePtr> tables;
   for (const auto& [schema, name] : merge.merge.tables) {
     TablePtr under = transaction.catalog().FindTable(schema, name);
@@ -52,18 +52,18 @@ size_t InsertOrdinal(const TableDef& merge) {
 
 }  // namespace
 
-TablePtr MergeInsertTable(VolumeTransaction& transaction, const TableDef& table) {
+TablePtr MergeInsertTable(CatalogView& definitions, const TableDef& table) {
   if (!table.merge.active || table.merge.tables.empty() ||
       table.merge.insert == catalog::MergeInsert::kRefused) {
     return nullptr;
   }
   const auto& [schema, name] = table.merge.tables[InsertOrdinal(table)];
-  return transaction.catalog().FindTable(schema, name);
+  return definitions.FindTable(schema, name);
 }
 
 // ---- reading ----
 
-MergeReader::MergeReader(VolumeTransaction& transaction, TablePtr table)
+MergeReader::MergeReader(Transaction& transaction, TablePtr table)
     : transaction_(transaction),
       table_(std::move(table)),
       under_(TablesUnder(transaction, *table_)) {}
@@ -140,7 +140,7 @@ void MergeReader::UnlockLast() {
 
 // ---- writing ----
 
-MergeWriter::MergeWriter(VolumeTransaction& transaction, TablePtr table)
+MergeWriter::MergeWriter(Transaction& transaction, TablePtr table)
     : transaction_(transaction),
       table_(std::move(table)),
       under_(TablesUnder(transaction, *table_)),

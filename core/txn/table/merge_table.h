@@ -13,14 +13,12 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
-
 /// Where new rows of a MERGE table go; null for other tables, and where it takes none.
-catalog::TablePtr MergeInsertTable(VolumeTransaction& transaction, const catalog::TableDef& table);
+catalog::TablePtr MergeInsertTable(CatalogView& definitions, const catalog::TableDef& table);
 
 class MergeReader final : public TableReader {
  public:
-  MergeReader(VolumeTransaction& transaction, catalog::TablePtr table);
+  MergeReader(Transaction& transaction, catalog::TablePtr table);
 
   /// Of the clustered index only, which has no key: bounds are empty.
   void Open(const ScanRequest& request) override;
@@ -34,7 +32,7 @@ class MergeReader final : public TableReader {
   uint64_t RowIdOf(const catalog::TableDef& under, const types::RowBatch& batch,
                    uint32_t row) const;
 
-  VolumeTransaction& transaction_;
+  Transaction& transaction_;
   const catalog::TablePtr table_;
   std::vector<catalog::TablePtr> under_;
   ScanRequest request_;
@@ -46,7 +44,7 @@ class MergeReader final : public TableReader {
 
 class MergeWriter final : public TableWriter {
  public:
-  MergeWriter(VolumeTransaction& transaction, catalog::TablePtr table);
+  MergeWriter(Transaction& transaction, catalog::TablePtr table);
 
   WriteResult Insert(std::span<const types::Value> row, Arena* arena) override;
   WriteResult Update(std::span<const types::Value> old_row, std::span<const types::Value> new_row,
@@ -57,7 +55,7 @@ class MergeWriter final : public TableWriter {
  private:
   TableWriter& WriterOf(size_t under);
 
-  VolumeTransaction& transaction_;
+  Transaction& transaction_;
   const catalog::TablePtr table_;
   std::vector<catalog::TablePtr> under_;
   std::vector<std::unique_ptr<TableWriter>> writers_;

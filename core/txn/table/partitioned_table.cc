@@ -6,9 +6,9 @@
 #include "core/base/check.h"
 #include "core/catalog/partitioning.h"
 #include "core/txn/encoding/duplicate_text.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/table/volume_table_writer.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -30,7 +30,7 @@ struct PartitionedReader::Ahead {
   uint32_t at = 0;
 };
 
-PartitionedReader::PartitionedReader(VolumeTransaction& transaction, catalog::TablePtr table)
+PartitionedReader::PartitionedReader(const TransactionParts& transaction, catalog::TablePtr table)
     : transaction_(transaction),
       table_(std::move(table)),
       selected_(table_->stores.size()),
@@ -168,7 +168,7 @@ void PartitionedReader::UnlockLast() {
 
 // ---- writing ----
 
-PartitionedWriter::PartitionedWriter(VolumeTransaction& transaction, catalog::TablePtr table)
+PartitionedWriter::PartitionedWriter(const TransactionParts& transaction, catalog::TablePtr table)
     : transaction_(transaction), table_(std::move(table)), writers_(table_->stores.size()) {
   CHECK_EQ(table_->stores.size(), table_->partitioning.store_count());
 }

@@ -16,11 +16,11 @@ namespace sixfold::txn {
 
 class VolumeTableReader;
 class VolumeTableWriter;
-class VolumeTransaction;
+struct TransactionParts;
 
 class PartitionedReader final : public TableReader {
  public:
-  PartitionedReader(VolumeTransaction& transaction, catalog::TablePtr table);
+  PartitionedReader(const TransactionParts& transaction, catalog::TablePtr table);
   ~PartitionedReader() override;
 
   void SelectStores(std::span<const uint32_t> stores) override;
@@ -40,7 +40,7 @@ class PartitionedReader final : public TableReader {
   bool NextMerged(types::RowBatch* batch);
   void Refill(Ahead* ahead);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TablePtr table_;
   std::vector<uint32_t> selected_;  // ascending
   std::vector<std::unique_ptr<VolumeTableReader>> readers_;
@@ -61,7 +61,7 @@ uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const types::V
 
 class PartitionedWriter final : public TableWriter {
  public:
-  PartitionedWriter(VolumeTransaction& transaction, catalog::TablePtr table);
+  PartitionedWriter(const TransactionParts& transaction, catalog::TablePtr table);
   ~PartitionedWriter() override;
 
   WriteResult Insert(std::span<const types::Value> row, Arena* arena) override;
@@ -76,7 +76,7 @@ class PartitionedWriter final : public TableWriter {
   /// Where a new row belongs: 1526 where no partition takes it, 1748 outside of those selected.
   uint32_t StoreForNew(std::span<const types::Value> row) const;
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TablePtr table_;
   std::vector<bool> refused_;  // by store; empty: none
   std::vector<std::unique_ptr<VolumeTableWriter>> writers_;

@@ -7,15 +7,16 @@
 #include "core/txn/freshness.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/online_ddl/new_entries.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 
 namespace sixfold::txn {
 namespace {
 
-bool MayBeNewerThanSnapshot(VolumeTransaction& transaction, std::string_view key) {
-  return transaction.has_snapshot() && transaction.manager().freshness().Needed(
-                                           Freshness::SlotOf(key)) > transaction.snapshot().lsn();
+bool MayBeNewerThanSnapshot(const TransactionParts& transaction, std::string_view key) {
+  return transaction.views.has_snapshot() &&
+         transaction.context.manager().freshness().Needed(Freshness::SlotOf(key)) >
+             transaction.views.Snapshot().lsn();
 }
 
 std::vector<uint32_t> SecondaryIndexesOf(const catalog::TableDef& table) {
@@ -39,25 +40,25 @@ std::vector<std::string> CommittedEntries(const NewEntries& entries, storage::Re
 
 }  // namespace
 
-void AlignSnapshotEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+void AlignSnapshotEntries(const TransactionParts& transaction, const catalog::TablePtr& table,
                           std::string_view clustered_key) {
   if (table->indexes.size() < 2 || table->temporary) return;
   if (!MayBeNewerThanSnapshot(transaction, clustered_key)) return;
-  const WriteSet::Entry* own = transaction.changes().Find(clustered_key);
+  const WriteSet::Entry* own = transaction.changes.permanent().Find(clustered_key);
   if (own != nullptr && own->newest != nullptr) return;
   std::vector<uint32_t> indexes = SecondaryIndexesOf(*table);
   if (indexes.empty()) return;
 
   const NewEntries entries(table, std::move(indexes));
-  const auto then = CommittedEntries(entries, transaction.snapshot().Use(), clustered_key);
-  const auto now = CommittedEntries(entries, transaction.LatestView(), clustered_key);
+  const auto then = CommittedEntries(entries, transaction.views.Snapshot().Use(), clustered_key);
+  const auto now = CommittedEntries(entries, transaction.views.LatestView(), clustered_key);
   for (const std::string& entry : then) {
-    if (!std::ranges::binary_search(now, entry)) transaction.Delete(entry);
+    if (!std::ranges::binary_search(now, entry)) transaction.changes.Delete(entry);
   }
   const size_t suffix_bytes = ClusteredSuffix(clustered_key).size();
   for (const std::string& entry : now) {
     if (!std::ranges::binary_search(then, entry))
-      transaction.Put(entry, SecondaryValue(suffix_bytes));
+      transaction.changes.Put(entry, SecondaryValue(suffix_bytes));
   }
 }
 

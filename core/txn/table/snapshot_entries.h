@@ -14,11 +14,11 @@
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 /// Before the row, which is locked, changes, comes or goes. Costs one hash where nobody has changed
 /// it since the snapshot.
-void AlignSnapshotEntries(VolumeTransaction& transaction, const catalog::TablePtr& table,
+void AlignSnapshotEntries(const TransactionParts& transaction, const catalog::TablePtr& table,
                           std::string_view clustered_key);
 
 }  // namespace sixfold::txn

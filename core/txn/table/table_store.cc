@@ -1,39 +1,41 @@
 #include "core/txn/table/table_store.h"
 
 #include "core/catalog/definitions.h"
-#include "core/txn/volume_transaction.h"
+#include "core/txn/state/transaction_parts.h"
 
 namespace sixfold::txn {
 
-TableStore::TableStore(VolumeTransaction& transaction, const catalog::TableDef& table)
-    : transaction_(&transaction),
+TableStore::TableStore(const TransactionParts& transaction, const catalog::TableDef& table)
+    : statements_(transaction.statements),
+      pending_(transaction.changes),
+      views_(transaction.views),
       temporary_(table.temporary),
-      changes_(temporary_ ? &transaction.temporary_changes() : &transaction.changes()) {}
+      changes_(temporary_ ? &transaction.changes.temporary() : &transaction.changes.permanent()) {}
 
 ViewSlot& TableStore::Snapshot() const {
-  return temporary_ ? transaction_->temporary_slot() : transaction_->snapshot();
+  return temporary_ ? views_.TemporarySlot() : views_.Snapshot();
 }
 
 ViewSlot& TableStore::Latest() const {
-  return temporary_ ? transaction_->temporary_slot() : transaction_->latest();
+  return temporary_ ? views_.TemporarySlot() : views_.latest();
 }
 
 storage::ReadView& TableStore::LatestView() const {
-  return temporary_ ? transaction_->temporary_slot().Use() : transaction_->LatestView();
+  return temporary_ ? views_.TemporarySlot().Use() : views_.LatestView();
 }
 
 void TableStore::Put(std::string_view key, std::string_view value) const {
-  if (!temporary_) return transaction_->Put(key, value);
-  changes_->Put(key, value, transaction_->statement());
+  if (!temporary_) return pending_.Put(key, value);
+  changes_->Put(key, value, statements_.number());
 }
 
 void TableStore::Delete(std::string_view key) const {
-  if (!temporary_) return transaction_->Delete(key);
-  changes_->Delete(key, transaction_->statement());
+  if (!temporary_) return pending_.Delete(key);
+  changes_->Delete(key, statements_.number());
 }
 
 void TableStore::NoteChanged(std::string_view key) const {
-  if (!temporary_) transaction_->NoteChanged(key);
+  if (!temporary_) pending_.RecordChangedKey(key);
 }
 
 }  // namespace sixfold::txn

@@ -13,12 +13,15 @@ struct TableDef;
 
 namespace sixfold::txn {
 
+class PendingChanges;
+class ReadViews;
+class StatementStack;
 class ViewSlot;
-class VolumeTransaction;
+struct TransactionParts;
 
 class TableStore {
  public:
-  TableStore(VolumeTransaction& transaction, const catalog::TableDef& table);
+  TableStore(const TransactionParts& transaction, const catalog::TableDef& table);
 
   bool temporary() const { return temporary_; }
   WriteSet& changes() const { return *changes_; }
@@ -33,7 +36,9 @@ class TableStore {
   void NoteChanged(std::string_view key) const;
 
  private:
-  VolumeTransaction* transaction_;
+  const StatementStack& statements_;
+  PendingChanges& pending_;
+  ReadViews& views_;
   bool temporary_;
   WriteSet* changes_;
 };

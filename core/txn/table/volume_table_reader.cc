@@ -10,8 +10,8 @@
 #include "core/txn/encoding/row_codec.h"
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/freshness.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/key_codec.h"
@@ -25,26 +25,27 @@ LockMode IntentionOf(LockMode rows) {
 
 }  // namespace
 
-VolumeTableReader::VolumeTableReader(VolumeTransaction& transaction, catalog::TablePtr table)
+VolumeTableReader::VolumeTableReader(const TransactionParts& transaction, catalog::TablePtr table)
     : transaction_(transaction), table_(std::move(table)), store_(transaction, *table_) {}
 
 VolumeTableReader::~VolumeTableReader() = default;
 
 LockMode VolumeTableReader::EffectiveLock(LockMode asked) const {
   if (store_.temporary()) return LockMode::kNone;
-  if (asked == LockMode::kNone && !latest_ && transaction_.LocksWhatItReads() &&
-      transaction_.manager().is_writer()) {
+  if (asked == LockMode::kNone && !latest_ && transaction_.row_locks.LocksPlainReads() &&
+      transaction_.context.manager().is_writer()) {
     return LockMode::kShared;
   }
   // A reader instance has no lock table to share with the writer; shared locks would mean nothing.
-  if (asked == LockMode::kShared && !transaction_.manager().is_writer()) return LockMode::kNone;
+  if (asked == LockMode::kShared && !transaction_.context.manager().is_writer())
+    return LockMode::kNone;
   return asked;
 }
 
 /// Who locks rows for a change must be allowed to make one.
 void VolumeTableReader::RequireMayLock() const {
-  if (lock_ == LockMode::kExclusive) return transaction_.RequireWritable();
-  transaction_.RequireWriter();
+  if (lock_ == LockMode::kExclusive) return transaction_.context.RequireWritable();
+  transaction_.context.RequireWriter();
 }
 
 ViewSlot& VolumeTableReader::Slot() {
@@ -52,7 +53,7 @@ ViewSlot& VolumeTableReader::Slot() {
 }
 
 uint32_t VolumeTableReader::StatementLimit() const {
-  return see_all_ ? kSeeAllStatements : transaction_.statement();
+  return see_all_ ? kSeeAllStatements : transaction_.statements.number();
 }
 
 // ---- ranges ----
@@ -68,7 +69,8 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   backward_ = request.backward;
   lock_ = EffectiveLock(request.lock);
   wait_ = request.wait;
-  worth_waiting_ = index_ == 0 && !transaction_.LocksGaps() ? request.worth_waiting : nullptr;
+  worth_waiting_ =
+      index_ == 0 && !transaction_.context.LocksGaps() ? request.worth_waiting : nullptr;
   done_ = false;
   started_ = false;
   cursor_.reset();
@@ -77,8 +79,8 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   statement_limit_ = StatementLimit();
   if (lock_ != LockMode::kNone) {
     RequireMayLock();
-    transaction_.UseTable(table_, IntentionOf(lock_));
-    transaction_.FreshenForScan();
+    transaction_.metadata_locks.LockForRowAccess(table_, IntentionOf(lock_));
+    transaction_.views.RefreshForLockingScan();
   }
   rows_ = request.rows;
   whole_table_ = false;
@@ -97,7 +99,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   bounds_rows_ =
       std::max(request.lower.values.size(), request.upper.values.size()) > index().parts.size();
   if (request.lower.values.empty() && request.upper.values.empty()) {
-    transaction_.NoteWholeScan();
+    transaction_.counters.RecordFullScan();
     whole_table_ = index_ == 0;
   }
   if (!done_) CountSeek(request);
@@ -105,16 +107,17 @@ void VolumeTableReader::Open(const ScanRequest& request) {
 }
 
 void VolumeTableReader::CountSeek(const ScanRequest& request) {
-  transaction_.Count(&StatementWork::index_seeks);
+  transaction_.counters.Add(&StatementWork::index_seeks);
   if (request.lower.values.empty() && request.upper.values.empty())
-    transaction_.Count(backward_ ? &StatementWork::seeks_to_last : &StatementWork::seeks_to_first);
+    transaction_.counters.Add(backward_ ? &StatementWork::seeks_to_last
+                                        : &StatementWork::seeks_to_first);
   if (unique_point_) {
     row_counter_ = nullptr;
   } else if (backward_) {
     row_counter_ = &StatementWork::reads_backward;
   } else if (whole_table_ && !request.ordered) {
     row_counter_ = &StatementWork::reads_in_scan;
-    transaction_.Count(row_counter_);  // MySQL also counts the read that finds the end
+    transaction_.counters.Add(row_counter_);  // MySQL also counts the read that finds the end
   } else {
     row_counter_ = &StatementWork::reads_forward;
   }
@@ -173,15 +176,15 @@ void VolumeTableReader::DecodeCovering(std::string_view key, types::Value* row, 
 
 bool VolumeTableReader::Next(types::RowBatch* batch) {
   if (done_ || batch->full()) return false;
-  transaction_.CheckInterrupted();
-  transaction_.EndOldReads();
+  transaction_.context.CheckInterrupted();
+  transaction_.views.PauseExpired();
   const uint32_t before = batch->rows();
   const bool any = rows_ != nullptr           ? NextOfRows(batch)
                    : lock_ == LockMode::kNone ? NextConsistent(batch)
                                               : NextLocking(batch);
-  transaction_.NoteExamined(*table_, whole_table_ ? IndexId(0) : index().id,
-                            batch->rows() - before);
-  if (row_counter_ != nullptr) transaction_.Count(row_counter_, batch->rows() - before);
+  transaction_.counters.RecordRowsExamined(*table_, whole_table_ ? IndexId(0) : index().id,
+                                           batch->rows() - before);
+  if (row_counter_ != nullptr) transaction_.counters.Add(row_counter_, batch->rows() - before);
   return any;
 }
 
@@ -297,25 +300,23 @@ std::string VolumeTableReader::GapEnd() const {
 /// Locks the gap next to the candidate and, where possible with it, the record. False: the caller
 /// locks the record by itself.
 bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome) {
-  LockTable& locks = transaction_.manager().locks();
-  LockOwner& owner = transaction_.lock_owner();
+  RowLocks& locks = transaction_.row_locks;
   const std::string_view prefix = IndexPrefixOf(begin_);
-  const LockPatience patience = transaction_.Patience(wait_);
   if (!backward_) {
     // A range that starts with this very record needs no gap below it.
     if (!started_ && index().unique() && key == begin_) return false;
     const std::string low = started_ ? last_key_ : GapBegin();
-    *outcome = locks.LockNextKey(owner, prefix, low, key, lock_, patience);
+    *outcome = locks.LockNextKey(prefix, low, key, lock_, wait_);
     return true;
   }
   const std::string high = started_ ? last_key_ : GapEnd();
-  *outcome = started_ ? locks.LockNextKey(owner, prefix, key, high, lock_, patience)
-                      : locks.LockGap(owner, prefix, key, high, lock_, patience);
+  *outcome = started_ ? locks.LockNextKey(prefix, key, high, lock_, wait_)
+                      : locks.LockGap(prefix, key, high, lock_, wait_);
   return !Holds(*outcome);
 }
 
 bool VolumeTableReader::IsWorthWaiting() {
-  transaction_.RefreshLatest(Freshness::SlotOf(clustered_key_));
+  transaction_.views.RefreshLatest(Freshness::SlotOf(clustered_key_));
   storage::ReadView& view = store_.LatestView();
   std::string_view stored;
   if (!MergedGet(view, &store_.changes(), statement_limit_, clustered_key_, &stored)) return false;
@@ -325,22 +326,21 @@ bool VolumeTableReader::IsWorthWaiting() {
 }
 
 VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key) {
-  LockTable& locks = transaction_.manager().locks();
-  LockOwner& owner = transaction_.lock_owner();
-  owner.set_weight(transaction_.changes().changes());
+  RowLocks& locks = transaction_.row_locks;
+  locks.UpdateDeadlockWeight();
   locked_clustered_.clear();
   bool fresh = true;  // what the view shows of the key was not made stale by waiting
   const auto note = [&](LockOutcome outcome, std::string_view freshness_key) {
-    transaction_.RequireLock(outcome, wait_);
+    transaction_.row_locks.RequireGranted(outcome, wait_);
     if (outcome == LockOutcome::kWaited) fresh = false;
     if (outcome == LockOutcome::kAlreadyHeld) return;
-    fresh &= !transaction_.RefreshLatest(Freshness::SlotOf(freshness_key));
+    fresh &= !transaction_.views.RefreshLatest(Freshness::SlotOf(freshness_key));
   };
 
   LockOutcome outcome = LockOutcome::kGranted;
   const bool clustered = index_ == 0;
   bool record_done = false;
-  if (transaction_.LocksGaps()) {
+  if (transaction_.context.LocksGaps()) {
     record_done = LockGapsHere(key, &outcome);
     if (outcome == LockOutcome::kUnavailable && wait_ == LockWait::kSkipLocked)
       return Locked::kSkip;
@@ -356,10 +356,10 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   }
   if (!record_done) {
     const LockWait wait = worth_waiting_ != nullptr ? LockWait::kSkipLocked : wait_;
-    outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait));
+    outcome = locks.LockRecord(clustered_key_, lock_, wait);
     if (outcome == LockOutcome::kUnavailable && wait == LockWait::kSkipLocked) {
       if (worth_waiting_ == nullptr || !IsWorthWaiting()) return Locked::kSkip;
-      outcome = locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
+      outcome = locks.LockRecord(clustered_key_, lock_, wait_);
     }
     note(outcome, clustered_key_);
     if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
@@ -369,7 +369,7 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
 
 /// Nothing more in the range: what follows it may not come in either.
 void VolumeTableReader::LockEnd() {
-  if (!transaction_.LocksGaps()) return;
+  if (!transaction_.context.LocksGaps()) return;
   const std::string_view prefix = IndexPrefixOf(begin_);
   std::string low, high;
   if (!backward_) {
@@ -379,11 +379,10 @@ void VolumeTableReader::LockEnd() {
     low = GapBegin();
     high = started_ ? last_key_ : GapEnd();
   }
-  const LockOutcome outcome = transaction_.manager().locks().LockGap(
-      transaction_.lock_owner(), prefix, low, high, lock_, transaction_.Patience(wait_));
-  transaction_.RequireLock(outcome, wait_);
+  const LockOutcome outcome = transaction_.row_locks.LockGap(prefix, low, high, lock_, wait_);
+  transaction_.row_locks.RequireGranted(outcome, wait_);
   if (outcome != LockOutcome::kAlreadyHeld) {
-    transaction_.RefreshLatest(Freshness::SlotOf(prefix));
+    transaction_.views.RefreshLatest(Freshness::SlotOf(prefix));
   }
 }
 
@@ -460,8 +459,8 @@ bool VolumeTableReader::NextLocking(types::RowBatch* batch) {
 }
 
 void VolumeTableReader::UnlockLast() {
-  if (locked_clustered_.empty() || transaction_.LocksGaps()) return;
-  transaction_.manager().locks().TakeBackRecord(transaction_.lock_owner(), locked_clustered_);
+  if (locked_clustered_.empty() || transaction_.context.LocksGaps()) return;
+  transaction_.row_locks.UndoLastGrant(locked_clustered_);
   locked_clustered_.clear();
 }
 
@@ -552,11 +551,11 @@ bool VolumeTableReader::Get(uint32_t index, std::span<const types::Value> key,
     found = GetConsistent(begin_, index == 0, columns, row, arena);
   } else {
     RequireMayLock();
-    transaction_.UseTable(table_, IntentionOf(lock_));
+    transaction_.metadata_locks.LockForRowAccess(table_, IntentionOf(lock_));
     found = GetLocking(begin_, index == 0, columns, row, arena);
   }
-  transaction_.NoteExamined(*table_, this->index().id, found ? 1 : 0);
-  transaction_.Count(&StatementWork::index_seeks);
+  transaction_.counters.RecordRowsExamined(*table_, this->index().id, found ? 1 : 0);
+  transaction_.counters.Add(&StatementWork::index_seeks);
   return found;
 }
 
@@ -594,21 +593,20 @@ void VolumeTableReader::LockMissingGap(std::string_view key) {
   above.SeekForward(key);
   const std::string high = above.Valid() ? std::string(above.key()) : std::string();
   const std::string low = NeighbourBelow(key);
-  transaction_.manager().locks().LockGap(transaction_.lock_owner(), prefix, low, high,
-                                         LockMode::kNone, transaction_.Patience(wait_));
+  transaction_.row_locks.LockGap(prefix, low, high, LockMode::kNone, wait_);
 }
 
 bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
                                    std::span<const uint32_t> columns, types::Value* row,
                                    Arena* arena) {
   locked_clustered_.clear();
-  LockTable& locks = transaction_.manager().locks();
-  LockOwner& owner = transaction_.lock_owner();
-  owner.set_weight(transaction_.changes().changes());
-  const LockOutcome outcome = locks.LockRecord(owner, key, lock_, transaction_.Patience(wait_));
-  transaction_.RequireLock(outcome, wait_);
+  RowLocks& locks = transaction_.row_locks;
+  locks.UpdateDeadlockWeight();
+  const LockOutcome outcome = locks.LockRecord(key, lock_, wait_);
+  transaction_.row_locks.RequireGranted(outcome, wait_);
   if (outcome == LockOutcome::kUnavailable) return false;
-  if (outcome != LockOutcome::kAlreadyHeld) transaction_.RefreshLatest(Freshness::SlotOf(key));
+  if (outcome != LockOutcome::kAlreadyHeld)
+    transaction_.views.RefreshLatest(Freshness::SlotOf(key));
 
   storage::ReadView* view = &store_.LatestView();
   std::string_view stored;
@@ -623,13 +621,12 @@ bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
     std::string_view entry;
     if (FindUnique(*view, key, &candidate_, &entry)) {
       clustered_key_ = ClusteredKeyOf(*table_, candidate_, entry);
-      const LockOutcome row_outcome =
-          locks.LockRecord(owner, clustered_key_, lock_, transaction_.Patience(wait_));
-      transaction_.RequireLock(row_outcome, wait_);
+      const LockOutcome row_outcome = locks.LockRecord(clustered_key_, lock_, wait_);
+      transaction_.row_locks.RequireGranted(row_outcome, wait_);
       if (row_outcome == LockOutcome::kUnavailable) return false;
       if (row_outcome != LockOutcome::kAlreadyHeld) {
         locked_clustered_ = clustered_key_;
-        transaction_.RefreshLatest(Freshness::SlotOf(clustered_key_));
+        transaction_.views.RefreshLatest(Freshness::SlotOf(clustered_key_));
       }
       view = &store_.LatestView();
       found = FindUnique(*view, key, &candidate_, &entry) &&
@@ -640,8 +637,8 @@ bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
     Decode(stored, clustered_key_, columns, row, arena, *view);
     return true;
   }
-  if (transaction_.LocksGaps()) LockMissingGap(key);
-  if (outcome != LockOutcome::kAlreadyHeld) locks.UnlockRecord(owner, key);
+  if (transaction_.context.LocksGaps()) LockMissingGap(key);
+  if (outcome != LockOutcome::kAlreadyHeld) locks.Unlock(key);
   locked_clustered_.clear();
   return false;
 }

@@ -22,11 +22,11 @@ namespace sixfold::txn {
 
 class RowDecoder;
 class ViewSlot;
-class VolumeTransaction;
+struct TransactionParts;
 
 class VolumeTableReader final : public TableReader {
  public:
-  VolumeTableReader(VolumeTransaction& transaction, catalog::TablePtr table);
+  VolumeTableReader(const TransactionParts& transaction, catalog::TablePtr table);
   ~VolumeTableReader() override;
 
   void Open(const ScanRequest& request) override;
@@ -95,7 +95,7 @@ class VolumeTableReader final : public TableReader {
               std::span<const uint32_t> columns, types::Value* row, Arena* arena,
               storage::ReadView& view);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TablePtr table_;
   const TableStore store_;
   bool see_all_ = false;

@@ -11,26 +11,27 @@
 #include "core/txn/freshness.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/online_ddl/change_log.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/document_ids.h"
 #include "core/txn/table/foreign_keys.h"
 #include "core/txn/table/several_entries.h"
 #include "core/txn/table/snapshot_entries.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/numeric/decimal.h"
 
 namespace sixfold::txn {
 
-VolumeTableWriter::VolumeTableWriter(VolumeTransaction& transaction, catalog::TablePtr table,
+VolumeTableWriter::VolumeTableWriter(const TransactionParts& transaction, catalog::TablePtr table,
                                      const CascadeStep* cause)
     : transaction_(transaction),
       table_(std::move(table)),
       store_(transaction, *table_),
       cause_(cause),
-      row_locks_(!table_->temporary && !transaction.HasForItself(*table_)),
-      change_log_(row_locks_ ? transaction.manager().change_logs().Find(table_->id) : nullptr),
+      row_locks_(!table_->temporary && !transaction.metadata_locks.HasExclusiveAccess(*table_)),
+      change_log_(row_locks_ ? transaction.context.manager().change_logs().Find(table_->id)
+                             : nullptr),
       document_ids_(DocumentIds::Of(transaction, *table_)) {
   for (const catalog::ColumnDef& column : table_->columns) {
     may_be_external_ |= CanBeExternal(column.type);
@@ -47,12 +48,11 @@ VolumeTableWriter::~VolumeTableWriter() = default;
 
 void VolumeTableWriter::LockInsert(std::string_view key) {
   if (!row_locks_) return;
-  LockOwner& owner = transaction_.lock_owner();
-  owner.set_weight(transaction_.changes().changes());
-  const LockOutcome outcome =
-      transaction_.manager().locks().LockInsert(owner, key, transaction_.Patience(LockWait::kWait));
-  transaction_.RequireLock(outcome, LockWait::kWait);
-  transaction_.RefreshLatest(Freshness::SlotOf(key));
+  RowLocks& locks = transaction_.row_locks;
+  locks.UpdateDeadlockWeight();
+  const LockOutcome outcome = locks.LockInsert(key, LockWait::kWait);
+  transaction_.row_locks.RequireGranted(outcome, LockWait::kWait);
+  transaction_.views.RefreshLatest(Freshness::SlotOf(key));
 }
 
 void VolumeTableWriter::LockEntries(const catalog::IndexDef& index,
@@ -71,51 +71,42 @@ bool VolumeTableWriter::StoredRow(std::string_view clustered_key, std::string_vi
 template <typename Lock, typename Find>
 bool VolumeTableWriter::LockAndFind(std::string_view key, Lock lock, Find find) {
   if (!row_locks_) return find();
-  LockTable& locks = transaction_.manager().locks();
-  LockOwner& owner = transaction_.lock_owner();
-  owner.set_weight(transaction_.changes().changes());
+  RowLocks& locks = transaction_.row_locks;
+  locks.UpdateDeadlockWeight();
   const auto note = [&](LockOutcome outcome) {
-    transaction_.RequireLock(outcome, LockWait::kWait);
-    transaction_.RefreshLatest(Freshness::SlotOf(key));
+    transaction_.row_locks.RequireGranted(outcome, LockWait::kWait);
+    transaction_.views.RefreshLatest(Freshness::SlotOf(key));
   };
-  LockOutcome outcome =
-      lock(transaction_.Patience(changes_duplicates_ ? LockWait::kWait : LockWait::kNoWait));
+  LockOutcome outcome = lock(changes_duplicates_ ? LockWait::kWait : LockWait::kNoWait);
   if (outcome == LockOutcome::kUnavailable) {
-    const LockOutcome shared =
-        locks.LockRecord(owner, key, LockMode::kShared, transaction_.Patience(LockWait::kWait));
+    const LockOutcome shared = locks.LockRecord(key, LockMode::kShared, LockWait::kWait);
     note(shared);
     if (find()) return true;
     // Others may look at the same time: who keeps it shared would never get it for itself.
-    if (shared != LockOutcome::kAlreadyHeld) locks.UnlockRecord(owner, key);
-    outcome = lock(transaction_.Patience(LockWait::kWait));
+    if (shared != LockOutcome::kAlreadyHeld) locks.Unlock(key);
+    outcome = lock(LockWait::kWait);
   }
   note(outcome);
   if (!find()) return false;
   if (!changes_duplicates_ && outcome == LockOutcome::kGranted)
-    locks.WeakenRecord(owner, key, LockMode::kShared);
+    locks.Downgrade(key, LockMode::kShared);
   return true;
 }
 
 bool VolumeTableWriter::LockAndFindClustered(std::string_view key, std::string_view* stored) {
-  LockTable& locks = transaction_.manager().locks();
+  RowLocks& locks = transaction_.row_locks;
   return LockAndFind(
-      key,
-      [&](const LockPatience& patience) {
-        return locks.LockInsert(transaction_.lock_owner(), key, patience);
-      },
+      key, [&](LockWait wait) { return locks.LockInsert(key, wait); },
       [&] { return StoredRow(key, stored); });
 }
 
 bool VolumeTableWriter::FindUniqueOwner(std::string_view unique_key,
                                         std::string_view own_clustered_key,
                                         std::string_view* stored) {
-  LockTable& locks = transaction_.manager().locks();
+  RowLocks& locks = transaction_.row_locks;
   return LockAndFind(
       unique_key,
-      [&](const LockPatience& patience) {
-        return locks.LockRecord(transaction_.lock_owner(), unique_key, LockMode::kExclusive,
-                                patience);
-      },
+      [&](LockWait wait) { return locks.LockRecord(unique_key, LockMode::kExclusive, wait); },
       [&] { return LockUniqueOwner(unique_key, own_clustered_key, stored); });
 }
 
@@ -145,10 +136,9 @@ bool VolumeTableWriter::LockUniqueOwner(std::string_view unique_key,
     found_key_ = ClusteredKeyOf(*table_, cursor.key(), cursor.value());
     if (found_key_ == own_clustered_key) return false;
     if (!row_locks_) return StoredRow(found_key_, stored);
-    const LockOutcome row = transaction_.manager().locks().LockRecord(
-        transaction_.lock_owner(), found_key_, mode, transaction_.Patience(LockWait::kWait));
-    transaction_.RequireLock(row, LockWait::kWait);
-    if (transaction_.RefreshLatest(Freshness::SlotOf(found_key_))) continue;
+    const LockOutcome row = transaction_.row_locks.LockRecord(found_key_, mode, LockWait::kWait);
+    transaction_.row_locks.RequireGranted(row, LockWait::kWait);
+    if (transaction_.views.RefreshLatest(Freshness::SlotOf(found_key_))) continue;
     if (row == LockOutcome::kWaited) continue;
     return StoredRow(found_key_, stored);
   }
@@ -312,8 +302,8 @@ std::vector<ExternalCell> VolumeTableWriter::ChangeExternal(std::string_view old
     if (cells.empty() || !IsExternalValue(column.type, new_row[i])) {
       DeleteExternal(store_, table_->id, old);
     } else if (!stored.external) {
-      cells[i] =
-          WriteExternal(store_, table_->id, {.blob = transaction_.NewBlobId()}, new_row[i].bytes());
+      cells[i] = WriteExternal(store_, table_->id, {.blob = transaction_.sequences.NewBlobId()},
+                               new_row[i].bytes());
     } else if (IdenticalValues(old_row[i], new_row[i])) {
       cells[i] = old;
     } else {
@@ -334,13 +324,14 @@ void VolumeTableWriter::PutRow(std::span<const types::Value> row, std::string_vi
 }
 
 WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* arena) {
-  return InsertAs(row, table_->implicit_row_id ? transaction_.NewRowId(*table_) : 0, arena);
+  return InsertAs(row, table_->implicit_row_id ? transaction_.sequences.NewRowId(*table_) : 0,
+                  arena);
 }
 
 WriteResult VolumeTableWriter::InsertAs(std::span<const types::Value> row, uint64_t row_id,
                                         Arena* arena) {
   CHECK_EQ(row.size(), table_->columns.size());
-  transaction_.NoteProgress();
+  transaction_.context.RecordProgress();
   key_.clear();
   AppendClusteredKey(&key_, *table_, row, row_id);
   std::string_view stored;
@@ -361,8 +352,9 @@ WriteResult VolumeTableWriter::InsertAs(std::span<const types::Value> row, uint6
     if (HasOneEntry(table_->indexes[i])) PutEntry(table_->indexes[i], row, key_);
   }
   ChangeSeveral({}, row);
-  if (!table_->temporary) transaction_.ChangeRows(table_->id, 1);
-  transaction_.NoteWritten(*table_, &StatementWork::rows_inserted, &TableUse::inserted);
+  if (!table_->temporary) transaction_.statements.AddRowDelta(table_->id, 1);
+  transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_inserted,
+                                         &TableUse::inserted);
   return {};
 }
 
@@ -417,7 +409,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     DeleteEntry(index, old_row, old_key_);
     PutEntry(index, new_row, key_);
   }
-  transaction_.NoteWritten(*table_, &StatementWork::rows_updated, &TableUse::updated);
+  transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_updated, &TableUse::updated);
   ChangeSeveral(old_row, new_row);
   return {};
 }
@@ -425,7 +417,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
 void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value row_id,
                                Arena* arena) {
   CHECK_EQ(row.size(), table_->columns.size());
-  transaction_.NoteProgress();
+  transaction_.context.RecordProgress();
   old_key_.clear();
   AppendClusteredKey(&old_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
   std::vector<types::Value> current;
@@ -448,8 +440,8 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
     if (HasOneEntry(table_->indexes[i])) DeleteEntry(table_->indexes[i], row, old_key_);
   }
   ChangeSeveral(row, {});
-  if (!table_->temporary) transaction_.ChangeRows(table_->id, -1);
-  transaction_.NoteWritten(*table_, &StatementWork::rows_deleted, &TableUse::deleted);
+  if (!table_->temporary) transaction_.statements.AddRowDelta(table_->id, -1);
+  transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_deleted, &TableUse::deleted);
 }
 
 }  // namespace sixfold::txn

@@ -17,13 +17,13 @@ namespace sixfold::txn {
 class ChangeLog;
 class DocumentIds;
 class ForeignKeys;
-class VolumeTransaction;
+struct TransactionParts;
 struct CascadeStep;
 
 class VolumeTableWriter final : public TableWriter {
  public:
   /// `cause`: the parent row whose foreign-key action this writer carries out; null: none.
-  VolumeTableWriter(VolumeTransaction& transaction, catalog::TablePtr table,
+  VolumeTableWriter(const TransactionParts& transaction, catalog::TablePtr table,
                     const CascadeStep* cause = nullptr);
   ~VolumeTableWriter() override;
 
@@ -85,7 +85,7 @@ class VolumeTableWriter final : public TableWriter {
                                            std::span<const types::Value> old_row,
                                            std::span<const types::Value> new_row);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TablePtr table_;
   const TableStore store_;
   const CascadeStep* const cause_;

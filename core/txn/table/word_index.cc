@@ -6,8 +6,8 @@
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/merged_cursor.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/text/words.h"
 #include "core/types/value.h"
 
@@ -49,15 +49,16 @@ std::vector<std::string> IndexedWords(const catalog::TableDef& table,
   return words;
 }
 
-WordIndex::WordIndex(VolumeTransaction& transaction, catalog::TablePtr table,
+WordIndex::WordIndex(const TransactionParts& transaction, catalog::TablePtr table,
                      const catalog::IndexDef& index, bool newest)
     : transaction_(transaction),
       table_(std::move(table)),
       index_(index),
       store_(transaction, *table_),
-      newest_((newest || transaction.LocksWhatItReads()) && transaction.manager().is_writer()) {
+      newest_((newest || transaction.row_locks.LocksPlainReads()) &&
+              transaction.context.manager().is_writer()) {
   CHECK(index_.kind == catalog::IndexKind::kFulltext);
-  if (newest_) transaction_.NewestView();
+  if (newest_) transaction_.views.NewestView();
 }
 
 template <typename Visit>
@@ -73,8 +74,8 @@ void WordIndex::Walk(std::string_view prefix, Visit visit) {
       continue;
     }
     const std::string last(cursor.key());
-    transaction_.CheckInterrupted();
-    transaction_.EndOldReads();
+    transaction_.context.CheckInterrupted();
+    transaction_.views.PauseExpired();
     slot.Use();
     if (generation != slot.generation()) cursor.SeekForward(last);
     generation = slot.generation();
@@ -83,7 +84,7 @@ void WordIndex::Walk(std::string_view prefix, Visit visit) {
 }
 
 uint64_t WordIndex::CountRows() {
-  const uint64_t estimated = transaction_.manager().EstimatedRows(*table_);
+  const uint64_t estimated = transaction_.context.manager().EstimatedRows(*table_);
   if (estimated > kRowsCounted) return estimated;
   uint64_t rows = 0;
   Walk(IndexPrefix(table_->id, table_->indexes[0].id),

@@ -25,7 +25,7 @@ class Value;
 
 namespace sixfold::txn {
 
-class VolumeTransaction;
+struct TransactionParts;
 
 types::WordRules WordRulesOf(const catalog::TableDef& table, const catalog::IndexDef& index);
 
@@ -38,8 +38,8 @@ class WordIndex {
  public:
   /// `index`: a FULLTEXT key of the table that has entries. `newest`: what is found is to be
   /// locked, so it comes from the newest rows, not from the transaction's snapshot.
-  WordIndex(VolumeTransaction& transaction, catalog::TablePtr table, const catalog::IndexDef& index,
-            bool newest);
+  WordIndex(const TransactionParts& transaction, catalog::TablePtr table,
+            const catalog::IndexDef& index, bool newest);
 
   /// Rows of the table. Of a large one an estimate: ranks are by logarithms.
   uint64_t CountRows();
@@ -52,7 +52,7 @@ class WordIndex {
   template <typename Visit>
   void Walk(std::string_view prefix, Visit visit);
 
-  VolumeTransaction& transaction_;
+  const TransactionParts& transaction_;
   const catalog::TablePtr table_;
   const catalog::IndexDef& index_;
   const TableStore store_;

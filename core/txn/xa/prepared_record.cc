@@ -2,8 +2,8 @@
 
 #include "core/base/bytes.h"
 #include "core/txn/lock/lock_table.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/txn/write_set.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -105,16 +105,17 @@ Xid DecodePreparedXid(std::string_view text) {
   return ReadXid(&in);
 }
 
-void RestorePrepared(std::string_view text, VolumeTransaction* transaction) {
+void RestorePrepared(std::string_view text, const TransactionParts& transaction) {
   ByteReader in(text);
   ReadXid(&in);
-  for (uint64_t left = in.Varint(); left > 0; --left) RestoreChange(&in, &transaction->changes());
-  TransactionCore& core = *transaction->core();
+  for (uint64_t left = in.Varint(); left > 0; --left)
+    RestoreChange(&in, &transaction.changes.permanent());
+  TransactionCore& core = *transaction.context.core();
   for (uint64_t left = in.Varint(); left > 0 && in.ok(); --left) {
     const TableId table(in.Varint());
     core.row_deltas.emplace_back(table, in.Fixed<int64_t>());
   }
-  LockTable& locks = transaction->manager().locks();
+  LockTable& locks = transaction.context.manager().locks();
   for (uint64_t left = in.Varint(); left > 0; --left) locks.Restore(core.owner, ReadLock(&in));
   if (!in.ok() || !in.rest().empty()) ThrowDamaged();
   core.everything_changed = true;  // which keys others must see fresh is not kept one by one

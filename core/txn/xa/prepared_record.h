@@ -10,6 +10,7 @@
 namespace sixfold::txn {
 
 struct TransactionCore;
+struct TransactionParts;
 class WriteSet;
 
 /// All that a new writer needs of the branch.
@@ -18,6 +19,6 @@ std::string EncodePrepared(const Xid& xid, const WriteSet& changes, const Transa
 /// The name alone; the first piece is enough. Throws 1105 for what does not decode.
 Xid DecodePreparedXid(std::string_view text);
 /// Puts changes, row counts and locks into a transaction just begun.
-void RestorePrepared(std::string_view text, VolumeTransaction* transaction);
+void RestorePrepared(std::string_view text, const TransactionParts& transaction);
 
 }  // namespace sixfold::txn

@@ -43,7 +43,7 @@ PreparedTransactions::~PreparedTransactions() {
 /// This process has nothing to do with it any more; the volume keeps it.
 void PreparedTransactions::Forget(Branch* branch) {
   if (branch->transaction == nullptr) return;
-  manager_.locks().ReleaseAll(branch->transaction->lock_owner());
+  manager_.locks().ReleaseAll(branch->transaction->parts().context.lock_owner());
   branch->transaction.reset();
 }
 
@@ -66,8 +66,9 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
     End(xid);
     return CommitResult::kRefused;
   }
-  own->StopForDecision();
-  const std::string text = EncodePrepared(xid, own->changes(), *own->core(), manager_.locks());
+  own->Detach();
+  const std::string text = EncodePrepared(xid, own->parts().changes.permanent(),
+                                          *own->parts().context.core(), manager_.locks());
   Branch branch;
   storage::CommitRequest request;
   request.txn = manager_.NewTransactionId();
@@ -137,8 +138,8 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
   const CommitDecision decided = CommitAndWaitFor(*writer, request);
   if (decided.outcome == storage::CommitOutcome::kRefused) return CommitResult::kRefused;
   std::move(keep_prepared).Cancel();
-  if (!commit) own.core()->row_deltas.clear();
-  manager_.Finish(own.core(), decided.outcome, decided.lsn);
+  if (!commit) own.parts().context.core()->row_deltas.clear();
+  manager_.Finish(own.parts().context.core(), decided.outcome, decided.lsn);
   End(xid);
   return decided.outcome == storage::CommitOutcome::kDurable ? CommitResult::kOk
                                                              : CommitResult::kUnknown;
@@ -162,8 +163,8 @@ void PreparedTransactions::Load(storage::VolumeWriter& writer) {
     mutex_.AssertHeld();
     if (branch.keys.empty()) return;
     branch.transaction = std::make_unique<VolumeTransaction>(manager_, TransactionOptions{});
-    RestorePrepared(text, branch.transaction.get());
-    branch.transaction->StopForDecision();
+    RestorePrepared(text, branch.transaction->parts());
+    branch.transaction->Detach();
     branches_[DecodePreparedXid(text)] = std::move(branch);
     branch = {};
     text.clear();

@@ -1,31 +1,28 @@
-// AUTO_INCREMENT of tables that count in groups: the next number is one more than the largest of
-// the rows with the same values in the key's parts before it, so it is looked up, not counted.
+#include "core/txn/table/grouped_auto_increment.h"
+
 #include <algorithm>
 
 #include "core/txn/catalog/catalog_store.h"
-#include "core/txn/table/merge_table.h"
+#include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/transaction_manager.h"
-#include "core/txn/volume_transaction.h"
 #include "core/types/compare_values.h"
 
 namespace sixfold::txn {
 
-uint64_t VolumeTransaction::NextNumberInGroup(const catalog::TablePtr& table,
-                                              std::span<const types::Value> row, uint64_t increment,
-                                              uint64_t offset) {
-  if (const catalog::TablePtr into = MergeInsertTable(*this, *table); into != nullptr)
-    return NextNumberInGroup(into, row, increment, offset);
+uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
+                                  const catalog::TablePtr& table, std::span<const types::Value> row,
+                                  uint64_t increment, uint64_t offset) {
   const auto groups = table->GroupsOfNumbers();
-  if (!groups) return ReserveAutoIncrement(*table, 1, increment, offset);
+  if (!groups) return transaction.sequences.ReserveAutoIncrement(*table, 1, increment, offset);
   if (!table->temporary) {
-    RequireWritable();
+    transaction.context.RequireWritable();
     const std::string counter = SequenceKey(SequenceKind::kAutoIncrement, table->id.value());
-    const LockOutcome outcome = manager_.locks().LockRecord(
-        core_->owner, counter, LockMode::kExclusive, Patience(LockWait::kWait));
-    RequireLock(outcome, LockWait::kWait);
+    const LockOutcome outcome =
+        transaction.row_locks.LockRecord(counter, LockMode::kExclusive, LockWait::kWait);
+    transaction.row_locks.RequireGranted(outcome, LockWait::kWait);
     // What others have added until now counts; later they wait.
-    if (outcome != LockOutcome::kAlreadyHeld) NewestView();
+    if (outcome != LockOutcome::kAlreadyHeld) transaction.views.NewestView();
   }
   const catalog::IndexDef& index = table->indexes[groups->index];
   std::vector<types::Value> group;
@@ -39,7 +36,7 @@ uint64_t VolumeTransaction::NextNumberInGroup(const catalog::TablePtr& table,
   request.columns = std::span(&column, 1);
   uint64_t taken = 0;
   const auto look_in = [&](const catalog::TablePtr& store) {
-    VolumeTableReader reader(*this, store);
+    VolumeTableReader reader(transaction, store);
     reader.set_latest();
     reader.set_see_all();
     reader.Open(request);

@@ -1,0 +1,69 @@
+// PendingChanges holds the uncommitted changes of one transaction: one write set for the volume and
+// one for the session's temporary tables. It records in the TransactionCore which Freshness slots
+// the commit must advance.
+//
+// Threads: one thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/txn/state/statement_stack.h"
+#include "core/txn/state/transaction_core.h"
+#include "core/txn/write_set.h"
+
+namespace sixfold::txn {
+
+class PendingChanges {
+ public:
+  /// Each write set may grow to `limit_bytes`.
+  PendingChanges(TransactionCore& core, const StatementStack& statements, uint64_t limit_bytes)
+      : core_(core), statements_(statements), permanent_(limit_bytes), temporary_(limit_bytes) {}
+
+  /// Returns the changes to the volume.
+  WriteSet& permanent() { return permanent_; }
+  const WriteSet& permanent() const { return permanent_; }
+  /// Returns the changes to temporary tables.
+  WriteSet& temporary() { return temporary_; }
+  bool empty() const { return permanent_.empty() && temporary_.empty(); }
+
+  /// Writes a key of the volume. Throws ER_TRANS_CACHE_FULL (1197) if the write set is full.
+  void Put(std::string_view key, std::string_view value);
+  /// Deletes a key of the volume. Throws ER_TRANS_CACHE_FULL (1197) if the write set is full.
+  void Delete(std::string_view key);
+  /// Makes the commit drop all keys that start with `prefix`, which must not be empty.
+  void DropPrefix(std::string_view prefix);
+  /// Makes the commit advance the Freshness slot of `key`. Put() and Delete() do this for their own
+  /// keys; callers add the unique values and index prefixes that other transactions lock.
+  void RecordChangedKey(std::string_view key);
+
+  void MarkCatalogChanged() { core_.changes_catalog = true; }
+  bool catalog_changed() const { return core_.changes_catalog; }
+
+  /// Returns the current position in both write sets.
+  ChangeMark Mark() const { return {permanent_.Mark(), temporary_.Mark()}; }
+  /// Undoes all changes made after `mark`.
+  void Undo(ChangeMark mark);
+  /// Discards both write sets.
+  void Clear();
+
+  /// Records the prefixes of keys that online DDL has committed ahead of this transaction (see
+  /// online_ddl/unfinished_keys.h). These keys must be dropped if the transaction rolls back.
+  void AddPrecommittedPrefixes(const std::vector<std::string>& prefixes);
+  /// Returns the recorded prefixes and forgets them.
+  std::vector<std::string> TakePrecommittedPrefixes() {
+    return std::exchange(precommitted_prefixes_, {});
+  }
+
+ private:
+  TransactionCore& core_;
+  const StatementStack& statements_;
+  WriteSet permanent_;
+  WriteSet temporary_;
+  std::vector<std::string> precommitted_prefixes_;
+};
+
+}  // namespace sixfold::txn

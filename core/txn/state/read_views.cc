@@ -1,0 +1,188 @@
+#include "core/txn/state/read_views.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/txn/merged_cursor.h"
+#include "core/txn/table/temporary_tables.h"
+#include "core/txn/transaction_manager.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+
+namespace sixfold::txn {
+namespace {
+
+/// Limits the duration of an LMDB read transaction, which prevents the reuse of pages in the recent
+/// layer and the base store. Clock::RecentNanos() may lag by a few milliseconds. A checkpoint never
+/// removes versions younger than one second, so a snapshot registered this late is still complete.
+constexpr uint64_t kReadMaxNs = 90'000'000;
+
+}  // namespace
+
+ReadViews::ReadViews(const TransactionContext& context)
+    : context_(context),
+      manager_(context.manager()),
+      snapshot_(manager_.reader(), manager_.clock()),
+      latest_(manager_.reader(), manager_.clock()) {}
+
+void ReadViews::BeginStatement() {
+  ForgetResolvedTables();
+  fresh_for_scans_ = false;
+  snapshot_.ClearFault();
+  latest_.ClearFault();
+  if (context_.options().isolation <= Isolation::kReadCommitted) {
+    hold_.reset();
+    snapshot_.Release();
+    snapshot_.MoveTo(Lsn(0));
+  }
+}
+
+void ReadViews::Verify() {
+  snapshot_.Verify();
+  latest_.Verify();
+}
+
+void ReadViews::ReleaseBetweenStatements() {
+  if (snapshot_.has_lsn() && context_.options().isolation >= Isolation::kRepeatableRead)
+    RegisterSnapshot();
+  snapshot_.Release();
+  latest_.Release();
+}
+
+void ReadViews::Close() {
+  snapshot_.Release();
+  latest_.Release();
+  if (temporary_slot_ != nullptr) temporary_slot_->Release();
+  hold_.reset();
+}
+
+void ReadViews::Pause() {
+  if (context_.closed()) return;
+  latest_.Pause();
+  if (!snapshot_.has_lsn() || TryRegisterSnapshot()) snapshot_.Pause();
+}
+
+void ReadViews::PauseExpired() {
+  if (context_.closed()) return;
+  const uint64_t now_ns = manager_.clock().RecentNanos();
+  if (now_ns < kReadMaxNs) return;
+  const uint64_t old_ns = now_ns - kReadMaxNs;
+  if (latest_.OpenedBefore(old_ns)) latest_.Pause();
+  if (!snapshot_.has_lsn() || snapshot_taken_ns_ >= old_ns) return;
+  if (TryRegisterSnapshot() && snapshot_.OpenedBefore(old_ns)) snapshot_.Pause();
+}
+
+ViewSlot& ReadViews::Snapshot() {
+  context_.CheckOpen();
+  if (!snapshot_.has_lsn()) {
+    const Lsn lsn = manager_.SnapshotLsn();
+    manager_.WaitApplied(lsn, context_.options().killed);
+    snapshot_.MoveTo(lsn);
+    snapshot_taken_ns_ = manager_.clock().RecentNanos();
+    too_late_to_hold_ = false;
+    VerifyResolvedTables();
+  }
+  return snapshot_;
+}
+
+void ReadViews::TakeSnapshot() {
+  Snapshot();
+  if (context_.options().isolation >= Isolation::kRepeatableRead) RegisterSnapshot();
+}
+
+void ReadViews::RegisterSnapshot() {
+  if (hold_ != nullptr) return;
+  auto hold = manager_.reader().Hold(snapshot_.lsn(), context_.options().connection);
+  if (!hold.ok()) ThrowStorageError(hold.status());
+  hold_ = std::move(hold).value();
+}
+
+bool ReadViews::TryRegisterSnapshot() {
+  if (hold_ != nullptr) return true;
+  if (too_late_to_hold_) return false;
+  auto hold = manager_.reader().Hold(snapshot_.lsn(), context_.options().connection);
+  too_late_to_hold_ = !hold.ok();
+  if (too_late_to_hold_) return false;
+  hold_ = std::move(hold).value();
+  return true;
+}
+
+storage::ReadView& ReadViews::LatestView() {
+  // The LSN of this view is not registered, so it may be unreadable once the view was released.
+  if (!latest_.open()) latest_.MoveTo(NewestApplied(snapshot_.lsn()));
+  return latest_.Use();
+}
+
+Lsn ReadViews::NewestApplied(Lsn waited) const {
+  return std::max({waited, manager_.reader().Progress().applied, latest_.lsn()});
+}
+
+storage::ReadView& ReadViews::FreshCatalogView() {
+  const Lsn catalog = manager_.CatalogLsn();
+  if (!latest_.has_lsn() || latest_.lsn() < catalog) {
+    manager_.WaitApplied(catalog, context_.options().killed);
+    latest_.MoveTo(NewestApplied(catalog));
+    return latest_.Use();
+  }
+  return LatestView();
+}
+
+storage::ReadView& ReadViews::NewestView() {
+  const Lsn lsn = manager_.SnapshotLsn();
+  manager_.WaitApplied(lsn, context_.options().killed);
+  latest_.MoveTo(std::max(lsn, latest_.lsn()));
+  return latest_.Use();
+}
+
+bool ReadViews::RefreshLatest(uint32_t freshness_slot) {
+  const Lsn needed = manager_.freshness().Needed(freshness_slot);
+  if (latest_.has_lsn() && latest_.lsn() >= needed) return false;
+  manager_.WaitApplied(needed, context_.options().killed);
+  latest_.MoveTo(NewestApplied(needed));
+  return true;
+}
+
+void ReadViews::RefreshForLockingScan() {
+  if (context_.LocksGaps() || fresh_for_scans_) return;
+  NewestView();
+  fresh_for_scans_ = true;
+}
+
+ViewSlot& ReadViews::TemporarySlot() {
+  context_.CheckOpen();
+  CHECK(context_.options().temporary != nullptr);
+  if (temporary_slot_ == nullptr) {
+    temporary_slot_ =
+        std::make_unique<ViewSlot>(context_.options().temporary->volume(), manager_.clock());
+    temporary_slot_->MoveTo(context_.options().temporary->volume().durable());
+  }
+  return *temporary_slot_;
+}
+
+void ReadViews::RecordResolvedTable(const catalog::TablePtr& table) {
+  if (table->temporary) return;
+  if (!snapshot_.has_lsn()) resolved_.push_back(table);
+}
+
+void ReadViews::ForgetResolvedTable(TableId table) {
+  std::erase_if(resolved_, [table](const catalog::TablePtr& t) { return t->id == table; });
+}
+
+void ReadViews::ForgetResolvedTables() {
+  resolved_.clear();
+  statement_catalog_ = manager_.CatalogLsn();
+}
+
+void ReadViews::VerifyResolvedTables() {
+  if (resolved_.empty() || context_.core()->changes_catalog) return;
+  if (manager_.CatalogLsn() == statement_catalog_) return;
+  for (const catalog::TablePtr& table : resolved_) {
+    const auto now = manager_.catalog().Table(table->schema, table->name);
+    if (now.definition == nullptr || now.definition->version != table->version) {
+      throw MakeError(ErrorCode::kTableDefChanged);
+    }
+  }
+}
+
+}  // namespace sixfold::txn

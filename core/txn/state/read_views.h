@@ -1,0 +1,114 @@
+// ReadViews owns the views through which one transaction reads:
+//
+//   snapshot    for consistent reads; taken at the first read of the transaction or, under READ
+//               COMMITTED and below, of each statement
+//   latest      for locking reads and for unique and foreign key checks
+//   temporary   for the committed rows of the session's temporary tables
+//
+// Invariants:
+//  1. The LSN of the latest view never decreases.
+//  2. The LMDB read transaction of a view ends before every lock wait, and between two batches once
+//     it is older than kReadMaxNs. Table readers therefore never return values that point into the
+//     memory map.
+//  3. A snapshot that will be read again is registered with storage before its view is released.
+//  4. A statement never reads the snapshot with a table definition that was replaced before the
+//     snapshot was taken. It fails with ER_TABLE_DEF_CHANGED (1412) instead.
+//
+// A function that waits for this instance to apply the log throws ER_QUERY_INTERRUPTED (1317) if
+// the statement is killed. Any function that opens a view throws SqlError if storage fails.
+//
+// Threads: one thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "core/catalog/definitions.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/state/transaction_context.h"
+#include "core/txn/state/view_slot.h"
+
+namespace sixfold::txn {
+
+class ReadViews final : public LockWaiter {
+ public:
+  explicit ReadViews(const TransactionContext& context);
+
+  /// Resets the per-statement state. Under READ COMMITTED and below, also drops the snapshot.
+  void BeginStatement();
+  /// Throws SqlError if data that the statement has read may be wrong.
+  void Verify();
+  /// Releases the views while the client is idle. Registers the snapshot if the isolation level
+  /// keeps it, and throws SqlError if that fails.
+  void ReleaseBetweenStatements();
+  /// Releases the views and the snapshot's registration at the end of the transaction.
+  void Close();
+  /// Drops the reference to the session's temporary tables, which may end before this object.
+  void DetachTemporaryTables() { temporary_slot_.reset(); }
+
+  /// Releases the views in the middle of a statement. The next read opens them again.
+  void Pause();
+  /// Pauses the views that have been open for too long. Call this between two batches.
+  void PauseExpired();
+  void BeforeWait() override { Pause(); }
+
+  bool has_snapshot() const { return snapshot_.has_lsn(); }
+  /// Returns the snapshot's slot, and takes the snapshot if there is none yet.
+  ViewSlot& Snapshot();
+  /// Takes the snapshot now, and registers it if the isolation level keeps it.
+  void TakeSnapshot();
+
+  ViewSlot& latest() { return latest_; }
+  /// Returns the latest view. If it was released, it opens at the newest applied LSN.
+  storage::ReadView& LatestView();
+  /// Returns the latest view after advancing it to the last catalog change that this instance
+  /// knows.
+  storage::ReadView& FreshCatalogView();
+  /// Returns the latest view after advancing it to the last acknowledged commit.
+  storage::ReadView& NewestView();
+  /// Advances the latest view to the last commit recorded in a Freshness slot. Returns true if the
+  /// view moved.
+  bool RefreshLatest(uint32_t freshness_slot);
+  /// Prepares the latest view for a locking scan. With gap locks, each lock refreshes the view.
+  /// Without them, the first scan of a statement must start from all acknowledged commits, above
+  /// all those of its own session.
+  void RefreshForLockingScan();
+
+  /// Returns the slot that shows the committed rows of temporary tables. The session must have a
+  /// TemporaryTables object.
+  ViewSlot& TemporarySlot();
+
+  /// Records that the statement uses this definition, so that Snapshot() can check invariant 4.
+  void RecordResolvedTable(const catalog::TablePtr& table);
+  /// Forgets the recorded definitions of a table that this transaction has altered or dropped.
+  void ForgetResolvedTable(TableId table);
+  /// Forgets all recorded definitions. After a wait for a metadata lock they may be out of date,
+  /// and the statement looks them up again.
+  void ForgetResolvedTables();
+
+ private:
+  void RegisterSnapshot();
+  /// Returns false if it is too late to register the snapshot. Its view must then stay open.
+  bool TryRegisterSnapshot();
+  void VerifyResolvedTables();
+  /// Returns the newest LSN that is readable after a wait for `waited`. Progress() alone is not
+  /// enough, because it may describe one AZ while another AZ ended the wait.
+  Lsn NewestApplied(Lsn waited) const;
+
+  const TransactionContext& context_;
+  TransactionManager& manager_;
+  ViewSlot snapshot_;
+  ViewSlot latest_;
+  std::unique_ptr<ViewSlot> temporary_slot_;
+  std::unique_ptr<storage::SnapshotHold> hold_;  // the snapshot's registration
+  uint64_t snapshot_taken_ns_ = 0;               // Clock::RecentNanos()
+  bool too_late_to_hold_ = false;
+
+  // The state of the running statement.
+  bool fresh_for_scans_ = false;
+  Lsn statement_catalog_;  // the catalog LSN before the first lookup of a definition
+  std::vector<catalog::TablePtr> resolved_;  // definitions looked up before the snapshot was taken
+};
+
+}  // namespace sixfold::txn

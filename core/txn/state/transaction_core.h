@@ -1,0 +1,35 @@
+// TransactionCore is the part of a transaction that outlives the Transaction object while its
+// commit is in flight: its locks, and a summary of what the commit changes.
+//
+// Threads: the session's thread uses it until the commit is submitted. After that, only
+// TransactionManager::Finish() and the recovery of commits with an unknown outcome use it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/txn/lock/lock_table.h"
+#include "core/txn/lock/table_locks.h"
+
+namespace sixfold::txn {
+
+/// Lists, for each table, the number of rows inserted minus the number of rows deleted.
+using RowCountDeltas = std::vector<std::pair<TableId, int64_t>>;
+
+struct TransactionCore {
+  TransactionCore(TxnId id, std::shared_ptr<TableLocks> locks)
+      : table_locks(std::move(locks)),
+        owner(id, table_locks == nullptr ? nullptr : &table_locks->owner()) {}
+
+  const std::shared_ptr<TableLocks> table_locks;  // the session's LOCK TABLES locks, or null
+  LockOwner owner;
+  std::vector<uint32_t> slots;      // the Freshness slots of the changed keys
+  bool everything_changed = false;  // too many keys changed to list them in `slots`
+  bool changes_catalog = false;
+  RowCountDeltas row_deltas;
+};
+
+}  // namespace sixfold::txn
