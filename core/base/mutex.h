@@ -12,6 +12,13 @@
 #include <cstdint>
 #include <mutex>
 
+// Clang 14 recognizes a scoped unlock only with this attribute, for which Abseil has no macro.
+#if defined(__clang__)
+#define SIXFOLD_RELEASES_EXCLUSIVE(mutex) __attribute__((release_capability(mutex)))
+#else
+#define SIXFOLD_RELEASES_EXCLUSIVE(mutex)
+#endif
+
 namespace sixfold {
 
 /// Provides mutual exclusion between the threads of one process. It is not recursive.
@@ -66,7 +73,7 @@ class ABSL_SCOPED_LOCKABLE MutexLock {
 /// an exception is thrown.
 class ABSL_SCOPED_LOCKABLE MutexUnlock {
  public:
-  explicit MutexUnlock(Mutex& mutex) ABSL_UNLOCK_FUNCTION(mutex) : mutex_(mutex) {
+  explicit MutexUnlock(Mutex& mutex) SIXFOLD_RELEASES_EXCLUSIVE(mutex) : mutex_(mutex) {
     mutex_.Unlock();
   }
   MutexUnlock(const MutexUnlock&) = delete;
