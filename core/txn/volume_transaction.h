@@ -25,11 +25,11 @@
 #include <string_view>
 #include <vector>
 
-#include "core/txn/catalog/volume_catalog_view.h"
-#include "core/txn/catalog/volume_catalog_writer.h"
 #include "core/txn/state/savepoint_stack.h"
 #include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction.h"
+#include "core/txn/volume_catalog_view.h"
+#include "core/txn/volume_catalog_writer.h"
 
 namespace sixfold::txn {
 

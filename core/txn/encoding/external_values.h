@@ -12,15 +12,9 @@
 
 namespace sixfold::txn {
 
-class TableStore;
-
 /// The whole value, in the arena. Changes of statements before `statement_limit` are seen.
 types::Value ReadExternal(storage::ReadView& view, const WriteSet& changes,
                           uint32_t statement_limit, TableId table, const types::DataType& type,
                           const ExternalCell& cell, Arena* arena);
-/// `old`: what the bytes replace, in a row that is locked; or a new id without any length.
-ExternalCell WriteExternal(const TableStore& store, TableId table, const ExternalCell& old,
-                           std::string_view bytes);
-void DeleteExternal(const TableStore& store, TableId table, const ExternalCell& cell);
 
 }  // namespace sixfold::txn

@@ -11,8 +11,8 @@
 #include <span>
 
 #include "core/base/mutex.h"
-#include "core/txn/online_ddl/change_log.h"
-#include "core/txn/online_ddl/new_entries.h"
+#include "core/txn/table/change_log.h"
+#include "core/txn/table/new_entries.h"
 
 namespace sixfold::txn {
 

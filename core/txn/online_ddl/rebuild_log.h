@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/mutex.h"
-#include "core/txn/online_ddl/change_log.h"
+#include "core/txn/table/change_log.h"
 
 namespace sixfold::txn {
 

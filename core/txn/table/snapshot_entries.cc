@@ -6,8 +6,8 @@
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/freshness.h"
 #include "core/txn/merged_cursor.h"
-#include "core/txn/online_ddl/new_entries.h"
 #include "core/txn/state/transaction_parts.h"
+#include "core/txn/table/new_entries.h"
 #include "core/txn/transaction_manager.h"
 
 namespace sixfold::txn {

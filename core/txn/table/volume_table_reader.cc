@@ -5,12 +5,12 @@
 
 #include "core/base/check.h"
 #include "core/txn/encoding/external_values.h"
-#include "core/txn/encoding/index_range.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/encoding/row_codec.h"
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/freshness.h"
 #include "core/txn/state/transaction_parts.h"
+#include "core/txn/table/index_range.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

@@ -1,4 +1,4 @@
-#include "core/txn/encoding/index_range.h"
+#include "core/txn/table/index_range.h"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
-#include "core/txn/catalog/volume_catalog_view.h"
+#include "core/txn/volume_catalog_view.h"
 
 #include <algorithm>
 
 #include "core/txn/catalog/catalog_store.h"
-#include "core/txn/encoding/index_range.h"
 #include "core/txn/state/pending_changes.h"
 #include "core/txn/state/read_views.h"
 #include "core/txn/state/transaction_context.h"
+#include "core/txn/table/index_range.h"
 #include "core/txn/table/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/text/collation.h"

@@ -1,4 +1,4 @@
-#include "core/txn/online_ddl/new_entries.h"
+#include "core/txn/table/new_entries.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "core/txn/online_ddl/change_log.h"
+#include "core/txn/table/change_log.h"
 
 namespace sixfold::txn {
 

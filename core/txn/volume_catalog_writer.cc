@@ -1,4 +1,4 @@
-#include "core/txn/catalog/volume_catalog_writer.h"
+#include "core/txn/volume_catalog_writer.h"
 
 #include <algorithm>
 
