@@ -10,6 +10,7 @@
 #include <memory>
 #include <string_view>
 
+#include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/ids.h"
 
@@ -23,10 +24,14 @@ class Freshness {
     return static_cast<uint32_t>(Checksum64(key) & (kSlots - 1));
   }
 
-  void Note(uint32_t slot, Lsn lsn) { Raise((*slots_)[slot], lsn); }
+  void Note(uint32_t slot, Lsn lsn) {
+    DCHECK(slot < kSlots);
+    Raise((*slots_)[slot], lsn);
+  }
   /// Everything may have changed up to here.
   void NoteAll(Lsn lsn) { Raise(floor_, lsn); }
   Lsn Needed(uint32_t slot) const {
+    DCHECK(slot < kSlots);
     const uint64_t slot_lsn = (*slots_)[slot].load(std::memory_order_acquire);
     const uint64_t floor = floor_.load(std::memory_order_acquire);
     return Lsn(slot_lsn > floor ? slot_lsn : floor);

@@ -123,6 +123,7 @@ uint64_t& TransactionManager::LoadSequence(SequenceKind kind, uint64_t id, uint6
 uint64_t TransactionManager::TakeNumbers(SequenceKind kind, uint64_t id, uint64_t count,
                                          uint64_t* last) {
   MutexLock lock(sequences_mutex_);
+  DCHECK(count > 0);
   const uint64_t initial = kind == SequenceKind::kIds ? kFirstUserTable.value() - 1 : 0;
   uint64_t& taken = LoadSequence(kind, id, initial);
   const uint64_t first = taken + 1;

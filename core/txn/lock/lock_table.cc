@@ -173,6 +173,7 @@ LockOutcome LockTable::Acquire(Request& request, const LockPatience& patience) {
 }
 
 LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
+  CHECK(request.owner->waiting_ == nullptr, "an owner requests one lock at a time");
   waits_.fetch_add(1, std::memory_order_relaxed);
   request.state = Request::State::kWaiting;
   request.index->waiters.push_back(&request);
@@ -387,6 +388,7 @@ void LockTable::RemoveRecord(RecordLock* lock) {
   else
     owner.records_ = lock->next_of_owner;
   if (lock->next_of_owner != nullptr) lock->next_of_owner->prev_of_owner = lock->prev_of_owner;
+  DCHECK(owner.record_count_ > 0);
   --owner.record_count_;
   delete lock;
 }
@@ -395,6 +397,7 @@ void LockTable::GrantWaiters(IndexLocks& index) {
   for (auto it = index.waiters.begin(); it != index.waiters.end();) {
     Request& request = **it;
     if (request.state == Request::State::kWaiting && !Blocked(request)) {
+      DCHECK(request.owner->waiting_ == &request);
       it = index.waiters.erase(it);
       Grant(request);
       request.owner->wake_.NotifyAll();
@@ -521,6 +524,7 @@ void LockTable::ReleaseAll(LockOwner& owner) {
     note(range->index);
     range->index->ranges.erase(range->self);
   }
+  CHECK_EQ(owner.record_count_, size_t{0});
   owner.ranges_.clear();
   owner.touched_ = false;
   for (IndexLocks* index : waited) GrantWaiters(*index);

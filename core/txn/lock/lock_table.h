@@ -43,6 +43,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
@@ -231,7 +232,10 @@ class LockOwner {
 
   TxnId id() const { return id_; }
   /// Before the first lock.
-  void set_connection(ConnectionId connection) { connection_ = connection; }
+  void set_connection(ConnectionId connection) {
+    CHECK(!touched_);
+    connection_ = connection;
+  }
   /// Rows changed: what a deadlock's victim is chosen by.
   void set_weight(uint64_t weight) { weight_.store(weight, std::memory_order_relaxed); }
   /// True when it never asked for a lock: nothing to release.

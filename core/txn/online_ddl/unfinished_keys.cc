@@ -1,5 +1,6 @@
 #include "core/txn/online_ddl/unfinished_keys.h"
 
+#include "core/base/check.h"
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/commit_and_wait.h"
 #include "core/txn/commit_refusal.h"
@@ -42,6 +43,7 @@ void DropUnder(TransactionManager& manager, storage::VolumeWriter& writer,
 UnfinishedKeys::UnfinishedKeys(const TransactionParts& transaction, const catalog::TableDef& table,
                                std::vector<std::string> prefixes)
     : transaction_(transaction), prefixes_(std::move(prefixes)) {
+  for (const std::string& prefix : prefixes_) CHECK(!prefix.empty());
   VolumeTransaction note(transaction.context.manager(), {});
   for (const std::string& prefix : prefixes_) note.parts().changes.Put(UnfinishedKey(prefix), {});
   note.parts().sequences.RecordHighest(SequenceKind::kIds, 0,

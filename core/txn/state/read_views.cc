@@ -51,6 +51,7 @@ void ReadViews::ReleaseBetweenStatements() {
 }
 
 void ReadViews::Close() {
+  CHECK(context_.closed());
   snapshot_.Release();
   latest_.Release();
   if (temporary_slot_ != nullptr) temporary_slot_->Release();
@@ -108,9 +109,14 @@ bool ReadViews::TryRegisterSnapshot() {
   return true;
 }
 
+void ReadViews::AdvanceLatest(Lsn lsn) {
+  DCHECK(lsn >= latest_.lsn());
+  latest_.MoveTo(lsn);
+}
+
 storage::ReadView& ReadViews::LatestView() {
   // The LSN of this view is not registered, so it may be unreadable once the view was released.
-  if (!latest_.open()) latest_.MoveTo(NewestApplied(snapshot_.lsn()));
+  if (!latest_.open()) AdvanceLatest(NewestApplied(snapshot_.lsn()));
   return latest_.Use();
 }
 
@@ -122,7 +128,7 @@ storage::ReadView& ReadViews::FreshCatalogView() {
   const Lsn catalog = manager_.CatalogLsn();
   if (!latest_.has_lsn() || latest_.lsn() < catalog) {
     manager_.WaitApplied(catalog, context_.options().killed);
-    latest_.MoveTo(NewestApplied(catalog));
+    AdvanceLatest(NewestApplied(catalog));
     return latest_.Use();
   }
   return LatestView();
@@ -131,7 +137,7 @@ storage::ReadView& ReadViews::FreshCatalogView() {
 storage::ReadView& ReadViews::NewestView() {
   const Lsn lsn = manager_.SnapshotLsn();
   manager_.WaitApplied(lsn, context_.options().killed);
-  latest_.MoveTo(std::max(lsn, latest_.lsn()));
+  AdvanceLatest(std::max(lsn, latest_.lsn()));
   return latest_.Use();
 }
 
@@ -139,7 +145,7 @@ bool ReadViews::RefreshLatest(uint32_t freshness_slot) {
   const Lsn needed = manager_.freshness().Needed(freshness_slot);
   if (latest_.has_lsn() && latest_.lsn() >= needed) return false;
   manager_.WaitApplied(needed, context_.options().killed);
-  latest_.MoveTo(NewestApplied(needed));
+  AdvanceLatest(NewestApplied(needed));
   return true;
 }
 

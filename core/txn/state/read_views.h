@@ -92,6 +92,7 @@ class ReadViews final : public LockWaiter {
   /// Returns false if it is too late to register the snapshot. Its view must then stay open.
   bool TryRegisterSnapshot();
   void VerifyResolvedTables();
+  void AdvanceLatest(Lsn lsn);
   /// Returns the newest LSN that is readable after a wait for `waited`. Progress() alone is not
   /// enough, because it may describe one AZ while another AZ ended the wait.
   Lsn NewestApplied(Lsn waited) const;

@@ -44,6 +44,7 @@ void ViewSlot::MoveTo(Lsn lsn) {
 
 void ViewSlot::Release() {
   if (!open_) return;
+  DCHECK(view_ != nullptr);
   view_->Release();
   open_ = false;
   ++generation_;

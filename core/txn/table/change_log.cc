@@ -1,8 +1,11 @@
 #include "core/txn/table/change_log.h"
 
+#include "core/base/check.h"
+
 namespace sixfold::txn {
 
 void ChangeLogs::Open(TableId table, std::shared_ptr<ChangeLog> log) {
+  CHECK(log != nullptr);
   MutexLock lock(mutex_);
   logs_[table] = std::move(log);
   any_.store(true, std::memory_order_release);

@@ -59,6 +59,7 @@ void PreparedTransactions::End(const Xid& xid) {
 
 CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transaction,
                                            const Xid& xid) {
+  CHECK(transaction != nullptr);
   // Every transaction that a manager begins is one.
   std::unique_ptr<VolumeTransaction> own(static_cast<VolumeTransaction*>(transaction.release()));
   storage::VolumeWriter* writer = manager_.writer();
@@ -126,6 +127,8 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
   }
   // The branch keeps its locks until it is decided, even if an exception is thrown.
   absl::Cleanup keep_prepared = [&] { Keep(xid, std::move(branch)); };
+  CHECK(!branch.keys.empty(), "a prepared branch has rows for its decision to delete");
+  CHECK(branch.transaction->parts().context.closed());
   if (branch.in_doubt && !IsOnVolume(branch)) return std::nullopt;
   VolumeTransaction& own = *branch.transaction;
   storage::CommitRequest request;
