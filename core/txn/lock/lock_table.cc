@@ -190,8 +190,8 @@ LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
     if (deadlock_observer_)
       for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
     if (patience.waiter != nullptr) patience.waiter->BeforeWait();
-    if (patience.waiting !=
-        nullptr)  // first: who hears of the stretch wants to know what it is for
+    // Set this first, because the blocking hook reads it to learn the reason for the wait.
+    if (patience.waiting != nullptr)
       patience.waiting->store(patience.what, std::memory_order_relaxed);
     blocking.emplace();
     began_ns = clock_.MonotonicNanos();

@@ -46,8 +46,8 @@ UnfinishedKeys::UnfinishedKeys(const TransactionParts& transaction, const catalo
   for (const std::string& prefix : prefixes_) CHECK(!prefix.empty());
   VolumeTransaction note(transaction.context.manager(), {});
   for (const std::string& prefix : prefixes_) note.parts().changes.Put(UnfinishedKey(prefix), {});
-  note.parts().sequences.RecordHighest(SequenceKind::kIds, 0,
-                                       table.version);  // taken after all its ids
+  // The version number was taken after all other ids of the table.
+  note.parts().sequences.RecordHighest(SequenceKind::kIds, 0, table.version);
   transaction.views.Pause();
   CommitUnfinished(note);
 }

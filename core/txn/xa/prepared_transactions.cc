@@ -59,7 +59,6 @@ void PreparedTransactions::End(const Xid& xid) {
 
 CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transaction,
                                            const Xid& xid) {
-  CHECK(transaction != nullptr);
   // Every transaction that a manager begins is one.
   std::unique_ptr<VolumeTransaction> own(static_cast<VolumeTransaction*>(transaction.release()));
   storage::VolumeWriter* writer = manager_.writer();
