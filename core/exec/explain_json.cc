@@ -1,6 +1,6 @@
 #include "core/exec/explain_json.h"
 
-#include "core/plan/bind/block.h"
+#include "core/plan/query/block.h"
 #include "core/types/json/json_print.h"
 
 namespace sixfold::exec {

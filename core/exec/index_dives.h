@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/exec/plan_names.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/known_parameters.h"
 
 namespace sixfold::exec {

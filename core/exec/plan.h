@@ -8,9 +8,9 @@
 
 #include "core/exec/plan_names.h"
 #include "core/exec/result_sink.h"
-#include "core/plan/bind/plan_memory.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/known_parameters.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::sql {

@@ -19,7 +19,7 @@
 
 #include "core/exec/plan_names.h"
 #include "core/exec/result_sink.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/txn/transaction.h"
 #include "core/types/data_type.h"
 #include "core/types/value.h"

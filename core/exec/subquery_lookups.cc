@@ -1,7 +1,7 @@
 #include "core/exec/subquery_lookups.h"
 
-#include "core/plan/bind/block.h"
 #include "core/plan/physical/plan_node.h"
+#include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/require_stack.h"

@@ -13,7 +13,7 @@
 
 #include "core/exec/plan_names.h"
 #include "core/plan/bind/binder.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/types/row_batch.h"
 #include "core/types/store.h"
 

@@ -7,7 +7,7 @@
 
 #include "core/exec/plan_names.h"
 #include "core/plan/bind/binder.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 
 namespace sixfold::txn {
 class TableWriter;

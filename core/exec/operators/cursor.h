@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "core/exec/plan_names.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/types/row_batch.h"
 
 namespace sixfold::exec {

@@ -5,8 +5,8 @@
 
 #include <string_view>
 
-#include "core/plan/bind/plan_memory.h"
 #include "core/plan/bind/scope.h"
+#include "core/plan/query/plan_memory.h"
 
 namespace sixfold::plan {
 

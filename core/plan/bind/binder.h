@@ -14,9 +14,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/bind/plan_memory.h"
 #include "core/plan/bind/scope.h"
 #include "core/plan/known_parameters.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/sql/ast/select.h"
 #include "core/types/error/tree_depth.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/plan/bind/block.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

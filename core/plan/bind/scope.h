@@ -10,7 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/bind/block.h"
+#include "core/plan/expression/expression.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

@@ -3,7 +3,8 @@
 
 #include <span>
 
-#include "core/plan/bind/block.h"
+#include "core/plan/expression/expression.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

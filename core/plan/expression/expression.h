@@ -21,7 +21,7 @@ namespace sixfold::plan {
 
 class SessionContext;
 class Execution;  // state of one execution: parameters, subquery results, rand() seeds …
-                  // (core/plan/execution.h)
+                  // (core/plan/expression/execution.h)
 
 /// The surroundings of one evaluation.
 struct EvalContext {

@@ -1,9 +1,9 @@
 #include "core/plan/expression/expression_text.h"
 
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
+#include "core/plan/query/block.h"
 #include "core/types/format.h"
 #include "core/types/temporal/time_zone.h"
 

@@ -1,10 +1,10 @@
 #include "core/plan/expression/nodes.h"
 
 #include "core/base/work_monitor.h"
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/stored_call.h"
 #include "core/plan/expression/subquery.h"
+#include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
 #include "core/types/convert.h"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/expression/expression.h"
 #include "core/types/row_batch.h"
 

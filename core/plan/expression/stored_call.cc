@@ -1,6 +1,6 @@
 #include "core/plan/expression/stored_call.h"
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/session_context.h"
 
 namespace sixfold::plan {

@@ -1,6 +1,6 @@
 #include "core/plan/expression/subquery.h"
 
-#include "core/plan/bind/block.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/expression/expression.h"
 
 namespace sixfold::plan {

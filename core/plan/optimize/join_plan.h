@@ -11,10 +11,10 @@
 #include <set>
 #include <vector>
 
-#include "core/plan/bind/block.h"
 #include "core/plan/optimize/access_choice.h"
 #include "core/plan/optimize/sargs.h"
 #include "core/plan/physical/joins.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

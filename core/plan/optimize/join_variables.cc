@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

@@ -4,8 +4,9 @@
 
 #include <vector>
 
-#include "core/plan/bind/block.h"
+#include "core/plan/expression/expression.h"
 #include "core/plan/physical/table_access.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::plan {
 

@@ -4,7 +4,7 @@
 //
 // Rows inside a query block are as wide as the block: each table's used columns have their slots
 // [begin, end) in join order, and a node fills the slots of the tables below it only. Grouping,
-// windows and projection start new layouts (bind/block.h).
+// windows and projection start new layouts (query/block.h).
 #pragma once
 
 #include <cstdint>

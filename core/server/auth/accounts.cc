@@ -6,7 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/exec/ddl.h"
-#include "core/plan/bind/plan_memory.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/protocol/constants.h"
 #include "core/protocol/password.h"
 #include "core/protocol/tls_session.h"

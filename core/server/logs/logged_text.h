@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 
 namespace sixfold::server {
 

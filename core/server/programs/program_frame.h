@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/types/data_type.h"
 #include "core/types/numeric/decimal.h"
 

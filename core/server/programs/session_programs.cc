@@ -1,6 +1,6 @@
 #include "core/server/programs/session_programs.h"
 
-#include "core/plan/bind/plan_memory.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/instance.h"

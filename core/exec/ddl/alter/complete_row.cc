@@ -6,8 +6,8 @@
 #include "core/exec/functions/registry.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/bind/binder.h"
-#include "core/plan/bind/plan_memory.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
+#include "core/plan/query/plan_memory.h"
 
 namespace sixfold::exec {
 

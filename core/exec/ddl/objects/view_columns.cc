@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
-#include "core/plan/bind/block.h"
 #include "core/plan/bind/resolved_names.h"
+#include "core/plan/query/block.h"
 #include "core/sql/ast/ddl.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

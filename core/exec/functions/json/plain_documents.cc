@@ -1,7 +1,7 @@
 #include "core/exec/functions/json/plain_documents.h"
 
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/query/block.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/json/json_view.h"

@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"

@@ -6,7 +6,7 @@
 #include "core/base/random.h"
 #include "core/exec/functions/numeric/number.h"
 #include "core/exec/functions/tables.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"

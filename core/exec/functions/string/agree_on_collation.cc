@@ -6,8 +6,8 @@
 #include <array>
 
 #include "core/exec/functions/arguments.h"
-#include "core/plan/bind/plan_memory.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

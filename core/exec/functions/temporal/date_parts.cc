@@ -3,7 +3,7 @@
 
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal/temporal_arguments.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "core/exec/plan_names.h"
-#include "core/plan/bind/block.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::exec {
 

@@ -7,7 +7,7 @@
 #include "core/base/arena.h"
 #include "core/base/work_monitor.h"
 #include "core/exec/plan_names.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/types/compare_values.h"
 #include "core/types/row_batch.h"
 

@@ -8,7 +8,7 @@
 
 #include "core/base/arena.h"
 #include "core/exec/operators/cursor.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/session_context.h"
 #include "core/plan/temporary_space.h"
 #include "core/txn/transaction.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/exec/plan_names.h"
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/physical/table_access.h"
 #include "core/txn/table/table_reader.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/physical/table_access.h"
 
 namespace sixfold::exec {

@@ -5,7 +5,7 @@
 
 #include "core/exec/operators/cursor.h"
 #include "core/exec/operators/window/window_rows.h"
-#include "core/plan/bind/block.h"
+#include "core/plan/query/block.h"
 
 namespace sixfold::exec {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/plan/bind/block.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 

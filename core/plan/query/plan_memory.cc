@@ -1,4 +1,4 @@
-#include "core/plan/bind/plan_memory.h"
+#include "core/plan/query/plan_memory.h"
 
 #include "core/plan/session_context.h"
 #include "core/plan/stored_programs.h"

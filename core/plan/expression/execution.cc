@@ -1,4 +1,4 @@
-#include "core/plan/execution.h"
+#include "core/plan/expression/execution.h"
 
 #include "core/plan/session_context.h"
 #include "core/types/error/sql_error.h"

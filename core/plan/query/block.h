@@ -20,15 +20,16 @@
 #include <vector>
 
 #include "core/catalog/definitions.h"
-#include "core/plan/expression/expression.h"
 #include "core/plan/join_kind.h"
 #include "core/plan/result_column.h"
 #include "core/sql/ast/select.h"
 #include "core/txn/transaction.h"
+#include "core/types/data_type.h"
 
 namespace sixfold::plan {
 
 class ColumnExpr;
+class Expression;
 struct PlanNode;
 class SlotExpr;
 class VirtualTable;
