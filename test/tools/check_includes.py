@@ -25,6 +25,9 @@ ALLOWED.update({directory: BASE + ["core/topology"] + [other for other in STORAG
                 for directory in STORAGE})
 for lower in ("storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy"):
     ALLOWED[lower] = [directory for directory in ALLOWED[lower] if directory not in ("storage/node", "storage/client")]
+# The sub-directories of core/plan, lowest first. Each may include those before it.
+PLAN = ["core/plan", "core/plan/query", "core/plan/expression", "core/plan/physical", "core/plan/optimize",
+        "core/plan/bind", "core/plan/bind/expression", "core/plan/bind/subquery"]
 # The quorum's state machines are pure: no clock, disk, socket or loop.
 QUORUM_BANNED = ("core/base/clock.h", "core/base/disk/disk.h", "core/base/net/network.h", "core/base/runtime/event_loop.h",
                  "core/base/runtime/task_loop.h")
@@ -41,6 +44,11 @@ def directory_of(path):
         if path.startswith(directory + "/"):
             return directory
     return None
+
+
+def plan_layer(path):
+    """Returns the position in PLAN of the innermost directory that contains the path, or -1 outside core/plan."""
+    return max((i for i, directory in enumerate(PLAN) if path.startswith(directory + "/")), default=-1)
 
 
 def offences():
@@ -65,6 +73,8 @@ def offences():
                 continue
             if directory == "storage/quorum" and not name.endswith("_test.cc") and target in QUORUM_BANNED:
                 yield f"{name}: includes {target}; the quorum's state machines are pure"
+            if 0 <= plan_layer(name) < plan_layer(target):
+                yield f"{name}: includes {target}; the order within core/plan is {', '.join(PLAN)}"
             other = directory_of(target)
             if other is not None and other != directory and other not in ALLOWED[directory]:
                 yield f"{name}: includes {target}; {directory} may include {', '.join(ALLOWED[directory]) or 'nothing'}"

@@ -12,6 +12,7 @@
 #include "core/exec/operators/rows/row_store.h"
 #include "core/exec/plan.h"
 #include "core/plan/bind/binder.h"
+#include "core/plan/optimize/plan_block.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
 #include "core/txn/table/table_writer.h"

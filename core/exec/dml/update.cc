@@ -24,6 +24,7 @@
 #include "core/exec/plan.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/optimize/plan_block.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"

@@ -4,6 +4,7 @@
 #include "core/plan/bind/recursive.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/optimize/plan_block.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/physical/union_nodes.h"
 #include "core/plan/session_context.h"

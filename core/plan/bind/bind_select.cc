@@ -5,6 +5,7 @@
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
+#include "core/plan/optimize/plan_block.h"
 #include "core/plan/optimize/push_down.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/select.h"

@@ -61,6 +61,18 @@ Expression* Binder::BindGenerated(const catalog::TableDef& table, const catalog:
                  &*column.elements);
 }
 
+Expression* Binder::GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) {
+  const size_t references = table->references.size();
+  auto* scope = arena()->New<Scope>();
+  scope->block = block;
+  AddFromTable(scope, table, true);
+  const catalog::TableDef& definition = *table->table;
+  Expression* pattern =
+      BindGenerated(definition, definition.columns[ordinal], scope, Clause::kWhere);
+  table->references.resize(references);
+  return pattern;
+}
+
 Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::TableDef& table) {
   if (column.default_expression) {
     if (!column.default_expression->starts_with("CURRENT_TIMESTAMP"))

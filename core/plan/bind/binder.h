@@ -16,6 +16,7 @@
 
 #include "core/plan/bind/scope.h"
 #include "core/plan/known_parameters.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/query/plan_memory.h"
 #include "core/sql/ast/select.h"
 #include "core/types/error/tree_depth.h"
@@ -54,16 +55,16 @@ enum class SubqueryUse : uint8_t {
   kExistence,  // EXISTS: nor does the select list
 };
 
-class Binder {
+class Binder final : public OptimizerContext {
  public:
   /// Parameter types beyond `types`' end are not known yet.
   Binder(SessionContext& session, const FunctionLibrary& functions, PlanMemory& memory,
          const KnownParameters& parameters, std::string_view text);
 
-  SessionContext& session() { return session_; }
-  const RangeCounter* range_counter() const { return range_counter_; }
-  PlanMemory& memory() { return memory_; }
-  const FunctionLibrary& functions() const { return functions_; }
+  SessionContext& session() override { return session_; }
+  const RangeCounter* range_counter() const override { return range_counter_; }
+  PlanMemory& memory() override { return memory_; }
+  const FunctionLibrary& functions() const override { return functions_; }
   std::string_view text() const { return text_; }
 
   // Queries.
@@ -81,14 +82,14 @@ class Binder {
   /// Splits AND; constant-true conjuncts vanish.
   void BindConjuncts(const sql::Expression& expression, Scope* scope, Clause clause,
                      std::vector<Expression*>* out);
-  Expression* Call(std::string_view function, std::vector<Expression*> args);
+  Expression* Call(std::string_view function, std::vector<Expression*> args) override;
   Expression* CallDef(const FunctionDef* def, std::vector<Expression*> args,
-                      const types::DataType* type = nullptr);
+                      const types::DataType* type = nullptr) override;
   /// 1582 under the name the function is called by.
   Expression* StringLiteral(std::string_view text);
   /// Catalog text: utf8mb4 whatever the connection's character set is.
-  Expression* StringLiteral8(std::string_view text);
-  Expression* IntLiteral(int64_t value);
+  Expression* StringLiteral8(std::string_view text) override;
+  Expression* IntLiteral(int64_t value) override;
   Expression* BoolLiteral(bool value);
   Expression* NullLiteral();
   /// x'…' where a number is wanted, also as a result of IF or CASE: the number.
@@ -96,7 +97,7 @@ class Binder {
   /// What date arithmetic makes of a text is a text, and where a number is wanted the date's;
   /// DAYNAME is WEEKDAY there.
   Expression* DateTextToNumber(Expression* expression);
-  Expression* Conjunction(const std::vector<Expression*>& conjuncts);
+  Expression* Conjunction(const std::vector<Expression*>& conjuncts) override;
   /// Converts to the type as CAST or assignment between expressions would; the same when equal.
   Expression* CastTo(Expression* expression, const types::DataType& type);
 
@@ -108,6 +109,7 @@ class Binder {
   /// call "cast array", which stands nowhere else.
   Expression* BindGenerated(const catalog::TableDef& table, const catalog::ColumnDef& column,
                             Scope* scope, Clause clause);
+  Expression* GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) override;
 
   // Tables.
   /// The definition of a table that the statement calls `called` (empty: a view names it); null:
@@ -128,7 +130,7 @@ class Binder {
   /// `command`: what is denied where the session has no privilege on a table.
   void BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                          std::string_view command, Scope* scope, JoinNest* nest);
-  Expression* NewColumn(TableRef* table, uint32_t ordinal);
+  Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
   Expression* BindFromColumn(const FromColumn& column);
   /// Null: no such column in this scope (parents are not searched). Throws 1052.
   /// What the result calls a select item.
@@ -172,13 +174,13 @@ class Binder {
   };
   const std::vector<ReadInPlace>& read_by_subqueries() const { return read_by_subqueries_; }
   void set_scope(Scope* scope) { scope_ = scope; }
-  uint32_t level() const { return level_; }
-  void set_level(uint32_t level) { level_ = level; }
+  uint32_t level() const override { return level_; }
+  void set_level(uint32_t level) override { level_ = level; }
   void set_clause(Clause clause) { clause_ = clause; }
   const CteEntry* AddCtes(const sql::List<sql::CommonTableExpression*>& with, bool recursive,
                           const CteEntry* outer, Scope* scope);
   uint32_t NewState() { return memory_.state_count++; }
-  Arena* arena() { return &memory_.arena; }
+  Arena* arena() override { return &memory_.arena; }
   /// VALUES(column) and DEFAULT of an INSERT are bound through these.
   std::function<Expression*(const sql::ColumnReference&)> values_column;
   /// Asked for names that no scope knows: source columns in ON DUPLICATE KEY UPDATE.
@@ -481,9 +483,6 @@ AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);
 const sql::QueryExpression* JoinCandidate(const sql::Expression& condition);
 /// Names defined twice, circles, impossible frames: 3579 and up.
 void CheckNamedWindows(const sql::QuerySpecification& select);
-/// Plans the block; returns the root of its nodes (optimize/plan_block.cc). A plan that it had
-/// before must not be run any more.
-const PlanNode* PlanBlock(Binder& binder, QueryBlock* block);
 /// 1055 and 1140 for columns of base tables that do not depend on the group's columns.
 void CheckOnlyFullGroupBy(const QueryBlock& block);
 /// 3065 where DISTINCT leaves open which row's value of an ORDER BY column counts.

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/access_choice.h"
+#include "core/plan/optimize/optimizer_context.h"
 
 namespace sixfold::plan {
 namespace {
@@ -45,8 +45,9 @@ bool HasAllowedKey(const TableRef& table, uint32_t ordinal) {
 
 class ArrayColumn {
  public:
-  ArrayColumn(Binder& binder, TableRef* table, uint32_t ordinal, const Expression* document)
-      : binder_(binder),
+  ArrayColumn(OptimizerContext& context, TableRef* table, uint32_t ordinal,
+              const Expression* document)
+      : context_(context),
         table_(table),
         ordinal_(ordinal),
         document_(document),
@@ -72,15 +73,16 @@ class ArrayColumn {
            Expression** condition) {
     Expression* value = call.args()[1 - document];
     if (!SameExpression(call.args()[document], document_) || !IsKnown(value)) return false;
-    Expression* searched = binder_.CallDef(binder_.functions().Find("searched elements"),
-                                           {value, binder_.StringLiteral8(call.def().name),
-                                            binder_.IntLiteral(static_cast<int64_t>(2 - document))},
-                                           &elements_);
-    *condition = binder_.Call(question, {binder_.NewColumn(table_, ordinal_), searched});
+    Expression* searched =
+        context_.CallDef(context_.functions().Find("searched elements"),
+                         {value, context_.StringLiteral8(call.def().name),
+                          context_.IntLiteral(static_cast<int64_t>(2 - document))},
+                         &elements_);
+    *condition = context_.Call(question, {context_.NewColumn(table_, ordinal_), searched});
     return true;
   }
 
-  Binder& binder_;
+  OptimizerContext& context_;
   TableRef* table_;
   const uint32_t ordinal_;
   const Expression* document_;
@@ -89,10 +91,10 @@ class ArrayColumn {
 
 }  // namespace
 
-void AskArrayColumn(Binder& binder, QueryBlock* block, TableRef* table, uint32_t ordinal,
+void AskArrayColumn(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
                     const Expression* document) {
   if (!HasAllowedKey(*table, ordinal)) return;
-  ArrayColumn column(binder, table, ordinal, document);
+  ArrayColumn column(context, table, ordinal, document);
   for (Expression*& condition : block->conditions) column.AskIn(condition);
 }
 

@@ -13,13 +13,13 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 class Expression;
 struct QueryBlock;
 struct TableRef;
 
 /// `document`: what the arrays of the table's column `ordinal` are made of.
-void AskArrayColumn(Binder& binder, QueryBlock* block, TableRef* table, uint32_t ordinal,
+void AskArrayColumn(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
                     const Expression* document);
 
 }  // namespace sixfold::plan

@@ -3,10 +3,10 @@
 // Counts hold for one set of values, so a plan that is chosen by those of parameters is made anew
 // for each run. That is worth it where the guessed plan is expensive and there is a choice, and
 // where a condition has no usual selectivity (Sarg::unpredictable).
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/join_plan.h"
+#include "core/plan/optimize/optimizer_context.h"
 
 namespace sixfold::plan {
 namespace {
@@ -48,7 +48,7 @@ AccessQuestion JoinPlanner::QuestionOf(const TableRef& table, std::span<const Sa
 
 std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessQuestion& question) {
   const TableRef& table = *question.table;
-  if (binder_.range_counter() == nullptr || question.sargs.empty()) return {};
+  if (context_.range_counter() == nullptr || question.sargs.empty()) return {};
   std::vector<AccessPath> paths;
   double fewest_rows = question.table_rows;
   bool unpredictable = false;
@@ -69,9 +69,9 @@ std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessQuestion
   if (!(has_choice && !is_cheap) && !(unpredictable && (is_small || !is_cheap))) return {};
   std::vector<std::optional<double>> rows(table.table->indexes.size());
   for (const AccessPath& path : paths) {
-    binder_.memory().volatile_plan |= HasParameters(path);
+    context_.memory().volatile_plan |= HasParameters(path);
     rows[path.index] =
-        binder_.range_counter()->Rows(*table.table, path, binder_.memory().constant_count);
+        context_.range_counter()->Rows(*table.table, path, context_.memory().constant_count);
   }
   return rows;
 }

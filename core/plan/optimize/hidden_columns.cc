@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/array_conditions.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/optimize/sargs.h"
 
 namespace sixfold::plan {
@@ -33,21 +33,13 @@ bool SameKind(const types::DataType& a, const types::DataType& b) {
 
 class HiddenColumn {
  public:
-  HiddenColumn(Binder& binder, QueryBlock* block, TableRef* table, uint32_t ordinal)
-      : binder_(binder), block_(block), table_(table), ordinal_(ordinal) {}
+  HiddenColumn(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal)
+      : context_(context), block_(block), table_(table), ordinal_(ordinal) {}
 
   void Use() {
-    const size_t references = table_->references.size();
-    auto* scope = binder_.arena()->New<Scope>();
-    scope->block = block_;
-    binder_.AddFromTable(scope, table_, true);
-    const catalog::TableDef& definition = *table_->table;
-    const catalog::ColumnDef& column = definition.columns[ordinal_];
-    const Expression* written =
-        Unwrap(binder_.BindGenerated(definition, column, scope, Clause::kWhere));
-    table_->references.resize(references);  // it is compared with others, never evaluated
-    if (column.elements) {
-      return AskArrayColumn(binder_, block_, table_, ordinal_,
+    const Expression* written = Unwrap(context_.GeneratedColumnPattern(block_, table_, ordinal_));
+    if (table_->table->columns[ordinal_].elements) {
+      return AskArrayColumn(context_, block_, table_, ordinal_,
                             static_cast<const FunctionCall*>(written)->args()[0]);
     }
     if (SameKind(written->type(), table_->columns[ordinal_].type)) Replace(written);
@@ -60,7 +52,7 @@ class HiddenColumn {
       FunctionCall* call = ComparisonOf(condition);
       if (call == nullptr) continue;
       call->ForEachChild([&](Expression*& operand) {
-        if (SameExpression(operand, written)) operand = binder_.NewColumn(table_, ordinal_);
+        if (SameExpression(operand, written)) operand = context_.NewColumn(table_, ordinal_);
       });
     }
   }
@@ -101,13 +93,13 @@ class HiddenColumn {
     const int64_t open = comparison == ">=" ? std::numeric_limits<int64_t>::min()
                                             : std::numeric_limits<int64_t>::max();
     Expression* bound =
-        binder_.Call("ifnull", {binder_.Call(function, {value}), binder_.IntLiteral(open)});
-    block_->conditions.push_back(
-        binder_.Call("or", {binder_.Call(comparison, {binder_.NewColumn(table_, ordinal_), bound}),
-                            binder_.Call("is null", {binder_.NewColumn(table_, ordinal_)})}));
+        context_.Call("ifnull", {context_.Call(function, {value}), context_.IntLiteral(open)});
+    block_->conditions.push_back(context_.Call(
+        "or", {context_.Call(comparison, {context_.NewColumn(table_, ordinal_), bound}),
+               context_.Call("is null", {context_.NewColumn(table_, ordinal_)})}));
   }
 
-  Binder& binder_;
+  OptimizerContext& context_;
   QueryBlock* block_;
   TableRef* table_;
   const uint32_t ordinal_;
@@ -115,13 +107,13 @@ class HiddenColumn {
 
 }  // namespace
 
-void ReadHiddenColumns(Binder& binder, QueryBlock* block) {
+void ReadHiddenColumns(OptimizerContext& context, QueryBlock* block) {
   if (block->conditions.empty()) return;
   for (TableRef& table : block->tables) {
     if (table.kind != TableKind::kBase) continue;
     const std::vector<catalog::ColumnDef>& columns = table.table->columns;
     for (uint32_t c = 0; c < columns.size(); ++c) {
-      if (columns[c].hidden && columns[c].generated) HiddenColumn(binder, block, &table, c).Use();
+      if (columns[c].hidden && columns[c].generated) HiddenColumn(context, block, &table, c).Use();
     }
   }
 }

@@ -12,9 +12,9 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 struct QueryBlock;
 
-void ReadHiddenColumns(Binder& binder, QueryBlock* block);
+void ReadHiddenColumns(OptimizerContext& context, QueryBlock* block);
 
 }  // namespace sixfold::plan

@@ -1,8 +1,8 @@
 // JoinPlanner's ways to answer MIN, MAX and DISTINCT from a few entries of an index: its very first
 // or last one, or those of each group (MySQL's manual, "Loose Index Scan").
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/txn/catalog/catalog_view.h"
 
 namespace sixfold::plan {

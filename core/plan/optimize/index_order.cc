@@ -2,9 +2,9 @@
 // groups, and for stopping at a LIMIT before all rows are read.
 #include <limits>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/types/convert.h"
 
 namespace sixfold::plan {

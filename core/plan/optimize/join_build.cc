@@ -1,9 +1,9 @@
 // Plan nodes of the joins that were chosen: leaves, joins, filters above outer joins.
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
 #include "core/plan/optimize/match_access.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/physical/row_nodes.h"
 #include "core/plan/physical/scans.h"
 #include "core/plan/virtual_table.h"
@@ -101,9 +101,9 @@ TableAccess JoinPlanner::AccessOf(const Step& step) const {
 
 DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expression*> filters,
                                         uint32_t state_id) {
-  auto* scan = binder_.arena()->New<DerivedScan>(table.derived->root,
-                                                 static_cast<uint32_t>(table.columns.size()),
-                                                 OutputOf(table, std::move(filters)), state_id);
+  auto* scan = context_.arena()->New<DerivedScan>(table.derived->root,
+                                                  static_cast<uint32_t>(table.columns.size()),
+                                                  OutputOf(table, std::move(filters)), state_id);
   for (uint32_t i = 0; i < table.used.size(); i++) {
     const OutputColumn& column = table.columns[table.used[i]];
     if (column.type.id == types::TypeId::kDecimal && !column.any_size)
@@ -123,7 +123,7 @@ const PlanNode* JoinPlanner::MergedScan(const Step& step, std::vector<Expression
     parts.push_back(AccessOf(step));
     parts.back().path = path;
   }
-  auto* merge = binder_.arena()->New<IndexMerge>(std::move(parts), std::move(filters));
+  auto* merge = context_.arena()->New<IndexMerge>(std::move(parts), std::move(filters));
   auto add_key = [&](uint32_t ordinal, types::DataType type) {
     merge->key_columns.push_back(table.SlotOf(ordinal) - table.slot_begin);
     merge->key_types.push_back(std::move(type));
@@ -143,7 +143,7 @@ const PlanNode* JoinPlanner::MergedScan(const Step& step, std::vector<Expression
 
 const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*> filters) {
   TableRef& table = *step.table;
-  Arena* arena = binder_.arena();
+  Arena* arena = context_.arena();
   switch (table.kind) {
     case TableKind::kBase: {
       if (!step.access.merged.empty()) return MergedScan(step, std::move(filters));
@@ -187,7 +187,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
 const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNode* left,
                                        TableMask before) {
   Step& step = nest->steps[ordinal];
-  Arena* arena = binder_.arena();
+  Arena* arena = context_.arena();
   const bool outer = step.outer;
   auto& conjuncts = outer ? nest->outer_joins[nest->outer_of_step[ordinal]].on : nest->conjuncts;
   const std::set<size_t> exact;
@@ -277,9 +277,9 @@ const PlanNode* JoinPlanner::Build(Nest* nest) {
     layout.width = block_->joined_width;
     layout.left_begin = layout.left_end = layout.right_begin = first.table->slot_begin;
     layout.right_end = first.table->slot_end;
-    root =
-        binder_.arena()->New<LateralJoin>(binder_.arena()->New<SingleRow>(), scan, JoinKind::kInner,
-                                          layout, TakeLocal(&nest->conjuncts, first.mask, {}));
+    root = context_.arena()->New<LateralJoin>(context_.arena()->New<SingleRow>(), scan,
+                                              JoinKind::kInner, layout,
+                                              TakeLocal(&nest->conjuncts, first.mask, {}));
   } else {
     root = BuildLeaf(first, TakeLocal(&nest->conjuncts, first.mask, {}));
   }

@@ -2,13 +2,13 @@
 
 #include <cmath>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
 #include "core/plan/optimize/index_merge.h"
 #include "core/plan/optimize/join_variables.h"
 #include "core/plan/optimize/match_access.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/optimize/or_factors.h"
 #include "core/plan/optimize/push_down.h"
 #include "core/plan/optimize/selectivity.h"
@@ -45,14 +45,15 @@ TableMask LateralTables(const TableRef& table) {
 
 }  // namespace
 
-JoinPlanner::JoinPlanner(Binder& binder, QueryBlock* block) : binder_(binder), block_(block) {}
+JoinPlanner::JoinPlanner(OptimizerContext& context, QueryBlock* block)
+    : context_(context), block_(block) {}
 
 double JoinPlanner::TableRows(const TableRef& table) const {
   switch (table.kind) {
     case TableKind::kBase:
       return std::max<double>(
           1, static_cast<double>(
-                 binder_.session().transaction().catalog().EstimatedRows(*table.table)));
+                 context_.session().transaction().catalog().EstimatedRows(*table.table)));
     case TableKind::kDerived:
       return std::max(1.0, table.derived->root->estimated_rows);
     case TableKind::kVirtual:
@@ -64,7 +65,7 @@ double JoinPlanner::TableRows(const TableRef& table) const {
 
 txn::CatalogView* JoinPlanner::Statistics(const TableRef& table) const {
   if (table.kind != TableKind::kBase) return nullptr;
-  return &binder_.session().transaction().catalog();
+  return &context_.session().transaction().catalog();
 }
 
 std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
@@ -145,8 +146,8 @@ void JoinPlanner::AddConstantsThroughEquality(Nest* nest) {
                    SameExpression(call->args()[1], b) && TablesOf(call->args()[0], block_) == 0);
         }
         if (known) continue;
-        Expression* copy = binder_.NewColumn(b->table(), b->ordinal());
-        nest->conjuncts.push_back(MakeConjunct(binder_.Call("=", {copy, value}), block_));
+        Expression* copy = context_.NewColumn(b->table(), b->ordinal());
+        nest->conjuncts.push_back(MakeConjunct(context_.Call("=", {copy, value}), block_));
         added = true;
       }
     }
@@ -170,7 +171,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
     for (const Conjunct& conjunct : conjuncts) rest->push_back(conjunct.expression);
     return nullptr;
   }
-  if (block_->tables.size() > 1) AddOrFactors(binder_, block_, &conjuncts);
+  if (block_->tables.size() > 1) AddOrFactors(context_, block_, &conjuncts);
   root_ = Simplify(block_->joins, &conjuncts);
   root_->conjuncts = std::move(conjuncts);
   Order(root_.get(), 0);
@@ -194,12 +195,12 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
   for (size_t i = 0; i < nest->conjuncts.size(); i++)
     ExtractSargs(nest->conjuncts[i], i, block_, &nest->sargs);
   WeighSubquerySargs(nest);
-  for (const TableRef* table : nest->tables) PushIntoDerived(binder_, *table, nest->conjuncts, {});
+  for (const TableRef* table : nest->tables) PushIntoDerived(context_, *table, nest->conjuncts, {});
   for (Nest::OuterJoin& join : nest->outer_joins) {
     Nest* inner = join.inner.get();
     if (inner->tables.size() == 1 && inner->outer_joins.empty()) {
       for (size_t i = 0; i < join.on.size(); i++) ExtractSargs(join.on[i], i, block_, &join.sargs);
-      PushIntoDerived(binder_, *inner->tables[0], join.on, nest->conjuncts);
+      PushIntoDerived(context_, *inner->tables[0], join.on, nest->conjuncts);
       continue;
     }
     OrderInnerSide(&join);
@@ -255,7 +256,7 @@ double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
     const Conjunct& conjunct = conjuncts[i];
     if (used.contains(i) || (conjunct.tables & table.mask()) == 0) continue;
     if ((conjunct.tables & ~(available | table.mask())) != 0) continue;
-    selectivity *= ConditionSelectivity(binder_, block_, table, conjunct.expression);
+    selectivity *= ConditionSelectivity(context_, block_, table, conjunct.expression);
   }
   return std::max(selectivity, 0.0005);
 }

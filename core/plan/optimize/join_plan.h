@@ -18,7 +18,7 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 struct DerivedScan;
 struct ScanOutput;
 
@@ -28,7 +28,7 @@ bool HashSides(Expression* conjunct, const QueryBlock* block, TableMask left, Ta
 
 class JoinPlanner {
  public:
-  JoinPlanner(Binder& binder, QueryBlock* block);
+  JoinPlanner(OptimizerContext& context, QueryBlock* block);
 
   /// Null where the block has no tables. Conditions that no join took are left in `rest`.
   const PlanNode* Plan(std::vector<Expression*>* rest);
@@ -159,7 +159,7 @@ class JoinPlanner {
                           std::set<size_t> used) const;
   double DistinctValues(Expression* side) const;
 
-  Binder& binder_;
+  OptimizerContext& context_;
   QueryBlock* block_;
   std::unique_ptr<Nest> root_;
   std::set<const Expression*> dead_;

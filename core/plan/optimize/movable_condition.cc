@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/has_node.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::plan {
@@ -66,7 +66,8 @@ bool HoldSameValues(const types::DataType& a, const types::DataType& b) {
          (a.id != TypeId::kBit || a.length == b.length);
 }
 
-Expression* Moved(Binder& binder, Expression* movable, const ColumnSubstitute& substitute) {
+Expression* Moved(OptimizerContext& context, Expression* movable,
+                  const ColumnSubstitute& substitute) {
   if (const auto* column = dynamic_cast<const ColumnExpr*>(movable)) {
     Expression* other = substitute(*column);
     if (other == nullptr || !HoldSameValues(column->type(), other->type())) return nullptr;
@@ -77,10 +78,10 @@ Expression* Moved(Binder& binder, Expression* movable, const ColumnSubstitute& s
   const auto& call = static_cast<const FunctionCall&>(*movable);
   std::vector<Expression*> args;
   for (Expression* arg : call.args()) {
-    args.push_back(Moved(binder, arg, substitute));
+    args.push_back(Moved(context, arg, substitute));
     if (args.back() == nullptr) return nullptr;
   }
-  return binder.CallDef(&call.def(), std::move(args));
+  return context.CallDef(&call.def(), std::move(args));
 }
 
 }  // namespace sixfold::plan

@@ -8,7 +8,7 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 class ColumnExpr;
 
 /// Texts have to be compared by their column's collation, so that but for LIKE the condition holds
@@ -26,6 +26,7 @@ using ColumnSubstitute = std::function<Expression*(const ColumnExpr&)>;
 
 /// A copy of the condition about other columns, which shares its constants. Null where a column has
 /// no substitute that holds the same values.
-Expression* Moved(Binder& binder, Expression* movable, const ColumnSubstitute& substitute);
+Expression* Moved(OptimizerContext& context, Expression* movable,
+                  const ColumnSubstitute& substitute);
 
 }  // namespace sixfold::plan

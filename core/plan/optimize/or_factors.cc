@@ -1,8 +1,8 @@
 #include "core/plan/optimize/or_factors.h"
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/optimize/optimizer_context.h"
 
 namespace sixfold::plan {
 
@@ -34,7 +34,8 @@ bool IsIn(const Expression* condition, const std::vector<Expression*>& list) {
 
 class FactorFinder {
  public:
-  FactorFinder(Binder& binder, const QueryBlock* block) : binder_(binder), block_(block) {}
+  FactorFinder(OptimizerContext& context, const QueryBlock* block)
+      : context_(context), block_(block) {}
 
   void Add(Expression* condition, TableMask tables, std::vector<Conjunct>* out) {
     std::vector<Expression*> alternatives;
@@ -75,16 +76,16 @@ class FactorFinder {
         if (Expression* copy = Copy(condition)) share.push_back(copy);
       }
       if (share.empty()) return;
-      shares.push_back(binder_.Conjunction(share));
+      shares.push_back(context_.Conjunction(share));
     }
-    out->push_back(MakeConjunct(binder_.Call("or", std::move(shares)), block_));
+    out->push_back(MakeConjunct(context_.Call("or", std::move(shares)), block_));
   }
 
   /// Columns are nodes of their own for each use; null: it cannot be copied.
   Expression* Copy(Expression* e) {
     if (e->IsConstant()) return e;
     if (ColumnExpr* column = ColumnOf(e, block_))
-      return binder_.NewColumn(column->table(), column->ordinal());
+      return context_.NewColumn(column->table(), column->ordinal());
     auto* call = dynamic_cast<FunctionCall*>(e);
     if (call == nullptr || !call->def().deterministic) return nullptr;
     if (call->def().name == "cast") return nullptr;  // its type is not what it was bound with
@@ -93,17 +94,18 @@ class FactorFinder {
       args.push_back(Copy(arg));
       if (args.back() == nullptr) return nullptr;
     }
-    return binder_.CallDef(&call->def(), std::move(args), &call->type());
+    return context_.CallDef(&call->def(), std::move(args), &call->type());
   }
 
-  Binder& binder_;
+  OptimizerContext& context_;
   const QueryBlock* block_;
 };
 
 }  // namespace
 
-void AddOrFactors(Binder& binder, const QueryBlock* block, std::vector<Conjunct>* conjuncts) {
-  FactorFinder finder(binder, block);
+void AddOrFactors(OptimizerContext& context, const QueryBlock* block,
+                  std::vector<Conjunct>* conjuncts) {
+  FactorFinder finder(context, block);
   const size_t count = conjuncts->size();
   for (size_t i = 0; i < count; i++) {
     const Conjunct conjunct = (*conjuncts)[i];

@@ -12,8 +12,9 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 
-void AddOrFactors(Binder& binder, const QueryBlock* block, std::vector<Conjunct>* conjuncts);
+void AddOrFactors(OptimizerContext& context, const QueryBlock* block,
+                  std::vector<Conjunct>* conjuncts);
 
 }  // namespace sixfold::plan

@@ -1,12 +1,14 @@
 // From a bound SELECT to the nodes of its plan: joins, grouping, windows, output, order, limit.
+#include "core/plan/optimize/plan_block.h"
+
 #include <algorithm>
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/stored_call.h"
 #include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/hidden_columns.h"
 #include "core/plan/optimize/join_plan.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/physical/row_nodes.h"
 #include "core/plan/physical/scans.h"
 
@@ -112,9 +114,9 @@ const PlanNode* PlanOrderThenOutput(Arena* arena, const PlanNode* root, const Qu
   return Stack<Project>(arena, PlanLimit(arena, root, block), 1, std::move(output));
 }
 
-const PlanNode* PlanNodes(Binder& binder, QueryBlock* block) {
-  Arena* arena = binder.arena();
-  JoinPlanner planner(binder, block);
+const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
+  Arena* arena = context.arena();
+  JoinPlanner planner(context, block);
   std::vector<Expression*> rest;
   const PlanNode* root = planner.Plan(&rest);
   uint32_t width = block->joined_width;
@@ -123,7 +125,7 @@ const PlanNode* PlanNodes(Binder& binder, QueryBlock* block) {
   if (root == nullptr && needs_input) root = arena->New<SingleRow>();
   if (!rest.empty()) root = Stack<Filter>(arena, root, 1, rest, 0, width);
   if (planner.first_row_decides()) {
-    root = Stack<Limit>(arena, root, 0, binder.IntLiteral(1), static_cast<Expression*>(nullptr),
+    root = Stack<Limit>(arena, root, 0, context.IntLiteral(1), static_cast<Expression*>(nullptr),
                         false);
   }
   if (block->grouped) {
@@ -154,11 +156,11 @@ const PlanNode* PlanNodes(Binder& binder, QueryBlock* block) {
 
 }  // namespace
 
-const PlanNode* PlanBlock(Binder& binder, QueryBlock* block) {
-  if (block->root == nullptr) binder.memory().blocks.push_back(block);
+const PlanNode* PlanBlock(OptimizerContext& context, QueryBlock* block) {
+  if (block->root == nullptr) context.memory().blocks.push_back(block);
   block->steps.clear();
-  ReadHiddenColumns(binder, block);
-  block->root = PlanNodes(binder, block);
+  ReadHiddenColumns(context, block);
+  block->root = PlanNodes(context, block);
   return block->root;
 }
 

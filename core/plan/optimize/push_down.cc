@@ -3,10 +3,11 @@
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/movable_condition.h"
+#include "core/plan/optimize/optimizer_context.h"
+#include "core/plan/optimize/plan_block.h"
 #include "core/plan/physical/union_nodes.h"
 #include "core/types/error/require_stack.h"
 
@@ -14,22 +15,24 @@ namespace sixfold::plan {
 namespace {
 
 /// A column of a query's result, in a condition on its way into that query.
-Expression* ResultColumnExpr(Binder& binder, uint32_t ordinal, const types::DataType& type) {
-  return binder.arena()->New<ColumnExpr>(nullptr, ordinal, 0, type);
+Expression* ResultColumnExpr(OptimizerContext& context, uint32_t ordinal,
+                             const types::DataType& type) {
+  return context.arena()->New<ColumnExpr>(nullptr, ordinal, 0, type);
 }
 
 /// What the expression, which stands behind the block's grouping, is in front of it. Null: it is
 /// neither a table's column by which rows are grouped, if they are, nor a literal.
-Expression* BeforeGrouping(Binder& binder, const QueryBlock& block, const Expression* expression) {
+Expression* BeforeGrouping(OptimizerContext& context, const QueryBlock& block,
+                           const Expression* expression) {
   if (const auto* literal = dynamic_cast<const LiteralExpr*>(expression))
-    return literal->is_hex() ? nullptr : binder.arena()->New<LiteralExpr>(*literal);
+    return literal->is_hex() ? nullptr : context.arena()->New<LiteralExpr>(*literal);
   const auto* column = dynamic_cast<const ColumnExpr*>(expression);
   if (column == nullptr || column->depth() != 0) return nullptr;
   if (block.grouped) {
     if (column->slot() >= block.group_by.size()) return nullptr;
     column = ColumnOf(block.group_by[column->slot()], &block);
   }
-  return column == nullptr ? nullptr : binder.NewColumn(column->table(), column->ordinal());
+  return column == nullptr ? nullptr : context.NewColumn(column->table(), column->ordinal());
 }
 
 bool PartitionsAllWindows(const QueryBlock& block, const Expression* output) {
@@ -47,46 +50,46 @@ bool AddToWhere(Expression* condition, QueryBlock* block) {
   return true;
 }
 
-const PlanNode* NarrowedBlock(Binder& binder, QueryBlock* block,
+const PlanNode* NarrowedBlock(OptimizerContext& context, QueryBlock* block,
                               std::span<Expression* const> conditions) {
   if (block->limit != nullptr || block->rollup || block->tables.empty()) return block->root;
   const bool unites_equals = block->grouped || block->distinct || !block->windows.empty();
   const auto source = [&](const ColumnExpr& column) {
     const Expression* output = block->output[column.ordinal()];
-    return PartitionsAllWindows(*block, output) ? BeforeGrouping(binder, *block, output) : nullptr;
+    return PartitionsAllWindows(*block, output) ? BeforeGrouping(context, *block, output) : nullptr;
   };
-  const uint32_t level = binder.level();
-  binder.set_level(block->level);
+  const uint32_t level = context.level();
+  context.set_level(block->level);
   bool added = false;
   for (Expression* condition : conditions) {
     if (unites_equals && TellsEqualsApart(condition)) continue;
-    added |= AddToWhere(Moved(binder, condition, source), block);
+    added |= AddToWhere(Moved(context, condition, source), block);
   }
-  if (added) PlanBlock(binder, block);
-  binder.set_level(level);
+  if (added) PlanBlock(context, block);
+  context.set_level(level);
   return block->root;
 }
 
-const PlanNode* NarrowedSetOperation(Binder& binder, const SetOperation& operation,
+const PlanNode* NarrowedSetOperation(OptimizerContext& context, const SetOperation& operation,
                                      std::span<Expression* const> conditions) {
   const bool unites_equals = !operation.all || operation.operation != SetOperationKind::kUnion;
   const auto narrowed = [&](const PlanNode* side, const std::vector<types::DataType>& types) {
     const auto source = [&](const ColumnExpr& column) {
-      return ResultColumnExpr(binder, column.ordinal(), types[column.ordinal()]);
+      return ResultColumnExpr(context, column.ordinal(), types[column.ordinal()]);
     };
     std::vector<Expression*> passed;
     for (Expression* condition : conditions) {
       if (unites_equals && TellsEqualsApart(condition)) continue;
-      if (Expression* moved = Moved(binder, condition, source)) passed.push_back(moved);
+      if (Expression* moved = Moved(context, condition, source)) passed.push_back(moved);
     }
-    return Narrowed(binder, side, passed);
+    return Narrowed(context, side, passed);
   };
   const PlanNode* left = narrowed(operation.left, operation.left_types);
   const PlanNode* right = narrowed(operation.right, operation.right_types);
   if (left == operation.left && right == operation.right) return &operation;
-  return binder.arena()->New<SetOperation>(operation.operation, operation.all, left, right,
-                                           operation.left_types, operation.right_types,
-                                           operation.types);
+  return context.arena()->New<SetOperation>(operation.operation, operation.all, left, right,
+                                            operation.left_types, operation.right_types,
+                                            operation.types);
 }
 
 /// The table's column that one of the conjuncts makes equal to `column`; null: there is none.
@@ -106,20 +109,20 @@ const ColumnExpr* EqualColumnOf(const TableRef& table, const ColumnExpr& column,
 
 }  // namespace
 
-const PlanNode* Narrowed(Binder& binder, const PlanNode* root,
+const PlanNode* Narrowed(OptimizerContext& context, const PlanNode* root,
                          std::span<Expression* const> conditions) {
   RequireStack();
   if (conditions.empty()) return root;
   if (root->kind == NodeKind::kSetOperation)
-    return NarrowedSetOperation(binder, static_cast<const SetOperation&>(*root), conditions);
-  const std::vector<QueryBlock*>& blocks = binder.memory().blocks;
+    return NarrowedSetOperation(context, static_cast<const SetOperation&>(*root), conditions);
+  const std::vector<QueryBlock*>& blocks = context.memory().blocks;
   CountWork(blocks.size());
   const auto block = std::ranges::find(blocks, root, &QueryBlock::root);
-  return block == blocks.end() ? root : NarrowedBlock(binder, *block, conditions);
+  return block == blocks.end() ? root : NarrowedBlock(context, *block, conditions);
 }
 
-void PushIntoDerived(Binder& binder, const TableRef& table, std::span<const Conjunct> own,
-                     std::span<const Conjunct> later) {
+void PushIntoDerived(OptimizerContext& context, const TableRef& table,
+                     std::span<const Conjunct> own, std::span<const Conjunct> later) {
   if (table.kind != TableKind::kDerived || !table.takes_conditions) return;
   BoundQuery& query = *table.derived;
   if (query.volatile_result || query.readers > 1) return;
@@ -130,10 +133,10 @@ void PushIntoDerived(Binder& binder, const TableRef& table, std::span<const Conj
     const bool is_about_others = conjunct.tables != table.mask();
     if (is_about_others && ((conjunct.tables & table.mask()) != 0 || TellsEqualsApart(condition)))
       return;
-    condition = Moved(binder, condition, [&](const ColumnExpr& column) -> Expression* {
+    condition = Moved(context, condition, [&](const ColumnExpr& column) -> Expression* {
       const ColumnExpr* source = is_about_others ? EqualColumnOf(table, column, own) : &column;
       if (source == nullptr) return nullptr;
-      return ResultColumnExpr(binder, source->ordinal(), query.columns[source->ordinal()].type);
+      return ResultColumnExpr(context, source->ordinal(), query.columns[source->ordinal()].type);
     });
     if (condition != nullptr) conditions.push_back(condition);
   };
@@ -141,20 +144,20 @@ void PushIntoDerived(Binder& binder, const TableRef& table, std::span<const Conj
   for (const Conjunct& conjunct : later) {
     if ((conjunct.tables & table.mask()) == 0) add(conjunct);
   }
-  const PlanNode* root = Narrowed(binder, query.root, conditions);
+  const PlanNode* root = Narrowed(context, query.root, conditions);
   query.narrowed |= root != query.root;
   query.root = root;
 }
 
-void PushHavingIntoWhere(Binder& binder, QueryBlock* block) {
+void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block) {
   if (block->rollup || block->tables.empty()) return;
   const auto source = [&](const ColumnExpr& column) {
-    return BeforeGrouping(binder, *block, &column);
+    return BeforeGrouping(context, *block, &column);
   };
   for (Expression* condition : block->having) {
     if (condition->IsConstant() || !IsMovable(condition)) continue;
     if (block->grouped && TellsEqualsApart(condition)) continue;
-    AddToWhere(Moved(binder, condition, source), block);
+    AddToWhere(Moved(context, condition, source), block);
   }
 }
 

@@ -19,21 +19,21 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 
 /// Gives a derived table those of its join's conditions (`own`) that are about it alone, and what
 /// follows for it through the equalities among them, also from conditions that are tested after
 /// its outer join (`later`). Does nothing to other kinds of tables.
-void PushIntoDerived(Binder& binder, const TableRef& table, std::span<const Conjunct> own,
-                     std::span<const Conjunct> later);
+void PushIntoDerived(OptimizerContext& context, const TableRef& table,
+                     std::span<const Conjunct> own, std::span<const Conjunct> later);
 
 /// Before the block is planned, and after RewriteGrouped().
-void PushHavingIntoWhere(Binder& binder, QueryBlock* block);
+void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block);
 
 /// A plan in place of `root`, which must not be run any more, with all of its rows that fulfil the
 /// conditions and maybe others. These are movable (movable_condition.h), and the ordinals of their
 /// columns are those of the plan's result.
-const PlanNode* Narrowed(Binder& binder, const PlanNode* root,
+const PlanNode* Narrowed(OptimizerContext& context, const PlanNode* root,
                          std::span<Expression* const> conditions);
 
 }  // namespace sixfold::plan

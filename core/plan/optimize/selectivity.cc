@@ -1,9 +1,9 @@
 #include "core/plan/optimize/selectivity.h"
 
-#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
+#include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/optimize/sargs.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -23,8 +23,8 @@ const LiteralExpr* KnownValue(Expression* expression) {
 
 class HistogramGuess {
  public:
-  HistogramGuess(Binder& binder, const QueryBlock* block, const TableRef& table)
-      : binder_(binder), block_(block), table_(table) {}
+  HistogramGuess(OptimizerContext& context, const QueryBlock* block, const TableRef& table)
+      : context_(context), block_(block), table_(table) {}
 
   /// Nothing where the histogram cannot tell.
   std::optional<double> Of(const FunctionCall& call) {
@@ -52,7 +52,7 @@ class HistogramGuess {
       return false;
     }
     column_ = &table_.table->columns[column->ordinal()];
-    histogram_ = binder_.session().transaction().catalog().Histogram(*table_.table, *column_);
+    histogram_ = context_.session().transaction().catalog().Histogram(*table_.table, *column_);
     return histogram_ != nullptr;
   }
 
@@ -61,7 +61,7 @@ class HistogramGuess {
     if (literal == nullptr || literal->value().is_null()) return std::nullopt;
     types::ConversionContext conversion;
     conversion.time_zone = &types::TimeZone::Utc();
-    conversion.arena = binder_.arena();
+    conversion.arena = context_.arena();
     const types::Value value =
         ConvertToType(literal->value(), literal->type(), column_->type, conversion);
     if (value.is_null()) return std::nullopt;
@@ -107,7 +107,7 @@ class HistogramGuess {
                 : present - histogram_->Below(*key, !inclusive);
   }
 
-  Binder& binder_;
+  OptimizerContext& context_;
   const QueryBlock* block_;
   const TableRef& table_;
   const catalog::ColumnDef* column_ = nullptr;
@@ -116,12 +116,12 @@ class HistogramGuess {
 
 }  // namespace
 
-double ConditionSelectivity(Binder& binder, const QueryBlock* block, const TableRef& table,
-                            Expression* condition) {
+double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
+                            const TableRef& table, Expression* condition) {
   constexpr double kLeast = 0.0001;  // a histogram may be outdated
   const auto* call = dynamic_cast<const FunctionCall*>(Unwrap(condition));
   if (call != nullptr && table.kind == TableKind::kBase) {
-    if (const auto part = HistogramGuess(binder, block, table).Of(*call))
+    if (const auto part = HistogramGuess(context, block, table).Of(*call))
       return std::clamp(*part, kLeast, 1.0);
   }
   return FilterSelectivity(IsCallOf(condition, "="));

@@ -4,12 +4,12 @@
 
 namespace sixfold::plan {
 
-class Binder;
+class OptimizerContext;
 class Expression;
 struct QueryBlock;
 struct TableRef;
 
-double ConditionSelectivity(Binder& binder, const QueryBlock* block, const TableRef& table,
-                            Expression* condition);
+double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
+                            const TableRef& table, Expression* condition);
 
 }  // namespace sixfold::plan
