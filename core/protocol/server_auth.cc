@@ -22,7 +22,7 @@ std::string_view WithoutNul(std::string_view text) {
 
 std::optional<Sha256Digest> Sha2Cache::Find(std::string_view account,
                                             std::string_view stored) const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   const auto found = entries_.find(std::string(account));
   if (found == entries_.end() || found->second.stored != stored) return std::nullopt;
   return found->second.digest;
@@ -30,7 +30,7 @@ std::optional<Sha256Digest> Sha2Cache::Find(std::string_view account,
 
 void Sha2Cache::Insert(std::string_view account, std::string_view stored,
                        const Sha256Digest& digest) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   entries_[std::string(account)] = Entry{std::string(stored), digest};
 }
 

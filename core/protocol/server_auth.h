@@ -12,12 +12,12 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
+#include "core/base/mutex.h"
 #include "core/protocol/password.h"
 
 namespace sixfold::protocol {
@@ -35,8 +35,8 @@ class Sha2Cache {
     std::string stored;
     Sha256Digest digest;
   };
-  mutable std::mutex mutex_;
-  std::unordered_map<std::string, Entry> entries_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::unordered_map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);
 };
 
 /// What the catalog says about an account; `exists` false for an unknown user.

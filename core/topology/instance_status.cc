@@ -99,7 +99,7 @@ int InstanceStatusWriter::FindOrAddEndpoint(std::string_view name) {
     return -1;
   };
   if (const int found = find(); found >= 0) return found;
-  std::lock_guard lock(adding_);
+  MutexLock lock(adding_);
   if (const int found = find(); found >= 0) return found;
   for (size_t i = 0; i < kMaxStatusEndpoints; ++i) {
     EndpointSessions& entry = page_->endpoints[i];

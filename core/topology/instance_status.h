@@ -14,11 +14,11 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 
 namespace sixfold::topology {
@@ -98,7 +98,9 @@ class InstanceStatusWriter {
   int FindOrAddEndpoint(std::string_view name);
 
   InstanceStatusPage* page_;
-  std::mutex adding_;  // guards the addition of endpoint entries
+  /// Serializes the addition of endpoint entries. The page is not annotated as guarded, because
+  /// other threads and processes read it without the mutex.
+  Mutex adding_;
 };
 
 /// A copy of the page at one moment.

@@ -27,7 +27,7 @@ std::string TlsRenewal::Look() const {
 }
 
 TlsRenewal::Context TlsRenewal::Newest() {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   std::string now = Look();
   if (now == seen_) return newest_;
   seen_ = std::move(now);

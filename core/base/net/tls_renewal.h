@@ -5,10 +5,10 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 
 struct ssl_ctx_st;
@@ -34,9 +34,9 @@ class TlsRenewal {
   const std::string name_;
   const std::string viewers_;
   const Read read_;
-  std::mutex mutex_;
-  std::string seen_;  // guarded by mutex_
-  Context newest_;    // guarded by mutex_
+  Mutex mutex_;
+  std::string seen_ ABSL_GUARDED_BY(mutex_);
+  Context newest_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold

@@ -9,6 +9,7 @@
 
 #include "core/base/check.h"
 #include "core/base/disk/unique_fd.h"
+#include "core/base/mutex.h"
 #include "core/base/runtime/precise_timer.h"
 
 namespace sixfold {
@@ -16,8 +17,8 @@ namespace sixfold {
 struct EventLoop::Posted {
   UniqueFd wakeup{eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)};
   Watch watch;
-  std::mutex mutex;
-  std::vector<std::function<void()>> functions;  // guarded by mutex
+  Mutex mutex;
+  std::vector<std::function<void()>> functions ABSL_GUARDED_BY(mutex);
 };
 
 namespace {
@@ -73,7 +74,7 @@ EventLoop::EventLoop() : posted_(std::make_unique<Posted>()) {
     (void)!read(posted_->wakeup.get(), &count, sizeof(count));
     std::vector<std::function<void()>> functions;
     {
-      std::lock_guard lock(posted_->mutex);
+      MutexLock lock(posted_->mutex);
       functions.swap(posted_->functions);
     }
     for (auto& function : functions) function();
@@ -117,7 +118,7 @@ std::unique_ptr<TaskLoop::OneShot> EventLoop::MakeOneShot(std::function<void()> 
 void EventLoop::Post(std::function<void()> function) {
   bool first;
   {
-    std::lock_guard lock(posted_->mutex);
+    MutexLock lock(posted_->mutex);
     first = posted_->functions.empty();
     posted_->functions.push_back(std::move(function));
   }

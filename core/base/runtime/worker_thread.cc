@@ -6,12 +6,11 @@
 
 #include <algorithm>
 #include <atomic>
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/os/crash_handler.h"
 
 namespace sixfold {
@@ -58,18 +57,18 @@ struct WorkerThread::Queue {
         }) {}
   ~Queue() {
     {
-      std::lock_guard lock(mutex);
+      MutexLock lock(mutex);
       stop = true;
     }
-    changed.notify_all();
+    changed.NotifyAll();
     thread.join();
   }
   void Loop() {
     for (;;) {
       Job job;
       {
-        std::unique_lock lock(mutex);
-        changed.wait(lock, [this] { return stop || !jobs.empty(); });
+        MutexLock lock(mutex);
+        while (!stop && jobs.empty()) changed.Wait(mutex);
         if (stop) return;
         job = std::move(jobs.front());
         jobs.pop_front();
@@ -80,10 +79,10 @@ struct WorkerThread::Queue {
   }
 
   TaskLoop& home;
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::deque<Job> jobs;  // guarded by mutex
-  bool stop = false;     // guarded by mutex
+  Mutex mutex;
+  ConditionVariable changed;
+  std::deque<Job> jobs ABSL_GUARDED_BY(mutex);
+  bool stop ABSL_GUARDED_BY(mutex) = false;
   std::thread thread;
 };
 
@@ -94,10 +93,10 @@ WorkerThread::~WorkerThread() = default;
 
 void WorkerThread::Run(std::function<void()> job, std::function<void()> done) {
   {
-    std::lock_guard lock(queue_->mutex);
+    MutexLock lock(queue_->mutex);
     queue_->jobs.push_back({std::move(job), std::move(done)});
   }
-  queue_->changed.notify_all();
+  queue_->changed.NotifyAll();
 }
 
 /// The threads inherit the caller's priority.

@@ -2,9 +2,9 @@
 #include <absl/cleanup/cleanup.h>
 
 #include <map>
-#include <mutex>
 
 #include "core/base/clock.h"
+#include "core/base/mutex.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/exec/functions/arguments.h"
@@ -177,7 +177,7 @@ Value EvalBinToUuid(const FunctionCall& call, EvalContext& context) {
 class NamedLocks {
  public:
   bool TryLock(const std::string& name, uint64_t owner) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     Entry& entry = locks_[name];
     if (entry.count != 0 && entry.owner != owner) return false;
     entry.owner = owner;
@@ -187,7 +187,7 @@ class NamedLocks {
   /// From here to EndWait(). False, and nothing is noted: the lock's holder waits for `waiter`,
   /// itself or through others.
   bool BeginWait(const std::string& name, uint64_t waiter) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     const std::string* wanted = &name;
     for (size_t steps = 0; steps <= waits_.size(); ++steps) {
       const auto lock = locks_.find(*wanted);
@@ -201,12 +201,12 @@ class NamedLocks {
     return true;
   }
   void EndWait(uint64_t waiter) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     waits_.erase(waiter);
   }
   /// 1 released, 0 somebody else's, -1 nobody's.
   int Unlock(const std::string& name, uint64_t owner) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     const auto found = locks_.find(name);
     if (found == locks_.end()) return -1;
     if (found->second.owner != owner) return 0;
@@ -214,17 +214,17 @@ class NamedLocks {
     return 1;
   }
   uint64_t Owner(const std::string& name) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     const auto found = locks_.find(name);
     return found == locks_.end() ? 0 : found->second.owner;
   }
   bool HasAny(uint64_t owner) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     return std::any_of(locks_.begin(), locks_.end(),
                        [owner](const auto& lock) { return lock.second.owner == owner; });
   }
   uint64_t UnlockAll(uint64_t owner) {
-    std::lock_guard guard(mutex_);
+    MutexLock guard(mutex_);
     uint64_t released = 0;
     for (auto it = locks_.begin(); it != locks_.end();) {
       if (it->second.owner == owner) {
@@ -242,9 +242,9 @@ class NamedLocks {
     uint64_t owner = 0;
     uint64_t count = 0;
   };
-  std::mutex mutex_;
-  std::map<std::string, Entry> locks_;     // guarded by mutex_
-  std::map<uint64_t, std::string> waits_;  // by waiter; guarded too
+  Mutex mutex_;
+  std::map<std::string, Entry> locks_ ABSL_GUARDED_BY(mutex_);
+  std::map<uint64_t, std::string> waits_ ABSL_GUARDED_BY(mutex_);  // by waiter
 };
 
 NamedLocks& Locks() {

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <filesystem>
 #include <map>
-#include <mutex>
 #include <optional>
 
+#include "core/base/mutex.h"
 #include "core/types/text/charset.h"
 
 namespace sixfold::types {
@@ -98,17 +98,23 @@ std::unique_ptr<TimeZone> MakeZone(const std::string& name) {
   return std::make_unique<NamedZone>(zone, false);
 }
 
+/// Holds the time zones that have been loaded so far, by the name that was used to find them.
+struct TimeZoneCache {
+  Mutex mutex;
+  std::map<std::string, std::unique_ptr<TimeZone>, std::less<>> zones ABSL_GUARDED_BY(mutex);
+};
+
 }  // namespace
 
 const TimeZone* TimeZone::Find(std::string_view name) {
-  static std::mutex mutex;
-  static auto& zones = *new std::map<std::string, std::unique_ptr<TimeZone>, std::less<>>;
-  std::lock_guard lock(mutex);
-  if (const auto found = zones.find(name); found != zones.end()) return found->second.get();
+  static auto& cache = *new TimeZoneCache;
+  MutexLock lock(cache.mutex);
+  if (const auto found = cache.zones.find(name); found != cache.zones.end())
+    return found->second.get();
   const std::string key = EqualsIgnoreAsciiCase(name, "SYSTEM") ? "SYSTEM" : std::string(name);
   std::unique_ptr<TimeZone> zone = MakeZone(key);
   if (zone == nullptr) return nullptr;
-  return zones.emplace(std::string(name), std::move(zone)).first->second.get();
+  return cache.zones.emplace(std::string(name), std::move(zone)).first->second.get();
 }
 
 const TimeZone& TimeZone::Utc() {

@@ -1,17 +1,24 @@
 #include "core/types/weights/uca_weights.h"
 
 #include <algorithm>
+#include <map>
 
 namespace sixfold::types {
 namespace {
 
+/// Holds the weights that have been loaded so far.
+template <typename Key>
+struct WeightsCache {
+  Mutex mutex;
+  std::map<Key, std::unique_ptr<UcaWeights>> weights ABSL_GUARDED_BY(mutex);
+};
+
 /// `key` has to outlive the program.
 template <typename Key, typename Open>
 const UcaWeights& SharedWeights(const Key& key, const Open& open) {
-  static std::mutex mutex;
-  static auto& all = *new std::map<Key, std::unique_ptr<UcaWeights>>;
-  std::lock_guard lock(mutex);
-  auto& weights = all[key];
+  static auto& cache = *new WeightsCache<Key>;
+  MutexLock lock(cache.mutex);
+  auto& weights = cache.weights[key];
   if (weights == nullptr) weights = std::make_unique<UcaWeights>(open(key));
   return *weights;
 }
@@ -41,7 +48,7 @@ UcaWeights::~UcaWeights() {
 }
 
 const UcaWeights::Page* UcaWeights::BuildPage(uint32_t number) const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (const Page* page = pages_[number].load(std::memory_order_relaxed)) return page;
   const bool has_surrogates = number >= 0xD8 && number < 0xE0;
   auto page = std::make_unique<Page>();

@@ -5,9 +5,9 @@
 
 #include <array>
 #include <atomic>
-#include <mutex>
 #include <span>
 
+#include "core/base/mutex.h"
 #include "core/types/weights/weight_source.h"
 
 namespace sixfold::types {
@@ -61,8 +61,8 @@ class UcaWeights {
   std::array<uint16_t, kAscii> ascii_;
   uint8_t first_alike_[3][kAscii] = {};  // by the levels that count
 
-  mutable std::mutex mutex_;
-  const std::unique_ptr<WeightSource> source_;  // asked under mutex_
+  mutable Mutex mutex_;
+  const std::unique_ptr<WeightSource> source_ ABSL_PT_GUARDED_BY(mutex_);
   mutable std::array<std::atomic<const Page*>, kPages> pages_{};
 };
 
