@@ -216,7 +216,7 @@ void Server::GlobalsChanged() {
 bool Server::refuses_changes(Session& session) {
   const ReadOnlyScope read_only = variables_->read_only_scope();
   if (read_only != ReadOnlyScope::kOrdinaryAccounts) return read_only == ReadOnlyScope::kEverybody;
-  return session.bound_account != nullptr && !accounts_->IsAdministrator(session);
+  return session.security().bound_account() != nullptr && !accounts_->IsAdministrator(session);
 }
 
 GlobalVariables& Server::globals() { return variables_->globals(); }

@@ -58,10 +58,10 @@ std::vector<ListedSession> SessionsAfter(const ConnectionRegistry& connections, 
   std::vector<ListedSession> sessions;
   connections.ForEachSession([&](Session& other, bool logged_in) {
     if (other.connection_id().value() <= after) return;
-    ProcessInfo process = other.Describe();
+    ProcessInfo process = other.activity().Describe();
     process.info = process.info.substr(0, kListedStatementBytes);
     process.info.shrink_to_fit();
-    sessions.push_back({std::move(process), logged_in, other.transaction_since_us()});
+    sessions.push_back({std::move(process), logged_in, other.activity().transaction_since_us()});
   });
   std::ranges::sort(sessions, {}, [](const ListedSession& one) { return one.process.id; });
   return sessions;

@@ -186,8 +186,8 @@ std::string ControlRequests::Counters() const {
   }
   uint64_t open = 0, blocked = 0;
   server_.connections().ForEachConnection([&](Connection& connection) {
-    open += connection.session().transaction_since_us() != 0 ? 1 : 0;
-    blocked += connection.session().waits_for() == txn::WaitFor::kRow ? 1 : 0;
+    open += connection.session().activity().transaction_since_us() != 0 ? 1 : 0;
+    blocked += connection.session().activity().waits_for() == txn::WaitFor::kRow ? 1 : 0;
   });
   counted["active_transactions"] = open;
   counted["blocked_transactions"] = blocked;

@@ -70,7 +70,8 @@ catalog::AccountSetPtr Accounts::Current() {
 protocol::AuthAccount Accounts::Login(Session& session) {
   auto bound = std::make_unique<BoundAccount>();
   bound->set = Current();
-  const Account* found = bound->set->Match(session.user(), session.host(), session.client().ip);
+  const Account* found =
+      bound->set->Match(session.user(), session.host(), session.security().client().ip);
   protocol::AuthAccount answer;
   if (found != nullptr) {
     bound->account = *found;
@@ -82,21 +83,21 @@ protocol::AuthAccount Accounts::Login(Session& session) {
     answer.stored = found->authentication_string;
     answer.second = found->second_authentication_string;
   }
-  session.bound_account = std::move(bound);
+  session.security().set_bound_account(std::move(bound));
   return answer;
 }
 
 int64_t Accounts::NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
 void Accounts::Refuse(Session& session) {
-  const BoundAccount& bound = *session.bound_account;
+  const BoundAccount& bound = *session.security().bound_account();
   if (bound.exists)
     usage_.CountLogin(bound.account, session.host(), /*allowed=*/false, clock_.WallMicros());
 }
 
 /// REQUIRE SSL, X509 and the rest, and require_secure_transport.
 void Accounts::RequireTransport(Session& session, const Account& account) const {
-  if (session.tls == nullptr && !session.client().ip.empty() &&
+  if (session.security().tls() == nullptr && !session.security().client().ip.empty() &&
       globals_.IsOn("require_secure_transport")) {
     throw MakeError(ErrorCode::kSecureTransportRequired);
   }
@@ -104,14 +105,15 @@ void Accounts::RequireTransport(Session& session, const Account& account) const 
   const auto differs = [](const std::string& wanted, std::string_view given) {
     return !wanted.empty() && wanted != given;
   };
-  bool allowed = session.tls != nullptr;
+  bool allowed = session.security().tls() != nullptr;
   if (allowed && account.tls_requirement != "ANY") {
-    const protocol::PeerCertificate peer = session.tls->peer();
+    const protocol::PeerCertificate peer = session.security().tls()->peer();
     const bool by_cipher_only = account.tls_requirement == "SPECIFIED" &&
                                 account.tls_issuer.empty() && account.tls_subject.empty();
-    allowed =
-        (peer.verified || by_cipher_only) && !differs(account.tls_cipher, session.tls->cipher()) &&
-        !differs(account.tls_issuer, peer.issuer) && !differs(account.tls_subject, peer.subject);
+    allowed = (peer.verified || by_cipher_only) &&
+              !differs(account.tls_cipher, session.security().tls()->cipher()) &&
+              !differs(account.tls_issuer, peer.issuer) &&
+              !differs(account.tls_subject, peer.subject);
   }
   if (!allowed) {
     throw MakeError(ErrorCode::kAccessDeniedError, session.user(), session.host(), "YES");
@@ -127,7 +129,7 @@ std::vector<AccountName> Accounts::RolesAtLogin(const Account& account) const {
 }
 
 void Accounts::Admit(Session& session) {
-  BoundAccount& bound = *session.bound_account;
+  BoundAccount& bound = *session.security().bound_account();
   CHECK(bound.exists);
   usage_.CountLogin(bound.account, session.host(), /*allowed=*/true, clock_.WallMicros());
   if (bound.account.locked) {
@@ -135,16 +137,16 @@ void Accounts::Admit(Session& session) {
     throw MakeError(ErrorCode::kAccountHasBeenLocked, session.user(), session.host());
   }
   RequireTransport(session, bound.account);
-  session.must_change_password = PasswordHasExpired(bound.account);
-  if (session.must_change_password &&
-      (session.capabilities() & protocol::capability::kCanHandleExpiredPasswords) == 0 &&
+  session.security().set_must_change_password(PasswordHasExpired(bound.account));
+  if (session.security().must_change_password() &&
+      (session.settings().capabilities() & protocol::capability::kCanHandleExpiredPasswords) == 0 &&
       globals_.IsOn("disconnect_on_expired_password")) {
     throw MakeError(ErrorCode::kMustChangePasswordLogin);
   }
   const auto most = globals_.Get(FindVariable("max_user_connections")).integer;
   bound.seat = usage_.Connect(bound.account, static_cast<uint64_t>(most), NowSeconds());
   bound.active_roles = RolesAtLogin(bound.account);
-  session.set_account(PlainName(bound.account));
+  session.SetAccount(PlainName(bound.account));
 }
 
 void Accounts::Readmit(Session& session, const AccountName& name, std::vector<AccountName> roles) {
@@ -162,12 +164,12 @@ void Accounts::Readmit(Session& session, const AccountName& name, std::vector<Ac
   const auto granted = GrantedRoles(bound->account);
   std::erase_if(roles, [&](const AccountName& role) { return !granted.contains(role); });
   bound->active_roles = std::move(roles);
-  session.bound_account = std::move(bound);
-  session.set_account(PlainName(session.bound_account->account));
+  session.security().set_bound_account(std::move(bound));
+  session.SetAccount(PlainName(session.security().bound_account()->account));
 }
 
 void Accounts::CountStatement(Session& session, bool changes_rows) {
-  usage_.CountStatement(session.bound_account->account, changes_rows, NowSeconds());
+  usage_.CountStatement(session.security().bound_account()->account, changes_rows, NowSeconds());
 }
 
 std::vector<AccountName> Accounts::MandatoryRoles() const {
@@ -188,13 +190,13 @@ bool Accounts::PasswordHasExpired(const Account& account) const {
 }
 
 void Accounts::RequireChangedPassword(Session& session) {
-  session.must_change_password = PasswordHasExpired(Refreshed(session).account);
-  if (session.must_change_password) throw MakeError(ErrorCode::kMustChangePassword);
+  session.security().set_must_change_password(PasswordHasExpired(Refreshed(session).account));
+  if (session.security().must_change_password()) throw MakeError(ErrorCode::kMustChangePassword);
 }
 
 BoundAccount& Accounts::Refreshed(Session& session) {
-  CHECK(session.bound_account != nullptr);
-  BoundAccount& bound = *session.bound_account;
+  CHECK(session.security().bound_account() != nullptr);
+  BoundAccount& bound = *session.security().bound_account();
   // Read before the accounts: what they are newer than is not missed.
   const Lsn catalog = instance_.transactions()->CatalogLsn();
   if (catalog == bound.catalog && catalog != Lsn()) return bound;

@@ -64,33 +64,36 @@ Committer::~Committer() = default;
 
 std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listener) {
   RequireCommitAllowed();
-  txn::Transaction& transaction = *session_.open_transaction();
+  txn::Transaction& transaction = *session_.transaction_state().current();
   if (!transaction.has_changes()) {
     transaction.Rollback();  // There is nothing to write, but the locks must be released.
     EndTransaction(CommitResult::kOk, chain);
     return CommitResult::kOk;
   }
   pending_ = std::make_shared<PendingCommit>(listener);
-  session_.set_waits_for(txn::WaitFor::kCommit);
+  session_.activity().set_waits_for(txn::WaitFor::kCommit);
   transaction.Commit([pending = pending_](CommitResult result) { pending->Complete(result); });
   if (pending_->done()) return FinishPendingCommit(chain);
   if (listener == nullptr) {
     pending_->Wait();
     return FinishPendingCommit(chain);
   }
-  session_.waits().BeginBlocking();  // The wait is measured although it occupies no thread.
+  session_.activity()
+      .waits()
+      .BeginBlocking();  // The wait is measured although it occupies no thread.
   if (pending_->Park()) return std::nullopt;
   return FinishParkedCommit(chain);
 }
 
 CommitResult Committer::FinishParkedCommit(bool chain) {
-  session_.waits().EndBlocking();
+  session_.activity().waits().EndBlocking();
   return FinishPendingCommit(chain);
 }
 
 void Committer::CommitAndWait(bool chain) {
   const UninterruptibleScope uninterruptible;
-  if (session_.open_transaction() == nullptr) return EndTransactionScope(session_, chain);
+  if (session_.transaction_state().current() == nullptr)
+    return EndTransactionScope(session_, chain);
   const CommitResult result = *Commit(chain, /*listener=*/nullptr);
   if (result == CommitResult::kRefused) throw RefusedError();
   if (result == CommitResult::kUnknown) ThrowOutcomeUnknown();
@@ -99,15 +102,15 @@ void Committer::CommitAndWait(bool chain) {
 /// Rolls back changes that were made before SET GLOBAL read_only, whichever statement would commit
 /// them. Changes that were made before FLUSH TABLES WITH READ LOCK wait for that lock instead.
 void Committer::RequireCommitAllowed() {
-  txn::Transaction& transaction = *session_.open_transaction();
+  txn::Transaction& transaction = *session_.transaction_state().current();
   if (!transaction.has_lasting_changes()) return;
   try {
-    if (session_.changes_refused()) {
+    if (session_.statement().changes_refused()) {
       throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
     }
     transaction.AnnounceCommit();
   } catch (const SqlError&) {
-    session_.DropTransaction();
+    session_.transaction_state().Rollback();
     throw;
   }
 }
@@ -115,7 +118,7 @@ void Committer::RequireCommitAllowed() {
 CommitResult Committer::FinishPendingCommit(bool chain) {
   CHECK(pending_ != nullptr);
   const CommitResult result = pending_->result();
-  session_.set_waits_for(txn::WaitFor::kNothing);
+  session_.activity().set_waits_for(txn::WaitFor::kNothing);
   pending_.reset();
   EndTransaction(result, chain);
   return result;
@@ -126,7 +129,7 @@ void Committer::EndTransaction(CommitResult result, bool chain) {
   const MemoryAccountScope account(session_.limits().account());
   if (result == CommitResult::kOk) session_.transaction().CommitTemporaryTables();
   // An autocommit statement was counted when it ended.
-  if (session_.in_transaction() && result != CommitResult::kUnknown) {
+  if (session_.transaction_state().in_transaction() && result != CommitResult::kUnknown) {
     session_.counters().Add(result == CommitResult::kOk ? Counted::kHandlerCommits
                                                         : Counted::kHandlerRollbacks);
   }
@@ -143,9 +146,9 @@ void Committer::ThrowOutcomeUnknown() {
 }
 
 void Committer::AcquireDdlLock() {
-  if (session_.backup_lock != nullptr) return;
+  if (session_.resources().backup_lock() != nullptr) return;
   ddl_lock_ = std::make_unique<txn::InstanceLock>(*instance_.transactions());
-  ddl_lock_->ForChange(session_.MetadataPatience());
+  ddl_lock_->ForChange(session_.MetadataLockWaitOptions());
 }
 
 void Committer::ReleaseDdlLock() { ddl_lock_.reset(); }

@@ -33,12 +33,12 @@ using sql::Statement;
 void FollowCurrentSchema(Session& session, const sql::Statement* done) {
   const std::string& current = session.current_schema();
   const auto* drop = sql::TryAs<sql::DropDatabaseStatement>(done);
-  if (drop != nullptr && drop->name == current) return session.set_schema("", nullptr);
+  if (drop != nullptr && drop->name == current) return session.SetSchema("", nullptr);
   const auto* alter = sql::TryAs<sql::AlterDatabaseStatement>(done);
   if (alter == nullptr || (!alter->name.empty() && alter->name != current)) return;
   const sql::DatabaseOptions& options = alter->options;
-  session.set_schema(current,
-                     catalog::ResolveCollation(options.charset, options.collation, nullptr));
+  session.SetSchema(current,
+                    catalog::ResolveCollation(options.charset, options.collation, nullptr));
 }
 
 /// Releases the tables of open handlers that `tree` may need. A handler keeps other sessions from
@@ -152,8 +152,9 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
   session_.limits().Admit(tree);
   // The steps of two-phase commit must not stop halfway.
   const WorkMonitorScope monitor(tree.kind == Kind::kXa ? nullptr : &session_.limits());
-  if (session_.xa != nullptr) RequireAllowedInXa(session_, tree);
-  if (session_.handlers != nullptr) ReleaseHandlerTables(*session_.handlers, tree);
+  if (session_.transaction_state().xa() != nullptr) RequireAllowedInXa(session_, tree);
+  if (session_.resources().handlers() != nullptr)
+    ReleaseHandlerTables(*session_.resources().handlers(), tree);
   switch (tree.kind) {
     case Kind::kSelect:
     case Kind::kInsert:
@@ -195,8 +196,8 @@ ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
   ExecutedStatement executed = bracket_.Run([&] { return plans_.Run(request, sink); });
   // SET insert_id applies to one statement.
   if (request.tree->kind == Statement::Kind::kInsert &&
-      session_.Variable(vars::InsertId()).integer != 0) {
-    session_.ApplyVariable(vars::InsertId(), {});
+      session_.settings().Variable(vars::InsertId()).integer != 0) {
+    session_.settings().ApplyVariable(vars::InsertId(), {});
   }
   return executed;
 }
@@ -218,11 +219,13 @@ ExecutedStatement Dispatcher::RunExecute(const StatementRequest& request, exec::
 }
 
 ExecutedStatement Dispatcher::RunHandler(const StatementRequest& request, exec::ResultSink& sink) {
-  if (session_.HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
-  if (session_.handlers == nullptr) session_.handlers = std::make_unique<exec::Handlers>();
+  if (session_.resources().HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
+  if (session_.resources().handlers() == nullptr)
+    session_.resources().set_handlers(std::make_unique<exec::Handlers>());
   const auto& statement = sql::As<sql::HandlerStatement>(*request.tree);
-  return bracket_.Run(
-      [&] { return session_.handlers->Run(session_, statement, request.text, sink); });
+  return bracket_.Run([&] {
+    return session_.resources().handlers()->Run(session_, statement, request.text, sink);
+  });
 }
 
 ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
@@ -230,7 +233,7 @@ ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
   ExecutedStatement executed;
   executed.chain = ChainsTransaction(session_, statement.chain);
   executed.release = ReleasesConnection(session_, statement.release);
-  executed.needs_commit = session_.open_transaction() != nullptr;
+  executed.needs_commit = session_.transaction_state().current() != nullptr;
   if (!executed.needs_commit) EndTransactionScope(session_, executed.chain);
   return executed;
 }
@@ -241,7 +244,7 @@ ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::Resu
   if (exec::IsTemporaryDdl(tree)) return RunTemporaryDdl(request, sink);
   committer_.CommitAndWait();
   const bool temporary_only = ChangesOwnTablesOnly(session_, tree);
-  if (!server_.instance().is_writer() || session_.changes_refused()) {
+  if (!server_.instance().is_writer() || session_.statement().changes_refused()) {
     if (temporary_only) return bracket_.Run([&] { return ExecuteDdl(request, sink); });
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
@@ -268,8 +271,8 @@ ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::Resu
 ExecutedStatement Dispatcher::RunTemporaryDdl(const StatementRequest& request,
                                               exec::ResultSink& sink) {
   ExecutedStatement executed = bracket_.Run([&] { return ExecuteDdl(request, sink); });
-  if (session_.in_transaction()) {
-    auto& changes = session_.temporary_changes();
+  if (session_.transaction_state().in_transaction()) {
+    auto& changes = session_.transaction_state().temporary_changes();
     const bool creates = request.tree->kind == Statement::Kind::kCreateTable;
     (creates ? changes.created : changes.dropped) = true;
   }
@@ -278,7 +281,7 @@ ExecutedStatement Dispatcher::RunTemporaryDdl(const StatementRequest& request,
 
 exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
                                              exec::ResultSink& sink) {
-  if (session_.transaction_read_only())
+  if (session_.transaction_state().read_only())
     throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
   return exec::IsDdl(*request.tree)
              ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)

@@ -97,7 +97,7 @@ HintedVariables::HintedVariables(StatementRunner& runner, Session& session,
 HintedVariables::~HintedVariables() {
   // Setting one variable may set another.
   for (auto at = before_.rbegin(); at != before_.rend(); ++at) {
-    session_.ApplyVariable(at->first, std::move(at->second));
+    session_.settings().ApplyVariable(at->first, std::move(at->second));
   }
 }
 
@@ -118,8 +118,8 @@ void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::s
     const sql::Expression* expression = sql::ParseExpression(value, {}, &arena);
     VariableValue wanted = ConvertVariable(
         session_, index, EvaluateConstant(runner, *expression, value), /*global=*/false);
-    VariableValue before = session_.Variable(index);
-    session_.ApplyVariable(index, std::move(wanted));
+    VariableValue before = session_.settings().Variable(index);
+    session_.settings().ApplyVariable(index, std::move(wanted));
     before_.emplace_back(index, std::move(before));
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;

@@ -49,7 +49,7 @@ exec::PreparedStatement& PlanRunner::FindOrBuildPlan(const StatementRequest& req
 
 exec::StatementResult PlanRunner::Execute(exec::PreparedStatement& plan,
                                           const StatementRequest& request, exec::ResultSink& sink) {
-  if (session_.xa != nullptr) RequireTablesAllowedInXa(session_, plan);
+  if (session_.transaction_state().xa() != nullptr) RequireTablesAllowedInXa(session_, plan);
   if (bracket_.in_function()) RequireUnusedTargets(plan);
   measures_.NoteTables(plan.tables());
   EnterStage("executing");

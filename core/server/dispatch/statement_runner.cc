@@ -109,7 +109,7 @@ StatementRunner::StatementRunner(Server& server, Session& session, ReplyWriter& 
           session, server.monitoring().counters().prepared_statements)),
       plans_(session, bracket_, *programs_, measures_),
       dispatcher_(*this, plans_, measures_) {
-  session_.programs = programs_.get();
+  session_.set_stored_programs(programs_.get());
 }
 
 StatementRunner::~StatementRunner() = default;
@@ -145,11 +145,13 @@ bool StatementRunner::Admit(const StatementRequest& request) {
   if (request.slot.owner != PlanSlot::Owner::kPreparedStatement)
     WarnOfSyntax(session_, *request.tree);
   measures_.Begin(request);
-  if (session_.bound_account != nullptr && session_.bound_account->account.limits.any()) {
+  if (session_.security().bound_account() != nullptr &&
+      session_.security().bound_account()->account.limits.any()) {
     server_.accounts().CountStatement(session_, IsUpdate(*request.tree));
   }
   if (server_.instance().fenced()) return false;
-  if (session_.must_change_password && !exec::ChangesOwnPasswordOnly(session_, *request.tree)) {
+  if (session_.security().must_change_password() &&
+      !exec::ChangesOwnPasswordOnly(session_, *request.tree)) {
     server_.accounts().RequireChangedPassword(session_);
   }
   measures_.LogBegun(request);
@@ -180,7 +182,8 @@ void StatementRunner::ExecuteWithRetries(const StatementRequest& request) {
 StatementRunner::Outcome StatementRunner::CommitAndReply(bool may_park) {
   if (!pending_.statement.needs_commit)
     return committer_.outcome_unknown() ? Outcome::kClose : ReplySuccess();
-  if (session_.open_transaction()->has_changes()) plans_.EnterStage("waiting for handler commit");
+  if (session_.transaction_state().current()->has_changes())
+    plans_.EnterStage("waiting for handler commit");
   const std::optional<txn::CommitResult> result =
       committer_.Commit(pending_.statement.chain, may_park ? listener_ : nullptr);
   return result ? ReplyToCommit(*result) : Outcome::kParked;
@@ -214,11 +217,11 @@ StatementRunner::Outcome StatementRunner::ReplySuccess() {
   measures_.Finish({.rows_affected = pending_.has_rows ? 0 : result.affected_rows,
                     .rows_sent = pending_.rows_sent});
   uint64_t affected = result.affected_rows;
-  if (session_.capabilities() & protocol::capability::kFoundRows) {
+  if (session_.settings().capabilities() & protocol::capability::kFoundRows) {
     affected = std::max(affected, result.matched_rows);
   }
-  if (result.insert_id != 0) session_.set_statement_insert_id(result.insert_id);
-  session_.EndStatement(pending_.has_rows ? -1 : static_cast<int64_t>(affected));
+  if (result.insert_id != 0) session_.statement().set_insert_id(result.insert_id);
+  session_.statement().End(pending_.has_rows ? -1 : static_cast<int64_t>(affected));
   // SHOW WARNINGS keeps the conditions of the previous statement, but does not count them again.
   const uint32_t total = session_.diagnostics().total();
   reply_->WriteSuccess({
@@ -235,7 +238,7 @@ StatementRunner::Outcome StatementRunner::ReplySuccess() {
 StatementRunner::Outcome StatementRunner::Fail(const SqlError& error) {
   ReplyError(error);
   committer_.ReleaseDdlLock();
-  session_.EndStatement(-1);
+  session_.statement().End(-1);
   measures_.Finish({.error = error.number()});
   return Outcome::kFailed;
 }
@@ -263,7 +266,7 @@ void StatementRunner::ReplyStatementError(const SqlError& error) {
   BeginCommand();
   session_.diagnostics().Clear();
   ReplyError(error);
-  session_.EndStatement(-1);
+  session_.statement().End(-1);
 }
 
 // ---- Nested statements ----
@@ -293,8 +296,8 @@ exec::StatementResult StatementRunner::RunInProgram(const StatementRequest& requ
   rows.EndRows();
   if (has_reply && rows.began()) reply_->EndProgramResult();
   const exec::StatementResult& result = executed.result;
-  if (result.insert_id != 0) session_.set_statement_insert_id(result.insert_id);
-  session_.EndStatement(rows.began() ? -1 : static_cast<int64_t>(result.affected_rows));
+  if (result.insert_id != 0) session_.statement().set_insert_id(result.insert_id);
+  session_.statement().End(rows.began() ? -1 : static_cast<int64_t>(result.affected_rows));
   return std::move(executed.result);
 }
 
@@ -326,7 +329,7 @@ exec::StatementResult StatementRunner::RunInternal(const std::string& sql, exec:
     const auto prepared = exec::Prepare(session_, *parsed.statement, text);
     return prepared->Execute(session_, parameters, sink);
   });
-  if (executed.needs_commit) session_.DropTransaction();
+  if (executed.needs_commit) session_.transaction_state().Rollback();
   return std::move(executed.result);
 }
 

@@ -12,8 +12,10 @@ namespace sixfold::server {
 
 ExecutedStatement TransactionBracket::Run(Body body) {
   if (in_function()) return {.result = RunInCallersStatement(body)};
-  const bool in_xa = session_.xa != nullptr && session_.xa->has_transaction();
-  txn::Transaction& transaction = session_.OpenTransaction(!session_.autocommit() || in_xa);
+  const bool in_xa = session_.transaction_state().xa() != nullptr &&
+                     session_.transaction_state().xa()->has_transaction();
+  txn::Transaction& transaction =
+      session_.OpenTransaction(!session_.settings().autocommit() || in_xa);
   ExecutedStatement executed;
   try {
     transaction.BeginStatement();
@@ -21,19 +23,19 @@ ExecutedStatement TransactionBracket::Run(Body body) {
     transaction.EndStatement();
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kLockDeadlock) {
-      session_.TakeTransaction().reset();
-      if (in_xa) session_.xa->NoteRollback(error.code());
-    } else if (session_.in_transaction() && !transaction.options().autocommit) {
+      session_.transaction_state().Detach().reset();
+      if (in_xa) session_.transaction_state().xa()->NoteRollback(error.code());
+    } else if (session_.transaction_state().in_transaction() && !transaction.options().autocommit) {
       transaction.RollbackStatement();
     } else {
-      session_.DropTransaction();
+      session_.transaction_state().Rollback();
     }
     throw;
   } catch (...) {
-    session_.DropTransaction();
+    session_.transaction_state().Rollback();
     throw;
   }
-  executed.needs_commit = !session_.in_transaction();
+  executed.needs_commit = !session_.transaction_state().in_transaction();
   return executed;
 }
 

@@ -15,13 +15,13 @@ template <typename Body>
 auto WithCatalog(Session& session, Body body) {
   struct Guard {
     Session& session;
-    const bool mine = session.open_transaction() == nullptr;
+    const bool mine = session.transaction_state().current() == nullptr;
     bool ended = false;
     ~Guard() {
       if (mine) {
-        session.DropTransaction();
-      } else if (!ended && session.open_transaction() != nullptr) {
-        session.open_transaction()->RollbackStatement();
+        session.transaction_state().Rollback();
+      } else if (!ended && session.transaction_state().current() != nullptr) {
+        session.transaction_state().current()->RollbackStatement();
       }
     }
   } guard{session};

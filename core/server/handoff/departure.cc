@@ -61,7 +61,7 @@ void Departure::Look() {
 
 bool Departure::NeedsTime(Connection& connection, uint64_t elapsed_ms) const {
   const Hold hold = connection.hold();
-  const int64_t since_us = connection.session().transaction_since_us();
+  const int64_t since_us = connection.session().activity().transaction_since_us();
   // A younger one belongs to a client that is busy: it ends by itself, and the next one begins.
   const bool old_transaction = since_us != 0 && since_us <= prepared_us_;
   if (!state_.leaving())

@@ -1,18 +1,15 @@
-// How a session goes on in another process: what it is made of as plain data (SessionState), and a
-// new session made of that. Diagnostics stay behind: SHOW WARNINGS of a statement before the move
-// is empty.
+#include "core/server/handoff/session_move.h"
+
 #include <bit>
 
 #include "core/base/arena.h"
 #include "core/exec/functions/tables.h"
-#include "core/exec/handler.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/instance.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/variables/variable_ids.h"
-#include "core/txn/table/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -202,50 +199,7 @@ Value RestoredValue(const SessionState::UserVariable& saved, Arena* arena) {
   throw NotRestored("a user variable");
 }
 
-}  // namespace
-
-bool Session::IsBound() const {
-  return tls != nullptr || xa != nullptr || backup_lock != nullptr || table_locks != nullptr ||
-         (handlers != nullptr && !handlers->empty()) ||
-         (temporary_tables_ != nullptr && !temporary_tables_->empty()) ||
-         exec::HoldsNamedLocks(id_.value());
-}
-
-void Session::Save(SessionState* state) const {
-  state->connection_id = id_.value();
-  state->seen_lsn = server_.instance().transactions()->SnapshotLsn().value();
-  state->user = user_;
-  state->account = {bound_account->account.user, bound_account->account.host};
-  state->roles = bound_account->active_roles;
-  state->must_change_password = must_change_password;
-  state->capabilities = capabilities_;
-  state->attributes = connect_attributes();
-
-  state->schema = schema_;
-  state->client_collation = client_collation_->id;
-  state->connection_collation = connection_collation_->id;
-  state->results_collation = results_collation_ == nullptr ? 0 : results_collation_->id;
-  const auto all = AllVariables();
-  for (VariableIndex i = 0; i < all.size(); ++i) {
-    const VariableValue& value = Variable(i);
-    if (!all[i].has_session() || value == VariableDefaults()[i]) continue;
-    state->variables.push_back(
-        {std::string(all[i].name), value.null ? "" : VariableText(all[i], value), value.null});
-  }
-  state->fixed_time_us = fixed_time_us_;
-  state->next_isolation = static_cast<int8_t>(next_transaction_.isolation);
-  state->next_read_only = static_cast<int8_t>(next_transaction_.read_only);
-  state->next_starts_read_only = next_transaction_.start_read_only;
-
-  state->last_insert_id = last_insert_id_;
-  state->found_rows = found_rows_;
-  state->row_count = row_count_;
-  state->null_is_last_id = null_is_last_id_;
-  for (const auto& [name, slot] : user_variables_.all())
-    state->user_variables.push_back(SavedVariable(name, slot.type, slot.value));
-}
-
-void Session::RestoreVariables(const SessionState& state) {
+void RestoreSettings(SessionSettings& settings, const SessionState& state) {
   std::vector<VariableValue> wanted = VariableDefaults();
   const auto all = AllVariables();
   for (const SessionState::Variable& saved : state.variables) {
@@ -257,47 +211,95 @@ void Session::RestoreVariables(const SessionState& state) {
     value.null = saved.null;
     wanted[index] = std::move(value);
   }
-  // Where this instance's global value differs from what the session had, that stays its own.
-  for (VariableIndex i = 0; i < all.size(); ++i)
-    if (all[i].has_session() && Variable(i) != wanted[i]) variables_.Set(i, std::move(wanted[i]));
-  if (types::TimeZone::Find(Variable(vars::TimeZone()).text) == nullptr)
+  if (types::TimeZone::Find(wanted[vars::TimeZone()].text) == nullptr)
     throw NotRestored("time_zone");
-  LoadCachedVariables();
-  client_collation_ = &CollationOf(state.client_collation);
-  connection_collation_ = &CollationOf(state.connection_collation);
-  results_collation_ =
+  settings.RestoreVariables(std::move(wanted));
+  const types::Collation& client = CollationOf(state.client_collation);
+  const types::Collation& connection = CollationOf(state.connection_collation);
+  const types::Collation* results =
       state.results_collation == 0 ? nullptr : &CollationOf(state.results_collation);
-  if (client_collation_->charset->mbminlen != 1) throw NotRestored("character_set_client");
-  plan_variables_.clear();
+  if (client.charset->mbminlen != 1) throw NotRestored("character_set_client");
+  settings.RestoreCollations(client, connection, results);
+  std::string schema = state.schema;
+  settings.SwapSchema(&schema);  // SetSchema() would report a change to the client
 }
 
-bool Session::Restore(const SessionState& state) {
-  const Lsn seen(state.seen_lsn);
-  const auto caught_up = [&] { return server_.instance().transactions()->SnapshotLsn() >= seen; };
-  if (!caught_up() && !WaitFor(caught_up, kCatchUpMs, /*sleeps=*/false)) return false;
-  user_ = state.user;
-  capabilities_ = state.capabilities;
-  set_connect_attributes(state.attributes);
-  must_change_password = state.must_change_password;
-  server_.accounts().Readmit(*this, state.account, state.roles);
+}  // namespace
 
-  RestoreVariables(state);
-  schema_ = state.schema;
-  fixed_time_us_ = state.fixed_time_us;
-  next_transaction_ = {state.next_isolation, state.next_read_only, state.next_starts_read_only};
-  last_insert_id_ = state.last_insert_id;
-  found_rows_ = state.found_rows;
-  row_count_ = state.row_count;
-  null_is_last_id_ = state.null_is_last_id;
+bool IsPinnedToProcess(const Session& session) {
+  return session.security().tls() != nullptr || session.transaction_state().xa() != nullptr ||
+         !session.resources().empty() || exec::HoldsNamedLocks(session.connection_id().value());
+}
+
+void SaveSession(Session& session, SessionState* state) {
+  const SecurityContext& security = session.security();
+  const SessionSettings& settings = session.settings();
+  const StatementState& statement = session.statement();
+  const TransactionState::NextTransaction& next = session.transaction_state().next_transaction();
+
+  state->connection_id = session.connection_id().value();
+  state->seen_lsn = session.server().instance().transactions()->SnapshotLsn().value();
+  state->user = security.user();
+  state->account = {security.bound_account()->account.user, security.bound_account()->account.host};
+  state->roles = security.bound_account()->active_roles;
+  state->must_change_password = security.must_change_password();
+  state->capabilities = settings.capabilities();
+  state->attributes = session.activity().connect_attributes();
+
+  state->schema = settings.schema();
+  state->client_collation = settings.client_collation()->id;
+  state->connection_collation = settings.connection_collation()->id;
+  state->results_collation =
+      settings.results_collation() == nullptr ? 0 : settings.results_collation()->id;
+  const auto all = AllVariables();
+  for (VariableIndex i = 0; i < all.size(); ++i) {
+    const VariableValue& value = settings.Variable(i);
+    if (!all[i].has_session() || value == VariableDefaults()[i]) continue;
+    state->variables.push_back(
+        {std::string(all[i].name), value.null ? "" : VariableText(all[i], value), value.null});
+  }
+  state->fixed_time_us = statement.fixed_time_us();
+  state->next_isolation = static_cast<int8_t>(next.isolation);
+  state->next_read_only = static_cast<int8_t>(next.read_only);
+  state->next_starts_read_only = next.start_read_only;
+
+  state->last_insert_id = statement.last_insert_id();
+  state->found_rows = statement.found_rows();
+  state->row_count = statement.row_count();
+  state->null_is_last_id = statement.null_is_last_id();
+  for (const auto& [name, slot] : session.user_variables().all())
+    state->user_variables.push_back(SavedVariable(name, slot.type, slot.value));
+}
+
+bool RestoreSession(Session& session, const SessionState& state) {
+  Server& server = session.server();
+  const Lsn seen(state.seen_lsn);
+  const auto caught_up = [&] { return server.instance().transactions()->SnapshotLsn() >= seen; };
+  if (!caught_up() && !session.WaitFor(caught_up, kCatchUpMs, /*sleeps=*/false)) return false;
+  session.security().set_user(state.user);
+  session.settings().set_capabilities(state.capabilities);
+  session.activity().set_connect_attributes(state.attributes);
+  session.security().set_must_change_password(state.must_change_password);
+  server.accounts().Readmit(session, state.account, state.roles);
+
+  RestoreSettings(session.settings(), state);
+  session.transaction_state().next_transaction() = {state.next_isolation, state.next_read_only,
+                                                    state.next_starts_read_only};
+  StatementState& statement = session.statement();
+  statement.SetFixedTime(state.fixed_time_us);
+  statement.set_last_insert_id(state.last_insert_id);
+  statement.set_null_is_last_id(state.null_is_last_id);
+  statement.set_found_rows(state.found_rows);
+  statement.End(state.row_count);
   for (const SessionState::UserVariable& saved : state.user_variables) {
     Arena arena;
     const Value value = RestoredValue(saved, &arena);
-    SetUserVariable(saved.name, value,
-                    Suits(saved.kind, saved.type) ? saved.type : PlainType(saved.kind, saved.type));
+    session.SetUserVariable(
+        saved.name, value,
+        Suits(saved.kind, saved.type) ? saved.type : PlainType(saved.kind, saved.type));
   }
-  SetCommand("Sleep", "", false);
-  std::lock_guard lock(described_mutex_);
-  described_.schema = schema_;
+  session.activity().SetCommand("Sleep", "", false);
+  session.activity().SetSchema(state.schema);
   return true;
 }
 

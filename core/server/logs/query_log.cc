@@ -36,8 +36,8 @@ std::string Timestamp(int64_t time_us, bool in_utc) {
 double Seconds(uint64_t micros) { return static_cast<double>(micros) / 1e6; }
 
 std::string AccountOf(const Session& session) {
-  return fmt::format("{0}[{0}] @ {1} [{2}]", session.user(), session.client().host,
-                     session.client().ip);
+  return fmt::format("{0}[{0}] @ {1} [{2}]", session.user(), session.security().client().host,
+                     session.security().client().ip);
 }
 
 template <typename Row>
@@ -118,7 +118,7 @@ std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::st
 
 void QueryLog::NoteCommand(const Session& session, std::string_view command,
                            std::string_view argument) {
-  if (session.Variable(vars::SqlLogOff()).integer != 0) return;
+  if (session.settings().Variable(vars::SqlLogOff()).integer != 0) return;
   LoggedCommand row;
   row.time_us = clock_.WallMicros();
   row.connection = session.connection_id().value();
@@ -145,7 +145,7 @@ void QueryLog::NoteSlow(const Session& session, const StatementRun& run, std::st
   row.account = AccountOf(session);
   row.connection = session.connection_id().value();
   row.schema = session.current_schema();
-  row.insert_id = session.statement_insert_id();
+  row.insert_id = session.statement().insert_id();
   row.last_insert_id = session.last_insert_id();
   row.text = std::move(text);
   MutexLock lock(mutex_);

@@ -33,8 +33,8 @@ void LoadSamples::Take() {
   connections_.ForEachConnection([&](Connection& connection) {
     if (!connection.logged_in()) return;
     const Session& session = connection.session();
-    const txn::WaitFor waits_for = session.waits_for();
-    const ProcessInfo process = session.DescribeActive();
+    const txn::WaitFor waits_for = session.activity().waits_for();
+    const ProcessInfo process = session.activity().DescribeActive();
     if (!process.has_info) return;
     LoadKind kind;
     kind.wait = WaitName(waits_for);

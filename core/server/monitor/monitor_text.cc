@@ -85,10 +85,10 @@ std::string Heading(std::string_view title) {
 }  // namespace
 
 MonitoredTransaction MonitoredTransaction::Of(const Session& session) {
-  const ProcessInfo process = session.Describe();
+  const ProcessInfo process = session.activity().Describe();
   return {process.id,
-          session.transaction_since_us(),
-          session.transaction_rows(),
+          session.activity().transaction_since_us(),
+          session.activity().transaction_rows(),
           0,
           false,
           process.user,

@@ -31,8 +31,9 @@ WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& conn
   WaitsByKind all;
   past_waits.ForEach(
       [&](const PastWaits::Account&, const WaitsByKind& waits) { AddWaits(&all, waits); });
-  connections.ForEachConnection(
-      [&](Connection& connection) { AddWaits(&all, connection.session().waits().sums()); });
+  connections.ForEachConnection([&](Connection& connection) {
+    AddWaits(&all, connection.session().activity().waits().sums());
+  });
   return all;
 }
 

@@ -2,7 +2,7 @@
 // sums by kind, and those of each prepared statement.
 //
 // Adding one allocates nothing once each place of the ring has held a text as long, and the session
-// has run a statement of that kind. Not thread-safe: Session guards it.
+// has run a statement of that kind. Not thread-safe: SessionActivity guards it.
 #pragma once
 
 #include <array>

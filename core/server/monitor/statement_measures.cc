@@ -157,7 +157,7 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   digest_ = DigestOf(request);
   prepared_ = request.instance;
   const bool binary = request.is_execute_command;
-  session_.set_running_event(binary ? StatementEvent::kExecute : EventOf(tree));
+  session_.activity().set_running_event(binary ? StatementEvent::kExecute : EventOf(tree));
   if (session_.profiles().on()) session_.profiles().Begin();
   session_.traces().BeginStatement();
   const bool audited = server_.monitoring().audit_log().wants(~0u);
@@ -228,7 +228,7 @@ void StatementMeasures::Finish(const Answer& answer) {
   if (!std::exchange(begun_, false)) return;
   const SharedWorkScope for_instance;  // the statistics and logs have bounds of their own
   StatementRun run;
-  run.began_us = session_.statement_began_us();
+  run.began_us = session_.statement().start_us();
   run.elapsed_us =
       static_cast<uint64_t>(std::max<int64_t>(server_.clock().WallMicros() - run.began_us, 0));
   run.failed = answer.error != 0;
@@ -239,9 +239,9 @@ void StatementMeasures::Finish(const Answer& answer) {
   digest_->Add(session_.connection_id(), run);
   if (!shows_status_) session_.counters().AddWork(run.work);
   server_.instance().transactions()->table_uses().Add(session_.connection_id(),
-                                                      session_.table_uses());
-  session_.AddTransactionRows(run.work.rows_inserted + run.work.rows_updated +
-                              run.work.rows_deleted);
+                                                      session_.statement().table_uses());
+  session_.activity().AddTransactionRows(run.work.rows_inserted + run.work.rows_updated +
+                                         run.work.rows_deleted);
   if (may_have_passwords_) {
     Remember(LoggedText(text_, {}, session_.sql_mode()), run);
   } else {
@@ -253,7 +253,8 @@ void StatementMeasures::Finish(const Answer& answer) {
   if (server_.monitoring().audit_log().wants(audit_events_))
     server_.monitoring().audit_log().NoteQuery(
         session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), answer.error);
-  const bool slow = run.elapsed_us > session_.long_statement_us() + run.work.lock_wait_us;
+  const bool slow =
+      run.elapsed_us > session_.settings().long_query_time_us() + run.work.lock_wait_us;
   if (slow) session_.counters().Add(Counted::kSlowQueries);
   if (ErrorCode{answer.error} == ErrorCode::kQueryTimeout)
     session_.counters().Add(Counted::kTimeLimitsExceeded);
@@ -261,7 +262,7 @@ void StatementMeasures::Finish(const Answer& answer) {
 }
 
 void StatementMeasures::Remember(std::string_view text, const StatementRun& run) const {
-  session_.NoteFinished(text, prepared_, run);
+  session_.RecordFinishedStatement(text, prepared_, run);
   if (session_.profiles().measures())
     session_.profiles().Finish(text, session_.UnsignedVariable("profiling_history_size"));
 }
@@ -271,7 +272,7 @@ void StatementMeasures::LogSlow(const StatementRun& run, bool slow) const {
     return server_.globals().Get(index).integer != 0;
   };
   if (!slow && !(run.work.scanned_whole_index && is_on(vars::LogQueriesNotUsingIndexes()))) return;
-  const int64_t least_rows = session_.Variable(vars::MinExaminedRowLimit()).integer;
+  const int64_t least_rows = session_.settings().Variable(vars::MinExaminedRowLimit()).integer;
   if (run.work.rows_examined < static_cast<uint64_t>(least_rows)) return;
   if (administers_ && !is_on(vars::LogSlowAdminStatements())) return;
   server_.monitoring().query_log().NoteSlow(session_, run,

@@ -116,9 +116,8 @@ CommandRunner::CommandRunner(Server& server, Session& session, Channel& channel,
       prepared_(statements_, channel, reply_),
       plans_(
           std::make_unique<PlanCache>(server.shared_plans(), server.memory_limits().cache_bytes)) {
-  session_.local_infile = [this](std::string_view name, bool first) {
-    return ReadLocalFile(name, first);
-  };
+  session_.SetLocalInfileReader(
+      [this](std::string_view name, bool first) { return ReadLocalFile(name, first); });
 }
 
 CommandRunner::~CommandRunner() = default;
@@ -126,7 +125,7 @@ CommandRunner::~CommandRunner() = default;
 void CommandRunner::UseSchema(std::string_view name) { server::UseSchema(session_, name); }
 
 void CommandRunner::ReplyLoggedIn() {
-  session_.SetCommand("Sleep", "", false);
+  session_.activity().SetCommand("Sleep", "", false);
   statements_.ReplyOk();
 }
 
@@ -135,7 +134,7 @@ void CommandRunner::ReplyOk() { statements_.ReplyOk(); }
 void CommandRunner::ReplyEof() {
   protocol::OkPacket ok;
   ok.status = session_.StatusFlags();
-  protocol::WriteResultEnd(&channel_.out(), session_.capabilities(), ok);
+  protocol::WriteResultEnd(&channel_.out(), session_.settings().capabilities(), ok);
 }
 
 void CommandRunner::Reset() {
@@ -171,14 +170,14 @@ CommandRunner::Outcome CommandRunner::Run(std::string_view payload) {
 }
 
 void CommandRunner::EndCommand() {
-  session_.SetCommand("Sleep", "", false);
+  session_.activity().SetCommand("Sleep", "", false);
   rest_ = {};
   if (text_.capacity() > kMaxRetainedTextBytes) std::string().swap(text_);
 }
 
 CommandRunner::Outcome CommandRunner::Dispatch(uint8_t code, std::string_view body) {
   const auto command = static_cast<Command>(code);
-  if (session_.must_change_password && !ServesExpiredPassword(command)) {
+  if (session_.security().must_change_password() && !ServesExpiredPassword(command)) {
     server_.accounts().RequireChangedPassword(session_);
   }
   if (server_.monitoring().query_log().wants_commands()) LogCommand(command, body);
@@ -265,7 +264,7 @@ void CommandRunner::LogCommand(Command command, std::string_view body) {
 
 CommandRunner::Outcome CommandRunner::Query(std::string_view body) {
   std::string_view text;
-  if (!protocol::ParseQueryBody(body, session_.capabilities(), &text).ok()) {
+  if (!protocol::ParseQueryBody(body, session_.settings().capabilities(), &text).ok()) {
     throw MalformedPacket();
   }
   return QueryText(WithoutEdges(text));
@@ -284,7 +283,7 @@ CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
   }
   rest_ = text_;
   may_have_hints_.reset();
-  session_.SetCommand(CommandName(Command::kQuery), text_, true);
+  session_.activity().SetCommand(CommandName(Command::kQuery), text_, true);
   const StatementCrashContext crash_context(session_, text_);
   const auto cached = RunCached();
   return cached ? OutcomeOf(*cached) : RunStatements();
@@ -327,7 +326,7 @@ CommandRunner::Outcome CommandRunner::RunStatements() {
     const std::string_view source = rest_;
     try {
       parsed = Parse(source, &arena);
-      if (!parsed.is_last && !(session_.capabilities() & capability::kMultiStatements)) {
+      if (!parsed.is_last && !(session_.settings().capabilities() & capability::kMultiStatements)) {
         std::string_view next = source.substr(parsed.consumed);
         next.remove_prefix(std::min(next.find_first_not_of(" \t\r\n"), next.size()));
         throw MakeError(ErrorCode::kParseError, kSyntaxPrefix, next, 1);
@@ -399,7 +398,7 @@ StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement
 // ---- small commands ----
 
 CommandRunner::Outcome CommandRunner::InitDb(std::string_view name) {
-  session_.SetCommand("Init DB", name, true);
+  session_.activity().SetCommand("Init DB", name, true);
   UseSchema(name);
   ReplyOk();
   return Outcome::kReplied;
@@ -427,10 +426,10 @@ CommandRunner::Outcome CommandRunner::SetOption(std::string_view body) {
   const uint32_t bit = capability::kMultiStatements;
   switch (body[0]) {
     case 0:
-      session_.set_capabilities(session_.capabilities() | bit);
+      session_.settings().set_capabilities(session_.settings().capabilities() | bit);
       break;
     case 1:
-      session_.set_capabilities(session_.capabilities() & ~bit);
+      session_.settings().set_capabilities(session_.settings().capabilities() & ~bit);
       break;
     default:
       throw MakeError(ErrorCode::kUnknownComError);
@@ -462,12 +461,12 @@ CommandRunner::Outcome CommandRunner::KillProcess(std::string_view body) {
 std::string CommandRunner::ReadLocalFile(std::string_view name, bool first) {
   const UninterruptibleScope keeps_stream_intact;
   const uint64_t timeout_ms =
-      static_cast<uint64_t>(session_.Variable(vars::NetReadTimeout()).integer) * 1000;
+      static_cast<uint64_t>(session_.settings().Variable(vars::NetReadTimeout()).integer) * 1000;
   if (first) {
     protocol::WriteLocalInfileRequest(&channel_.out(), name);
     if (!channel_.FlushBlocking(timeout_ms)) throw MakeError(ErrorCode::kNetErrorOnWrite);
   }
-  if (auto* transaction = session_.open_transaction()) transaction->ReleaseViews();
+  if (auto* transaction = session_.transaction_state().current()) transaction->ReleaseViews();
   std::string_view piece;
   if (!channel_.ReadPacketBlocking(&piece, timeout_ms)) throw MakeError(ErrorCode::kNetReadError);
   channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));

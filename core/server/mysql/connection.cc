@@ -16,6 +16,7 @@
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/handoff_port.h"
+#include "core/server/handoff/session_move.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
@@ -146,7 +147,8 @@ bool Connection::TakeProxyHeader() {
   proxy_header_possible_ = false;
   if (!header->address.empty()) {
     origin_.address = fmt::format("{}:{}", header->address, header->port);
-    session_->set_client(ClientAddress::Of(header->address, fmt::format("{}", header->port)));
+    session_->security().set_client(
+        ClientAddress::Of(header->address, fmt::format("{}", header->port)));
   }
   channel_.in().Append(std::string_view(bytes).substr(header->header_bytes));
   return true;
@@ -173,7 +175,7 @@ void Connection::OnWritable() {
 
 void Connection::Run() {
   const MemoryAccountScope account(session_->limits().account());
-  session_->set_last_active_ms(server_.clock().MonotonicMillis());
+  session_->activity().set_last_active_ms(server_.clock().MonotonicMillis());
   if (arrival_ != nullptr) return Restore();
   CountTraffic();
   std::string_view payload;
@@ -224,7 +226,7 @@ void Connection::Run() {
 
 void Connection::Finished() {
   queued_ = false;
-  last_active_ms_ = session_->last_active_ms();
+  last_active_ms_ = session_->activity().last_active_ms();
   if (arrival_ != nullptr) {
     const std::unique_ptr<Arrival> arrival = std::move(arrival_);
     return arrival->done(*this, arrival->verdict);
@@ -241,7 +243,7 @@ void Connection::Finished() {
     return;
   }
   if (channel_.broken() || closing_ ||
-      session_->killed() == static_cast<int>(KillKind::kConnection)) {
+      session_->activity().killed() == static_cast<int>(KillKind::kConnection)) {
     return Close();
   }
   FinishEviction();
@@ -253,7 +255,7 @@ void Connection::Finished() {
   if (channel_.in().HasPacket()) NoticePacket();
 }
 
-BlockingHook* Connection::wait_hook() { return &session_->waits(); }
+BlockingHook* Connection::wait_hook() { return &session_->activity().waits(); }
 
 void Connection::CommitDone() {
   // The session lives until its commit is decided: parked connections are not destroyed.
@@ -264,7 +266,7 @@ void Connection::CommitDone() {
 }
 
 void Connection::Kill(KillKind kind) {
-  session_->Interrupt(static_cast<int>(kind));
+  session_->activity().Interrupt(static_cast<int>(kind));
   if (kind == KillKind::kConnection && !in_transit_) channel_.Shutdown();
 }
 
@@ -275,7 +277,7 @@ void Connection::CloseSoon() {
 
 void Connection::CheckIdle(uint64_t now_ms) {
   // A statement that computes goes on, as in MySQL: only a long wait would be in vain.
-  if (!queued_ || !session_->waiting() || !channel_.Abandoned()) {
+  if (!queued_ || !session_->activity().waiting() || !channel_.Abandoned()) {
     abandoned_since_ms_ = 0;
   } else if (abandoned_since_ms_ == 0) {
     abandoned_since_ms_ = now_ms;
@@ -283,8 +285,8 @@ void Connection::CheckIdle(uint64_t now_ms) {
     Kill(KillKind::kConnection);
   }
   if (queued_ || parked_ || closing_ || in_transit_) return;
-  const uint64_t limit_ms =
-      logged_in() ? session_->idle_timeout_ms() : server_.variables().connect_timeout_ms();
+  const uint64_t limit_ms = logged_in() ? session_->settings().idle_timeout_ms()
+                                        : server_.variables().connect_timeout_ms();
   if (now_ms > last_active_ms_ + limit_ms) EndIdle();
 }
 
@@ -336,7 +338,7 @@ void Connection::Resume(std::unique_ptr<SessionState> state, Restored done) {
 
 void Connection::Restore() {
   try {
-    if (!session_->Restore(*arrival_->state)) {
+    if (!RestoreSession(*session_, *arrival_->state)) {
       arrival_->verdict = topology::HandoffVerdict::kNotReady;
       return;
     }
@@ -353,8 +355,8 @@ void Connection::Restore() {
   }
   challenge_ = arrival_->state->challenge;
   LogConnect("");
-  channel_.in().set_max_payload(session_->max_allowed_packet());
-  channel_.StartCompression(session_->capabilities());
+  channel_.in().set_max_payload(session_->settings().max_allowed_packet());
+  channel_.StartCompression(session_->settings().capabilities());
   phase_ = Phase::kCommand;
   logged_in_.store(true, std::memory_order_relaxed);
   arrival_->verdict = topology::HandoffVerdict::kAccepted;
@@ -363,7 +365,8 @@ void Connection::Restore() {
 void Connection::Serve() {
   in_transit_ = false;
   last_active_ms_ = server_.clock().MonotonicMillis();
-  if (closing_ || session_->killed() == static_cast<int>(KillKind::kConnection)) return Close();
+  if (closing_ || session_->activity().killed() == static_cast<int>(KillKind::kConnection))
+    return Close();
   ResumeReading();
 }
 
@@ -382,9 +385,10 @@ Hold Connection::LookForHold() const {
   if (in_transit_) return Hold::kNothing;
   if (queued_ || parked_ || closing_ || phase_ != Phase::kCommand || !channel_.idle())
     return Hold::kWork;
-  if (session_->in_transaction() || session_->open_transaction() != nullptr)
+  if (session_->transaction_state().in_transaction() ||
+      session_->transaction_state().current() != nullptr)
     return Hold::kTransaction;
-  const bool bound = refused_ || origin_.endpoint.empty() || session_->IsBound() ||
+  const bool bound = refused_ || origin_.endpoint.empty() || IsPinnedToProcess(*session_) ||
                      commands_->prepared().IsBound();
   return bound ? Hold::kBound : Hold::kNothing;
 }
@@ -397,7 +401,7 @@ void Connection::ConsiderLeaving() {
 void Connection::GiveBack() {
   SessionState state;
   state.challenge = challenge_;
-  session_->Save(&state);
+  SaveSession(*session_, &state);
   commands_->prepared().Save(&state);
   const std::string bytes = EncodeSessionState(state);
   auto file = bytes.size() <= kMaxSessionStateBytes
@@ -427,27 +431,27 @@ void Connection::RunResponse(std::string_view payload) {
       return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
     }
     channel_.StartTls(server_.keys()->tls_context());
-    session_->tls = channel_.tls();
+    session_->security().set_tls(channel_.tls());
     return;
   }
-  session_->set_capabilities(response->capabilities &
-                             (protocol::kServerCapabilities | capability::kSsl));
-  session_->set_connect_attributes(response->attributes);
+  session_->settings().set_capabilities(response->capabilities &
+                                        (protocol::kServerCapabilities | capability::kSsl));
+  session_->activity().set_connect_attributes(response->attributes);
   BeginExchange(
       (response->capabilities & capability::kPluginAuth) ? response->auth_plugin : std::string(),
       response->auth_response, response->user, response->database, response->collation);
 }
 
 void Connection::ChangeUser(std::string_view body) {
-  const auto request = protocol::ParseChangeUser(body, session_->capabilities());
+  const auto request = protocol::ParseChangeUser(body, session_->settings().capabilities());
   if (!request.ok()) {
     return Fail(static_cast<uint16_t>(ErrorCode::kMalformedPacket), "HY000",
                 "Malformed communication packet.");
   }
   session_->Reset();
-  session_->set_schema("", nullptr);
+  session_->SetSchema("", nullptr);
   commands_->Reset();
-  session_->set_connect_attributes(request->attributes);
+  session_->activity().set_connect_attributes(request->attributes);
   BeginExchange(request->auth_plugin, request->auth_response, request->user, request->database,
                 request->collation);
 }
@@ -455,12 +459,12 @@ void Connection::ChangeUser(std::string_view body) {
 void Connection::BeginExchange(std::string_view plugin, std::string_view response,
                                std::string_view user, std::string_view database,
                                uint16_t collation) {
-  session_->set_user(std::string(user));
+  session_->security().set_user(std::string(user));
   pending_database_ = database;
   phase_ = Phase::kExchange;
   protocol::AuthAccount account;
   try {
-    session_->SetClientCollation(collation);
+    session_->settings().SetClientCollation(collation);
     account = server_.accounts().Login(*session_);
   } catch (const SqlError& error) {
     // Any error refuses the login and is sent to the client.
@@ -497,9 +501,9 @@ void Connection::LogConnect(std::string_view refusal, uint16_t error) {
   if (!server_.monitoring().query_log().wants_commands()) return;
   std::string text(refusal);
   if (text.empty()) {
-    const char* way = session_->tls != nullptr        ? "SSL/TLS"
-                      : session_->client().ip.empty() ? "Socket"
-                                                      : "TCP/IP";
+    const char* way = session_->security().tls() != nullptr      ? "SSL/TLS"
+                      : session_->security().client().ip.empty() ? "Socket"
+                                                                 : "TCP/IP";
     text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
                        session_->current_schema(), way);
   }
@@ -532,13 +536,13 @@ void Connection::FinishExchange(bool allowed) {
     return Fail(error.number(), error.sqlstate(), error.message());
   }
   LogConnect("");
-  channel_.in().set_max_payload(session_->max_allowed_packet());
+  channel_.in().set_max_payload(session_->settings().max_allowed_packet());
   const bool first_login = !logged_in();
   phase_ = Phase::kCommand;
   logged_in_.store(true, std::memory_order_relaxed);
   commands_->ReplyLoggedIn();
   if (!first_login) return;
-  channel_.StartCompression(session_->capabilities());
+  channel_.StartCompression(session_->settings().capabilities());
   InitializeSession();
 }
 

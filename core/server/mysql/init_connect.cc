@@ -48,7 +48,7 @@ Status RunInitStatement(StatementRunner& runner, exec::ResultSink& rows, std::st
 Status RunInitConnect(StatementRunner& runner) {
   Session& session = runner.session();
   const std::string statements = runner.server().globals().Get(vars::InitConnect()).text;
-  if (statements.empty() || session.must_change_password) return OkStatus();
+  if (statements.empty() || session.security().must_change_password()) return OkStatus();
   try {
     if (runner.server().accounts().IsAdministrator(session)) return OkStatus();
   } catch (const SqlError& error) {
@@ -60,14 +60,15 @@ Status RunInitConnect(StatementRunner& runner) {
   DiscardingReplyWriter discarded;
   ReplyWriter& client = runner.reply();
   runner.set_reply(discarded);
-  auto local_infile = std::exchange(session.local_infile, nullptr);
+  auto local_infile = session.SetLocalInfileReader(nullptr);
   const absl::Cleanup restore = [&] {
     runner.set_reply(client);
-    session.TakeChanges();  // Session state tracking does not report these statements either.
-    session.local_infile = std::move(local_infile);
-    session.SetCommand("Sleep", "", false);
+    session.settings()
+        .TakeChanges();  // Session state tracking does not report these statements either.
+    session.SetLocalInfileReader(std::move(local_infile));
+    session.activity().SetCommand("Sleep", "", false);
   };
-  session.SetCommand("Query", statements, true);
+  session.activity().SetCommand("Query", statements, true);
   for (std::string_view rest = statements; !rest.empty();)
     RETURN_IF_ERROR(RunInitStatement(runner, discarded, &rest));
   return OkStatus();

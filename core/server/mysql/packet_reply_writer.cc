@@ -51,7 +51,7 @@ bool PacketReplyWriter::Flush(bool wait) {
     channel_.Flush();
     return !channel_.broken();
   }
-  if (auto* transaction = session_.open_transaction()) transaction->ReleaseViews();
+  if (auto* transaction = session_.transaction_state().current()) transaction->ReleaseViews();
   return channel_.FlushBlocking(session_.UnsignedVariable("net_write_timeout") * 1000);
 }
 
@@ -59,7 +59,7 @@ void PacketReplyWriter::WriteProgramResultEnd(uint16_t extra_status) {
   protocol::OkPacket ok;
   ok.status = static_cast<uint16_t>(session_.StatusFlags() | extra_status | kMoreResults);
   ok.warnings = ClampWarningCount(session_.diagnostics().total());
-  protocol::WriteResultEnd(&channel_.out(), session_.capabilities(), ok);
+  protocol::WriteResultEnd(&channel_.out(), session_.settings().capabilities(), ok);
   MarkReplyStart();
 }
 
@@ -74,7 +74,8 @@ void PacketReplyWriter::AbandonProgramResult(bool has_rows) {
 
 void PacketReplyWriter::WriteOutParameters(std::span<const plan::ResultColumn> columns,
                                            const types::RowBatch& row) {
-  const bool wanted = (session_.capabilities() & protocol::capability::kPsMultiResults) != 0;
+  const bool wanted =
+      (session_.settings().capabilities() & protocol::capability::kPsMultiResults) != 0;
   if (!wanted || protocol_ != WireSink::Protocol::kBinary) return;
   constexpr uint16_t kStatus = protocol::server_status::kPsOutParams | kMoreResults;
   WireSink sink = MakeSink(kStatus);
@@ -89,14 +90,14 @@ void PacketReplyWriter::WriteSuccess(const StatementSuccess& success) {
       static_cast<uint16_t>(session_.StatusFlags() | (success.more_results ? kMoreResults : 0));
   ok.warnings = ClampWarningCount(success.warnings);
   if (success.has_rows)
-    return protocol::WriteResultEnd(&channel_.out(), session_.capabilities(), ok);
+    return protocol::WriteResultEnd(&channel_.out(), session_.settings().capabilities(), ok);
   if (omits_ok_) return;
   ok.affected_rows = success.affected_rows;
   ok.last_insert_id = success.insert_id;
   ok.info = success.info;
-  const protocol::SessionChanges changes = session_.TakeChanges();
+  const protocol::SessionChanges changes = session_.settings().TakeChanges();
   ok.changes = &changes;
-  protocol::WriteOk(&channel_.out(), session_.capabilities(), ok);
+  protocol::WriteOk(&channel_.out(), session_.settings().capabilities(), ok);
 }
 
 void PacketReplyWriter::WriteError(const SqlError& error, bool after_rows) {

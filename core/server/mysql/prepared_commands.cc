@@ -48,7 +48,7 @@ void PreparedCommands::Complete(Prepared* prepared) {
 
 void PreparedCommands::Prepare(std::string_view text) {
   session_.counters().Add(Counted::kPrepares);
-  session_.SetCommand("Prepare", text, true);
+  session_.activity().SetCommand("Prepare", text, true);
   session_.BeginStatement(text, /*keep_diagnostics=*/false);
   statements_.RequireRoom(
       static_cast<uint64_t>(server_.globals().Get(vars::MaxPreparedStmtCount()).integer));
@@ -66,7 +66,8 @@ void PreparedCommands::Prepare(std::string_view text) {
   for (const plan::ResultColumn& column : columns) {
     WriteColumnMetadata(&out, column, session_.results_collation(), /*with_default=*/false);
   }
-  protocol::WriteEofUnlessDeprecated(&out, session_.capabilities(), session_.StatusFlags(), 0);
+  protocol::WriteEofUnlessDeprecated(&out, session_.settings().capabilities(),
+                                     session_.StatusFlags(), 0);
 }
 
 void PreparedCommands::WriteParameters(uint32_t count) {
@@ -78,7 +79,8 @@ void PreparedCommands::WriteParameters(uint32_t count) {
   for (uint32_t i = 0; i < count; ++i) {
     WriteColumnMetadata(&out, marker, nullptr, /*with_default=*/false);
   }
-  protocol::WriteEofUnlessDeprecated(&out, session_.capabilities(), session_.StatusFlags(), 0);
+  protocol::WriteEofUnlessDeprecated(&out, session_.settings().capabilities(),
+                                     session_.StatusFlags(), 0);
 }
 
 // ---- COM_STMT_EXECUTE and cursors ----
@@ -93,10 +95,10 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
     throw session_.limits().OutOfMemoryError();
   }
   const Status status =
-      protocol::ParseExecute(body, prepared.parameter_count, session_.capabilities(),
+      protocol::ParseExecute(body, prepared.parameter_count, session_.settings().capabilities(),
                              prepared.has_long_data, &prepared.parameter_types, &execute_);
   if (!status.ok()) throw MakeError(ErrorCode::kMalformedPacket);
-  session_.SetCommand("Execute", prepared.text, true);
+  session_.activity().SetCommand("Execute", prepared.text, true);
   parameter_arena_.Reset();
   BindParameters(session_, prepared, execute_, &parameter_arena_, &parameters_);
   StatementRequest request;
@@ -137,7 +139,7 @@ StatementRunner::Outcome PreparedCommands::OpenCursor(Prepared& prepared,
   protocol::OkPacket ok;
   ok.status =
       static_cast<uint16_t>(session_.StatusFlags() | protocol::server_status::kCursorExists);
-  protocol::WriteResultEnd(&out, session_.capabilities(), ok);
+  protocol::WriteResultEnd(&out, session_.settings().capabilities(), ok);
   prepared.cursor = std::move(cursor);
   prepared.cursor_row = 0;
   return outcome;
@@ -161,7 +163,7 @@ void PreparedCommands::Fetch(std::string_view body) {
   ok.status = static_cast<uint16_t>(
       session_.StatusFlags() |
       (done ? protocol::server_status::kLastRowSent : protocol::server_status::kCursorExists));
-  protocol::WriteResultEnd(&out, session_.capabilities(), ok);
+  protocol::WriteResultEnd(&out, session_.settings().capabilities(), ok);
   if (done) prepared.cursor.reset();
 }
 
@@ -188,7 +190,7 @@ void PreparedCommands::AddLongData(std::string_view body) {
   const size_t parameter = static_cast<uint8_t>(body[4]) | static_cast<uint8_t>(body[5]) << 8;
   if (parameter >= prepared->parameter_count) return;
   std::string& data = prepared->long_data[parameter];
-  if (data.size() + body.size() - 6 > session_.max_allowed_packet()) return;
+  if (data.size() + body.size() - 6 > session_.settings().max_allowed_packet()) return;
   prepared->has_long_data[parameter] = true;
   data.append(body.substr(6));
   if (session_.limits().HasRoom()) return;

@@ -152,7 +152,7 @@ void WireSink::BeginRows(std::span<const plan::ResultColumn> columns) {
     columns_.push_back(
         MakeWireColumn(column.type, results, zone, /*computed=*/!column.IsOfTable()));
   }
-  protocol::WriteEofUnlessDeprecated(&out_, session_.capabilities(),
+  protocol::WriteEofUnlessDeprecated(&out_, session_.settings().capabilities(),
                                      session_.StatusFlags() | extra_status_, 0);
 }
 

@@ -36,7 +36,7 @@ std::string SchemaOf(const StatementContext& context, const sql::TableName& name
 std::unique_ptr<txn::DefinitionHold> KeepProcedure(Session& session, bool in_function,
                                                    std::string_view schema, std::string_view name) {
   constexpr auto kProcedure = catalog::RoutineType::kProcedure;
-  if (in_function || session.in_transaction()) {
+  if (in_function || session.transaction_state().in_transaction()) {
     session.transaction().KeepRoutine(schema, kProcedure, name);
     return nullptr;
   }
@@ -75,7 +75,7 @@ void CheckCall(StatementContext& context, const sql::CallStatement& call, const 
   }
   if (context.runner.bracket().in_function()) sql::RequireAllowedInFunction(program, "function");
   const bool takes_rows =
-      (context.session.capabilities() & protocol::capability::kMultiResults) != 0;
+      (context.session.settings().capabilities() & protocol::capability::kMultiResults) != 0;
   if (program.returns_rows && !takes_rows) throw MakeError(ErrorCode::kSpBadselect, name);
 }
 

@@ -58,7 +58,8 @@ EventScheduler::~EventScheduler() {
     MutexLock lock(mutex_);
     stopping_ = true;
     for (Run& run : runs_) {
-      if (run.session != nullptr) run.session->Interrupt(static_cast<int>(KillKind::kConnection));
+      if (run.session != nullptr)
+        run.session->activity().Interrupt(static_cast<int>(KillKind::kConnection));
     }
     wake_.NotifyAll();
   }
@@ -179,12 +180,12 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   StatementRunner runner(server_, session, reply);
   const MemoryAccountScope account(session.limits().account());
   const StatementCrashContext crash_context(session, event.body);
-  session.set_user(event.definer.substr(0, event.definer.rfind('@')));
-  session.bound_account = server_.accounts().Definer(event.definer);
-  session.set_account(event.definer);
+  session.security().set_user(event.definer.substr(0, event.definer.rfind('@')));
+  session.security().set_bound_account(server_.accounts().Definer(event.definer));
+  session.SetAccount(event.definer);
   VariableValue zone;
   zone.text = event.time_zone;
-  session.ApplyVariable(vars::TimeZone(), zone);
+  session.settings().ApplyVariable(vars::TimeZone(), zone);
   {
     MutexLock lock(mutex_);
     if (stopping_) return;
@@ -199,10 +200,10 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
       run->session = nullptr;
     }
   } leave{*this, run};
-  session.SetCommand("Connect", event.body, true);
+  session.activity().SetCommand("Connect", event.body, true);
   server_.connections().RegisterEvent(session);
   const absl::Cleanup unregister = [&] { server_.connections().UnregisterEvent(session); };
-  SetThreadBlockingHook(&session.waits());
+  SetThreadBlockingHook(&session.activity().waits());
   session.BeginStatement(event.body, /*keep_diagnostics=*/false);
   Activation activation(server_.program_cache().FindEvent(event));
   ProgramRun program(runner, activation);
@@ -216,7 +217,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
   } catch (const std::bad_alloc&) {
     LogFailure(event, session.limits().OutOfMemoryError());
   }
-  session.DropTransaction();
+  session.transaction_state().Rollback();
 }
 
 void EventScheduler::Retire(const catalog::EventDef& event) {

@@ -105,7 +105,7 @@ bool ProgramRun::Execute() {
     ++next_;
     session_.CheckInterrupted();
     if (ClearsDiagnostics(instruction)) {
-      session_.ClearDiagnostics();
+      session_.statement().ClearDiagnostics();
       ++cleared_;
     }
     const size_t known = session_.diagnostics().conditions().size();

@@ -170,11 +170,11 @@ CallScope::CallScope(StatementRunner& runner, Activation& activation, ProgramRun
     }
     account_ = routine.definer;
     other_account_ = true;
-    session_.SwapAccount(&activation.definer, &account_);
+    session_.security().SwapAccount(&activation.definer, &account_);
   }
   environment_ = {routine.schema, routine.sql_mode,
                   types::FindCollation(routine.collation_connection)};
-  session_.SwapEnvironment(&environment_);
+  session_.settings().SwapEnvironment(&environment_);
   programs_.runs_.push_back(&run);
   programs_.called_.push_back(&routine);
 }
@@ -182,8 +182,8 @@ CallScope::CallScope(StatementRunner& runner, Activation& activation, ProgramRun
 CallScope::~CallScope() {
   programs_.called_.pop_back();
   programs_.runs_.pop_back();
-  session_.SwapEnvironment(&environment_);
-  if (other_account_) session_.SwapAccount(&activation_.definer, &account_);
+  session_.settings().SwapEnvironment(&environment_);
+  if (other_account_) session_.security().SwapAccount(&activation_.definer, &account_);
 }
 
 void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
@@ -198,7 +198,7 @@ void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
 }
 
 FunctionScope::FunctionScope(StatementRunner& runner)
-    : runner_(runner), before_(runner.session().BeginFunction()) {
+    : runner_(runner), before_(runner.session().statement().BeginFunction()) {
   runner_.bracket().EnterFunction();
   runner_.session().transaction().OpenSavepointLevel();
 }
@@ -207,7 +207,7 @@ FunctionScope::~FunctionScope() {
   // A deadlock has ended the transaction, but it is still there.
   runner_.session().transaction().CloseSavepointLevel();
   runner_.bracket().LeaveFunction();
-  runner_.session().EndFunction(std::move(before_), first_condition_);
+  runner_.session().statement().EndFunction(std::move(before_), first_condition_);
 }
 
 }  // namespace sixfold::server

@@ -92,7 +92,7 @@ class CallScope {
   SessionPrograms& programs_;
   Session& session_;
   Activation& activation_;
-  Session::Environment environment_;
+  SessionSettings::Environment environment_;
   bool other_account_ = false;
   std::string account_;
 };
@@ -109,7 +109,7 @@ class FunctionScope {
 
  private:
   StatementRunner& runner_;
-  Session::Aftermath before_;
+  LastStatementInfo before_;
   size_t first_condition_ = SIZE_MAX;
 };
 

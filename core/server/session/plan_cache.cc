@@ -77,7 +77,7 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
   if (session.connection_collation()->charset != &types::kUtf8mb4Charset) return nullptr;
   sql::Parameterize(text, session.sql_mode(), &arena_, &parameterized_);
   if (!parameterized_.cacheable) return nullptr;
-  key_.assign(session.plan_variables());
+  key_.assign(session.settings().PlanVariables(session));
   PutLengthPrefixed(&key_, session.current_schema());
   key_ += parameterized_.key;
   CachedPlan* entry = nullptr;

@@ -1,8 +1,8 @@
 // PlanCache: the statements one session has planned from texts, found by their text with literals
 // taken out (core/sql/parameterize.h) and by what else decides a plan: current database, sql_mode,
-// connection collation and a few variables more (Session::plan_variables). What this session has
-// not planned it takes from the instance's SharedPlans, and gives them what it planned. A text gets
-// in when its key comes a second time to the instance, so that texts run once cost no planning
+// connection collation and a few variables more (SessionSettings::PlanVariables). What this session
+// has not planned it takes from the instance's SharedPlans, and gives them what it planned. A text
+// gets in when its key comes a second time to the instance, so that texts run once cost no planning
 // twice. Bounded; the least recently used goes first.
 //
 // Plans check their tables themselves at each execution, and privileges too: neither a changed

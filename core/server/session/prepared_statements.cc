@@ -255,11 +255,11 @@ void CompletePrepared(Session& session, Prepared* prepared) {
   if (prepared->tree != nullptr) return;
   struct Then {
     Session& session;
-    Session::Environment environment;
+    SessionSettings::Environment environment;
     Then(Session& s, const Prepared& p) : session(s), environment{p.schema, p.sql_mode} {
-      session.SwapEnvironment(&environment);
+      session.settings().SwapEnvironment(&environment);
     }
-    ~Then() { session.SwapEnvironment(&environment); }
+    ~Then() { session.settings().SwapEnvironment(&environment); }
   } then{session, *prepared};
   const uint32_t parameters = prepared->parameter_count;
   try {
@@ -280,12 +280,12 @@ RunningStatement::RunningStatement(Session& session, Prepared& prepared)
   prepared_.running = true;
   if (!elsewhere_) return;
   schema_ = prepared.schema;
-  session_.SwapSchema(&schema_);
+  session_.settings().SwapSchema(&schema_);
 }
 
 RunningStatement::~RunningStatement() {
   prepared_.running = false;
-  if (elsewhere_) session_.SwapSchema(&schema_);
+  if (elsewhere_) session_.settings().SwapSchema(&schema_);
 }
 
 void BindParameters(Session& session, const Prepared& prepared,
@@ -315,14 +315,14 @@ void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
     text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
   PreparedFigures figures{prepared->id, std::string(name),
                           std::string(BeginningOf(text, StatementHistory::kMaxTextBytes))};
-  session_.WithHistory([&](StatementHistory& history) {
+  session_.activity().WithHistory([&](StatementHistory& history) {
     history.prepared().emplace(prepared->instance, std::move(figures));
   });
 }
 
 void PreparedStatements::NoteClosed(const Prepared& prepared) {
   open_.fetch_sub(1);
-  session_.WithHistory(
+  session_.activity().WithHistory(
       [&](StatementHistory& history) { history.prepared().erase(prepared.instance); });
 }
 
@@ -387,7 +387,7 @@ bool PreparedStatements::CloseNamed(std::string_view name) {
 
 void PreparedStatements::Clear() {
   open_.fetch_sub(size());
-  session_.WithHistory([](StatementHistory& history) { history.prepared().clear(); });
+  session_.activity().WithHistory([](StatementHistory& history) { history.prepared().clear(); });
   by_id_.clear();
   by_name_.clear();
 }

@@ -1,17 +1,15 @@
-// What system variables mean to a session: reading them with what is computed, and making a new
-// value take effect.
+#include "core/server/session/session_settings.h"
+
 #include <cmath>
 
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
-#include "core/base/clock.h"
 #include "core/plan/optimizer_switch.h"
 #include "core/protocol/constants.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_profiles.h"
-#include "core/server/server.h"
-#include "core/server/session/session.h"
+#include "core/server/session/statement_state.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -58,7 +56,33 @@ bool IsClientCharset(const types::Charset& charset) { return charset.mbminlen ==
 
 }  // namespace
 
-void Session::LoadCachedVariables() {
+SessionSettings::SessionSettings(ConnectionId id, const GlobalVariables& globals,
+                                 const Instance& instance, StatementState& statement,
+                                 StatementProfiles& profiles, OptimizerTraces& traces)
+    : id_(id),
+      globals_(globals),
+      instance_(instance),
+      statement_(statement),
+      profiles_(profiles),
+      traces_(traces),
+      variables_(globals.Snapshot()) {
+  LoadCachedVariables();
+}
+
+void SessionSettings::ResetVariables() {
+  variables_.Reset(globals_.Snapshot());
+  LoadCachedVariables();
+}
+
+void SessionSettings::RestoreVariables(std::vector<VariableValue> values) {
+  const auto all = AllVariables();
+  // The session keeps its own value wherever the global value of this instance differs.
+  for (VariableIndex i = 0; i < all.size(); ++i)
+    if (all[i].has_session() && Variable(i) != values[i]) variables_.Set(i, std::move(values[i]));
+  LoadCachedVariables();
+}
+
+void SessionSettings::LoadCachedVariables() {
   client_collation_ =
       &types::DefaultCollation(RequireCharset(Variable(vars::CharacterSetClient()).text));
   connection_collation_ = types::FindCollation(Variable(vars::CollationConnection()).text);
@@ -74,7 +98,7 @@ void Session::LoadCachedVariables() {
   }
 }
 
-void Session::CacheVariable(VariableIndex index) {
+void SessionSettings::CacheVariable(VariableIndex index) {
   plan_variables_.clear();
   const VariableValue& value = Variable(index);
   if (index == vars::Autocommit()) {
@@ -84,28 +108,28 @@ void Session::CacheVariable(VariableIndex index) {
   } else if (index == vars::TimeZone()) {
     time_zone_ = value.text;
   } else if (index == vars::MaxExecutionTime()) {
-    execution_limit_ms_ = static_cast<uint64_t>(value.integer);
+    max_execution_time_ms_ = static_cast<uint64_t>(value.integer);
   } else if (index == vars::MaxErrorCount()) {
-    diagnostics_->set_limit(static_cast<uint32_t>(value.integer));
+    statement_.SetMaxErrorCount(static_cast<uint32_t>(value.integer));
   } else if (index == vars::LongQueryTime()) {
-    long_statement_us_ = static_cast<uint64_t>(value.real * 1e6);
+    long_query_time_us_ = static_cast<uint64_t>(value.real * 1e6);
   } else if (index == vars::ForeignKeyChecks()) {
     foreign_key_checks_ = value.integer != 0;
   } else if (index == vars::UniqueChecks()) {
     unique_checks_ = value.integer != 0;
   } else if (index == vars::SqlNotes()) {
-    diagnostics_->set_notes(value.integer != 0);
+    statement_.SetRecordsNotes(value.integer != 0);
   } else if (index == vars::Profiling()) {
-    profiles_->set_on(value.integer != 0);
+    profiles_.set_on(value.integer != 0);
   } else if (index == vars::OptimizerTrace()) {
-    traces_->set_on((value.integer & 1) != 0);  // its first flag is "enabled"
+    traces_.set_on((value.integer & 1) != 0);  // its first flag is "enabled"
   } else if (index == vars::OptimizerTraceOffset() || index == vars::OptimizerTraceLimit()) {
-    traces_->SetWindow(Variable(vars::OptimizerTraceOffset()).integer,
-                       static_cast<uint64_t>(Variable(vars::OptimizerTraceLimit()).integer));
+    traces_.SetWindow(Variable(vars::OptimizerTraceOffset()).integer,
+                      static_cast<uint64_t>(Variable(vars::OptimizerTraceLimit()).integer));
   }
 }
 
-const std::string& Session::plan_variables() {
+const std::string& SessionSettings::PlanVariables(plan::SessionContext& session) {
   if (!plan_variables_.empty()) return plan_variables_;
   PutFixed(&plan_variables_, sql_mode_);
   PutFixed(&plan_variables_, connection_collation_->id);
@@ -114,11 +138,11 @@ const std::string& Session::plan_variables() {
   PutFixed(&plan_variables_, Variable(vars::GroupConcatMaxLen()).integer);
   PutFixed(&plan_variables_, Variable(vars::SqlAutoIsNull()).integer);
   PutLengthPrefixed(&plan_variables_, time_zone_);
-  plan_variables_.push_back(static_cast<char>(plan::PushesConditionsDown(*this)));
+  plan_variables_.push_back(static_cast<char>(plan::PushesConditionsDown(session)));
   return plan_variables_;
 }
 
-void Session::SetClientCollation(uint16_t id) {
+void SessionSettings::SetClientCollation(uint16_t id) {
   plan_variables_.clear();
   const types::Collation* collation = types::FindCollation(id);
   if (collation == nullptr || !IsClientCharset(*collation->charset)) {
@@ -134,7 +158,7 @@ void Session::SetClientCollation(uint16_t id) {
   variables_.Set(vars::CollationConnection(), Named(collation->name));
 }
 
-void Session::SetNames(std::string_view charset_name, std::string_view collation_name) {
+void SessionSettings::SetNames(std::string_view charset_name, std::string_view collation_name) {
   const types::Charset& charset =
       charset_name.empty() ? types::kUtf8mb4Charset : RequireCharset(charset_name);
   if (!IsClientCharset(charset)) {
@@ -153,7 +177,34 @@ void Session::SetNames(std::string_view charset_name, std::string_view collation
   }
 }
 
-void Session::SwapEnvironment(Environment* environment) {
+void SessionSettings::RestoreCollations(const types::Collation& client,
+                                        const types::Collation& connection,
+                                        const types::Collation* results) {
+  client_collation_ = &client;
+  connection_collation_ = &connection;
+  results_collation_ = results;
+  plan_variables_.clear();
+}
+
+void SessionSettings::SetSchema(std::string schema, const types::Collation* collation) {
+  schema_ = std::move(schema);
+  // Without a schema the server's collation stands for that of the schema.
+  if (collation == nullptr && schema_.empty())
+    collation = types::FindCollation(Variable(vars::CollationServer()).text);
+  if (collation != nullptr) {
+    VariableValue name;
+    name.text = collation->charset->name;
+    variables_.Set(vars::CharacterSetDatabase(), name);
+    name.text = collation->name;
+    variables_.Set(vars::CollationDatabase(), name);
+  }
+  if (Variable(vars::SessionTrackSchema()).integer != 0) {
+    changes_.schema_changed = true;
+    changes_.schema = schema_;
+  }
+}
+
+void SessionSettings::SwapEnvironment(Environment* environment) {
   std::swap(schema_, environment->schema);
   if (environment->sql_mode != sql_mode_) {
     std::swap(sql_mode_, environment->sql_mode);
@@ -169,11 +220,7 @@ void Session::SwapEnvironment(Environment* environment) {
   plan_variables_.clear();
 }
 
-void Session::RequireNoOpenTransaction(VariableIndex index) const {
-  if (in_transaction_) throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
-}
-
-void Session::ApplyVariable(VariableIndex index, VariableValue value) {
+void SessionSettings::ApplyVariable(VariableIndex index, VariableValue value) {
   index = NewestName(index);
   if (index == vars::CharacterSetClient() || index == vars::CharacterSetResults() ||
       index == vars::CharacterSetConnection() || index == vars::CharacterSetDatabase() ||
@@ -218,10 +265,9 @@ void Session::ApplyVariable(VariableIndex index, VariableValue value) {
     if (!mode) throw MakeError(ErrorCode::kWrongValueForVar, "sql_mode", value.integer);
     value.integer = static_cast<int64_t>(*mode);
   } else if (index == vars::Timestamp()) {
-    fixed_time_us_ = value.real > 0 ? std::llround(value.real * 1e6) : 0;
-    if (fixed_time_us_ != 0) statement_time_us_ = fixed_time_us_;
+    statement_.SetFixedTime(value.real > 0 ? std::llround(value.real * 1e6) : 0);
   } else if (index == vars::LastInsertId() || index == vars::Identity()) {
-    last_insert_id_ = static_cast<uint64_t>(value.integer);
+    statement_.set_last_insert_id(static_cast<uint64_t>(value.integer));
   } else if (index == vars::TimeZone()) {
     ValidateTimeZone(value.text);
   } else if (index == vars::MaxJoinSize()) {
@@ -232,7 +278,7 @@ void Session::ApplyVariable(VariableIndex index, VariableValue value) {
   TrackVariable(index);
 }
 
-void Session::TrackVariable(VariableIndex index) {
+void SessionSettings::TrackVariable(VariableIndex index) {
   if (!(capabilities_ & protocol::capability::kSessionTrack)) return;
   const std::string& tracked = Variable(vars::SessionTrackSystemVariables()).text;
   const VariableDef& def = AllVariables()[index];
@@ -243,29 +289,30 @@ void Session::TrackVariable(VariableIndex index) {
   changes_.variables.emplace_back(def.name, VariableText(def, Variable(index)));
 }
 
-VariableValue Session::CurrentValue(VariableIndex index, bool global) const {
+VariableValue SessionSettings::CurrentValue(VariableIndex index, bool global) const {
   if (index == vars::ReadOnly() || index == vars::SuperReadOnly() ||
       index == vars::InnodbReadOnly()) {
-    if (!server_.instance().is_writer()) return Whole(1);
-    return server_.globals().Get(index);
+    if (!instance_.is_writer()) return Whole(1);
+    return globals_.Get(index);
   }
   index = NewestName(index);
-  if (global) return server_.globals().Get(index);
-  if (!AllVariables()[index].has_session()) return server_.globals().Get(index);
-  if (index == vars::LastInsertId() || index == vars::Identity()) return Whole(last_insert_id_);
+  if (global) return globals_.Get(index);
+  if (!AllVariables()[index].has_session()) return globals_.Get(index);
+  if (index == vars::LastInsertId() || index == vars::Identity())
+    return Whole(statement_.last_insert_id());
   if (index == vars::PseudoThreadId()) return Whole(id_.value());
-  if (index == vars::WarningCount()) return Whole(warnings_before_);
-  if (index == vars::ErrorCount()) return Whole(errors_before_);
+  if (index == vars::WarningCount()) return Whole(statement_.previous_warning_count());
+  if (index == vars::ErrorCount()) return Whole(statement_.previous_error_count());
   if (index == vars::Timestamp()) {
     VariableValue value;
-    value.real = static_cast<double>(statement_time_us_) / 1e6;
+    value.real = static_cast<double>(statement_.time_us()) / 1e6;
     return value;
   }
   return Variable(index);
 }
 
-Value Session::SystemVariable(std::string_view name, plan::VariableScope scope, DataType* type,
-                              Arena* arena) {
+Value SessionSettings::SystemVariable(std::string_view name, plan::VariableScope scope,
+                                      DataType* type, Arena* arena) const {
   const VariableIndex index = FindVariable(name);
   if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
   const VariableDef& def = AllVariables()[index];
@@ -310,7 +357,7 @@ Value Session::SystemVariable(std::string_view name, plan::VariableScope scope, 
   return Value::String(arena->Copy(text));
 }
 
-uint64_t Session::UnsignedVariable(std::string_view name) {
+uint64_t SessionSettings::UnsignedVariable(std::string_view name) const {
   const VariableIndex index = FindVariable(name);
   if (index == kNoVariable) throw MakeError(ErrorCode::kUnknownSystemVariable, name);
   const VariableDef& def = AllVariables()[index];
@@ -319,14 +366,11 @@ uint64_t Session::UnsignedVariable(std::string_view name) {
   return static_cast<uint64_t>(value.integer);
 }
 
-uint64_t Session::memory_limit_bytes() const { return server_.memory_limits().session_bytes; }
-plan::TemporarySpace* Session::temporary_space() { return &server_.temporary_space(); }
-
-uint64_t Session::max_allowed_packet() const {
+uint64_t SessionSettings::max_allowed_packet() const {
   return static_cast<uint64_t>(Variable(vars::MaxAllowedPacket()).integer);
 }
 
-uint64_t Session::idle_timeout_ms() const {
+uint64_t SessionSettings::idle_timeout_ms() const {
   const bool interactive = (capabilities_ & protocol::capability::kInteractive) != 0;
   const VariableIndex index = interactive ? vars::InteractiveTimeout() : vars::WaitTimeout();
   return static_cast<uint64_t>(Variable(index).integer) * 1000;

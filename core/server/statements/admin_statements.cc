@@ -75,7 +75,7 @@ Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std
 
 void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_view schema,
                        std::string_view table) {
-  if (session.HasTemporaryTable(schema, table)) return;
+  if (session.resources().HasTemporaryTable(schema, table)) return;
   if (kind == sql::MaintainKind::kCheck)
     return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
   session.RequirePrivilege("SELECT", schema, table, "");
@@ -85,12 +85,14 @@ void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_vie
 /// What the session's table locks say to maintenance of the table; empty: nothing.
 std::string RefusedByLocks(Session& session, std::string_view schema, std::string_view table,
                            sql::MaintainKind kind) {
-  if (!session.HasLockedTables() || session.HasTemporaryTable(schema, table)) return {};
+  if (!session.resources().HasLockedTables() ||
+      session.resources().HasTemporaryTable(schema, table))
+    return {};
   const txn::Transaction::NamedTable named{schema, table, table};
   const bool reads = kind == sql::MaintainKind::kCheck || kind == sql::MaintainKind::kAnalyze;
   try {
-    if (reads) session.table_locks->CheckNamed(std::span(&named, 1));
-    if (!reads) session.table_locks->CheckChanged(schema, table);
+    if (reads) session.resources().table_locks()->CheckNamed(std::span(&named, 1));
+    if (!reads) session.resources().table_locks()->CheckChanged(schema, table);
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
     if (code != ErrorCode::kTableNotLocked && code != ErrorCode::kTableNotLockedForWrite &&
@@ -105,10 +107,10 @@ std::string RefusedByLocks(Session& session, std::string_view schema, std::strin
 
 exec::StatementResult Savepoints(StatementContext& context, const Statement& tree) {
   Session& session = context.session;
-  txn::Transaction* open = session.open_transaction();
+  txn::Transaction* open = session.transaction_state().current();
   if (tree.kind == Statement::Kind::kSavepoint) {
     // Outside a transaction a savepoint ends with its own statement.
-    if (open == nullptr && session.autocommit()) return {};
+    if (open == nullptr && session.settings().autocommit()) return {};
     session.OpenTransaction(/*explicitly=*/!context.runner.bracket().in_function())
         .Savepoint(sql::As<sql::SavepointStatement>(tree).name);
     session.counters().Add(Counted::kHandlerSavepoints);
@@ -132,17 +134,17 @@ void UseSchema(Session& session, std::string_view schema) {
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   for (std::string_view virtual_schema : {"information_schema", "performance_schema"}) {
     if (SameWord(schema, virtual_schema)) {
-      return session.set_schema(std::string(virtual_schema), &types::kUtf8mb3Collation);
+      return session.SetSchema(std::string(virtual_schema), &types::kUtf8mb3Collation);
     }
   }
   const catalog::SchemaPtr found =
       WithCatalog(session, [&](txn::CatalogView& view) { return view.FindSchema(schema); });
   if (!session.server().accounts().SeesSchema(session, schema)) {
-    const catalog::Account& account = session.bound_account->account;
+    const catalog::Account& account = session.security().bound_account()->account;
     throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
   }
   if (found == nullptr) throw MakeError(ErrorCode::kBadDbError, schema);
-  session.set_schema(std::string(schema), found->collation);
+  session.SetSchema(std::string(schema), found->collation);
 }
 
 bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& statement) {
@@ -164,7 +166,7 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   context.server.connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
     if (other.connection_id() != id) return;
     found = true;
-    mine = other.Describe().user == context.session.user();
+    mine = other.activity().Describe().user == context.session.user();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
   if (!mine && !context.server.accounts().IsAdministrator(context.session)) {

@@ -170,7 +170,7 @@ void RestoreConditions(Session& session, const ProgramRun::Handled& handled, boo
 
 /// Throws 1142, or 1347 for a view.
 void RequireTableToSum(Session& session, std::string_view schema, std::string_view name) {
-  if (session.HasTemporaryTable(schema, name)) return;
+  if (session.resources().HasTemporaryTable(schema, name)) return;
   session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
   const bool is_view = WithCatalog(session, [&](txn::CatalogView& catalog) {
     return catalog.FindView(schema, name) != nullptr;

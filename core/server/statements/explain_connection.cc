@@ -49,9 +49,9 @@ class SchemaOfAnother {
  public:
   SchemaOfAnother(Session& session, const std::string& schema)
       : session_(session), own_(session.current_schema()) {
-    session.set_schema(schema, nullptr);
+    session.SetSchema(schema, nullptr);
   }
-  ~SchemaOfAnother() { session_.set_schema(own_, nullptr); }
+  ~SchemaOfAnother() { session_.SetSchema(own_, nullptr); }
   SchemaOfAnother(const SchemaOfAnother&) = delete;
   SchemaOfAnother& operator=(const SchemaOfAnother&) = delete;
 
@@ -68,7 +68,7 @@ exec::StatementResult ExplainConnection(StatementContext& context,
       EvaluateConstant(context.runner, *statement.connection, context.text).AsUint()};
   std::optional<ProcessInfo> found;
   context.server.connections().ForEachConnection([&](Connection& connection) {
-    if (connection.id() == id) found = connection.session().Describe();
+    if (connection.id() == id) found = connection.session().activity().Describe();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
   if (found->user != context.session.user())

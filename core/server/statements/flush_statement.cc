@@ -27,8 +27,8 @@ void LockEverything(Session& session) {
   auto locks =
       std::make_shared<TableLocks>(*session.server().instance().transactions(),
                                    TableLocks::Scope::kEverything, session.connection_id());
-  locks->LockEverything(session.MetadataPatience());
-  session.table_locks = std::move(locks);
+  locks->LockEverything(session.MetadataLockWaitOptions());
+  session.resources().set_table_locks(std::move(locks));
 }
 
 /// FLUSH TABLES t … locks tables that a temporary one hides, and a view's tables only FOR EXPORT.
@@ -94,27 +94,28 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
       context.server.monitoring().query_log().Reopen();
       context.server.monitoring().audit_log().Reopen();
     }
-    if (kind == sql::FlushKind::kTables && session.handlers != nullptr) {
-      if (statement.tables.empty()) session.handlers->LosePositions("", "");
+    if (kind == sql::FlushKind::kTables && session.resources().handlers() != nullptr) {
+      if (statement.tables.empty()) session.resources().handlers()->LosePositions("", "");
       for (const sql::TableName& table : statement.tables) {
         const FullName name = ResolvedName(session, table);
-        session.handlers->LosePositions(name.first, name.second);
+        session.resources().handlers()->LosePositions(name.first, name.second);
       }
     }
     if (kind == sql::FlushKind::kPrivileges) context.server.accounts().usage().ForgetFailures();
   }
   const bool locks = statement.with_read_lock || statement.for_export;
-  if (locks && session.HasLockedTables()) throw MakeError(ErrorCode::kLockOrActiveTransaction);
-  if (session.HasLockedTables()) {
+  if (locks && session.resources().HasLockedTables())
+    throw MakeError(ErrorCode::kLockOrActiveTransaction);
+  if (session.resources().HasLockedTables()) {
     for (const sql::TableName& table : statement.tables) {
       const FullName name = ResolvedName(session, table);
-      session.table_locks->CheckChanged(name.first, name.second);
+      session.resources().table_locks()->CheckChanged(name.first, name.second);
     }
   }
   context.runner.committer().CommitAndWait();
   if (!locks) return {};
   if (statement.tables.empty()) {
-    if (session.table_locks == nullptr) LockEverything(session);
+    if (session.resources().table_locks() == nullptr) LockEverything(session);
     return {};
   }
   std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
@@ -124,7 +125,7 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
     }
     return named;
   });
-  if (session.table_locks == nullptr) LockNamedTables(session, std::move(wanted));
+  if (session.resources().table_locks() == nullptr) LockNamedTables(session, std::move(wanted));
   return {};
 }
 

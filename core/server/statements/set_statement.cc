@@ -61,7 +61,7 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
                        def.type == VariableType::kDouble;
   if (numeric) throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
   if (def.type == VariableType::kFlags) {
-    value = session.CurrentValue(index, global);  // flags that are not named stay
+    value = session.settings().CurrentValue(index, global);  // flags that are not named stay
     if (!ChangeFlags(def, text, &value)) ThrowWrongValue(def, given);
     return value;
   }
@@ -206,7 +206,7 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
   server.accounts().RequireDynamic(session, "SYSTEM_VARIABLES_ADMIN");
   // It would wait for this session's own locks.
   if ((index == vars::ReadOnly() || index == vars::SuperReadOnly()) &&
-      (session.HasLockedTables() || session.in_transaction())) {
+      (session.resources().HasLockedTables() || session.transaction_state().in_transaction())) {
     throw MakeError(ErrorCode::kLockOrActiveTransaction);
   }
   WarnOfSmallPacket(session, index, value);
@@ -268,20 +268,22 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   if (IsTransactionCharacteristic(index) && item.is_atat &&
       item.scope == sql::VariableScope::kDefault) {
     // SET @@transaction_isolation without a scope is for the next transaction only.
-    if (session.in_transaction()) throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
+    if (session.transaction_state().in_transaction())
+      throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
     if (index == vars::TransactionIsolation() || index == vars::TxIsolation()) {
-      session.next_transaction().isolation = static_cast<int>(value.integer);
+      session.transaction_state().next_transaction().isolation = static_cast<int>(value.integer);
     } else {
-      session.next_transaction().read_only = static_cast<int>(value.integer);
+      session.transaction_state().next_transaction().read_only = static_cast<int>(value.integer);
     }
     return;
   }
   // Turning autocommit on ends the open transaction.
-  if (index == vars::Autocommit() && value.integer != 0 && !session.autocommit()) {
-    if (session.xa != nullptr) session.xa->ThrowWrongState();
+  if (index == vars::Autocommit() && value.integer != 0 && !session.settings().autocommit()) {
+    if (session.transaction_state().xa() != nullptr)
+      session.transaction_state().xa()->ThrowWrongState();
     context.runner.committer().CommitAndWait();
   }
-  session.ApplyVariable(index, std::move(value));
+  session.settings().ApplyVariable(index, std::move(value));
 }
 
 }  // namespace
@@ -300,13 +302,13 @@ exec::StatementResult SetVariables(StatementContext& context,
         break;
       }
       case sql::SetTarget::kNames:
-        session.SetNames(item.charset, item.collation);
+        session.settings().SetNames(item.charset, item.collation);
         break;
       case sql::SetTarget::kCharset: {
         // SET CHARACTER SET: the connection's collation is the database's.
-        session.SetNames(item.charset, {});
-        VariableValue collation = session.Variable(vars::CollationDatabase());
-        session.ApplyVariable(vars::CollationConnection(), std::move(collation));
+        session.settings().SetNames(item.charset, {});
+        VariableValue collation = session.settings().Variable(vars::CollationDatabase());
+        session.settings().ApplyVariable(vars::CollationConnection(), std::move(collation));
         break;
       }
       case sql::SetTarget::kLocalVariable:

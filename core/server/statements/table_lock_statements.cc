@@ -95,9 +95,10 @@ void LockNamedTables(Session& session, std::vector<TableLocks::Wanted> wanted) {
   auto locks = std::make_shared<TableLocks>(*session.server().instance().transactions(),
                                             TableLocks::Scope::kNamed, session.connection_id());
   const size_t count = wanted.size();
-  locks->Lock(std::move(wanted), session.MetadataPatience());
-  if (session.waits().statement_lock_ns() == 0) session.work().immediate_table_locks += count;
-  session.table_locks = std::move(locks);
+  locks->Lock(std::move(wanted), session.MetadataLockWaitOptions());
+  if (session.activity().waits().statement_lock_ns() == 0)
+    session.work().immediate_table_locks += count;
+  session.resources().set_table_locks(std::move(locks));
 }
 
 std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
@@ -111,7 +112,8 @@ std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
     for (const sql::AlterItem* item : alter->items) {
       if (item->action != sql::AlterAction::kRenameTable) continue;
       const FullName from = ResolvedName(session, alter->name);
-      if (session.HasTemporaryTable(from.first, from.second)) continue;  // nobody else sees it
+      if (session.resources().HasTemporaryTable(from.first, from.second))
+        continue;  // nobody else sees it
       renames.push_back({from, ResolvedName(session, item->table)});
     }
   }
@@ -157,7 +159,7 @@ bool ChangesOwnTablesOnly(Session& session, const Statement& tree) {
     return false;
   const std::vector<FullName> names = TablesChangedBy(session, tree);
   return !names.empty() && std::all_of(names.begin(), names.end(), [&](const FullName& name) {
-    return session.HasTemporaryTable(name.first, name.second);
+    return session.resources().HasTemporaryTable(name.first, name.second);
   });
 }
 
@@ -165,7 +167,7 @@ exec::StatementResult LockTables(StatementContext& context,
                                  const sql::LockTablesStatement& statement) {
   Session& session = context.session;
   context.runner.committer().CommitAndWait();
-  if (session.HasLockedTables()) session.ReleaseTableLocks();
+  if (session.resources().HasLockedTables()) session.resources().ReleaseTableLocks();
   std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
     std::vector<TableLocks::Wanted> named;
     for (const sql::LockTableItem& item : statement.items) {
@@ -173,11 +175,12 @@ exec::StatementResult LockTables(StatementContext& context,
                 item.lock == sql::TableLock::kWrite, &named);
     }
     AddTablesUnderMerge(session, &named);
-    if (session.transaction_read_only() && std::ranges::any_of(named, &TableLocks::Wanted::write))
+    if (session.transaction_state().read_only() &&
+        std::ranges::any_of(named, &TableLocks::Wanted::write))
       throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
     return named;
   });
-  if (session.table_locks == nullptr) {
+  if (session.resources().table_locks() == nullptr) {
     LockNamedTables(session, std::move(wanted));
   } else if (std::any_of(wanted.begin(), wanted.end(), [](const auto& w) { return w.write; })) {
     throw MakeError(ErrorCode::kCantUpdateWithReadlock);
@@ -187,8 +190,8 @@ exec::StatementResult LockTables(StatementContext& context,
 
 exec::StatementResult UnlockTables(StatementContext& context) {
   // The lock on everything is no part of a transaction: what is open goes on without it.
-  if (context.session.HasLockedTables()) context.runner.committer().CommitAndWait();
-  context.session.ReleaseTableLocks();
+  if (context.session.resources().HasLockedTables()) context.runner.committer().CommitAndWait();
+  context.session.resources().ReleaseTableLocks();
   return {};
 }
 
@@ -200,11 +203,11 @@ exec::StatementResult LockInstance(StatementContext& context,
     throw MakeError(ErrorCode::kSpecificAccessDeniedError, "BACKUP_ADMIN");
   }
   if (statement.unlock) {
-    session.backup_lock.reset();
-  } else if (session.backup_lock == nullptr) {
+    session.resources().set_backup_lock(nullptr);
+  } else if (session.resources().backup_lock() == nullptr) {
     auto lock = std::make_unique<txn::InstanceLock>(*context.server.instance().transactions());
-    lock->ForBackup(session.MetadataPatience());
-    session.backup_lock = std::move(lock);
+    lock->ForBackup(session.MetadataLockWaitOptions());
+    session.resources().set_backup_lock(std::move(lock));
   }
   return {};
 }
@@ -259,13 +262,13 @@ std::vector<FullName> TableOfTriggers(Session& session, const Statement& tree) {
 
 LockedDefinitions::LockedDefinitions(Session& session, const Statement& tree) : session_(session) {
   using Kind = Statement::Kind;
-  if (!session.HasLockedTables()) return;
+  if (!session.resources().HasLockedTables()) return;
   RefuseBesideLocks(tree);
-  TableLocks& locks = *session.table_locks;
+  TableLocks& locks = *session.resources().table_locks();
   for (const FullName& name : TablesChangedBy(session, tree)) {
     // CREATE TABLE of one that is locked changes nothing: it says that there is one.
     if (tree.kind == Kind::kCreateTable && locks.Has(name.first, name.second)) continue;
-    if (!session.HasTemporaryTable(name.first, name.second)) {
+    if (!session.resources().HasTemporaryTable(name.first, name.second)) {
       locks.CheckChanged(name.first, name.second);
       if (tree.kind == Kind::kDropTable) gone_.push_back(name);
     }
@@ -278,13 +281,13 @@ LockedDefinitions::LockedDefinitions(Session& session, const Statement& tree) : 
 
 // A renamed table stays locked, under its new name.
 void LockedDefinitions::LockNewNames(const std::vector<std::pair<FullName, FullName>>& renames) {
-  TableLocks& locks = *session_.table_locks;
+  TableLocks& locks = *session_.resources().table_locks();
   std::set<FullName> names, live;
   for (const auto& [from, to] : renames) {
     locks.CheckChanged(from.first, from.second);
     if (!locks.HasForItself(to.first, to.second)) {
       locks.Lock(locks.Renamed(from.first, from.second, to.first, to.second),
-                 session_.MetadataPatience());
+                 session_.MetadataLockWaitOptions());
       added_.push_back(to);
     }
     names.insert({from, to});
@@ -297,15 +300,18 @@ void LockedDefinitions::LockNewNames(const std::vector<std::pair<FullName, FullN
 }
 
 LockedDefinitions::~LockedDefinitions() {
-  if (session_.table_locks == nullptr) return;
-  for (const FullName& name : added_) session_.table_locks->Forget(name.first, name.second);
+  if (session_.resources().table_locks() == nullptr) return;
+  for (const FullName& name : added_)
+    session_.resources().table_locks()->Forget(name.first, name.second);
 }
 
 void LockedDefinitions::Committed() {
-  for (const FullName& name : gone_) session_.table_locks->Forget(name.first, name.second);
+  for (const FullName& name : gone_)
+    session_.resources().table_locks()->Forget(name.first, name.second);
   added_.clear();
   // As if UNLOCK TABLES had been said: a session whose every locked table is gone has none locked.
-  if (!gone_.empty() && session_.table_locks->empty()) session_.ReleaseTableLocks();
+  if (!gone_.empty() && session_.resources().table_locks()->empty())
+    session_.resources().ReleaseTableLocks();
 }
 
 }  // namespace sixfold::server

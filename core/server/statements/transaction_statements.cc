@@ -43,29 +43,30 @@ int IsolationIndex(sql::IsolationLevel level) {
 
 bool ChainsTransaction(Session& session, sql::YesNo written) {
   if (written != sql::YesNo::kNotWritten) return written == sql::YesNo::kYes;
-  return session.Variable(vars::CompletionType()).integer == kCompletionChain;
+  return session.settings().Variable(vars::CompletionType()).integer == kCompletionChain;
 }
 
 bool ReleasesConnection(Session& session, sql::YesNo written) {
   if (written != sql::YesNo::kNotWritten) return written == sql::YesNo::kYes;
-  return session.Variable(vars::CompletionType()).integer == kCompletionRelease;
+  return session.settings().Variable(vars::CompletionType()).integer == kCompletionRelease;
 }
 
 void EndTransactionScope(Session& session, bool chain) {
-  const bool read_only = session.transaction_read_only();
+  const bool read_only = session.transaction_state().read_only();
   int isolation = -1;
-  if (chain && session.open_transaction() != nullptr) {
-    isolation = static_cast<int>(session.open_transaction()->options().isolation);
+  if (chain && session.transaction_state().current() != nullptr) {
+    isolation = static_cast<int>(session.transaction_state().current()->options().isolation);
   }
-  session.TakeTransaction().reset();
+  session.transaction_state().Detach().reset();
   if (!chain) return;
-  session.next_transaction().isolation = isolation;
-  session.next_transaction().start_read_only = read_only;
+  session.transaction_state().next_transaction().isolation = isolation;
+  session.transaction_state().next_transaction().start_read_only = read_only;
   session.OpenTransaction(/*explicitly=*/true);
 }
 
 void WarnOfTemporaryTables(Session& session) {
-  const Session::TemporaryChanges changes = session.temporary_changes();
+  const TransactionState::TemporaryChanges changes =
+      session.transaction_state().temporary_changes();
   if (changes.created)
     session.diagnostics().Warn(ErrorCode::kWarningNotCompleteRollbackWithCreatedTempTable);
   if (changes.dropped)
@@ -76,11 +77,11 @@ exec::StatementResult StartTransaction(StatementContext& context,
                                        const sql::StartTransactionStatement& statement) {
   Session& session = context.session;
   context.runner.committer().CommitAndWait();
-  if (session.HasLockedTables()) session.ReleaseTableLocks();
+  if (session.resources().HasLockedTables()) session.resources().ReleaseTableLocks();
   if (statement.access != sql::AccessMode::kNotWritten) {
     const bool read_only = statement.access == sql::AccessMode::kReadOnly;
-    session.next_transaction().start_read_only = read_only;
-    session.next_transaction().read_only = read_only ? 1 : 0;
+    session.transaction_state().next_transaction().start_read_only = read_only;
+    session.transaction_state().next_transaction().read_only = read_only ? 1 : 0;
   }
   txn::Transaction& transaction = session.OpenTransaction(/*explicitly=*/true);
   if (statement.consistent_snapshot) transaction.TakeSnapshot();
@@ -91,8 +92,8 @@ exec::StatementResult Rollback(StatementContext& context, const sql::RollbackSta
   Session& session = context.session;
   const bool chain = ChainsTransaction(session, statement.chain);
   context.release = ReleasesConnection(session, statement.release);
-  if (session.open_transaction() != nullptr) {
-    session.open_transaction()->Rollback();
+  if (session.transaction_state().current() != nullptr) {
+    session.transaction_state().current()->Rollback();
     session.counters().Add(Counted::kHandlerRollbacks);
   }
   WarnOfTemporaryTables(session);
@@ -109,16 +110,17 @@ exec::StatementResult SetTransaction(StatementContext& context,
                             : (statement.access == sql::AccessMode::kReadOnly ? 1 : 0);
   switch (statement.scope) {
     case sql::VariableScope::kDefault:
-      if (session.in_transaction()) throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
-      if (isolation >= 0) session.next_transaction().isolation = isolation;
-      if (read_only >= 0) session.next_transaction().read_only = read_only;
+      if (session.transaction_state().in_transaction())
+        throw MakeError(ErrorCode::kCantChangeTxCharacteristics);
+      if (isolation >= 0) session.transaction_state().next_transaction().isolation = isolation;
+      if (read_only >= 0) session.transaction_state().next_transaction().read_only = read_only;
       return {};
     case sql::VariableScope::kSession:
       if (isolation >= 0) {
-        session.ApplyVariable(vars::TransactionIsolation(), WholeNumber(isolation));
+        session.settings().ApplyVariable(vars::TransactionIsolation(), WholeNumber(isolation));
       }
       if (read_only >= 0) {
-        session.ApplyVariable(vars::TransactionReadOnly(), WholeNumber(read_only));
+        session.settings().ApplyVariable(vars::TransactionReadOnly(), WholeNumber(read_only));
       }
       return {};
     case sql::VariableScope::kGlobal:

@@ -37,35 +37,40 @@ txn::PreparedTransactions& Branches(Session& session) {
 }
 
 bool IsIn(const Session& session, const Xid& xid) {
-  return session.xa != nullptr && session.xa->xid() == xid &&
-         session.xa->xid().format_id == xid.format_id;
+  return session.transaction_state().xa() != nullptr &&
+         session.transaction_state().xa()->xid() == xid &&
+         session.transaction_state().xa()->xid().format_id == xid.format_id;
 }
 
 void Start(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   if (statement.join || statement.resume) throw MakeError(ErrorCode::kXaerInval);
-  if (session.xa != nullptr) session.xa->ThrowWrongState();
-  if (session.HasLockedTables() || session.in_transaction()) {
+  if (session.transaction_state().xa() != nullptr)
+    session.transaction_state().xa()->ThrowWrongState();
+  if (session.resources().HasLockedTables() || session.transaction_state().in_transaction()) {
     throw MakeError(ErrorCode::kXaerOutside);
   }
-  session.xa = std::make_unique<XaBranch>(Branches(session), XidOf(statement));
+  session.transaction_state().set_xa(
+      std::make_unique<XaBranch>(Branches(session), XidOf(statement)));
   session.OpenTransaction(/*explicitly=*/true);
 }
 
 void End(Session& session, const sql::XaStatement& statement) {
   if (statement.suspend) throw MakeError(ErrorCode::kXaerInval);
-  if (session.xa == nullptr) throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
-  if (session.xa->state() != State::kActive) session.xa->ThrowWrongState();
+  if (session.transaction_state().xa() == nullptr)
+    throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
+  if (session.transaction_state().xa()->state() != State::kActive)
+    session.transaction_state().xa()->ThrowWrongState();
   if (!IsIn(session, XidOf(statement))) throw MakeError(ErrorCode::kXaerNota);
-  session.xa->RequireWhole();
-  session.xa->set_state(State::kIdle);
+  session.transaction_state().xa()->RequireWhole();
+  session.transaction_state().xa()->set_state(State::kIdle);
 }
 
 /// The session's part in the branch is over.
 void Leave(Session& session) {
-  session.DropTransaction();
+  session.transaction_state().Rollback();
   EndTransactionScope(session, /*chain=*/false);
-  session.xa.reset();
+  session.transaction_state().set_xa(nullptr);
 }
 
 void CheckOutcome(StatementContext& context, CommitResult result) {
@@ -81,8 +86,9 @@ void CheckOutcome(StatementContext& context, CommitResult result) {
 class XaCommitLock {
  public:
   explicit XaCommitLock(Session& session) : lock_(*session.server().instance().transactions()) {
-    const bool keeps_others_out = session.table_locks != nullptr && !session.HasLockedTables();
-    if (!keeps_others_out) lock_.ForCommit(session.MetadataPatience());
+    const bool keeps_others_out =
+        session.resources().table_locks() != nullptr && !session.resources().HasLockedTables();
+    if (!keeps_others_out) lock_.ForCommit(session.MetadataLockWaitOptions());
   }
 
  private:
@@ -93,9 +99,9 @@ class XaCommitLock {
 class WaitForLog {
  public:
   explicit WaitForLog(Session& session) : session_(session) {
-    session.set_waits_for(txn::WaitFor::kCommit);
+    session.activity().set_waits_for(txn::WaitFor::kCommit);
   }
-  ~WaitForLog() { session_.set_waits_for(txn::WaitFor::kNothing); }
+  ~WaitForLog() { session_.activity().set_waits_for(txn::WaitFor::kNothing); }
 
  private:
   Session& session_;
@@ -104,29 +110,31 @@ class WaitForLog {
 void Prepare(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   const Xid xid = XidOf(statement);
-  if (session.xa == nullptr) throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
-  if (session.xa->state() != State::kIdle) session.xa->ThrowWrongState();
+  if (session.transaction_state().xa() == nullptr)
+    throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
+  if (session.transaction_state().xa()->state() != State::kIdle)
+    session.transaction_state().xa()->ThrowWrongState();
   if (!IsIn(session, xid)) throw MakeError(ErrorCode::kXaerNota);
   session.OpenTransaction(/*explicitly=*/true);
   const XaCommitLock lock(session);
   const CommitResult result = [&] {
     const WaitForLog wait(session);
-    return Branches(session).Prepare(session.TakeTransaction(), xid);
+    return Branches(session).Prepare(session.transaction_state().Detach(), xid);
   }();
-  session.xa->LeaveName();
+  session.transaction_state().xa()->LeaveName();
   EndTransactionScope(session, /*chain=*/false);
   if (result == CommitResult::kOk) session.counters().Add(Counted::kHandlerPrepares);
   if (result == CommitResult::kOk && !DetachesOnPrepare(session)) {
-    session.xa->set_state(State::kPrepared);
+    session.transaction_state().xa()->set_state(State::kPrepared);
   } else {
-    session.xa.reset();
+    session.transaction_state().set_xa(nullptr);
   }
   CheckOutcome(context, result);
 }
 
 void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
   Session& session = context.session;
-  if (session.xa == nullptr && session.in_transaction()) {
+  if (session.transaction_state().xa() == nullptr && session.transaction_state().in_transaction()) {
     throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
   }
   const XaCommitLock lock(session);
@@ -137,41 +145,47 @@ void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
   if (!result) throw MakeError(ErrorCode::kXaerNota);
   if (*result == CommitResult::kOk)
     session.counters().Add(commit ? Counted::kHandlerCommits : Counted::kHandlerRollbacks);
-  if (*result == CommitResult::kOk && IsIn(session, xid)) session.xa.reset();
+  if (*result == CommitResult::kOk && IsIn(session, xid))
+    session.transaction_state().set_xa(nullptr);
   CheckOutcome(context, *result);
 }
 
 void Commit(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   const Xid xid = XidOf(statement);
-  if (session.xa != nullptr && !IsIn(session, xid)) session.xa->ThrowWrongState();
-  if (session.xa == nullptr) return DecidePrepared(context, xid, /*commit=*/true);
-  switch (session.xa->state()) {
+  if (session.transaction_state().xa() != nullptr && !IsIn(session, xid))
+    session.transaction_state().xa()->ThrowWrongState();
+  if (session.transaction_state().xa() == nullptr)
+    return DecidePrepared(context, xid, /*commit=*/true);
+  switch (session.transaction_state().xa()->state()) {
     case State::kPrepared:
-      if (statement.one_phase) session.xa->ThrowWrongState();
+      if (statement.one_phase) session.transaction_state().xa()->ThrowWrongState();
       return DecidePrepared(context, xid, /*commit=*/true);
     case State::kIdle:
-      if (!statement.one_phase) session.xa->ThrowWrongState();
-      session.xa.reset();
+      if (!statement.one_phase) session.transaction_state().xa()->ThrowWrongState();
+      session.transaction_state().set_xa(nullptr);
       return context.runner.committer().CommitAndWait();
     case State::kRollbackOnly: {
-      const auto branch = std::move(session.xa);
+      const auto branch = session.transaction_state().DetachXa();
       Leave(session);
       return branch->RequireWhole();
     }
     case State::kActive:
-      session.xa->ThrowWrongState();
+      session.transaction_state().xa()->ThrowWrongState();
   }
 }
 
 void Rollback(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   const Xid xid = XidOf(statement);
-  if (session.xa != nullptr && !IsIn(session, xid)) session.xa->ThrowWrongState();
-  if (session.xa == nullptr || session.xa->state() == State::kPrepared) {
+  if (session.transaction_state().xa() != nullptr && !IsIn(session, xid))
+    session.transaction_state().xa()->ThrowWrongState();
+  if (session.transaction_state().xa() == nullptr ||
+      session.transaction_state().xa()->state() == State::kPrepared) {
     return DecidePrepared(context, xid, /*commit=*/false);
   }
-  if (session.xa->state() == State::kActive) session.xa->ThrowWrongState();
+  if (session.transaction_state().xa()->state() == State::kActive)
+    session.transaction_state().xa()->ThrowWrongState();
   Leave(session);
 }
 
@@ -242,8 +256,9 @@ void RequireAllowedInXa(Session& session, const sql::Statement& tree) {
   using Kind = sql::Statement::Kind;
   const bool savepoint = tree.kind == Kind::kSavepoint || tree.kind == Kind::kRollbackToSavepoint ||
                          tree.kind == Kind::kReleaseSavepoint;
-  if (EndsTransaction(tree) || (savepoint && session.xa->state() != State::kActive)) {
-    session.xa->ThrowWrongState();
+  if (EndsTransaction(tree) ||
+      (savepoint && session.transaction_state().xa()->state() != State::kActive)) {
+    session.transaction_state().xa()->ThrowWrongState();
   }
   if (exec::IsTemporaryDdl(tree) && DetachesOnPrepare(session)) {
     throw MakeError(ErrorCode::kXaTempTable);
@@ -252,8 +267,10 @@ void RequireAllowedInXa(Session& session, const sql::Statement& tree) {
 
 void RequireTablesAllowedInXa(Session& session, const exec::PreparedStatement& plan) {
   for (const txn::Transaction::NamedTable& named : plan.tables()) {
-    if (session.xa->state() != State::kActive) session.xa->ThrowWrongState();
-    if (session.HasTemporaryTable(named.schema, named.table) && DetachesOnPrepare(session)) {
+    if (session.transaction_state().xa()->state() != State::kActive)
+      session.transaction_state().xa()->ThrowWrongState();
+    if (session.resources().HasTemporaryTable(named.schema, named.table) &&
+        DetachesOnPrepare(session)) {
       throw MakeError(ErrorCode::kXaTempTable);
     }
   }

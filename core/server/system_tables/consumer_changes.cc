@@ -36,7 +36,8 @@ bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
   if (!runner.server().accounts().WasGranted(session, catalog::Privilege::kUpdate,
                                              "performance_schema", "setup_consumers")) {
     throw MakeError(ErrorCode::kTableaccessDeniedError, "UPDATE",
-                    session.bound_account->account.user, session.host(), "setup_consumers");
+                    session.security().bound_account()->account.user, session.host(),
+                    "setup_consumers");
   }
   const std::string wanted =
       UpperName(EvaluateExpression(runner, *update.assignments[0].value, request.text).AsText());

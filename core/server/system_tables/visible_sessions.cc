@@ -19,7 +19,7 @@ bool SeesAllSessions(Session& session) {
 
 void ForEachSession(Session& session, bool all, const std::function<void(Session&)>& visit) {
   session.server().connections().ForEachSession([&](Session& other, bool logged_in) {
-    if (logged_in && (all || other.Describe().user == session.user())) visit(other);
+    if (logged_in && (all || other.activity().Describe().user == session.user())) visit(other);
   });
 }
 
@@ -44,10 +44,11 @@ std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session
   }
   ForEachSession(session, all, [&](Session& other) {
     GroupTotals* totals =
-        group_of(other.connection_id().value(), other.Describe().user, other.host());
+        group_of(other.connection_id().value(), other.activity().Describe().user, other.host());
     ++totals->current_connections;
     ++totals->total_connections;
-    other.WithHistory([&](StatementHistory& history) { AddSums(&totals->sums, history.sums()); });
+    other.activity().WithHistory(
+        [&](StatementHistory& history) { AddSums(&totals->sums, history.sums()); });
   });
   return groups;
 }

@@ -2,7 +2,7 @@
 //
 // A session starts from the globals as they stand at its login and shares that snapshot until it
 // sets something itself. Reading and writing of values only: what a change means for the session
-// (character sets, time zone …) is Session::ApplyVariable's.
+// (character sets, time zone …) is SessionSettings::ApplyVariable's.
 #pragma once
 
 #include <map>

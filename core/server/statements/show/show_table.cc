@@ -152,7 +152,7 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context,
   // Before it is looked for: who may not see it does not learn whether it is there.
   if (wants_view) {
     session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
-  } else if (!session.HasTemporaryTable(schema, name)) {
+  } else if (!session.resources().HasTemporaryTable(schema, name)) {
     context.server.accounts().RequireOnTable(session, "SHOW", schema, name);
   }
   const auto [table, view] = FindTableAndView(context, schema, name);

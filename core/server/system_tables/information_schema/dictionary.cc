@@ -175,8 +175,8 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
     UsedNames names;
     try {
       std::string database = view.schema;
-      session.SwapSchema(&database);
-      const absl::Cleanup back = [&] { session.SwapSchema(&database); };
+      session.settings().SwapSchema(&database);
+      const absl::Cleanup back = [&] { session.settings().SwapSchema(&database); };
       // Not all that is behind a view need be in its reader's sight.
       session.RunAs(
           view.security_invoker || view.version == 0 ? session.account() : view.definer, [&] {

@@ -52,7 +52,7 @@ void FillVariablesOf(Session& session, bool global, bool capitals, const Virtual
     if (def.name.starts_with("validate_password.") &&
         session.UnsignedVariable("sixfold_validate_password") == 0)
       continue;
-    const VariableValue value = session.CurrentValue(index, global);
+    const VariableValue value = session.settings().CurrentValue(index, global);
     row.Text(capitals ? InCapitals(def.name) : std::string(def.name));
     row.Text(value.null ? std::string() : VariableText(def, value)).Send();
   }
@@ -98,7 +98,7 @@ void FillProcesslist(Session& session, const VirtualHints&, VirtualRow& row) {
   const bool all = server.accounts().HasGlobal(session, catalog::Privilege::kProcess);
   std::vector<ProcessInfo> processes;
   server.connections().ForEachSession([&](Session& other, bool logged_in) {
-    ProcessInfo info = other.Describe();
+    ProcessInfo info = other.activity().Describe();
     if (!logged_in) info.user = "unauthenticated user";
     if (all || info.user == session.user()) processes.push_back(std::move(info));
   });
@@ -262,7 +262,7 @@ constexpr Column kConnectAttributes[] = {{"PROCESSLIST_ID", Type::kUint, 0, fals
 template <bool kOwnOnly>
 void FillConnectAttributes(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {
-    return std::pair(other.Describe().user, other.connect_attributes());
+    return std::pair(other.activity().Describe().user, other.activity().connect_attributes());
   };
   for (const auto& [id, other] : OfVisibleSessions(session, of)) {
     if (kOwnOnly && other.first != session.user()) continue;

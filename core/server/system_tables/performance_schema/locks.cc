@@ -200,11 +200,12 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   std::vector<Open> all;
   const int64_t now_us = session.server().clock().WallMicros();
   session.server().connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
-    const int64_t since_us = other.transaction_since_us();
+    const int64_t since_us = other.activity().transaction_since_us();
     if (since_us == 0) return;
-    const auto waited_us = static_cast<int64_t>(other.waits().last().took_ns / 1000);
-    all.push_back({other.Describe(), since_us, other.waiting() ? now_us - waited_us : 0,
-                   other.transaction_rows(), other.transaction_traits()});
+    const auto waited_us = static_cast<int64_t>(other.activity().waits().last().took_ns / 1000);
+    all.push_back({other.activity().Describe(), since_us,
+                   other.activity().waiting() ? now_us - waited_us : 0,
+                   other.activity().transaction_rows(), other.activity().transaction_traits()});
   });
   const auto time = [&session](int64_t us) { return LocalDatetime(session, us / 1'000'000); };
   for (const Open& open : all) {

@@ -48,7 +48,7 @@ constexpr Column kThreads[] = {{"THREAD_ID", Type::kUint, 0, false},
 /// A session has no thread of its own: its connection's number stands for one.
 void FillThreads(Session& session, const VirtualHints&, VirtualRow& row) {
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
-  const auto of = [](Session& other) { return other.Describe(); };
+  const auto of = [](Session& other) { return other.activity().Describe(); };
   for (const auto& [thread, info] : OfVisibleSessions(session, of)) {
     row.Uint(info.id).Text("thread/sql/one_connection").Text("FOREGROUND").Uint(info.id);
     row.Text(info.user).Text(HostPart(info.host)).TextOrNull(info.schema).Text(info.command);

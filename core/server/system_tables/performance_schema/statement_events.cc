@@ -71,14 +71,14 @@ struct CurrentStatement {
 
 /// What the session runs or, if it is idle, ran last.
 CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
-  const ProcessInfo process = session.DescribeActive();
-  const FinishedStatement last = session.DescribeLast();
+  const ProcessInfo process = session.activity().DescribeActive();
+  const FinishedStatement last = session.activity().DescribeLast();
   if (!process.has_info) return {last, false};
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
   const uint64_t elapsed_us = (now_ms - std::min(now_ms, process.since_ms)) * 1000;
   return {
       {.event_id = last.event_id + 1,
-       .event = session.running_event(),
+       .event = session.activity().running_event(),
        .text = std::string(BeginningOf(process.info, StatementHistory::kMaxTextBytes)),
        .schema = process.schema,
        .run = {.began_us = now_us - static_cast<int64_t>(elapsed_us), .elapsed_us = elapsed_us}},
@@ -96,7 +96,7 @@ void FillCurrentStatements(Session& session, const VirtualHints&, VirtualRow& ro
 void FillStatementHistory(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {
     std::vector<FinishedStatement> recent;
-    other.WithHistory([&](StatementHistory& history) { recent = history.Recent(); });
+    other.activity().WithHistory([&](StatementHistory& history) { recent = history.Recent(); });
     return recent;
   };
   StatementRows rows(session, row);
@@ -107,7 +107,7 @@ void FillStatementHistory(Session& session, const VirtualHints&, VirtualRow& row
 
 void ForgetStatementHistory(Session& session) {
   ForEachVisibleSession(session, [](Session& other) {
-    other.WithHistory([](StatementHistory& history) { history.ForgetRecent(); });
+    other.activity().WithHistory([](StatementHistory& history) { history.ForgetRecent(); });
   });
 }
 
@@ -127,7 +127,8 @@ void ForgetLongHistory(Session& session) {
 /// The open ones. A transaction's number is when it began: no two of a session have the same.
 void FillCurrentTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {
-    return std::pair(other.transaction_since_us(), other.transaction_traits());
+    return std::pair(other.activity().transaction_since_us(),
+                     other.activity().transaction_traits());
   };
   const EventTimer timer(session.server());
   for (const auto& [thread, transaction] : OfVisibleSessions(session, of)) {

@@ -30,14 +30,15 @@ void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
 void ForgetStatementSums(Session& session) {
   session.server().monitoring().past_statements().ForgetSums();
   session.server().connections().ForEachConnection([](Connection& connection) {
-    connection.session().WithHistory([](StatementHistory& history) { history.sums().clear(); });
+    connection.session().activity().WithHistory(
+        [](StatementHistory& history) { history.sums().clear(); });
   });
 }
 
 void FillPreparedStatements(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {
     std::map<uint64_t, PreparedFigures> prepared;
-    other.WithHistory([&](StatementHistory& history) { prepared = history.prepared(); });
+    other.activity().WithHistory([&](StatementHistory& history) { prepared = history.prepared(); });
     return prepared;
   };
   for (const auto& [thread, prepared] : OfVisibleSessions(session, of)) {
@@ -72,7 +73,7 @@ void FillStatusBy(Session& session, const VirtualHints&, VirtualRow& row) {
 
 void FillThreadStatus(Session& session, const VirtualHints& hints, VirtualRow& row) {
   FillStatusBy<Grouping::kThread>(session, hints, row);
-  const auto of = [](Session& other) { return other.Describe(); };
+  const auto of = [](Session& other) { return other.activity().Describe(); };
   for (const auto& [thread, process] : OfVisibleSessions(session, of)) {
     row.Uint(thread).Text("Ssl_cipher").Text(process.tls_cipher).Send();
     row.Uint(thread).Text("Ssl_version").Text(process.tls_version).Send();

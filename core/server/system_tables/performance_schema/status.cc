@@ -287,7 +287,7 @@ void AddCounts(const auto& counters, StatusLines* lines) {
 }
 
 void AddTlsStatus(Session& session, StatusLines* lines) {
-  const auto* tls = session.tls;
+  const auto* tls = session.security().tls();
   lines->emplace_back("Ssl_cipher", tls == nullptr ? "" : std::string(tls->cipher()));
   lines->emplace_back("Ssl_version", tls == nullptr ? "" : std::string(tls->version()));
   lines->emplace_back("Ssl_sessions_reused", tls != nullptr && tls->resumed() ? "1" : "0");
@@ -312,8 +312,8 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
     lines.emplace_back(name, fmt::format("{}", server.monitoring().counters().Get(what)));
   uint64_t running = 0, waiting = 0;
   server.connections().ForEachConnection([&](Connection& connection) {
-    if (connection.session().Describe().has_info) ++running;
-    if (connection.session().waits_for() == txn::WaitFor::kRow) ++waiting;
+    if (connection.session().activity().Describe().has_info) ++running;
+    if (connection.session().activity().waits_for() == txn::WaitFor::kRow) ++waiting;
   });
   const WaitsByKind all_waits = AllWaits(server.monitoring().past_waits(), server.connections());
   const WaitSums& table_waits = all_waits[static_cast<size_t>(txn::WaitFor::kTableMetadata)];
@@ -347,7 +347,8 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   lines.emplace_back("Performance_schema_digest_lost",
                      std::to_string(server.monitoring().statement_digests().lost()));
   AddTlsStatus(session, &lines);
-  const std::string_view compression = protocol::Compression::NameOf(session.capabilities());
+  const std::string_view compression =
+      protocol::Compression::NameOf(session.settings().capabilities());
   lines.emplace_back("Compression", compression.empty() ? "OFF" : "ON");
   lines.emplace_back("Compression_algorithm", compression);
   lines.emplace_back("Innodb_page_size", "16384");

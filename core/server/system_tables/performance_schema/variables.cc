@@ -24,7 +24,7 @@ void FillUserVariables(Session& session, const VirtualHints&, VirtualRow& row) {
 void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view wanted = hints.Get("VARIABLE_NAME");
   const VariableIndex only = wanted.empty() ? kNoVariable : FindVariable(wanted);
-  const auto of = [](Session& other) { return other.variables().Copy(); };
+  const auto of = [](Session& other) { return other.settings().variables().Copy(); };
   for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
     for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
       const VariableDef& def = AllVariables()[index];
@@ -39,7 +39,7 @@ void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow
 std::string_view SourceOf(Session& session, VariableIndex index, bool persisted) {
   const VariableDef& def = AllVariables()[index];
   const VariableValue global = session.server().globals().Get(index);
-  if (def.has_session() && session.Variable(index) != global) return "DYNAMIC";
+  if (def.has_session() && session.settings().Variable(index) != global) return "DYNAMIC";
   if (persisted) return "PERSISTED";
   if (global == VariableDefault(def)) return "COMPILED";
   return def.read_only ? "GLOBAL" : "DYNAMIC";

@@ -79,7 +79,7 @@ void FillAllWaits(Session& session, const VirtualHints&, VirtualRow& row) {
 void FillThreadWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitsByKind> threads;
   ForEachVisibleSession(session, [&](const Session& other) {
-    threads[other.connection_id().value()] = other.waits().sums();
+    threads[other.connection_id().value()] = other.activity().waits().sums();
   });
   for (const auto& [id, waits] : threads) SendWaits(waits, row, [&, id = id] { row.Uint(id); });
 }
@@ -95,7 +95,7 @@ void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) 
         if (all || account.first == session.user()) add(account.first, account.second, waits);
       });
   ForEachVisibleSession(session, [&](const Session& other) {
-    add(other.Describe().user, other.host(), other.waits().sums());
+    add(other.activity().Describe().user, other.host(), other.activity().waits().sums());
   });
   for (const auto& [account, waits] : accounts) {
     SendWaits(waits, row, [&, &account = account] {
@@ -128,13 +128,13 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
   const int64_t now_us = session.server().clock().WallMicros();
   ForEachVisibleSession(session, [&](const Session& other) {
     Latencies& of = all[other.connection_id().value()];
-    of.lock_ns = other.waits().statement_lock_ns();
-    const ProcessInfo process = other.DescribeActive();
+    of.lock_ns = other.activity().waits().statement_lock_ns();
+    const ProcessInfo process = other.activity().DescribeActive();
     if (process.has_info)
       of.statement_ns = (now_ms - std::min(now_ms, process.since_ms)) * 1'000'000;
     else
-      of.last = other.DescribeLast();
-    if (const int64_t since_us = other.transaction_since_us(); since_us != 0)
+      of.last = other.activity().DescribeLast();
+    if (const int64_t since_us = other.activity().transaction_since_us(); since_us != 0)
       of.transaction_ns = static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
   });
   const auto latency = [&row](const std::optional<uint64_t>& ns) {
@@ -161,7 +161,7 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
 void ForgetWaits(Session& session) {
   session.server().monitoring().past_waits().Forget();
   session.server().connections().ForEachConnection(
-      [](Connection& connection) { connection.session().waits().Forget(); });
+      [](Connection& connection) { connection.session().activity().waits().Forget(); });
 }
 
 constexpr VirtualTableSpec kWaitTables[] = {
@@ -182,7 +182,7 @@ std::span<const VirtualTableSpec> WaitInformation() { return kWaitTables; }
 void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitMeter::Wait> waits;
   ForEachVisibleSession(session, [&](const Session& other) {
-    const WaitMeter::Wait wait = other.waits().last();
+    const WaitMeter::Wait wait = other.activity().waits().last();
     if (wait.what != txn::WaitFor::kNothing) waits[other.connection_id().value()] = wait;
   });
   const uint64_t start_ns = session.server().started_ms() * 1'000'000;

@@ -1,0 +1,24 @@
+// Converts a session to plain data (SessionState) and back, so that it can continue in another
+// process. A session moves only between statements and outside a transaction. Its diagnostics area
+// is not moved, so SHOW WARNINGS is empty afterwards.
+//
+// Only the thread that is running the session may call these functions.
+#pragma once
+
+namespace sixfold::server {
+
+class Session;
+struct SessionState;
+
+/// Returns true if the session cannot move, because it has state that exists only in this process:
+/// TLS, an XA branch, locks, open HANDLER tables or temporary tables.
+bool IsPinnedToProcess(const Session& session);
+
+/// Stores the session in `state`, except for its prepared statements.
+void SaveSession(Session& session, SessionState* state);
+
+/// Restores a migrated session into a new one. Returns false if this instance has not yet caught up
+/// with what the client has read. Throws SqlError if the state cannot be restored.
+bool RestoreSession(Session& session, const SessionState& state);
+
+}  // namespace sixfold::server
