@@ -23,15 +23,15 @@
 #include "core/control/health/storage_health.h"
 #include "core/control/hosts/etcd_store.h"
 #include "core/control/hosts/host_watch.h"
+#include "core/control/hosts/remote_instance.h"
 #include "core/control/monitor/load_collector.h"
 #include "core/control/monitor/os_metrics.h"
-#include "core/control/preflight.h"
 #include "core/control/reconfigure/maintenance.h"
+#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/reader_scaling.h"
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/state/preflight.h"
 #include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/supervisor/instance_groups.h"
-#include "core/control/supervisor/remote_instance.h"
 
 namespace sixfold::control {
 namespace {

@@ -30,11 +30,11 @@
 
 #include "core/config/cluster_config.h"
 #include "core/control/api/api_server.h"
-#include "core/control/data_dir_reserve.h"
 #include "core/control/failover/election.h"
 #include "core/control/hosts/host_links.h"
 #include "core/control/reconfigure/config_file.h"
 #include "core/control/reconfigure/instance_parameters.h"
+#include "core/control/state/data_dir_reserve.h"
 #include "core/control/supervisor/storage_status.h"
 
 namespace sixfold {

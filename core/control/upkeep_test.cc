@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/control/reconfigure/maintenance_turn.h"
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/scaling_policy.h"
 
 namespace sixfold::control {

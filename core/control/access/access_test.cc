@@ -7,7 +7,7 @@
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/api_tokens.h"
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 
 namespace sixfold::control {
 namespace {

@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "core/base/disk/private_files.h"
-#include "core/control/api/log_files.h"
+#include "core/control/state/log_files.h"
 
 namespace sixfold::control {
 namespace {

@@ -19,7 +19,7 @@
 
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 
 namespace sixfold::control {
 

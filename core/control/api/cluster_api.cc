@@ -7,15 +7,15 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
-#include "core/control/access/admin_requests.h"
 #include "core/control/api/http_servers.h"
-#include "core/control/api/log_files.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/cluster_control.h"
 #include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"
 #include "core/control/monitor/load_collector.h"
 #include "core/control/reconfigure/config_file.h"
+#include "core/control/service/admin_requests.h"
+#include "core/control/state/log_files.h"
 
 namespace sixfold::control {
 

@@ -8,13 +8,13 @@
 #include "core/control/api/http_servers.h"
 #include "core/control/cluster_control.h"
 #include "core/control/health/health.h"
-#include "core/control/health/health_check.h"
 #include "core/control/hosts/host_watch.h"
 #include "core/control/reconfigure/maintenance.h"
+#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/reader_scaling.h"
-#include "core/control/scaling/scaled_readers.h"
 #include "core/control/supervisor/control_groups.h"
 #include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/view/health_check.h"
 #include "core/topology/endpoint_rule.h"
 
 namespace sixfold::control {

@@ -11,7 +11,7 @@
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/hosts/host_links.h"
 #include "core/control/hosts/host_watch.h"
-#include "core/control/supervisor/remote_instance.h"
+#include "core/control/hosts/remote_instance.h"
 #include "test/lib/test_certificates.h"
 
 namespace sixfold::control {

@@ -8,7 +8,7 @@
 #include "core/control/health/health.h"
 #include "core/control/health/storage_health.h"
 #include "core/control/monitor/metrics_text.h"
-#include "core/control/monitor/process_usage.h"
+#include "core/control/supervisor/process_usage.h"
 
 namespace sixfold::control {
 namespace {

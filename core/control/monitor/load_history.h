@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "core/base/status.h"
-#include "core/control/key_store.h"
+#include "core/control/state/key_store.h"
 
 namespace sixfold::control {
 

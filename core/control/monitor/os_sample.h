@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/control/monitor/process_usage.h"
+#include "core/control/supervisor/process_usage.h"
 
 namespace sixfold {
 class Clock;

@@ -10,7 +10,7 @@
 #include "core/control/reconfigure/config_change.h"
 #include "core/control/reconfigure/config_file.h"
 #include "core/control/reconfigure/maintenance.h"
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/supervisor/endpoint_sockets.h"
 
 namespace sixfold::control {

@@ -12,7 +12,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/config/cluster_config.h"
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

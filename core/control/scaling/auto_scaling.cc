@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/supervisor/instance.h"
 
 namespace sixfold::control {

@@ -8,7 +8,7 @@
 #include <fstream>
 
 #include "core/base/disk/temporary_directory.h"
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 #include "core/control/supervisor/process.h"
 
 namespace sixfold::control {

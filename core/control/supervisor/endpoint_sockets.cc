@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 #include "core/control/supervisor/process.h"
 
 namespace sixfold::control {

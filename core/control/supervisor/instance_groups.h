@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/config/cluster_config.h"
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 
 namespace sixfold::control {
 

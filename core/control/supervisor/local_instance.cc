@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
-#include "core/control/monitor/process_usage.h"
+#include "core/control/supervisor/process_usage.h"
 
 namespace sixfold::control {
 namespace {

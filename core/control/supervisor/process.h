@@ -11,7 +11,7 @@
 #include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 
 namespace sixfold::control {
 

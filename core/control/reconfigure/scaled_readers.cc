@@ -1,4 +1,4 @@
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 
 #include <yaml-cpp/yaml.h>
 

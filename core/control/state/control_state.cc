@@ -1,4 +1,4 @@
-#include "core/control/control_state.h"
+#include "core/control/state/control_state.h"
 
 #include <fstream>
 #include <sstream>

@@ -1,8 +1,8 @@
-#include "core/control/health/health_check.h"
+#include "core/control/view/health_check.h"
 
 #include <algorithm>
 
-#include "core/control/scaling/scaled_readers.h"
+#include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {

@@ -1,4 +1,4 @@
-#include "core/control/key_store.h"
+#include "core/control/state/key_store.h"
 
 #include <lmdb.h>
 

@@ -1,4 +1,4 @@
-#include "core/control/data_dir_reserve.h"
+#include "core/control/state/data_dir_reserve.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "core/control/preflight.h"
+#include "core/control/state/preflight.h"
 
 #include <sys/stat.h>
 #include <sys/sysmacros.h>

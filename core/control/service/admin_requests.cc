@@ -1,4 +1,4 @@
-#include "core/control/access/admin_requests.h"
+#include "core/control/service/admin_requests.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "core/control/monitor/process_usage.h"
+#include "core/control/supervisor/process_usage.h"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "core/control/supervisor/remote_instance.h"
+#include "core/control/hosts/remote_instance.h"
 
 #include "core/base/log.h"
 

@@ -1,4 +1,4 @@
-#include "core/control/api/log_files.h"
+#include "core/control/state/log_files.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
