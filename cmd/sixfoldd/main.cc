@@ -19,6 +19,8 @@
 #include "core/control/health/health.h"
 #include "core/control/service_manager.h"
 #include "core/control/supervisor/control_groups.h"
+#include "core/control/view/cluster_view.h"
+#include "core/control/view/endpoint_table.h"
 
 namespace sixfold::control {
 namespace {
@@ -75,7 +77,7 @@ class Daemon {
 
   void Stop() {
     if (stopping_) {
-      for (const Cluster& cluster : clusters_) cluster.control->KillAll();
+      for (const Cluster& cluster : clusters_) cluster.control->supervisor().KillAll();
       return;
     }
     stopping_ = true;
@@ -90,25 +92,23 @@ class Daemon {
   /// The YAML as it is now.
   void Apply() {
     if (stopping_) return;
-    for (const Cluster& cluster : clusters_)
-      cluster.control->Apply([this](const StatusOr<std::string>& answer) {
-        if (!answer.ok())
-          log::Error("{}: not applied: {}", config_.path, MessageOf(answer.status()));
-      });
+    for (const Cluster& cluster : clusters_) cluster.control->ReloadConfig();
   }
 
   void Watch() {
     if (stopping_) return;
     for (Cluster& cluster : clusters_) {
       if (cluster.announced) continue;
-      if (const auto problem = cluster.control->FatalProblem()) {
+      if (const auto problem = cluster.control->supervisor().FatalProblem()) {
         Fail(*problem);
         return Stop();
       }
-      const auto health = cluster.control->CheckHealth();
+      const auto health = cluster.control->view().CheckHealth();
       if (health.missing.empty()) {
         // Whoever reads a log or the journal is not meant to have the password.
-        fmt::print("{}\n", cluster.control->Table(::isatty(STDOUT_FILENO) != 0));
+        fmt::print("{}\n", FormatEndpointTable(cluster.control->view().Describe(),
+                                               cluster.control->config(), config_.path,
+                                               ::isatty(STDOUT_FILENO) != 0));
         std::fflush(stdout);
         cluster.announced = true;
         continue;

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "core/config/size_class.h"
+#include "core/control/api/native_api.h"
 #include "core/control/api/openapi_text.h"
-#include "core/control/cluster_control.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,8 +19,9 @@ std::string WithStar(std::string path) {
 
 TEST(OpenApi, DescribesWhatIsServedAndNothingElse) {
   std::set<std::string> served, described;
-  for (const auto& route : ClusterControl::ApiRoutes())
-    served.insert(fmt::format("{} {} for {}s", route.method, route.path, NameOf(route.least)));
+  for (const auto& route : NativeApi::Routes())
+    served.insert(
+        fmt::format("{} {} for {}s", route.method, route.path, NameOf(route.required_role)));
   const YAML::Node document = YAML::Load(std::string(OpenApiText()));
   for (const auto& path : document["paths"])
     for (const auto& operation : path.second) {

@@ -1,14 +1,14 @@
-// GET /metrics (docs/metrics.md): what sixfoldd knows itself, what each instance counts, what the
-// proxy counts. The instances and the proxy are asked at once; who does not answer in time is left
-// out.
+#include "core/control/view/metrics_exporter.h"
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "core/control/cluster_control.h"
-#include "core/control/health/health.h"
-#include "core/control/health/storage_health.h"
+#include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/metrics_text.h"
+#include "core/control/monitor/os_metrics.h"
 #include "core/control/supervisor/process_usage.h"
+#include "core/control/supervisor/supervisor.h"
+#include "core/control/view/cluster_view.h"
 
 namespace sixfold::control {
 namespace {
@@ -56,53 +56,64 @@ constexpr EndpointMetric kEndpointMetrics[] = {
 
 }  // namespace
 
-/// Answers that come in one after the other.
-struct ClusterControl::MetricsAnswers {
+/// Accumulates the replies of the instances and the proxy to one collection.
+struct MetricsExporter::Replies {
   std::map<std::string, json> instances;
   json proxy;
   size_t left = 0;
 };
 
-void ClusterControl::AnswerMetrics(const ApiReply& reply) {
-  auto answers = std::make_shared<MetricsAnswers>();
-  answers->left = instances_.size() + 2;
-  const auto settle = [this, answers, reply] {
-    if (--answers->left == 0) reply(200, MetricsOf(*answers));
+MetricsExporter::MetricsExporter(EventLoop& loop, const ClusterConfig& config,
+                                 const Supervisor& supervisor, StorageDaemons& storage,
+                                 const OsMetrics& os_metrics, const ClusterView& view)
+    : loop_(loop),
+      config_(config),
+      supervisor_(supervisor),
+      instances_(supervisor.instances()),
+      storage_(storage),
+      os_metrics_(os_metrics),
+      view_(view) {}
+
+void MetricsExporter::Collect(const std::function<void(const std::string& text)>& done) {
+  auto replies = std::make_shared<Replies>();
+  replies->left = instances_.size() + 2;
+  const auto settle = [this, replies, done] {
+    if (--replies->left == 0) done(Format(*replies));
   };
   const auto parsed = [](const StatusOr<std::string>& answer) {
     return json::parse(answer.ok() ? *answer : "", nullptr, /*allow_exceptions=*/false);
   };
-  storage_monitor_->Refresh(settle);
+  storage_.monitor().Refresh(settle);
   for (const auto& instance : instances_) {
     calls_.Keep(
-        [&](Call::Done done) {
-          return instance->Ask(R"({"cmd":"counters"})", kAnswerLimitMs, std::move(done));
+        [&](Call::Done answered) {
+          return instance->Ask(R"({"cmd":"counters"})", kAnswerLimitMs, std::move(answered));
         },
-        [answers, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
-          answers->instances[id] = parsed(answer);
+        [replies, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
+          replies->instances[id] = parsed(answer);
           settle();
         });
   }
   calls_.Keep(
-      [&](Call::Done done) {
+      [&](Call::Done answered) {
         return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
-                              kAnswerLimitMs, std::move(done));
+                              kAnswerLimitMs, std::move(answered));
       },
-      [answers, settle, parsed](const StatusOr<std::string>& answer) {
-        answers->proxy = parsed(answer);
+      [replies, settle, parsed](const StatusOr<std::string>& answer) {
+        replies->proxy = parsed(answer);
         settle();
       });
 }
 
-std::string ClusterControl::MetricsOf(const MetricsAnswers& answers) {
+std::string MetricsExporter::Format(const Replies& replies) const {
   MetricsText text(config_.id);
   AddHealthMetrics(&text);
-  AddInstanceMetrics(answers, &text);
+  AddInstanceMetrics(replies, &text);
   AddVolumeMetrics(&text);
   for (const EndpointMetric& metric : kEndpointMetrics) {
-    if (!answers.proxy.is_object() || !answers.proxy.contains("endpoints")) break;
+    if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
     text.Begin(metric.name, metric.help);
-    for (const json& endpoint : answers.proxy["endpoints"])
+    for (const json& endpoint : replies.proxy["endpoints"])
       text.Add({{"endpoint", endpoint.value("name", "")}}, endpoint.value(metric.key, 0.0));
   }
   AddProcessMetrics(&text);
@@ -110,8 +121,8 @@ std::string ClusterControl::MetricsOf(const MetricsAnswers& answers) {
   return text.text();
 }
 
-void ClusterControl::AddHealthMetrics(MetricsText* text) const {
-  const Health health = CheckHealth();
+void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
+  const Health health = view_.CheckHealth();
   text->Begin("sixfold_healthy", "1: the cluster is not degraded.");
   text->Add({}, health.degraded() ? 0 : 1);
   text->Begin("sixfold_writable", "1: a commit would succeed now.");
@@ -124,12 +135,12 @@ void ClusterControl::AddHealthMetrics(MetricsText* text) const {
   }
   text->Begin("sixfold_apply_lag_seconds", "Age of the oldest durable batch not yet applied.");
   for (size_t i = 0; i < config_.azs.size(); ++i)
-    if (storage_monitor_->answers(i))
+    if (storage_.monitor().answers(i))
       text->Add({{"az", config_.azs[i].name}},
-                static_cast<double>(storage_monitor_->last(i)->apply_lag_ms) / 1000);
+                static_cast<double>(storage_.monitor().last(i)->apply_lag_ms) / 1000);
 }
 
-void ClusterControl::AddLagOfAll(MetricsText* text) const {
+void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
   std::vector<uint64_t> lags_us;
   for (const auto& instance : instances_)
     if (instance->page() && !instance->writer())
@@ -142,7 +153,7 @@ void ClusterControl::AddLagOfAll(MetricsText* text) const {
   text->Add({}, static_cast<double>(*most) / 1000);
 }
 
-void ClusterControl::AddInstanceMetrics(const MetricsAnswers& answers, MetricsText* text) const {
+void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
   text->Begin("sixfold_instance_ready", "1: it serves clients.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
@@ -159,10 +170,10 @@ void ClusterControl::AddInstanceMetrics(const MetricsAnswers& answers, MetricsTe
     if (instance->page() && !instance->writer())
       text->Add({{"instance", instance->id()}},
                 static_cast<double>(instance->page()->replica_lag_us) / 1000);
-  AddLagOfAll(text);
+  AddReplicaLagRange(text);
   for (const CounterMetric& metric : kInstanceMetrics) {
     text->Begin(metric.name, metric.help);
-    for (const auto& [id, answer] : answers.instances)
+    for (const auto& [id, answer] : replies.instances)
       if (answer.is_object() && answer.contains(metric.counter))
         text->Add({{"instance", id}}, answer.value(metric.counter, 0.0));
   }
@@ -170,7 +181,7 @@ void ClusterControl::AddInstanceMetrics(const MetricsAnswers& answers, MetricsTe
       {"sixfold_statements_total", "count"}, {"sixfold_statement_seconds_total", "seconds"}};
   for (const auto& [name, key] : sums) {
     text->Begin(name, "By kind: select, insert, update, delete, ddl, commit, other.");
-    for (const auto& [id, answer] : answers.instances) {
+    for (const auto& [id, answer] : replies.instances) {
       if (!answer.is_object() || !answer.contains("statements")) continue;
       for (const auto& [kind, figures] : answer["statements"].items())
         text->Add({{"instance", id}, {"kind", kind}}, figures.value(key, 0.0));
@@ -178,8 +189,8 @@ void ClusterControl::AddInstanceMetrics(const MetricsAnswers& answers, MetricsTe
   }
 }
 
-void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
-  if (const StorageStatus* sized = storage_monitor_->Newest()) {
+void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
+  if (const StorageStatus* sized = storage_.monitor().Newest()) {
     text->Begin("sixfold_VolumeBytesUsed", "What one copy of the volume takes on its disk.");
     text->Add({}, static_cast<double>(sized->bytes));
     text->Begin("sixfold_volume_groups", "Protection groups.");
@@ -187,10 +198,10 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
   }
   text->Begin("sixfold_copy_healthy", "1: the copy can acknowledge commits.");
   for (size_t i = 0; i < config_.azs.size(); ++i) {
-    const auto& last = storage_monitor_->last(i);
+    const auto& last = storage_.monitor().last(i);
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
       text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
-                storage_health_->CanAcknowledge(i, slot) ? 1 : 0);
+                storage_.health().CanAcknowledge(i, slot) ? 1 : 0);
   }
   struct CopyMetric {
     const char* name;
@@ -207,7 +218,7 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
   for (const CopyMetric& metric : kMetrics) {
     text->Begin(metric.name, metric.help);
     for (size_t i = 0; i < config_.azs.size(); ++i) {
-      const auto& last = storage_monitor_->last(i);
+      const auto& last = storage_.monitor().last(i);
       if (!last) continue;
       for (const CopyStatus& copy : last->copies) {
         text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", copy.id)}},
@@ -217,10 +228,9 @@ void ClusterControl::AddVolumeMetrics(MetricsText* text) const {
   }
 }
 
-/// Of this host's processes: the sixfoldds of other hosts tell theirs.
-void ClusterControl::AddProcessMetrics(MetricsText* text) const {
+void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
   std::vector<std::pair<std::string, ProcessUsage>> processes;
-  for (const auto& [name, pid] : LocalProcesses())
+  for (const auto& [name, pid] : supervisor_.LocalProcesses())
     if (const auto usage = UsageOf(pid)) processes.emplace_back(name, *usage);
   text->Begin("sixfold_process_cpu_seconds_total", "User and system time.");
   for (const auto& [name, usage] : processes)
@@ -229,6 +239,35 @@ void ClusterControl::AddProcessMetrics(MetricsText* text) const {
               "Memory in use, what it shares with others included.");
   for (const auto& [name, usage] : processes)
     text->Add({{"process", name}}, static_cast<double>(usage.resident_bytes));
+}
+
+void MetricsExporter::AddOsMetrics(MetricsText* text) const {
+  const OsSample* const sample = os_metrics_.sample();
+  if (sample == nullptr) return;
+  const auto memory_bytes = [sample](const char* name) {
+    const auto found = sample->memory.find(name);
+    return found == sample->memory.end() ? 0.0 : 1024 * static_cast<double>(found->second);
+  };
+  if (const auto percent = os_metrics_.used_cpu_percent()) {
+    text->Begin("sixfold_CPUUtilization", "Of all processors of the host, in percent.");
+    text->Add({}, *percent);
+  }
+  text->Begin("sixfold_FreeableMemory", "Bytes of the host's memory that programs could get.");
+  text->Add({}, memory_bytes("MemAvailable"));
+  text->Begin("sixfold_SwapUsage", "Bytes swapped out.");
+  text->Add({}, memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
+  std::optional<uint64_t> least;
+  for (const FileSystemRoom& room : sample->file_systems) {
+    if (room.path != config_.data_dir) {
+      least = std::min(least.value_or(room.free_bytes), room.free_bytes);
+      continue;
+    }
+    text->Begin("sixfold_FreeLocalStorage", "Bytes left for logs and temporary files.");
+    text->Add({}, static_cast<double>(room.free_bytes));
+  }
+  if (!least) return;
+  text->Begin("sixfold_AuroraVolumeBytesLeftTotal", "Bytes left on the fullest disk of a copy.");
+  text->Add({}, static_cast<double>(*least));
 }
 
 }  // namespace sixfold::control

@@ -1,0 +1,505 @@
+#include "core/control/api/native_api.h"
+
+#include <absl/strings/numbers.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
+#include "core/control/api/openapi_text.h"
+#include "core/control/api/status_json.h"
+#include "core/control/service/cluster_service.h"
+
+namespace sixfold::control {
+
+using OrderedJson = nlohmann::ordered_json;
+
+namespace {
+
+constexpr int kMaxBodyDepth = 32;
+constexpr int64_t kTokenHours = 24;
+constexpr int64_t kTokenHoursMax = 24 * 366;
+
+/// Parses the body of a request. Returns a discarded value if it is not JSON, or if it is nested so
+/// deeply that copying or printing it, which is recursive, could exhaust the stack.
+OrderedJson ParseBody(const std::string& body) {
+  if (body.empty()) return OrderedJson::object();
+  bool too_deep = false;
+  const auto keep = [&too_deep](int depth, OrderedJson::parse_event_t, OrderedJson&) {
+    too_deep |= depth > kMaxBodyDepth;
+    return !too_deep;
+  };
+  OrderedJson json = OrderedJson::parse(body, keep, /*allow_exceptions=*/false);
+  return too_deep ? OrderedJson(OrderedJson::value_t::discarded) : json;
+}
+
+/// Serializes JSON. Invalid UTF-8, which the configuration file or a client can supply, is
+/// replaced.
+std::string Serialize(const OrderedJson& json) {
+  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+}
+
+void SendError(const ApiReply& reply, int http_status, std::string_view text) {
+  reply(http_status, Serialize({{"ok", false}, {"error", text}}));
+}
+
+void SendError(const ApiReply& reply, const Status& status) {
+  SendError(reply, HttpStatusOf(status), MessageOf(status));
+}
+
+/// One request, and the objects that its handler works with.
+struct Exchange {
+  ClusterService& service;
+  ApiTokens& tokens;
+  const Clock& clock;
+  const ApiRequest& request;
+  const ApiReply& reply;
+  std::string name;  // the path segment that matched the route's "*"
+  OrderedJson body;
+};
+
+// Parsing of arguments.
+
+std::optional<std::string> QueryText(const Exchange& call, std::string_view key) {
+  const auto found = call.request.query.find(std::string(key));
+  if (found == call.request.query.end()) return std::nullopt;
+  return found->second;
+}
+
+/// Returns a query parameter as a number. Text that does not start with a number counts as 0.
+std::optional<int64_t> QueryNumber(const Exchange& call, std::string_view key) {
+  const auto text = QueryText(call, key);
+  if (!text) return std::nullopt;
+  return std::strtoll(text->c_str(), nullptr, 10);
+}
+
+StatusOr<std::optional<int64_t>> QueryUnixTime(const Exchange& call, std::string_view key) {
+  const auto text = QueryText(call, key);
+  if (!text) return std::optional<int64_t>();
+  int64_t seconds = 0;
+  const char* const end = text->data() + text->size();
+  const auto [rest, error] = std::from_chars(text->data(), end, seconds);
+  if (error != std::errc() || rest != end)
+    return InvalidArgument("expected {}=<seconds since 1970, UTC>, found {}", key, *text);
+  return std::optional(seconds);
+}
+
+/// Many HTTP clients cannot send a body with DELETE, so `force` is also accepted in the query.
+bool IsForced(const Exchange& call) {
+  return call.body.value("force", QueryText(call, "force") == "true");
+}
+
+/// Returns `drain_s`. Anything but an unsigned integer is mapped to a value that is out of range,
+/// so that the service reports the valid range.
+std::optional<uint64_t> DrainSeconds(const Exchange& call) {
+  const auto found = call.body.find("drain_s");
+  if (found == call.body.end()) return std::nullopt;
+  return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
+}
+
+/// Converts a JSON value to an entry of ConfigValues. JSON is valid YAML, and null removes the key.
+std::string ConfigValueOf(const OrderedJson& value) { return value.is_null() ? "" : value.dump(); }
+
+/// Returns all members of the body, which must be scalars.
+StatusOr<ConfigValues> ScalarValues(const Exchange& call) {
+  ConfigValues values;
+  for (const auto& [key, value] : call.body.items()) {
+    if (value.is_structured())
+      return InvalidArgument("{}: expected a text, a number, true, false or null", key);
+    values.emplace_back(key, ConfigValueOf(value));
+  }
+  return values;
+}
+
+// Rendering of results.
+
+ResultCallback<JsonDocument> DocumentReply(const Exchange& call) {
+  return [reply = call.reply](const StatusOr<JsonDocument>& document) {
+    if (!document.ok()) return SendError(reply, document.status());
+    reply(200, *document);
+  };
+}
+
+ChangeCallback ChangeReply(const Exchange& call) {
+  return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
+    if (!summary.ok()) return SendError(reply, summary.status());
+    OrderedJson json{{"ok", true}, {"changes", summary->applied}, {"later", summary->pending}};
+    if (!summary->warnings.empty()) json["warnings"] = summary->warnings;
+    reply(200, Serialize(json));
+  };
+}
+
+// Status and monitoring.
+
+void ShowStatus(Exchange& call) {
+  call.service.DescribeCluster(
+      [reply = call.reply](const ClusterDescription& cluster) { reply(200, StatusJson(cluster)); });
+}
+
+void ShowHealth(Exchange& call) {
+  call.service.CheckHealth([reply = call.reply](const Health& health) {
+    reply(health.degraded() ? 503 : 200, health.ToJson());
+  });
+}
+
+void ShowMetrics(Exchange& call) {
+  call.service.CollectMetrics([reply = call.reply](const std::string& text) { reply(200, text); });
+}
+
+void ShowLoad(Exchange& call) {
+  constexpr std::string_view kBy[kLoadDimensions] = {"wait", "statement", "user", "host",
+                                                     "database"};
+  const std::string by = QueryText(call, "by").value_or(std::string(kBy[0]));
+  const auto place = std::find(std::begin(kBy), std::end(kBy), by);
+  if (place == std::end(kBy))
+    return SendError(call.reply, 400, fmt::format("expected by={}", fmt::join(kBy, " or by=")));
+  LoadRequest request;
+  request.instance = QueryText(call, "instance");
+  request.by = static_cast<LoadDimension>(place - std::begin(kBy));
+  request.minutes = QueryNumber(call, "minutes");
+  request.step_minutes = QueryNumber(call, "step_minutes");
+  request.to_s = QueryNumber(call, "to");
+  request.max_series = QueryNumber(call, "most");
+  for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
+  const auto load = call.service.GetLoad(request);
+  if (!load.ok()) return SendError(call.reply, load.status());
+  OrderedJson json{
+      {"ok", true},           {"instance", load->instance}, {"by", by},
+      {"from", load->from_s}, {"step_s", load->step_s},     {"series", OrderedJson::array()}};
+  for (const LoadSeries& one : load->series)
+    json["series"].push_back(
+        OrderedJson{{"name", one.name}, {"average", one.average}, {"values", one.values}});
+  call.reply(200, Serialize(json));
+}
+
+void ShowOsMetrics(Exchange& call) {
+  const auto from_s = QueryUnixTime(call, "from");
+  if (!from_s.ok()) return SendError(call.reply, from_s.status());
+  const auto to_s = QueryUnixTime(call, "to");
+  if (!to_s.ok()) return SendError(call.reply, to_s.status());
+  const OsMetricsReport report = call.service.GetOsMetrics({*from_s, *to_s});
+  call.reply(200, fmt::format(R"({{"ok":true,"interval_s":{},"metrics":{}}})", report.interval_s,
+                              report.samples));
+}
+
+void ShowEvents(Exchange& call) {
+  constexpr std::string_view kLevels[] = {"debug", "info", "warning", "error"};
+  OrderedJson events = OrderedJson::array();
+  for (const log::Line& line : call.service.ListEvents())
+    events.push_back(OrderedJson{{"at_ms", line.at_ms},
+                                 {"level", kLevels[static_cast<size_t>(line.level)]},
+                                 {"text", line.text}});
+  call.reply(200, Serialize({{"ok", true}, {"events", std::move(events)}}));
+}
+
+void ShowLogs(Exchange& call) {
+  OrderedJson logs = OrderedJson::array();
+  for (const LogFileInfo& log : call.service.ListLogs())
+    logs.push_back(
+        OrderedJson{{"name", log.name}, {"bytes", log.bytes}, {"written", log.written_s}});
+  call.reply(200, Serialize({{"ok", true}, {"logs", std::move(logs)}}));
+}
+
+void ShowLog(Exchange& call) {
+  ReadLogRequest request{.name = call.name, .max_bytes = QueryNumber(call, "bytes")};
+  if (const auto from = QueryText(call, "from"))
+    request.offset = std::strtoull(from->c_str(), nullptr, 10);
+  const auto text = call.service.ReadLog(request);
+  if (!text.ok()) return SendError(call.reply, text.status());
+  call.reply(200, *text);
+}
+
+void ShowOpenApi(Exchange& call) { call.reply(200, std::string(OpenApiText())); }
+
+// Tokens.
+
+int64_t NowSeconds(const Exchange& call) { return call.clock.WallMicros() / 1'000'000; }
+
+void IssueToken(Exchange& call) {
+  const auto role = ParseApiRole(call.body.value("role", "viewer"));
+  const int64_t hours = call.body.value("hours", kTokenHours);
+  if (!role || hours < 1 || hours > kTokenHoursMax)
+    return SendError(
+        call.reply, 400,
+        fmt::format("expected \"role\": viewer, operator or admin, and \"hours\" up to {}",
+                    kTokenHoursMax));
+  const int64_t until_s = NowSeconds(call) + hours * 3600;
+  const auto issued = call.tokens.Issue(*role, until_s, NowSeconds(call));
+  if (!issued.ok()) return SendError(call.reply, issued.status());
+  call.reply(
+      200,
+      Serialize({{"ok", true}, {"id", issued->id}, {"token", issued->token}, {"until", until_s}}));
+}
+
+void ListTokens(Exchange& call) {
+  OrderedJson tokens = OrderedJson::array();
+  for (const ApiTokens::Entry& token : call.tokens.List(NowSeconds(call)))
+    tokens.push_back({{"id", token.id}, {"role", NameOf(token.role)}, {"until", token.until_s}});
+  call.reply(200, Serialize({{"ok", true}, {"tokens", std::move(tokens)}}));
+}
+
+/// Revokes the token that the path names, or all tokens if it names none.
+void RevokeTokens(Exchange& call) {
+  const std::string& id = call.name;
+  const Status revoked =
+      id.empty() ? call.tokens.RevokeAll() : call.tokens.Revoke(id, NowSeconds(call));
+  if (!revoked.ok()) return SendError(call.reply, revoked);
+  log::Info("revoked {}", id.empty() ? "all API tokens" : "API token " + id);
+  call.reply(200, Serialize({{"ok", true}}));
+}
+
+// Sessions and accounts.
+
+void ListSessions(Exchange& call) {
+  uint64_t after = 0;
+  if (const auto text = QueryText(call, "after"); text && !absl::SimpleAtoi(*text, &after))
+    return SendError(call.reply, 400, "expected a session id as the value of after");
+  call.service.ListSessions(QueryText(call, "instance").value_or(""), after, DocumentReply(call));
+}
+
+void KillSession(Exchange& call) {
+  KillSessionRequest request;
+  if (!absl::SimpleAtoi(call.name, &request.session))
+    return SendError(call.reply, 400, "expected a numeric session id");
+  request.query_only = call.body.value("query_only", false);
+  request.instance = call.body.value("instance", "");
+  call.service.KillSession(request, DocumentReply(call));
+}
+
+void ResetMasterPassword(Exchange& call) {
+  const OrderedJson& password = call.body["password"];
+  if (!password.is_string())
+    return SendError(call.reply, 400, R"(expected {"password": "<text>"})");
+  call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
+}
+
+// Failover and reboot.
+
+void FailOver(Exchange& call) {
+  if (call.body.contains("to") && !call.body["to"].is_string())
+    return SendError(call.reply, 400, R"(expected {"to": "<instance>"} or {})");
+  const FailoverRequest request{call.body.value("to", ""), DrainSeconds(call)};
+  call.service.Failover(request, [reply = call.reply](const StatusOr<FailoverResult>& result) {
+    if (!result.ok()) return SendError(reply, result.status());
+    reply(200, Serialize({{"epoch", result->epoch}, {"ok", true}, {"writer", result->writer}}));
+  });
+}
+
+void RebootInstance(Exchange& call) {
+  const RebootRequest request{call.name, DrainSeconds(call)};
+  call.service.RebootInstance(request, [reply = call.reply, id = call.name](const Status& status) {
+    if (!status.ok()) return SendError(reply, status);
+    reply(200, Serialize({{"ok", true}, {"instance", id}}));
+  });
+}
+
+// Configuration.
+
+void ApplyConfig(Exchange& call) {
+  std::optional<std::string> path;
+  if (call.body.contains("config")) path = call.body["config"].get<std::string>();
+  if (const Status same = call.service.CheckConfigPath(path); !same.ok())
+    return SendError(call.reply, same);
+  if (!call.body.value("check", false))
+    return call.service.ApplyConfig(IsForced(call), ChangeReply(call));
+  const std::string text = call.body.value("yaml", "");
+  call.service.DryRunConfig(text, IsForced(call), ChangeReply(call));
+}
+
+using ResourceOperation = void (ClusterService::*)(const ResourceChange&, const ChangeCallback&);
+
+/// Calls an operation on an instance or an endpoint, whose name is the body's member `name_key` in
+/// a POST request and a part of the path otherwise.
+void ChangeResource(Exchange& call, const char* name_key, ResourceOperation operation) {
+  ResourceChange change{call.name};
+  if (call.request.method == "POST") {
+    if (!call.body.contains(name_key) || !call.body[name_key].is_string())
+      return SendError(call.reply, 400,
+                       fmt::format("expected \"{}\": \"<name>\" and what else it needs", name_key));
+    change.name = call.body[name_key].get<std::string>();
+  }
+  for (const auto& [key, value] : call.body.items())
+    if (key != name_key && key != "force") change.values.emplace_back(key, ConfigValueOf(value));
+  change.force = IsForced(call);
+  (call.service.*operation)(change, ChangeReply(call));
+}
+
+void AddInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::CreateInstance); }
+void ChangeInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::ModifyInstance); }
+void RemoveInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::DeleteInstance); }
+void AddEndpoint(Exchange& call) { ChangeResource(call, "name", &ClusterService::CreateEndpoint); }
+void ChangeEndpoint(Exchange& call) {
+  ChangeResource(call, "name", &ClusterService::ModifyEndpoint);
+}
+void RemoveEndpoint(Exchange& call) {
+  ChangeResource(call, "name", &ClusterService::DeleteEndpoint);
+}
+
+void ShowParameters(Exchange& call) {
+  call.reply(200, Serialize({{"ok", true}, {"parameters", call.service.GetClusterParameters()}}));
+}
+
+void ShowInstanceParameters(Exchange& call) {
+  call.service.GetInstanceParameters(call.name, DocumentReply(call));
+}
+
+void ChangeParameters(Exchange& call) {
+  const auto values = ScalarValues(call);
+  if (!values.ok()) return SendError(call.reply, values.status());
+  call.service.ModifyClusterParameters(*values, ChangeReply(call));
+}
+
+void ChangeInstanceParameters(Exchange& call) {
+  const auto values = ScalarValues(call);
+  if (!values.ok()) return SendError(call.reply, values.status());
+  call.service.ModifyInstanceParameters(call.name, *values, ChangeReply(call));
+}
+
+void ChangeTags(Exchange& call) {
+  const auto values = ScalarValues(call);
+  if (!values.ok()) return SendError(call.reply, values.status());
+  call.service.ModifyTags(*values, ChangeReply(call));
+}
+
+void ChangeAutoScaling(Exchange& call) {
+  const auto values = ScalarValues(call);
+  if (!values.ok()) return SendError(call.reply, values.status());
+  call.service.ModifyAutoScaling(*values, ChangeReply(call));
+}
+
+void DisableAutoScaling(Exchange& call) { call.service.DisableAutoScaling(ChangeReply(call)); }
+
+void ChangeWindow(Exchange& call) {
+  const OrderedJson& window = call.body["window"];
+  if (!window.is_string())
+    return SendError(call.reply, 400, R"(expected {"window": "sun:03:00-sun:04:00"})");
+  call.service.SetMaintenanceWindow(window.get<std::string>(), ChangeReply(call));
+}
+
+void RemoveWindow(Exchange& call) {
+  call.service.SetMaintenanceWindow(std::nullopt, ChangeReply(call));
+}
+
+// Storage. An unknown AZ is reported before any error in the body.
+
+void SendStorageCommand(Exchange& call) {
+  if (const auto az = call.service.FindAz(call.name); !az.ok())
+    return SendError(call.reply, az.status());
+  const std::string command = call.body.value("cmd", "");
+  if (command == "declare_lost")
+    return SendError(call.reply, 403,
+                     "declaring copies lost requires the admin role; use "
+                     "POST /v1/storage/<az>/declare-lost");
+  if (command != "detach" || IsForced(call))
+    return call.service.SendStorageCommand(call.name, Serialize(call.body), DocumentReply(call));
+  const OrderedJson& copy = call.body["copy"];
+  if (!copy.is_number_unsigned())
+    return SendError(call.reply, 400, R"(expected "copy": the id of a copy)");
+  call.service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
+}
+
+void DeclareLost(Exchange& call) {
+  if (const auto az = call.service.FindAz(call.name); !az.ok())
+    return SendError(call.reply, az.status());
+  DeclareLostRequest request;
+  request.az = call.name;
+  request.copies = call.body.value("copies", std::vector<uint64_t>());
+  request.confirm = call.body.value("confirm", false);
+  call.service.DeclareCopiesLost(request, DocumentReply(call));
+}
+
+// Routing.
+
+struct RouteHandler : ApiRoute {
+  void (*handle)(Exchange& call);
+};
+
+constexpr RouteHandler kRoutes[] = {
+    {{ApiRole::kViewer, "GET", "/v1/status"}, ShowStatus},
+    {{ApiRole::kViewer, "GET", "/v1/health"}, ShowHealth},
+    {{ApiRole::kViewer, "GET", kMetricsPath}, ShowMetrics},
+    {{ApiRole::kViewer, "GET", "/v1/load"}, ShowLoad},
+    {{ApiRole::kViewer, "GET", "/v1/os-metrics"}, ShowOsMetrics},
+    {{ApiRole::kViewer, "GET", "/v1/events"}, ShowEvents},
+    {{ApiRole::kViewer, "GET", kOpenApiPath}, ShowOpenApi},
+    {{ApiRole::kOperator, "GET", "/v1/logs"}, ShowLogs},
+    {{ApiRole::kOperator, "GET", "/v1/logs/*"}, ShowLog},
+    {{ApiRole::kAdmin, "POST", "/v1/tokens"}, IssueToken},
+    {{ApiRole::kAdmin, "GET", "/v1/tokens"}, ListTokens},
+    {{ApiRole::kAdmin, "DELETE", "/v1/tokens"}, RevokeTokens},
+    {{ApiRole::kAdmin, "DELETE", "/v1/tokens/*"}, RevokeTokens},
+    {{ApiRole::kOperator, "GET", "/v1/sessions"}, ListSessions},
+    {{ApiRole::kOperator, "POST", "/v1/sessions/*/kill"}, KillSession},
+    {{ApiRole::kAdmin, "PUT", "/v1/master_password"}, ResetMasterPassword},
+    {{ApiRole::kOperator, "POST", "/v1/failover"}, FailOver},
+    {{ApiRole::kAdmin, "POST", "/v1/apply"}, ApplyConfig},
+    {{ApiRole::kAdmin, "POST", "/v1/instances"}, AddInstance},
+    {{ApiRole::kAdmin, "PUT", "/v1/instances/*"}, ChangeInstance},
+    {{ApiRole::kAdmin, "DELETE", "/v1/instances/*"}, RemoveInstance},
+    {{ApiRole::kOperator, "POST", "/v1/instances/*/reboot"}, RebootInstance},
+    {{ApiRole::kViewer, "GET", "/v1/instances/*/parameters"}, ShowInstanceParameters},
+    {{ApiRole::kAdmin, "PUT", "/v1/instances/*/parameters"}, ChangeInstanceParameters},
+    {{ApiRole::kViewer, "GET", "/v1/parameters"}, ShowParameters},
+    {{ApiRole::kAdmin, "PUT", "/v1/parameters"}, ChangeParameters},
+    {{ApiRole::kAdmin, "PUT", "/v1/tags"}, ChangeTags},
+    {{ApiRole::kAdmin, "PUT", "/v1/auto_scaling"}, ChangeAutoScaling},
+    {{ApiRole::kAdmin, "DELETE", "/v1/auto_scaling"}, DisableAutoScaling},
+    {{ApiRole::kAdmin, "PUT", "/v1/maintenance_window"}, ChangeWindow},
+    {{ApiRole::kAdmin, "DELETE", "/v1/maintenance_window"}, RemoveWindow},
+    {{ApiRole::kAdmin, "POST", "/v1/endpoints"}, AddEndpoint},
+    {{ApiRole::kAdmin, "PUT", "/v1/endpoints/*"}, ChangeEndpoint},
+    {{ApiRole::kAdmin, "DELETE", "/v1/endpoints/*"}, RemoveEndpoint},
+    {{ApiRole::kOperator, "POST", "/v1/storage/*"}, SendStorageCommand},
+    {{ApiRole::kAdmin, "POST", "/v1/storage/*/declare-lost"}, DeclareLost},
+};
+
+/// Returns the segment of `path` that matches the pattern's "*", an empty string if the pattern has
+/// none, or nothing if the path does not match.
+std::optional<std::string> MatchPath(std::string_view pattern, std::string_view path) {
+  const size_t star = pattern.find('*');
+  if (star == std::string_view::npos)
+    return path == pattern ? std::optional(std::string()) : std::nullopt;
+  const std::string_view before = pattern.substr(0, star), after = pattern.substr(star + 1);
+  if (path.size() <= before.size() + after.size() || !path.starts_with(before) ||
+      !path.ends_with(after))
+    return std::nullopt;
+  const std::string_view name = path.substr(star, path.size() - before.size() - after.size());
+  if (name.find('/') != std::string_view::npos) return std::nullopt;
+  return std::string(name);
+}
+
+}  // namespace
+
+std::vector<ApiRoute> NativeApi::Routes() { return {std::begin(kRoutes), std::end(kRoutes)}; }
+
+void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
+  if (const Status available = service_.CheckAvailable(); !available.ok())
+    return SendError(reply, available);
+  std::string known_routes;
+  for (const RouteHandler& route : kRoutes) {
+    known_routes +=
+        fmt::format("{}{} {}", known_routes.empty() ? "" : ", ", route.method, route.path);
+    const auto name = MatchPath(route.path, request.path);
+    if (request.method != route.method || !name) continue;
+    if (request.role < route.required_role)
+      return SendError(
+          reply, 403,
+          fmt::format("permission denied: the token has role {}, this operation requires {}",
+                      NameOf(request.role), NameOf(route.required_role)));
+    Exchange call{service_, tokens_, clock_, request, reply, *name, ParseBody(request.body)};
+    if (!call.body.is_object())
+      return SendError(
+          reply, 400,
+          fmt::format("expected no body, or a JSON object with at most {} levels", kMaxBodyDepth));
+    try {
+      return route.handle(call);
+    } catch (const OrderedJson::exception& error) {  // A member of the body has the wrong type.
+      return SendError(reply, 400, error.what());
+    }
+  }
+  SendError(reply, 404, "there is " + known_routes);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,43 @@
+// NativeApi is Sixfold's own HTTP API (docs/formats/control-api.md), a front end of ClusterService.
+// It routes a request, checks the caller's role, parses the arguments, calls the service and
+// renders the result as JSON. Its only operations of its own are those on its access tokens.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/control/api/api_server.h"
+#include "core/control/api/api_tokens.h"
+
+namespace sixfold::control {
+
+class ClusterService;
+
+struct ApiRoute {
+  ApiRole required_role;
+  std::string_view method;
+  std::string_view path;  // A "*" matches one path segment.
+};
+
+class NativeApi {
+ public:
+  /// The arguments must outlive the object.
+  NativeApi(const Clock& clock, ClusterService& service, ApiTokens& tokens)
+      : clock_(clock), service_(service), tokens_(tokens) {}
+
+  /// Handles a request whose role is already established. `reply` runs once, possibly later.
+  void Handle(const ApiRequest& request, const ApiReply& reply);
+
+  /// Returns all routes, which docs/openapi.yaml must describe.
+  static std::vector<ApiRoute> Routes();
+
+ private:
+  const Clock& clock_;
+  ClusterService& service_;
+  ApiTokens& tokens_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,134 @@
+#include "core/control/api/status_json.h"
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+
+using OrderedJson = nlohmann::ordered_json;
+
+namespace {
+
+OrderedJson EndpointJson(const EndpointDescription& endpoint) {
+  const EndpointConfig& config = endpoint.config;
+  OrderedJson json{{"name", config.name},
+                   {"type", ToString(config.type)},
+                   {"address", endpoint.address},
+                   {"targets", endpoint.targets},
+                   {"tags", config.tags}};
+  if (config.type != EndpointType::kCustom) return json;
+  json["role"] = ToString(config.role);
+  json[config.exclude.empty() ? "members" : "exclude"] =
+      config.exclude.empty() ? config.members : config.exclude;
+  return json;
+}
+
+OrderedJson InstanceJson(const InstanceDescription& instance) {
+  OrderedJson json{{"id", instance.id},
+                   {"role", instance.writer ? "writer" : "reader"},
+                   {"az", instance.az},
+                   {"tier", instance.tier},
+                   {"pid", instance.pid},
+                   {"address", instance.address},
+                   {"state", instance.state},
+                   {"replica_lag_ms", static_cast<double>(instance.replica_lag_us) / 1000},
+                   {"sessions", instance.sessions},
+                   {"epoch", instance.epoch},
+                   {"restarts", instance.restarts},
+                   {"class", instance.size_class},
+                   {"pending_reboot", instance.pending_reboot},
+                   {"scaled", instance.scaled},
+                   {"tags", instance.tags}};
+  if (instance.host) json["host"] = *instance.host;
+  OrderedJson by_endpoint = OrderedJson::object();
+  for (const auto& [name, count] : instance.sessions_by_endpoint) by_endpoint[name] = count;
+  json["sessions_by_endpoint"] = std::move(by_endpoint);
+  return json;
+}
+
+OrderedJson ScalingJson(const AutoScalingConfig& scaling, double average) {
+  return OrderedJson{{"min", scaling.min},
+                     {"max", scaling.max},
+                     {"metric", ToString(scaling.metric)},
+                     {"target", scaling.target},
+                     {"average", std::round(average * 10) / 10},
+                     {"scale_out_cooldown_s", scaling.scale_out_cooldown_s},
+                     {"scale_in_cooldown_s", scaling.scale_in_cooldown_s},
+                     {"class", scaling.size_class}};
+}
+
+OrderedJson CopyJson(const CopyStatus& copy) {
+  return OrderedJson{{"id", copy.id},
+                     {"az", copy.az},
+                     {"path", copy.path},
+                     {"state", copy.state},
+                     {"reason", copy.reason},
+                     {"durable_lsn", copy.durable_lsn},
+                     {"applied_lsn", copy.applied_lsn},
+                     {"corruptions_found", copy.corruptions_found},
+                     {"corruptions_repaired", copy.corruptions_repaired}};
+}
+
+OrderedJson StorageDaemonJson(const StorageDescription& storage) {
+  OrderedJson json{{"az", storage.az},
+                   {"pid", storage.daemon.pid},
+                   {"state", storage.daemon.up ? "up" : "down"},
+                   {"restarts", storage.daemon.restarts}};
+  if (storage.apply_lag_ms) json["apply_lag_ms"] = *storage.apply_lag_ms;
+  if (storage.host) json["host"] = *storage.host;
+  return json;
+}
+
+OrderedJson VolumeJson(const VolumeDescription& volume) {
+  return OrderedJson{{"id", volume.id},
+                     {"epoch", volume.epoch},
+                     {"vdl", volume.vdl},
+                     {"bytes", volume.bytes},
+                     {"groups", volume.groups}};
+}
+
+OrderedJson HostJson(const HostDescription& host) {
+  return OrderedJson{{"name", host.name},
+                     {"address", host.address},
+                     {"state", host.reachable ? "up" : "silent"},
+                     {"self", host.self},
+                     {"decides", host.leader}};
+}
+
+}  // namespace
+
+std::string StatusJson(const ClusterDescription& cluster) {
+  OrderedJson json{{"cluster", cluster.id},
+                   {"health", OrderedJson::parse(cluster.health.ToJson())},
+                   {"pid", cluster.pid},
+                   {"tags", cluster.tags}};
+  json["endpoints"] = OrderedJson::array();
+  for (const auto& endpoint : cluster.endpoints)
+    json["endpoints"].push_back(EndpointJson(endpoint));
+  if (!cluster.metrics_address.empty()) json["metrics"] = cluster.metrics_address;
+  if (!cluster.console_address.empty()) json["console"] = cluster.console_address;
+  json["instances"] = OrderedJson::array();
+  for (const auto& instance : cluster.instances)
+    json["instances"].push_back(InstanceJson(instance));
+  if (cluster.auto_scaling)
+    json["auto_scaling"] = ScalingJson(*cluster.auto_scaling, cluster.average_reader_load);
+  if (cluster.maintenance_window)
+    json["maintenance_window"] = cluster.maintenance_window->ToString();
+  json["copies"] = OrderedJson::array();
+  json["storage"] = OrderedJson::array();
+  for (const StorageDescription& storage : cluster.storage) {
+    json["storage"].push_back(StorageDaemonJson(storage));
+    for (const CopyStatus& copy : storage.copies) json["copies"].push_back(CopyJson(copy));
+  }
+  json["volume"] = VolumeJson(cluster.volume);
+  json["proxy"] = OrderedJson{{"pid", cluster.proxy.pid},
+                              {"state", cluster.proxy.up ? "up" : "down"},
+                              {"restarts", cluster.proxy.restarts}};
+  json["class_limits"] = OrderedJson{{"memory", cluster.class_limits.memory},
+                                     {"cpu", cluster.class_limits.cpu},
+                                     {"reason", cluster.class_limits.reason}};
+  for (const HostDescription& host : cluster.hosts) json["hosts"].push_back(HostJson(host));
+  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+}
+
+}  // namespace sixfold::control

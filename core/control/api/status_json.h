@@ -1,0 +1,13 @@
+// Renders a cluster's description for the native API.
+#pragma once
+
+#include <string>
+
+#include "core/control/view/cluster_description.h"
+
+namespace sixfold::control {
+
+/// Returns the response to `GET /v1/status` (docs/openapi.yaml).
+std::string StatusJson(const ClusterDescription& cluster);
+
+}  // namespace sixfold::control

@@ -1,0 +1,80 @@
+#include "core/control/failover/failover_coordinator.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/control/hosts/peer_hosts.h"
+#include "core/control/supervisor/instance_list.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint64_t kForwardLimitMs = 60'000;
+constexpr uint64_t kRemoteRebootMs = 180'000;  // longer than the other host's own timeout
+
+StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
+  if (!reply.ok()) return reply.status();
+  Json json = Json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object() || !json["writer"].is_string() || !json["epoch"].is_number_unsigned())
+    return Internal("the leader sent a malformed reply to a failover request: {}", *reply);
+  return FailoverResult{json["writer"].get<std::string>(), json["epoch"].get<uint64_t>()};
+}
+
+}  // namespace
+
+std::string EncodeFailoverReply(const FailoverResult& result) {
+  return Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}}.dump();
+}
+
+FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
+                                         const ClusterConfig& config, ClusterStore& store,
+                                         const StorageHealth& storage,
+                                         const InstanceList& instances, PeerHosts& peers)
+    : config_(config),
+      store_(store),
+      instances_(instances),
+      peers_(peers),
+      election_(loop, clock, config, store, storage, instances.Pointers()),
+      reboots_(election_, [this](uint64_t drain_timeout_ms, const Call::Done& done) {
+        Failover("", drain_timeout_ms, [done](const StatusOr<FailoverResult>& result) {
+          ReplyOnSuccess(done)(result.status());
+        });
+      }) {}
+
+void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_timeout_ms,
+                                   const ResultCallback<FailoverResult>& done) {
+  const std::string leader = store_.leader();
+  if (store_.leads()) return FailoverLocally(target, drain_timeout_ms, done);
+  if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
+    return done(Unavailable("no host decides now; try again"));
+  const Json request{{"cmd", "failover"}, {"to", target}, {"patience_ms", drain_timeout_ms}};
+  peers_.CallHost(leader, request.dump(), drain_timeout_ms + kForwardLimitMs,
+                  [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
+}
+
+void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
+                                          const ResultCallback<FailoverResult>& done) {
+  election_.Failover(target, drain_timeout_ms, [this, done](const Status& status) {
+    if (!status.ok()) return done(status);
+    const auto& topology = election_.topology();
+    done(FailoverResult{topology.writer, topology.epoch.value()});
+  });
+}
+
+void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_ms,
+                                 const StatusCallback& done, const std::string& maintenance_turn) {
+  Instance* const instance = instances_.Find(id);
+  if (instance == nullptr) return done(NotFound("there is no instance {}", id));
+  if (config_.IsLocal(instance->config())) return reboots_.Add(*instance, drain_timeout_ms, done);
+  const nlohmann::ordered_json request{{"cmd", "reboot"},
+                                       {"instance", id},
+                                       {"patience_ms", drain_timeout_ms},
+                                       {"turn", maintenance_turn}};
+  peers_.CallHost(config_.HostOf(instance->config()), request.dump(),
+                  drain_timeout_ms + kRemoteRebootMs,
+                  [done](const StatusOr<std::string>& reply) { done(reply.status()); });
+}
+
+}  // namespace sixfold::control

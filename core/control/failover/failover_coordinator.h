@@ -1,0 +1,60 @@
+// FailoverCoordinator owns the election and the queue of reboots, and routes requests for them to
+// the responsible host: a failover goes to the leader, and a reboot to the host of the instance.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/control/failover/election.h"
+#include "core/control/failover/reboots.h"
+#include "core/control/supervisor/callbacks.h"
+
+namespace sixfold::control {
+
+class InstanceList;
+class PeerHosts;
+
+struct FailoverResult {
+  std::string writer;  // id of the new writer
+  uint64_t epoch = 0;  // with which it opened the volume
+};
+
+/// Returns the reply to another host's failover request (docs/formats/host-links.md).
+std::string EncodeFailoverReply(const FailoverResult& result);
+
+class FailoverCoordinator {
+ public:
+  /// The arguments must outlive the object.
+  FailoverCoordinator(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                      ClusterStore& store, const StorageHealth& storage,
+                      const InstanceList& instances, PeerHosts& peers);
+  FailoverCoordinator(const FailoverCoordinator&) = delete;
+
+  /// Makes `target` the writer, or the best reader if `target` is empty. Open transactions get
+  /// `drain_timeout_ms` to finish. `done` receives Unavailable if no host is the leader.
+  void Failover(const std::string& target, uint64_t drain_timeout_ms,
+                const ResultCallback<FailoverResult>& done);
+  /// Runs a failover in this host's election, without forwarding the request to the leader.
+  void FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
+                       const ResultCallback<FailoverResult>& done);
+  /// Restarts an instance. `done` runs when the new process is ready, or receives NotFound if there
+  /// is no such instance. If `maintenance_turn` is set and the instance is on another host, that
+  /// host skips the reboot if the instance already had its turn in this maintenance window.
+  void Reboot(const std::string& id, uint64_t drain_timeout_ms, const StatusCallback& done,
+              const std::string& maintenance_turn = "");
+
+  Election& election() { return election_; }
+  Reboots& reboots() { return reboots_; }
+
+ private:
+  const ClusterConfig& config_;
+  const ClusterStore& store_;
+  const InstanceList& instances_;
+  PeerHosts& peers_;
+  Election election_;
+  Reboots reboots_;
+};
+
+}  // namespace sixfold::control

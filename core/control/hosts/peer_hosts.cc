@@ -1,0 +1,54 @@
+#include "core/control/hosts/peer_hosts.h"
+
+#include "core/control/hosts/remote_instance.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kAnnounceTimeoutMs = 1'000;
+
+}  // namespace
+
+StatusOr<std::unique_ptr<PeerHosts>> PeerHosts::Open(EventLoop& loop, const Clock& clock,
+                                                     const ClusterConfig& config,
+                                                     HostLinks::Handler handler) {
+  std::unique_ptr<PeerHosts> peers(new PeerHosts(loop, clock, config));
+  if (!config.several_hosts()) return peers;
+  ASSIGN_OR_RETURN(peers->links_, HostLinks::Open(loop, clock, config, std::move(handler)));
+  peers->watch_ = std::make_unique<HostWatch>(clock, config, *peers->links_);
+  return peers;
+}
+
+void PeerHosts::Poll() {
+  if (watch_ != nullptr) watch_->Poll();
+}
+
+void PeerHosts::CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,
+                         Call::Done done) {
+  calls_.Keep(
+      [&](Call::Done answered) {
+        return links_->Ask(host, kSixfolddRecipient, request, timeout_ms, std::move(answered));
+      },
+      std::move(done));
+}
+
+Call PeerHosts::CallStorage(const AzConfig& az, const std::string& request, uint64_t timeout_ms,
+                            Call::Done done) {
+  if (config_.IsLocal(az))
+    return Call::OnSocket(loop_, config_.StorageControlSocket(az.name), request, timeout_ms,
+                          std::move(done));
+  return links_->Ask(az.host, std::string(kStorageRecipientPrefix) + az.name, request, timeout_ms,
+                     std::move(done));
+}
+
+void PeerHosts::AnnounceTopologyChange() {
+  for (const HostConfig& host : config_.hosts)
+    if (host.name != config_.this_host)
+      CallHost(host.name, R"({"cmd":"look"})", kAnnounceTimeoutMs, [](const auto&) {});
+}
+
+std::unique_ptr<Instance> PeerHosts::MakeRemoteInstance(const InstanceConfig& instance) {
+  return std::make_unique<RemoteInstance>(clock_, config_, instance, *watch_, *links_);
+}
+
+}  // namespace sixfold::control

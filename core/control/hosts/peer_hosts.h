@@ -1,0 +1,62 @@
+// PeerHosts owns this sixfoldd's connections to the sixfoldds of the other hosts and their most
+// recent reports (docs/formats/host-links.md). It sends requests; PeerRequestHandler answers them.
+//
+// A cluster on a single host has no peers. The object then opens nothing, and the methods that
+// name a host must not be called. All methods run on the event loop's thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/config/cluster_config.h"
+#include "core/control/hosts/host_links.h"
+#include "core/control/hosts/host_watch.h"
+#include "core/control/supervisor/instance.h"
+#include "core/control/supervisor/open_calls.h"
+
+namespace sixfold::control {
+
+/// The recipient of requests that are for a peer's sixfoldd and not for one of its processes.
+inline constexpr char kSixfolddRecipient[] = "sixfoldd";
+/// The recipient of requests for a storage daemon is this prefix followed by the AZ's name.
+inline constexpr std::string_view kStorageRecipientPrefix = "storage-";
+
+class PeerHosts {
+ public:
+  /// Starts listening for the other hosts, whose requests go to `handler`. The other arguments must
+  /// outlive the result.
+  static StatusOr<std::unique_ptr<PeerHosts>> Open(EventLoop& loop, const Clock& clock,
+                                                   const ClusterConfig& config,
+                                                   HostLinks::Handler handler);
+
+  /// Requests new reports from the other hosts when they are due.
+  void Poll();
+  /// Returns the most recent report of another host, or null if that host is unreachable.
+  const HostReport* report(const std::string& host) const { return watch_->report(host); }
+
+  /// Sends a request to the sixfoldd of another host. `done` receives Unavailable if there is no
+  /// connection.
+  void CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,
+                Call::Done done);
+  /// Sends a request to the storage daemon of an AZ, on this host or another.
+  Call CallStorage(const AzConfig& az, const std::string& request, uint64_t timeout_ms,
+                   Call::Done done);
+  /// Tells the other hosts to read the topology record now instead of at their next poll of etcd.
+  void AnnounceTopologyChange();
+  /// Returns an object that represents an instance of another host. It must not outlive this one.
+  std::unique_ptr<Instance> MakeRemoteInstance(const InstanceConfig& instance);
+
+ private:
+  PeerHosts(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
+      : loop_(loop), clock_(clock), config_(config) {}
+
+  EventLoop& loop_;
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  std::unique_ptr<HostLinks> links_;  // null on a single host
+  std::unique_ptr<HostWatch> watch_;  // null on a single host
+  OpenCalls calls_;
+};
+
+}  // namespace sixfold::control

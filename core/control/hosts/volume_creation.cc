@@ -1,0 +1,76 @@
+#include "core/control/hosts/volume_creation.h"
+
+#include "core/base/log.h"
+#include "core/base/random.h"
+#include "core/base/uuid.h"
+#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/topology_publisher.h"
+#include "core/control/state/control_state.h"
+#include "core/control/state/preflight.h"
+#include "core/control/supervisor/storage_status.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kEtcdFirstStartTimeoutMs = 120'000;
+
+}  // namespace
+
+Status VolumeCreation::Decide(EventLoop& loop, const Clock& clock) {
+  ASSIGN_OR_RETURN(const auto known, state_.Get("volume/id"));
+  ASSIGN_OR_RETURN(const auto created, state_.Get("volume/created"));
+  if (known) volume_id_ = *known;
+  if (config_.several_hosts()) return created ? OkStatus() : AgreeOnVolume(loop, clock);
+  creating_ = known && !created;  // The first start was interrupted.
+  if (known || created) return OkStatus();
+  ASSIGN_OR_RETURN(creating_, IsFirstStart(config_));
+  // The control state was lost and the copies are taken over: never format their mounts.
+  if (!creating_) return state_.Put("volume/created", "1");
+  SystemRandom random;
+  volume_id_ = Uuid::Generate(random).ToString();
+  log::Info("cluster {}: first start; creating volume {}", config_.id, volume_id_);
+  topology_.DiscardRecord();
+  return state_.Put("volume/id", volume_id_);
+}
+
+Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
+  EtcdStore& etcd = *topology_.etcd();
+  SystemRandom random;
+  const bool begun = !volume_id_.empty();
+  etcd.ProposeVolume(begun ? volume_id_ : Uuid::Generate(random).ToString());
+  const uint64_t begin_ms = clock.MonotonicMillis();
+  while (!etcd.known() || etcd.volume_id().empty()) {
+    if (clock.MonotonicMillis() - begin_ms > kEtcdFirstStartTimeoutMs)
+      return Unavailable(
+          "cluster {}: the first start needs etcd, and it gave no answer in {} s: {}", config_.id,
+          kEtcdFirstStartTimeoutMs / 1000,
+          etcd.trouble().empty() ? "no leader of etcd" : etcd.trouble());
+    loop.RunOnce();
+  }
+  volume_id_ = etcd.volume_id();
+  creating_ = !etcd.created();
+  if (creating_ && !begun) {
+    ASSIGN_OR_RETURN(creating_, IsFirstStart(config_));
+  }
+  if (!creating_) RETURN_IF_ERROR(state_.Put("volume/created", "1"));
+  if (creating_ && !begun) topology_.DiscardRecord();
+  return state_.Put("volume/id", volume_id_);
+}
+
+bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
+  if (!creating_ || !storage.AllAnswer()) return false;
+  for (size_t i = 0; i < config_.azs.size(); ++i) {
+    const auto& status = storage.last(i);
+    if (status->copies.size() != 2 || status->volume_id != volume_id_) return false;
+  }
+  if (Status put = state_.Put("volume/created", "1"); !put.ok()) {
+    log::Error("{}", MessageOf(put));
+    return false;
+  }
+  log::Info("cluster {}: volume {} has its six copies", config_.id, volume_id_);
+  if (EtcdStore* const etcd = topology_.etcd()) etcd->NoteCreated();
+  creating_ = false;
+  return true;
+}
+
+}  // namespace sixfold::control

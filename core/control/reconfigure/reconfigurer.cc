@@ -1,0 +1,258 @@
+#include "core/control/reconfigure/reconfigurer.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+
+#include "core/base/disk/replace_file.h"
+#include "core/base/log.h"
+#include "core/control/failover/failover_coordinator.h"
+#include "core/control/hosts/etcd_store.h"
+#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/supervisor/supervisor.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kReaderSyncIntervalMs = 100;
+constexpr uint64_t kReaderSyncRetryMs = 5'000;  // after a failure
+
+ChangeSummary SummaryOf(const ConfigChange& change) {
+  return {change.done, change.later, change.warnings};
+}
+
+}  // namespace
+
+struct Reconfigurer::PreparedChange {
+  std::string text;  // for the children
+  ClusterConfig wanted;
+  ConfigChange change;
+  /// An edit changes the YAML itself, too.
+  struct Edited {
+    Config before;
+    Config after;
+  };
+  std::optional<Edited> edited = {};
+};
+
+Reconfigurer::Reconfigurer(const Dependencies& dependencies, std::string config_path)
+    : clock_(dependencies.clock),
+      config_(dependencies.config),
+      sockets_(dependencies.sockets),
+      supervisor_(dependencies.supervisor),
+      failover_(dependencies.failover),
+      etcd_(dependencies.etcd),
+      config_path_(std::move(config_path)),
+      parameters_(config_, supervisor_.instances()),
+      maintenance_(clock_, config_, dependencies.state, supervisor_.instances(),
+                   failover_.election(),
+                   [this](const std::string& id, uint64_t drain_timeout_ms, const std::string& turn,
+                          const Call::Done& done) {
+                     failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(done), turn);
+                   }) {}
+
+void Reconfigurer::Apply(bool force, const ChangeCallback& done) {
+  Execute({std::nullopt, done, force});
+}
+
+void Reconfigurer::DryRun(const StatusOr<Config>& config, bool force, const ChangeCallback& done) {
+  auto prepared = PrepareChange(config, force);
+  if (!prepared.ok()) return done(prepared.status());
+  if (const auto opened = sockets_.OpenNew(prepared->wanted); !opened.ok())
+    return done(opened.status());
+  parameters_.Check(prepared->change.parameters,
+                    [done, change = prepared->change](const auto& findings) mutable {
+                      if (!findings.ok()) return done(findings.status());
+                      change.TellParameters(*findings);
+                      done(SummaryOf(change));
+                    });
+}
+
+void Reconfigurer::Edit(const ConfigEdit& edit, bool force, const ChangeCallback& done) {
+  edits_.push_back({edit, done, force});
+  StartNextEdit();
+}
+
+void Reconfigurer::Poll(uint64_t now_ms) {
+  parameters_.Poll(now_ms);
+  StartNextEdit();
+}
+
+void Reconfigurer::StartNextEdit() {
+  if (edits_.empty() || editing_) return;
+  auto turn = TakeConfigTurn(config_path_, /*wait=*/false);
+  if (!turn) return;  // until the next poll
+  editing_ = true;
+  ChangeRequest request = std::move(edits_.front());
+  edits_.pop_front();
+  request.done =
+      [this, done = std::move(request.done),
+       turn = std::make_shared<UniqueFd>(*std::move(turn))](StatusOr<ChangeSummary> summary) {
+        turn->Reset();
+        editing_ = false;
+        done(std::move(summary));
+      };
+  Execute(std::move(request));
+}
+
+/// The file can change while an instance validates the parameters, so the request starts over and
+/// reads the file again after that.
+void Reconfigurer::Execute(ChangeRequest request) {
+  const auto before = LoadConfig(config_path_, MissingPassword::kIgnore);
+  const auto own = before.ok() && request.edit ? EditedConfig(*before, *request.edit) : before;
+  auto prepared = PrepareChange(own, request.force);
+  if (!prepared.ok()) return request.done(prepared.status());
+  ConfigChange& change = prepared->change;
+  if (!change.parameters.empty() && change.parameters != request.checked) {
+    request.checked = change.parameters;
+    return parameters_.Check(change.parameters, [this, request](const auto& findings) mutable {
+      if (!findings.ok()) return request.done(findings.status());
+      request.findings = *findings;
+      Execute(std::move(request));
+    });
+  }
+  change.TellParameters(request.findings);
+  if (own->text != before->text) prepared->edited = PreparedChange::Edited{*before, *own};
+  if (change.empty() && !prepared->edited) return request.done(SummaryOf(change));
+  CommitChange(*prepared, request.done);
+}
+
+StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(const StatusOr<Config>& own,
+                                                                   bool force) const {
+  ASSIGN_OR_RETURN(const Config config, WithReaders(own));
+  ASSIGN_OR_RETURN(ClusterConfig wanted, config.Cluster(config_.id));
+  RETURN_IF_ERROR(wanted.SelectHost(config_.this_host));
+  if (!force) RETURN_IF_ERROR(CheckClusterEndpointRemains(config_, wanted));
+  return PrepareChange(std::move(wanted), config.text);
+}
+
+StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig wanted,
+                                                                   const std::string& text) const {
+  if (supervisor_.stopping()) return Unavailable("the cluster is being stopped");
+  PreparedChange prepared{text, std::move(wanted), {}};
+  ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
+  for (const std::string& id : prepared.change.gone_instances) {
+    if (failover_.election().CanDoWithout(id)) continue;
+    return FailedPrecondition("instance {} cannot be removed: {}", id,
+                              failover_.election().steady()
+                                  ? "it is the writer. Fail over first: sixfoldctl failover"
+                                  : "a change of the writer is under way. Try again");
+  }
+  const std::set<std::string> leaving = supervisor_.instances().Leaving();
+  for (const InstanceConfig& instance : prepared.change.new_instances)
+    if (leaving.contains(instance.id))
+      return Unavailable("instance {} is still being removed. Try again", instance.id);
+  return prepared;
+}
+
+StatusOr<Config> Reconfigurer::WithReaders(const StatusOr<Config>& own) const {
+  if (!own.ok()) return own.status();
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, own->Cluster(config_.id));
+  if (!cluster.auto_scaling) return own;
+  RETURN_IF_ERROR(CheckOwnNames(cluster));
+  ASSIGN_OR_RETURN(std::vector<InstanceConfig> readers, AgreedReaders());
+  readers.resize(std::min(readers.size(), kMaxInstances - cluster.instances.size()));
+  return WithScaledReaders(*own, config_.id, readers);
+}
+
+void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCallback& done) {
+  const ConfigChange& change = prepared.change;
+  auto listeners = sockets_.OpenNew(prepared.wanted);
+  if (!listeners.ok()) return done(listeners.status());
+  if (const Status written = WriteConfigFiles(prepared); !written.ok()) return done(written);
+  for (const std::string& line : change.done) log::Info("applied: {}", line);
+  for (const std::string& line : change.later) log::Info("noted: {}", line);
+  if (change.instance_settings) maintenance_.NoteOldSettings();
+  sockets_.Take(prepared.wanted, *listeners);
+  config_.endpoints = prepared.wanted.endpoints;
+  config_.settings = prepared.wanted.settings;
+  config_.instances = prepared.wanted.instances;
+  config_.parameters = prepared.wanted.parameters;
+  config_.tags = prepared.wanted.tags;
+  config_.auto_scaling = prepared.wanted.auto_scaling;
+  config_.maintenance_window = prepared.wanted.maintenance_window;
+  ChangeInstances(change);
+  parameters_.Tell([this, done, summary = SummaryOf(change), proxy = change.proxy] {
+    if (!proxy) return done(summary);
+    supervisor_.ReloadProxy([done, summary] { done(summary); });
+  });
+}
+
+Status Reconfigurer::WriteConfigFiles(const PreparedChange& prepared) const {
+  const auto& edited = prepared.edited;
+  if (edited) RETURN_IF_ERROR(ReplaceConfig(edited->before, edited->after.text));
+  Status applied = ReplaceFile(config_.AppliedConfigFile(), prepared.text);
+  if (edited && !applied.ok())
+    if (const Status restored = ReplaceConfig(edited->after, edited->before.text); !restored.ok())
+      log::Error("take back what was refused: {}", MessageOf(restored));
+  return applied;
+}
+
+void Reconfigurer::ChangeInstances(const ConfigChange& change) {
+  for (const std::string& id : change.gone_instances) RemoveInstance(id);
+  for (const InstanceConfig& config : change.new_instances) supervisor_.AddInstance(config);
+  for (const auto& instance : supervisor_.instances())
+    instance->SetTier(config_.FindInstance(instance->id())->tier);
+  failover_.election().SetInstances(supervisor_.instances().Pointers());
+}
+
+/// Removes the instance from the topology record before stopping it, so that it gets no new
+/// clients.
+void Reconfigurer::RemoveInstance(const std::string& id) {
+  supervisor_.instances().Remove(id, [this](const Instance& instance) {
+    failover_.election().SetInstances(supervisor_.instances().Pointers());
+    failover_.reboots().Forget(instance);
+  });
+}
+
+void Reconfigurer::ProposeScaledReaders(const std::vector<InstanceConfig>& readers,
+                                        const StatusCallback& done) {
+  if (etcd_ == nullptr) return ApplyScaledReaders(readers, done);
+  if (!etcd_->leads()) return done(Unavailable("another host decides now"));
+  etcd_->PutReaders(EncodeReaders(readers));
+  done(OkStatus());  // SyncScaledReaders() applies them on each host.
+}
+
+void Reconfigurer::SyncScaledReaders(uint64_t now_ms) {
+  if (etcd_ == nullptr || !etcd_->known() || now_ms < next_reader_sync_ms_) return;
+  next_reader_sync_ms_ = now_ms + kReaderSyncIntervalMs;
+  if (!config_.auto_scaling) {
+    if (!etcd_->readers().empty()) etcd_->PutReaders("");  // by whoever decides
+    return;
+  }
+  const auto agreed = AgreedReaders();
+  if (agreed.ok() && *agreed == ScaledReaders(config_)) return;
+  const auto done = [this](const Status& status) {
+    if (status.ok()) return;
+    log::Warning("auto scaling: {}", MessageOf(status));
+    next_reader_sync_ms_ = clock_.MonotonicMillis() + kReaderSyncRetryMs;
+    etcd_->PutReaders(EncodeReaders(ScaledReaders(config_)));  // by whoever decides: what can be
+  };
+  if (agreed.ok()) return ApplyScaledReaders(*agreed, done);
+  done(agreed.status());
+}
+
+void Reconfigurer::ApplyScaledReaders(const std::vector<InstanceConfig>& readers,
+                                      const StatusCallback& done) {
+  const auto applied = LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore);
+  if (!applied.ok()) return done(applied.status());
+  const auto config = WithScaledReaders(*applied, config_.id, readers);
+  if (!config.ok()) return done(config.status());
+  ClusterConfig wanted = config_;
+  std::erase_if(wanted.instances, [this](const InstanceConfig& instance) {
+    return IsScaledReader(config_, instance.id);
+  });
+  wanted.instances.insert(wanted.instances.end(), readers.begin(), readers.end());
+  const auto prepared = PrepareChange(std::move(wanted), config->text);
+  if (!prepared.ok()) return done(prepared.status());
+  CommitChange(*prepared,
+               [done](const StatusOr<ChangeSummary>& summary) { done(summary.status()); });
+}
+
+StatusOr<std::vector<InstanceConfig>> Reconfigurer::AgreedReaders() const {
+  if (etcd_ == nullptr || !etcd_->known()) return ScaledReaders(config_);
+  return ParseReaders(etcd_->readers());
+}
+
+}  // namespace sixfold::control

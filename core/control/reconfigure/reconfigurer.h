@@ -1,0 +1,119 @@
+// Reconfigurer changes the configuration of a running cluster: it applies the configuration file,
+// edits that file on behalf of an API, and adds and removes the readers of auto scaling. It also
+// owns the delivery of parameters to the instances and the maintenance window.
+//
+// Invariants
+// 1. After the start, nothing else modifies the running ClusterConfig.
+// 2. Every step that can fail comes before the first one that takes effect, so a failed change
+//    leaves the cluster and its files as they were.
+// 3. The child processes read only the applied copy of the configuration file, never a file that
+//    somebody is editing.
+// 4. Edits run one at a time, under the lock that sixfoldctl also takes to edit the file.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/config/cluster_config.h"
+#include "core/control/reconfigure/config_change.h"
+#include "core/control/reconfigure/config_file.h"
+#include "core/control/reconfigure/instance_parameters.h"
+#include "core/control/reconfigure/maintenance.h"
+#include "core/control/supervisor/callbacks.h"
+
+namespace sixfold::control {
+
+class EndpointSockets;
+class EtcdStore;
+class FailoverCoordinator;
+class Supervisor;
+
+/// Describes the outcome of a configuration change in sentences for the user.
+struct ChangeSummary {
+  std::vector<std::string> applied;  // in effect now
+  std::vector<std::string> pending;  // in effect after the next start of a process
+  std::vector<std::string> warnings;
+};
+using ChangeCallback = ResultCallback<ChangeSummary>;
+
+class Reconfigurer {
+ public:
+  struct Dependencies {
+    const Clock& clock;
+    ClusterConfig& config;
+    ControlState& state;
+    EndpointSockets& sockets;
+    Supervisor& supervisor;
+    FailoverCoordinator& failover;
+    EtcdStore* etcd;  // null on a single host
+  };
+
+  /// The dependencies must outlive the object. `config_path` is the configuration file.
+  Reconfigurer(const Dependencies& dependencies, std::string config_path);
+  Reconfigurer(const Reconfigurer&) = delete;
+
+  /// Reads the configuration file and applies it. `force` allows the removal of the last cluster
+  /// endpoint.
+  void Apply(bool force, const ChangeCallback& done);
+  /// Reports what Apply() would do if the file contained `config`, without changing anything.
+  void DryRun(const StatusOr<Config>& config, bool force, const ChangeCallback& done);
+  /// Queues an edit of the configuration file. The edited file is written and applied, or neither.
+  void Edit(const ConfigEdit& edit, bool force, const ChangeCallback& done);
+  /// Delivers parameters to the instances that lack them, and starts the next queued edit.
+  void Poll(uint64_t now_ms);
+
+  /// Replaces the readers that auto scaling has created. On several hosts this only stores them in
+  /// etcd, and `done` receives Unavailable if this host is not the leader.
+  void ProposeScaledReaders(const std::vector<InstanceConfig>& readers, const StatusCallback& done);
+  /// Adds and removes readers to match those in etcd. Does nothing on a single host.
+  void SyncScaledReaders(uint64_t now_ms);
+
+  const std::string& config_path() const { return config_path_; }
+  Maintenance& maintenance() { return maintenance_; }
+
+ private:
+  struct PreparedChange;
+  struct ChangeRequest {
+    std::optional<ConfigEdit> edit;  // without one, the file is applied as it is
+    ChangeCallback done;
+    bool force = false;
+    std::vector<ParameterChange> checked = {};  // the changes that an instance has validated
+    ParameterFindings findings = {};            // the result of that validation
+  };
+
+  void StartNextEdit();
+  void Execute(ChangeRequest request);
+  /// Validates a change. `own` is the configuration file, which lists no scaled readers.
+  StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own, bool force) const;
+  StatusOr<PreparedChange> PrepareChange(ClusterConfig wanted, const std::string& text) const;
+  /// Adds the scaled readers to the configuration, as far as the limit on instances allows.
+  StatusOr<Config> WithReaders(const StatusOr<Config>& own) const;
+  void CommitChange(const PreparedChange& prepared, const ChangeCallback& done);
+  /// Writes both the configuration file and its applied copy, or neither.
+  Status WriteConfigFiles(const PreparedChange& prepared) const;
+  void ChangeInstances(const ConfigChange& change);
+  void RemoveInstance(const std::string& id);
+  /// Replaces the scaled readers on this host and leaves the rest as it was last applied.
+  void ApplyScaledReaders(const std::vector<InstanceConfig>& readers, const StatusCallback& done);
+  StatusOr<std::vector<InstanceConfig>> AgreedReaders() const;
+
+  const Clock& clock_;
+  ClusterConfig& config_;
+  EndpointSockets& sockets_;
+  Supervisor& supervisor_;
+  FailoverCoordinator& failover_;
+  EtcdStore* const etcd_;
+  const std::string config_path_;
+
+  InstanceParameters parameters_;
+  Maintenance maintenance_;
+  std::deque<ChangeRequest> edits_;  // bounded by the number of API clients
+  bool editing_ = false;             // an edit that has left the queue is in progress
+  uint64_t next_reader_sync_ms_ = 0;
+};
+
+}  // namespace sixfold::control

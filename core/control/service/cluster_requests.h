@@ -1,0 +1,89 @@
+// The arguments and results of ClusterService's operations. A field that is not set takes the
+// default that its comment states.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/control/monitor/load_history.h"
+
+namespace sixfold::control {
+
+/// A JSON document whose format another process defines (docs/formats/control-api.md). The service
+/// passes it on without interpreting it.
+using JsonDocument = std::string;
+
+/// Keys of the configuration file with their new values in YAML syntax, such as `az-b` or
+/// `[db-2, db-3]`. An empty value removes the key. The configuration parser validates both.
+using ConfigValues = std::vector<std::pair<std::string, std::string>>;
+
+/// Creates, modifies or deletes one instance or endpoint.
+struct ResourceChange {
+  std::string name;  // the id of an instance or the name of an endpoint
+  ConfigValues values = {};
+  bool force = false;  // allows the removal of the last cluster endpoint
+};
+
+struct FailoverRequest {
+  std::string target = {};                       // default: the best reader
+  std::optional<uint64_t> drain_timeout_s = {};  // for open transactions; default: 5, maximum: 600
+};
+
+struct RebootRequest {
+  std::string instance;
+  std::optional<uint64_t> drain_timeout_s = {};  // for open transactions; default: 5, maximum: 600
+};
+
+struct KillSessionRequest {
+  std::string instance;  // default: the writer
+  uint64_t session = 0;
+  bool query_only = false;  // ends the running statement and keeps the session
+};
+
+struct DeclareLostRequest {
+  std::string az;
+  std::vector<uint64_t> copies;
+  bool confirm = false;  // If false, the declaration is only checked.
+};
+
+/// Selects a part of the load history. Numbers are clamped to the range from 1 to their maximum.
+struct LoadRequest {
+  std::optional<std::string> instance;  // default: the writer
+  LoadDimension by = LoadDimension::kWait;
+  std::optional<int64_t> minutes;       // default: 60, maximum: seven days
+  std::optional<int64_t> step_minutes;  // default: minutes / 120, maximum: one day
+  std::optional<int64_t> to_s;          // Unix time; default and maximum: now
+  std::optional<int64_t> max_series;    // default: 10, maximum: 100
+  /// Restricts the load to one value in each dimension that is set.
+  std::array<std::optional<std::string>, kLoadDimensions> filters;
+};
+
+struct LoadReport {
+  std::string instance;
+  int64_t from_s = 0;  // Unix time
+  int64_t step_s = 0;
+  std::vector<LoadSeries> series;  // the heaviest first
+};
+
+/// Selects the samples between two Unix times, inclusive, or the newest sample if neither is set.
+struct OsMetricsRequest {
+  std::optional<int64_t> from_s;
+  std::optional<int64_t> to_s;
+};
+
+struct OsMetricsReport {
+  uint64_t interval_s = 0;
+  JsonDocument samples;  // an array in the format of Aurora's Enhanced Monitoring
+};
+
+struct ReadLogRequest {
+  std::string name;
+  std::optional<uint64_t> offset = {};    // default: the last `max_bytes` of the file
+  std::optional<int64_t> max_bytes = {};  // default and maximum: 1 MiB, minimum: 1
+};
+
+}  // namespace sixfold::control

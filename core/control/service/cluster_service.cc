@@ -1,0 +1,253 @@
+#include "core/control/service/cluster_service.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "core/control/hosts/storage_daemons.h"
+#include "core/control/monitor/monitoring.h"
+#include "core/control/supervisor/supervisor.h"
+#include "core/control/view/cluster_view.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kDefaultDrainSeconds = 5;
+constexpr uint64_t kMaxDrainSeconds = 600;
+constexpr int64_t kMaxLogBytes = 1 << 20;  // in one reply
+constexpr int64_t kMinutesPerDay = 1440;
+
+StatusOr<uint64_t> DrainTimeoutMs(std::optional<uint64_t> requested_s) {
+  const uint64_t seconds = requested_s.value_or(kDefaultDrainSeconds);
+  if (seconds > kMaxDrainSeconds)
+    return InvalidArgument("expected \"drain_s\" from 0 to {}", kMaxDrainSeconds);
+  return seconds * 1000;
+}
+
+/// Returns the requested value clamped to the range from 1 to `max`, or the default.
+int64_t ClampedOrDefault(std::optional<int64_t> requested, int64_t default_value, int64_t max) {
+  return requested ? std::clamp<int64_t>(*requested, 1, max) : default_value;
+}
+
+/// Returns `text` as a double-quoted YAML scalar, whose syntax includes that of JSON strings.
+std::string QuoteForYaml(const std::string& text) {
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace
+
+ClusterService::ClusterService(const Dependencies& dependencies)
+    : clock_(dependencies.clock),
+      config_(dependencies.config),
+      supervisor_(dependencies.supervisor),
+      storage_(dependencies.storage),
+      failover_(dependencies.failover),
+      reconfigurer_(dependencies.reconfigurer),
+      monitoring_(dependencies.monitoring),
+      view_(dependencies.view),
+      admin_(supervisor_.instances(), dependencies.calls),
+      metrics_(dependencies.loop, config_, supervisor_, storage_, monitoring_.os_metrics(), view_) {
+}
+
+Status ClusterService::CheckAvailable() const {
+  return supervisor_.stopping() ? Unavailable("the cluster is being stopped") : OkStatus();
+}
+
+void ClusterService::DescribeCluster(std::function<void(const ClusterDescription&)> done) {
+  storage_.monitor().Refresh([this, done = std::move(done)] { done(view_.Describe()); });
+}
+
+void ClusterService::CheckHealth(std::function<void(const Health&)> done) {
+  storage_.monitor().Refresh([this, done = std::move(done)] { done(view_.CheckHealth()); });
+}
+
+void ClusterService::CollectMetrics(const std::function<void(const std::string& text)>& done) {
+  metrics_.Collect(done);
+}
+
+StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
+  const int64_t now_s = clock_.WallMicros() / 1'000'000;
+  const int64_t minutes = ClampedOrDefault(request.minutes, 60, 7 * kMinutesPerDay);
+  const int64_t default_step = std::max<int64_t>(1, minutes / 120);
+  LoadQuery query;
+  query.instance = request.instance.value_or(view_.writer());
+  query.by = request.by;
+  query.step_s = 60 * ClampedOrDefault(request.step_minutes, default_step, kMinutesPerDay);
+  query.to_s = (ClampedOrDefault(request.to_s, now_s, now_s) + 59) / 60 * 60;
+  query.from_s = query.to_s - minutes * 60;
+  query.most = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
+  query.only = request.filters;
+  auto series = monitoring_.load_history().Ask(query);
+  if (!series.ok()) return Unavailable("{}", MessageOf(series.status()));
+  return LoadReport{query.instance, query.from_s, query.step_s, *std::move(series)};
+}
+
+OsMetricsReport ClusterService::GetOsMetrics(const OsMetricsRequest& request) const {
+  const OsMetrics& metrics = monitoring_.os_metrics();
+  return {config_.settings.os_metrics_interval_s,
+          request.from_s || request.to_s
+              ? metrics.Documents(request.from_s.value_or(0), request.to_s.value_or(INT64_MAX))
+              : metrics.Newest()};
+}
+
+std::vector<log::Line> ClusterService::ListEvents() const { return log::Recent(); }
+
+std::vector<LogFileInfo> ClusterService::ListLogs() const { return ListLogFiles(config_.LogDir()); }
+
+StatusOr<std::string> ClusterService::ReadLog(const ReadLogRequest& request) const {
+  const int64_t max_bytes = ClampedOrDefault(request.max_bytes, kMaxLogBytes, kMaxLogBytes);
+  return ReadLogFile(config_.LogDir(), request.name, request.offset,
+                     static_cast<size_t>(max_bytes));
+}
+
+void ClusterService::Failover(const FailoverRequest& request,
+                              const ResultCallback<FailoverResult>& done) {
+  const auto timeout_ms = DrainTimeoutMs(request.drain_timeout_s);
+  if (!timeout_ms.ok()) return done(timeout_ms.status());
+  failover_.Failover(request.target, *timeout_ms, done);
+}
+
+void ClusterService::RebootInstance(const RebootRequest& request, const StatusCallback& done) {
+  const auto timeout_ms = DrainTimeoutMs(request.drain_timeout_s);
+  if (!timeout_ms.ok()) return done(timeout_ms.status());
+  failover_.Reboot(request.instance, *timeout_ms, done);
+}
+
+std::string ClusterService::InstanceOrWriter(const std::string& id) const {
+  return id.empty() ? view_.writer() : id;
+}
+
+void ClusterService::ListSessions(const std::string& instance, uint64_t after,
+                                  const ResultCallback<JsonDocument>& done) {
+  admin_.ListSessions(InstanceOrWriter(instance), after, done);
+}
+
+void ClusterService::KillSession(const KillSessionRequest& request,
+                                 const ResultCallback<JsonDocument>& done) {
+  admin_.KillSession(InstanceOrWriter(request.instance), request.session, request.query_only, done);
+}
+
+void ClusterService::ResetMasterPassword(const std::string& password,
+                                         const ResultCallback<JsonDocument>& done) {
+  admin_.ResetMasterPassword(view_.writer(), password, done);
+}
+
+Status ClusterService::CheckConfigPath(const std::optional<std::string>& expected) const {
+  const std::string path = expected.value_or(reconfigurer_.config_path());
+  std::error_code error;
+  if (std::filesystem::equivalent(path, reconfigurer_.config_path(), error)) return OkStatus();
+  return FailedPrecondition("sixfoldd was started with {}, not {}", reconfigurer_.config_path(),
+                            path);
+}
+
+void ClusterService::ApplyConfig(bool force, const ChangeCallback& done) {
+  reconfigurer_.Apply(force, done);
+}
+
+void ClusterService::DryRunConfig(const std::string& text, bool force, const ChangeCallback& done) {
+  std::error_code error;
+  const std::string directory = std::filesystem::current_path(error).string();
+  const std::string& path = reconfigurer_.config_path();
+  reconfigurer_.DryRun(text.empty() ? LoadConfig(path, MissingPassword::kIgnore)
+                                    : ParseConfig(text, path, directory, MissingPassword::kIgnore),
+                       force, done);
+}
+
+void ClusterService::EditResource(ConfigEdit::Action action, const std::string& list,
+                                  const ResourceChange& change, const ChangeCallback& done) {
+  reconfigurer_.Edit({action, config_.id, list, change.name, change.values}, change.force, done);
+}
+
+void ClusterService::CreateInstance(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kAdd, "instances", change, done);
+}
+
+void ClusterService::ModifyInstance(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kChange, "instances", change, done);
+}
+
+void ClusterService::DeleteInstance(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kRemove, "instances", change, done);
+}
+
+void ClusterService::CreateEndpoint(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kAdd, "endpoints", change, done);
+}
+
+void ClusterService::ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kChange, "endpoints", change, done);
+}
+
+void ClusterService::DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done) {
+  EditResource(ConfigEdit::Action::kRemove, "endpoints", change, done);
+}
+
+void ClusterService::SetClusterKeys(const std::string& mapping, const ConfigValues& values,
+                                    const ChangeCallback& done) {
+  reconfigurer_.Edit({ConfigEdit::Action::kSetNames, config_.id, "", "", values, mapping},
+                     /*force=*/false, done);
+}
+
+void ClusterService::ModifyTags(const ConfigValues& tags, const ChangeCallback& done) {
+  SetClusterKeys("tags", tags, done);
+}
+
+void ClusterService::ModifyAutoScaling(const ConfigValues& values, const ChangeCallback& done) {
+  SetClusterKeys("auto_scaling", values, done);
+}
+
+void ClusterService::DisableAutoScaling(const ChangeCallback& done) {
+  SetClusterKeys("", {ConfigValues::value_type("auto_scaling", "")}, done);
+}
+
+void ClusterService::SetMaintenanceWindow(const std::optional<std::string>& window,
+                                          const ChangeCallback& done) {
+  SetClusterKeys("", {{"maintenance_window", window ? QuoteForYaml(*window) : ""}}, done);
+}
+
+void ClusterService::ModifyClusterParameters(const ConfigValues& parameters,
+                                             const ChangeCallback& done) {
+  SetClusterKeys("parameters", parameters, done);
+}
+
+void ClusterService::ModifyInstanceParameters(const std::string& instance,
+                                              const ConfigValues& parameters,
+                                              const ChangeCallback& done) {
+  reconfigurer_.Edit(
+      {ConfigEdit::Action::kSetNames, config_.id, "instances", instance, parameters, "parameters"},
+      /*force=*/false, done);
+}
+
+void ClusterService::GetInstanceParameters(const std::string& instance,
+                                           const ResultCallback<JsonDocument>& done) {
+  supervisor_.instances().Ask(instance, R"({"cmd":"parameters"})", done);
+}
+
+StatusOr<size_t> ClusterService::FindAz(const std::string& name) const {
+  const AzConfig* const az = config_.FindAz(name);
+  if (az == nullptr) return NotFound("there is no AZ of that name");
+  return static_cast<size_t>(az - config_.azs.data());
+}
+
+void ClusterService::DetachCopy(const std::string& az, uint64_t copy_id,
+                                const ResultCallback<JsonDocument>& done) {
+  const auto az_index = FindAz(az);
+  if (!az_index.ok()) return done(az_index.status());
+  storage_.DetachIfSafe(*az_index, copy_id, done);
+}
+
+void ClusterService::DeclareCopiesLost(const DeclareLostRequest& request,
+                                       const ResultCallback<JsonDocument>& done) {
+  const auto az_index = FindAz(request.az);
+  if (!az_index.ok()) return done(az_index.status());
+  storage_.DeclareLost(*az_index, request.copies, request.confirm, done);
+}
+
+void ClusterService::SendStorageCommand(const std::string& az, const JsonDocument& command,
+                                        const ResultCallback<JsonDocument>& done) {
+  const auto az_index = FindAz(az);
+  if (!az_index.ok()) return done(az_index.status());
+  storage_.Send(*az_index, command, done);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,162 @@
+// ClusterService offers the operations on a running cluster that every API shares, with their
+// defaults, validation and error messages. An API only authenticates its caller, translates the
+// request into one of these calls, and renders the result. The service does no authorization.
+//
+// Errors are reported by status code:
+//
+//   InvalidArgument     The request, or the configuration that it would produce, is not valid.
+//   NotFound            The request names an instance, AZ or log that does not exist.
+//   FailedPrecondition  The state of the cluster does not allow the operation.
+//   Unavailable         A retry may succeed.
+//
+// An operation that can take time reports through a callback (supervisor/callbacks.h). All methods
+// run on the event loop's thread.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/log.h"
+#include "core/control/failover/failover_coordinator.h"
+#include "core/control/reconfigure/reconfigurer.h"
+#include "core/control/service/admin_requests.h"
+#include "core/control/service/cluster_requests.h"
+#include "core/control/state/log_files.h"
+#include "core/control/view/cluster_description.h"
+#include "core/control/view/metrics_exporter.h"
+
+namespace sixfold::control {
+
+class Monitoring;
+
+class ClusterService {
+ public:
+  struct Dependencies {
+    EventLoop& loop;
+    const Clock& clock;
+    const ClusterConfig& config;
+    const Supervisor& supervisor;
+    StorageDaemons& storage;
+    FailoverCoordinator& failover;
+    Reconfigurer& reconfigurer;
+    const Monitoring& monitoring;
+    const ClusterView& view;
+    OpenCalls& calls;
+  };
+
+  /// The dependencies must outlive the service.
+  explicit ClusterService(const Dependencies& dependencies);
+
+  /// Returns Unavailable if the cluster is stopping. An API calls this before each operation.
+  Status CheckAvailable() const;
+
+  // Status and monitoring.
+
+  /// Refreshes the status of the storage daemons and describes the cluster.
+  void DescribeCluster(std::function<void(const ClusterDescription&)> done);
+  /// Refreshes the status of the storage daemons and evaluates the health.
+  void CheckHealth(std::function<void(const Health&)> done);
+  /// Collects all metrics in the Prometheus text format.
+  void CollectMetrics(const std::function<void(const std::string& text)>& done);
+  /// Returns the database load of an instance, or Unavailable if the history cannot be read.
+  StatusOr<LoadReport> GetLoad(const LoadRequest& request) const;
+  /// Returns operating system metrics of this host.
+  OsMetricsReport GetOsMetrics(const OsMetricsRequest& request) const;
+  /// Returns the most recent lines of sixfoldd's log.
+  std::vector<log::Line> ListEvents() const;
+  /// Returns the cluster's log files on this host, sorted by name.
+  std::vector<LogFileInfo> ListLogs() const;
+  /// Returns a part of a log file.
+  StatusOr<std::string> ReadLog(const ReadLogRequest& request) const;
+
+  // Failover and reboot.
+
+  /// Changes the writer. `done` runs when the new writer accepts writes.
+  void Failover(const FailoverRequest& request, const ResultCallback<FailoverResult>& done);
+  /// Restarts an instance. `done` runs when its new process is ready.
+  void RebootInstance(const RebootRequest& request, const StatusCallback& done);
+
+  // Sessions and accounts. These work without a free MySQL connection.
+
+  /// Lists one page of the sessions with ids greater than `after`. An empty `instance` means the
+  /// writer.
+  void ListSessions(const std::string& instance, uint64_t after,
+                    const ResultCallback<JsonDocument>& done);
+  /// Ends a session or its statement. `done` receives NotFound if there is no such session.
+  void KillSession(const KillSessionRequest& request, const ResultCallback<JsonDocument>& done);
+  /// Sets the password of the master account. `password` must be valid UTF-8.
+  void ResetMasterPassword(const std::string& password, const ResultCallback<JsonDocument>& done);
+
+  // The configuration file as a whole.
+
+  /// Returns FailedPrecondition if sixfoldd's configuration file does not exist or is not the file
+  /// that the caller expects.
+  Status CheckConfigPath(const std::optional<std::string>& expected) const;
+  /// Applies the configuration file. `force` allows the removal of the last cluster endpoint.
+  void ApplyConfig(bool force, const ChangeCallback& done);
+  /// Reports what ApplyConfig() would do if the file contained `text`, without changing anything.
+  /// An empty `text` means the file's current contents.
+  void DryRunConfig(const std::string& text, bool force, const ChangeCallback& done);
+
+  // Single changes. Each one edits the configuration file and applies the result, or does neither.
+  // Creating a resource that exists with the same values, or deleting one that does not exist,
+  // succeeds without a change.
+
+  void CreateInstance(const ResourceChange& change, const ChangeCallback& done);
+  void ModifyInstance(const ResourceChange& change, const ChangeCallback& done);
+  void DeleteInstance(const ResourceChange& change, const ChangeCallback& done);
+  void CreateEndpoint(const ResourceChange& change, const ChangeCallback& done);
+  void ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done);
+  void DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done);
+  void ModifyTags(const ConfigValues& tags, const ChangeCallback& done);
+  void ModifyAutoScaling(const ConfigValues& values, const ChangeCallback& done);
+  void DisableAutoScaling(const ChangeCallback& done);
+  /// Sets the weekly maintenance window, such as "sun:03:00-sun:04:00", or removes it if `window`
+  /// has no value.
+  void SetMaintenanceWindow(const std::optional<std::string>& window, const ChangeCallback& done);
+  void ModifyClusterParameters(const ConfigValues& parameters, const ChangeCallback& done);
+  void ModifyInstanceParameters(const std::string& instance, const ConfigValues& parameters,
+                                const ChangeCallback& done);
+
+  /// Returns the system variables that the configuration sets for all instances.
+  const TextMap& GetClusterParameters() const { return config_.parameters; }
+  /// Requests the parameters of an instance from that instance.
+  void GetInstanceParameters(const std::string& instance, const ResultCallback<JsonDocument>& done);
+
+  // Storage. On success, `done` receives the reply of the AZ's storage daemon.
+
+  /// Returns the position of an AZ in the configuration, or NotFound.
+  StatusOr<size_t> FindAz(const std::string& name) const;
+  /// Detaches a copy. Fails with FailedPrecondition if the others would not form a write quorum.
+  void DetachCopy(const std::string& az, uint64_t copy_id,
+                  const ResultCallback<JsonDocument>& done);
+  /// Declares copies lost. Fails with FailedPrecondition if the daemon refuses.
+  void DeclareCopiesLost(const DeclareLostRequest& request,
+                         const ResultCallback<JsonDocument>& done);
+  /// Sends any command to a storage daemon, without the safety checks of the operations above.
+  void SendStorageCommand(const std::string& az, const JsonDocument& command,
+                          const ResultCallback<JsonDocument>& done);
+
+ private:
+  void EditResource(ConfigEdit::Action action, const std::string& list,
+                    const ResourceChange& change, const ChangeCallback& done);
+  /// Sets keys in a mapping of the cluster, or in the cluster itself if `mapping` is empty.
+  void SetClusterKeys(const std::string& mapping, const ConfigValues& values,
+                      const ChangeCallback& done);
+  std::string InstanceOrWriter(const std::string& id) const;
+
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  const Supervisor& supervisor_;
+  StorageDaemons& storage_;
+  FailoverCoordinator& failover_;
+  Reconfigurer& reconfigurer_;
+  const Monitoring& monitoring_;
+  const ClusterView& view_;
+  const AdminRequests admin_;
+  MetricsExporter metrics_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,111 @@
+#include "core/control/service/peer_request_handler.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/control/failover/failover_coordinator.h"
+#include "core/control/hosts/etcd_store.h"
+#include "core/control/hosts/peer_hosts.h"
+#include "core/control/hosts/topology_publisher.h"
+#include "core/control/reconfigure/maintenance.h"
+#include "core/control/supervisor/supervisor.h"
+
+namespace sixfold::control {
+
+using Json = nlohmann::json;
+
+namespace {
+
+constexpr uint64_t kRelayedLimitMs = 660'000;  // The requesting host has a shorter timeout.
+
+ProcessReport ReportOf(const Supervised& child) {
+  const ProcessIdentity identity = child.identity();
+  return {identity.pid, identity.start_time, child.restarts()};
+}
+
+}  // namespace
+
+void PeerRequestHandler::Handle(const std::string& to, const std::string& request,
+                                const Call::Done& answer) {
+  if (supervisor_.stopping()) return answer(Unavailable("sixfoldd is being stopped"));
+  if (to == kSixfolddRecipient) return HandleCommand(request, answer);
+  std::string socket;
+  if (const InstanceConfig* const instance = config_.FindInstance(to);
+      instance != nullptr && config_.IsLocal(*instance))
+    socket = config_.ControlSocket(to);
+  const AzConfig* const az = to.starts_with(kStorageRecipientPrefix)
+                                 ? config_.FindAz(to.substr(kStorageRecipientPrefix.size()))
+                                 : nullptr;
+  if (az != nullptr && config_.IsLocal(*az)) socket = config_.StorageControlSocket(az->name);
+  if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
+  calls_.Keep(
+      [&](Call::Done done) {
+        return Call::OnSocket(loop_, socket, request, kRelayedLimitMs, std::move(done));
+      },
+      answer);
+}
+
+void PeerRequestHandler::HandleCommand(const std::string& request, const Call::Done& answer) {
+  const Json json = Json::parse(request, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return answer(InvalidArgument("expected a JSON object"));
+  try {
+    const std::string command = json.value("cmd", "");
+    if (command == "report") {
+      // Who asks takes it for the state after the question: a new writer is none in an older one.
+      const uint64_t now_ms = clock_.MonotonicMillis();
+      for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
+      return answer(EncodeHostReport(MakeReport()));
+    }
+    if (command == "failover")
+      return Failover(json.value("to", ""), json.value("patience_ms", uint64_t{0}), answer);
+    if (command == "reboot")
+      return Reboot(json.at("instance").get<std::string>(), json.value("turn", ""),
+                    json.value("patience_ms", uint64_t{0}), answer);
+    if (command != "look") return answer(InvalidArgument("unknown command \"{}\"", command));
+    topology_.etcd()->ReadSoon();
+    answer("{}");
+  } catch (const Json::exception& error) {
+    answer(InvalidArgument("{}", error.what()));
+  }
+}
+
+HostReport PeerRequestHandler::MakeReport() const {
+  HostReport report;
+  report.host = config_.this_host;
+  report.leads = topology_.store().leads();
+  const auto& scaling = config_.auto_scaling;
+  const bool by_processor = scaling && scaling->metric == ScalingMetric::kCpu;
+  for (const LocalInstance* const instance : supervisor_.instances().local())
+    report.instances[instance->id()] = {ReportOf(instance->process()),
+                                        instance->hung(),
+                                        instance->page(),
+                                        maintenance_.WaitingFor(*instance),
+                                        by_processor ? instance->processor_time() : std::nullopt,
+                                        instance->without_quorum_ms(),
+                                        instance->super_read_only()};
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    if (const Supervised* const daemon = supervisor_.storage_daemon(i))
+      report.storage[config_.azs[i].name] = ReportOf(*daemon);
+  report.proxy = ReportOf(supervisor_.proxy());
+  return report;
+}
+
+void PeerRequestHandler::Failover(const std::string& target, uint64_t drain_timeout_ms,
+                                  const Call::Done& answer) {
+  failover_.FailoverLocally(target, drain_timeout_ms,
+                            [answer](const StatusOr<FailoverResult>& result) {
+                              if (!result.ok()) return answer(result.status());
+                              answer(EncodeFailoverReply(*result));
+                            });
+}
+
+void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,
+                                uint64_t drain_timeout_ms, const Call::Done& answer) {
+  const InstanceConfig* const instance = config_.FindInstance(id);
+  if (instance == nullptr || !config_.IsLocal(*instance))
+    return answer(NotFound("there is no {} on {}", id, config_.this_host));
+  if (!turn.empty() && !maintenance_.TakeTurn(id, turn)) return answer("{}");
+  const nlohmann::ordered_json reply{{"ok", true}, {"instance", id}};
+  failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, reply.dump()));
+}
+
+}  // namespace sixfold::control

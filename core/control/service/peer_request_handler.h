@@ -1,0 +1,58 @@
+// PeerRequestHandler answers the requests of the other hosts' sixfoldds
+// (docs/formats/host-links.md). It relays a request for an instance or a storage daemon to that
+// process's control socket, and executes the others itself. All methods run on the event loop's
+// thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
+#include "core/control/hosts/host_report.h"
+#include "core/control/supervisor/open_calls.h"
+
+namespace sixfold::control {
+
+class FailoverCoordinator;
+class Maintenance;
+class Supervisor;
+class TopologyPublisher;
+
+class PeerRequestHandler {
+ public:
+  /// The arguments must outlive the object.
+  PeerRequestHandler(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+                     Supervisor& supervisor, TopologyPublisher& topology,
+                     FailoverCoordinator& failover, Maintenance& maintenance)
+      : loop_(loop),
+        clock_(clock),
+        config_(config),
+        supervisor_(supervisor),
+        topology_(topology),
+        failover_(failover),
+        maintenance_(maintenance) {}
+
+  /// Handles one request for the recipient `to`. `answer` receives NotFound if the recipient is not
+  /// on this host, and Unavailable if the cluster is stopping.
+  void Handle(const std::string& to, const std::string& request, const Call::Done& answer);
+
+ private:
+  void HandleCommand(const std::string& request, const Call::Done& answer);
+  HostReport MakeReport() const;
+  void Failover(const std::string& target, uint64_t drain_timeout_ms, const Call::Done& answer);
+  void Reboot(const std::string& id, const std::string& turn, uint64_t drain_timeout_ms,
+              const Call::Done& answer);
+
+  EventLoop& loop_;
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  Supervisor& supervisor_;
+  TopologyPublisher& topology_;
+  FailoverCoordinator& failover_;
+  Maintenance& maintenance_;
+  OpenCalls calls_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,279 @@
+#include "core/control/supervisor/supervisor.h"
+
+#include <unistd.h>
+
+#include <csignal>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "core/base/disk/shared_memory_directories.h"
+#include "core/base/log.h"
+#include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/supervisor/storage_status.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kStorageGraceMs = 3'000;  // instances start without storage's answer after this
+constexpr uint64_t kReloadLimitMs = 5'000;
+constexpr uint64_t kProbeProxyMs = 1'000;
+constexpr uint64_t kProxyHangs = 3;   // times hang_after_ms: nothing depends on it alone
+constexpr int kCannotWorkStatus = 2;  // a child's exit status for "wrong configuration or data"
+
+std::optional<ProcessIdentity> RecordedOf(const RecordedProcesses& recorded,
+                                          const std::string& name) {
+  const auto found = recorded.find(name);
+  return found == recorded.end() ? std::nullopt : std::optional(found->second);
+}
+
+/// Runs `done` once every one of them stopped.
+void StopEach(const std::vector<Supervised*>& children, std::function<void()> done) {
+  auto left = std::make_shared<size_t>(children.size() + 1);
+  auto one_less = [left, done = std::move(done)] {
+    if (--*left == 0) done();
+  };
+  for (Supervised* child : children) child->Stop(one_less);
+  one_less();
+}
+
+/// Removes the rows that the stopped processes have cached. The next start reads the log instead.
+void RemoveSharedMemory(const ClusterConfig& config) {
+  for (const AzConfig& az : config.azs) {
+    if (!config.IsLocal(az)) continue;
+    const Status removed = SharedMemoryDirectories(config.id, config.data_dir, az.name).Remove();
+    if (!removed.ok()) log::Warning("cannot remove shared memory: {}", MessageOf(removed));
+  }
+}
+
+}  // namespace
+
+bool AnyProcessAlive(const RecordedProcesses& recorded) {
+  for (const auto& [name, identity] : recorded)
+    if (topology::ProcessAlive(identity.pid, identity.start_time)) return true;
+  return false;
+}
+
+Supervisor::Supervisor(const Dependencies& dependencies, std::string program_dir, Hooks hooks)
+    : loop_(dependencies.loop),
+      clock_(dependencies.clock),
+      config_(dependencies.config),
+      state_(dependencies.state),
+      sockets_(dependencies.sockets),
+      storage_monitor_(dependencies.storage_monitor),
+      calls_(dependencies.calls),
+      program_dir_(std::move(program_dir)),
+      hooks_(std::move(hooks)),
+      groups_(dependencies.groups, config_, state_),
+      instances_(loop_, calls_) {}
+
+ProcessSpec Supervisor::Spec(const std::string& program, const std::string& name,
+                             std::vector<std::string> arguments) const {
+  ProcessSpec spec;
+  spec.name = name;
+  spec.arguments = {program_dir_ + "/" + program, "--config", config_.AppliedConfigFile(),
+                    "--cluster", config_.id};
+  if (config_.several_hosts())
+    spec.arguments.insert(spec.arguments.end(), {"--host", config_.this_host});
+  spec.arguments.insert(spec.arguments.end(), arguments.begin(), arguments.end());
+  return spec;
+}
+
+ProcessSpec Supervisor::StorageSpec(const AzConfig& az) const {
+  ProcessSpec spec = Spec("sixfold-storage", "storage-" + az.name, {"--az", az.name});
+  if (const auto volume_id = hooks_.volume_to_create())
+    spec.arguments.insert(spec.arguments.end(), {"--create", "--volume-id", *volume_id});
+  spec.log_file = config_.LogFile("storage", az.name);
+  return spec;
+}
+
+ProcessSpec Supervisor::ProxySpec() const {
+  ProcessSpec spec = Spec("sixfold-proxy", "proxy", {});
+  spec.log_file = config_.LogFile("proxy", "");
+  sockets_.PassTo(&spec);
+  return spec;
+}
+
+void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
+  std::set<std::string> ours = {"proxy"};
+  for (const AzConfig& az : config_.azs)
+    if (config_.IsLocal(az)) ours.insert("storage-" + az.name);
+  for (const InstanceConfig& instance : config_.instances)
+    if (config_.IsLocal(instance)) ours.insert(instance.id);
+  for (const auto& [name, identity] : recorded) {
+    if (ours.contains(name)) continue;
+    if (const auto stranger = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
+        stranger.ok()) {
+      log::Warning("{} is not in the configuration any more; stopping process {}", name,
+                   identity.pid);
+      (*stranger)->Signal(SIGTERM);
+    }
+    (void)state_.ForgetProcess(name);
+  }
+}
+
+void Supervisor::Start(const RecordedProcesses& recorded) {
+  started_ms_ = clock_.MonotonicMillis();
+  groups_.TakeIn(recorded);
+  for (size_t i = 0; i < config_.azs.size(); ++i) {
+    const AzConfig& az = config_.azs[i];
+    storage_.push_back(nullptr);
+    if (!config_.IsLocal(az)) continue;
+    storage_.back() = std::make_unique<Supervised>(
+        loop_, clock_, state_, config_.settings, "storage-" + az.name,
+        [this, &az] { return StorageSpec(az); },
+        Supervised::Events{[](bool) {},
+                           [this, i](const ProcessEnd&) { storage_monitor_.Forget(i); }});
+    storage_.back()->Start(RecordedOf(recorded, "storage-" + az.name));
+  }
+  proxy_ = std::make_unique<Supervised>(
+      loop_, clock_, state_, config_.settings, "proxy", [this] { return ProxySpec(); },
+      Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
+  proxy_->Start(RecordedOf(recorded, "proxy"));
+  MakeInstances(recorded);
+}
+
+LocalInstance* Supervisor::MakeInstance(const InstanceConfig& config) {
+  if (!config_.IsLocal(config)) {
+    instances_.Add(hooks_.make_remote_instance(config));
+    return nullptr;
+  }
+  return instances_.AddLocal(std::make_unique<LocalInstance>(
+      loop_, clock_, state_, config_, config,
+      [this, id = config.id] {
+        ProcessSpec spec = Spec("sixfold-compute", id, {"--instance", id});
+        spec.log_file = config_.LogFile("compute", id);
+        spec.control_group = groups_.OfNew(id);
+        return spec;
+      },
+      [this, id = config.id] {
+        if (!stopping_) hooks_.instance_exited();
+        groups_.Leave(id);
+      }));
+}
+
+void Supervisor::MakeInstances(const RecordedProcesses& recorded) {
+  for (const InstanceConfig& config : config_.instances) {
+    if (MakeInstance(config) == nullptr) continue;
+    if (const auto identity = RecordedOf(recorded, config.id)) {
+      recorded_instances_[config.id] = *identity;
+      // Adopted at once: it runs already.
+      if (!topology::ProcessAlive(identity->pid, identity->start_time)) continue;
+      started_ms_ = 0;
+      instances_.ServeOn(config.id);  // the last sixfoldd may have been about to end it
+    }
+  }
+}
+
+void Supervisor::StartInstancesWhenStorageAnswers() {
+  if (instances_started_) return;
+  const bool ready =
+      storage_monitor_.AllAnswer() ||
+      (!hooks_.volume_to_create() && clock_.MonotonicMillis() - started_ms_ >= kStorageGraceMs);
+  if (!ready) return;
+  instances_started_ = true;
+  for (LocalInstance* const instance : instances_.local())
+    instance->process().Start(RecordedOf(recorded_instances_, instance->id()));
+}
+
+void Supervisor::AddInstance(const InstanceConfig& config) {
+  LocalInstance* const instance = MakeInstance(config);
+  if (instance != nullptr && instances_started_) instance->process().Start(std::nullopt);
+}
+
+void Supervisor::ProbeProxy(uint64_t now_ms) {
+  if (proxy_probe_.active() || now_ms - proxy_probed_ms_ < kProbeProxyMs || !proxy_->running())
+    return;
+  proxy_probed_ms_ = now_ms;
+  const uint64_t limit_ms = kProxyHangs * config_.settings.hang_after_ms;
+  const uint64_t pid = proxy_->identity().pid;
+  proxy_probe_ = topology::ControlCallAsync(
+      loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})", limit_ms,
+      [this, limit_ms, pid, now_ms](StatusOr<std::string> reply) {
+        const bool slept = clock_.MonotonicMillis() - now_ms > limit_ms + kProbeProxyMs;
+        if (reply.status().code() != StatusCode::kDeadlineExceeded || slept ||
+            proxy_->identity().pid != pid)
+          return;
+        log::Warning("proxy: no answer within {} ms", limit_ms);
+        if (config_.settings.kill_old_writer) proxy_->Kill();
+      });
+}
+
+void Supervisor::ReloadProxy(std::function<void()> done) {
+  calls_.Keep(
+      [&](Call::Done answered) {
+        return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
+                              kReloadLimitMs, std::move(answered));
+      },
+      [this, done = std::move(done)](const StatusOr<std::string>& reply) {
+        const auto json =
+            nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
+        if (!json.is_object() || !json.value("ok", false)) {
+          log::Warning("the proxy did not take its new endpoints ({}); starting it anew",
+                       reply.ok() ? *reply : std::string(MessageOf(reply.status())));
+          proxy_->Terminate();
+        }
+        done();
+      });
+}
+
+std::optional<std::string> Supervisor::FatalProblem() const {
+  const auto told = [](const Supervised& child, const std::string& log) {
+    return fmt::format("{}: {} (log: {})", child.name(), LastLogLine(log), log);
+  };
+  // Storage says by ending what is wrong with a mount; the second time it is no accident.
+  for (size_t i = 0; i < storage_.size(); ++i)
+    if (storage_[i] != nullptr && storage_[i]->restarts() >= 2 &&
+        storage_[i]->last_end()->exit_status > 0 && !storage_monitor_.last(i))
+      return told(*storage_[i], config_.LogFile("storage", config_.azs[i].name));
+  for (const LocalInstance* const instance : instances_.local()) {
+    const auto& end = instance->process().last_end();
+    if (end && end->exit_status == kCannotWorkStatus)
+      return told(instance->process(), config_.LogFile("compute", instance->id()));
+  }
+  if (proxy_->last_end() && proxy_->last_end()->exit_status == kCannotWorkStatus)
+    return told(*proxy_, config_.LogFile("proxy", ""));
+  return std::nullopt;
+}
+
+std::vector<std::pair<std::string, uint64_t>> Supervisor::LocalProcesses() const {
+  std::vector<std::pair<std::string, uint64_t>> processes = {
+      {"sixfoldd", static_cast<uint64_t>(::getpid())}, {"proxy", proxy_->identity().pid}};
+  for (size_t i = 0; i < storage_.size(); ++i)
+    if (storage_[i] != nullptr)
+      processes.emplace_back("storage-" + config_.azs[i].name, storage_[i]->identity().pid);
+  for (const LocalInstance* instance : instances_.local())
+    processes.emplace_back(instance->id(), instance->pid());
+  std::erase_if(processes, [](const auto& process) { return process.second == 0; });
+  return processes;
+}
+
+void Supervisor::Stop(std::function<void()> done) {
+  stopping_ = true;
+  log::Info("cluster {}: stopping", config_.id);
+  StopEach({proxy_.get()}, [this, done = std::move(done)] { StopInstances(done); });
+}
+
+void Supervisor::StopInstances(std::function<void()> done) {
+  // The last record of a stopped cluster names nobody as running.
+  StopEach(instances_.Processes(), [this, done = std::move(done)] { StopStorage(done); });
+}
+
+void Supervisor::StopStorage(std::function<void()> done) {
+  std::vector<Supervised*> children;
+  for (const auto& child : storage_)
+    if (child != nullptr) children.push_back(child.get());
+  StopEach(children, [this, done = std::move(done)] {
+    RemoveSharedMemory(config_);
+    log::Info("cluster {}: stopped", config_.id);
+    done();
+  });
+}
+
+void Supervisor::KillAll() {
+  proxy_->Kill();
+  for (LocalInstance* const instance : instances_.local()) instance->process().Kill();
+  for (const auto& child : storage_)
+    if (child != nullptr) child->Kill();
+}
+
+}  // namespace sixfold::control

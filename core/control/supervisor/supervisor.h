@@ -1,0 +1,130 @@
+// Supervisor owns the processes of one cluster on this host (storage daemons, instances and the
+// proxy) and the list of all instances. It starts the processes or adopts those of an earlier
+// sixfoldd, restarts them when they exit, and stops them in order.
+//
+//   start: storage daemons and proxy -> instances, once the storage daemons answer
+//   stop:  proxy -> instances -> storage daemons; SIGTERM first and SIGKILL after a timeout
+//
+// Destroying the supervisor leaves the processes running. All methods run on the event loop's
+// thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/config/cluster_config.h"
+#include "core/control/supervisor/instance_groups.h"
+#include "core/control/supervisor/instance_list.h"
+#include "core/control/supervisor/supervised.h"
+
+namespace sixfold::control {
+
+class EndpointSockets;
+class StorageMonitor;
+
+/// The processes that the control state lists, by name. They may have exited since.
+using RecordedProcesses = std::map<std::string, ProcessIdentity>;
+
+/// Returns true if any of the processes is still running.
+bool AnyProcessAlive(const RecordedProcesses& recorded);
+
+class Supervisor {
+ public:
+  struct Dependencies {
+    EventLoop& loop;
+    const Clock& clock;
+    const ClusterConfig& config;
+    ControlState& state;
+    const ControlGroups& groups;
+    const EndpointSockets& sockets;
+    StorageMonitor& storage_monitor;
+    OpenCalls& calls;
+  };
+  struct Hooks {
+    /// Returns the id of the volume while it is being created, and nothing once it exists.
+    std::function<std::optional<std::string>()> volume_to_create;
+    /// Returns the object that represents an instance of another host.
+    std::function<std::unique_ptr<Instance>(const InstanceConfig&)> make_remote_instance;
+    /// Runs when the process of a local instance has exited, unless the cluster is stopping.
+    std::function<void()> instance_exited;
+  };
+
+  /// Starts nothing. The dependencies must outlive the supervisor. `program_dir` is the directory
+  /// that contains Sixfold's executables.
+  Supervisor(const Dependencies& dependencies, std::string program_dir, Hooks hooks);
+
+  /// Sends SIGTERM to the recorded processes that the configuration no longer contains.
+  void StopUnconfiguredProcesses(const RecordedProcesses& recorded);
+  /// Starts or adopts the storage daemons and the proxy, and fills the list of instances. Call it
+  /// once, before any of the methods below.
+  void Start(const RecordedProcesses& recorded);
+  /// Starts or adopts the local instances once all storage daemons answer or, if the volume exists,
+  /// after a grace period. Does nothing after that.
+  void StartInstancesWhenStorageAnswers();
+  /// Adds an instance to the list, and starts it if it is local and the others have been started.
+  void AddInstance(const InstanceConfig& config);
+
+  /// Probes the proxy once a second, and replaces it if it does not answer. The listening sockets
+  /// stay open meanwhile.
+  void ProbeProxy(uint64_t now_ms);
+  /// Tells the proxy to reload its endpoints, then runs `done`. A proxy that fails to do so is
+  /// restarted, which closes the connections that it relays.
+  void ReloadProxy(std::function<void()> done);
+
+  /// Stops all processes and removes the shared memory, then runs `done`.
+  void Stop(std::function<void()> done);
+  /// Sends SIGKILL to the processes that are still running, to speed up Stop().
+  void KillAll();
+
+  /// Returns a message for the user if a process cannot work as it is configured.
+  std::optional<std::string> FatalProblem() const;
+  /// Returns the names and pids of the processes that run on this host, including sixfoldd.
+  std::vector<std::pair<std::string, uint64_t>> LocalProcesses() const;
+
+  InstanceList& instances() { return instances_; }
+  const InstanceList& instances() const { return instances_; }
+  const Supervised& proxy() const { return *proxy_; }
+  /// Returns the storage daemon of an AZ, or null if it runs on another host.
+  const Supervised* storage_daemon(size_t az_index) const { return storage_[az_index].get(); }
+  bool instances_started() const { return instances_started_; }
+  bool stopping() const { return stopping_; }
+
+ private:
+  ProcessSpec Spec(const std::string& program, const std::string& name,
+                   std::vector<std::string> arguments) const;
+  ProcessSpec StorageSpec(const AzConfig& az) const;
+  ProcessSpec ProxySpec() const;
+  void MakeInstances(const RecordedProcesses& recorded);
+  /// Adds an instance to the list without starting it. Returns null if it runs on another host.
+  LocalInstance* MakeInstance(const InstanceConfig& config);
+  void StopInstances(std::function<void()> done);
+  void StopStorage(std::function<void()> done);
+
+  EventLoop& loop_;
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  ControlState& state_;
+  const EndpointSockets& sockets_;
+  StorageMonitor& storage_monitor_;
+  OpenCalls& calls_;
+  const std::string program_dir_;
+  const Hooks hooks_;
+
+  std::vector<std::unique_ptr<Supervised>> storage_;  // by AZ index; null on other hosts
+  InstanceGroups groups_;
+  InstanceList instances_;
+  std::unique_ptr<Supervised> proxy_;
+  topology::PendingCall proxy_probe_;
+  uint64_t proxy_probed_ms_ = 0;
+  RecordedProcesses recorded_instances_;
+  uint64_t started_ms_ = 0;  // start of the grace period; 0 if an instance was already running
+  bool instances_started_ = false;
+  bool stopping_ = false;
+};
+
+}  // namespace sixfold::control

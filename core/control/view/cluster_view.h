@@ -1,0 +1,66 @@
+// ClusterView is the read model of a cluster. It combines what the other parts last observed into
+// the cluster's health and description. It changes nothing and sends no requests.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/config/cluster_config.h"
+#include "core/control/health/health.h"
+#include "core/control/view/cluster_description.h"
+
+namespace sixfold::control {
+
+class ClusterStore;
+class ControlGroups;
+class Election;
+class EndpointSockets;
+class Instance;
+class Maintenance;
+class PeerHosts;
+class ReaderScaling;
+class StorageDaemons;
+class Supervisor;
+class VolumeCreation;
+
+class ClusterView {
+ public:
+  struct Sources {
+    const ClusterConfig& config;
+    const Supervisor& supervisor;
+    const ControlGroups& groups;
+    const EndpointSockets& sockets;
+    const StorageDaemons& storage;
+    const VolumeCreation& volume;
+    const PeerHosts& peers;
+    const ClusterStore& store;
+    const Election& election;
+    const Maintenance& maintenance;
+    const ReaderScaling& scaling;
+    std::string metrics_address;
+    std::string console_address;
+  };
+
+  /// The sources must outlive the view.
+  explicit ClusterView(Sources sources) : sources_(std::move(sources)) {}
+
+  /// Evaluates the health from the most recent reports of all processes (docs/health.md).
+  Health CheckHealth() const;
+  /// Returns the state of the whole cluster.
+  ClusterDescription Describe() const;
+  /// Returns the id of the writer, or an empty string if there is none.
+  const std::string& writer() const;
+
+ private:
+  std::vector<std::string> TargetsOf(const EndpointConfig& endpoint) const;
+  InstanceDescription DescribeInstance(const Instance& instance) const;
+  StorageDescription DescribeStorage(size_t az_index) const;
+  VolumeDescription DescribeVolume() const;
+  HostDescription DescribeHost(const HostConfig& host) const;
+
+  const Sources sources_;
+};
+
+}  // namespace sixfold::control

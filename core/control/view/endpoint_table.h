@@ -1,0 +1,16 @@
+// The table of endpoints that sixfoldd prints when a cluster has started.
+#pragma once
+
+#include <string>
+
+#include "core/config/cluster_config.h"
+#include "core/control/view/cluster_description.h"
+
+namespace sixfold::control {
+
+/// Returns the table, followed by a `mysql` command line for the first endpoint and the address of
+/// the console. The command line contains the master password only if `with_password` is set.
+std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
+                                const std::string& config_path, bool with_password);
+
+}  // namespace sixfold::control
