@@ -221,6 +221,9 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
 
 }  // namespace
 
+Prepared::Prepared() = default;
+Prepared::~Prepared() = default;
+
 void Prepared::ForgetLongData() {
   has_long_data.assign(parameter_count, false);
   long_data.clear();  // assigning empty strings would keep their capacity

@@ -32,6 +32,9 @@ class StatementDigest;
 struct SessionState;
 
 struct Prepared {
+  Prepared();
+  ~Prepared();
+
   uint32_t id = 0;
   uint64_t instance = 0;  // counts those of its session from 1, the named ones too
   std::string text;

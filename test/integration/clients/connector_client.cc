@@ -1,4 +1,5 @@
-// An application on MySQL Connector/C++, run by the story in stock_clients.py against a live endpoint.
+// An application on MySQL Connector/C++, run by the story in stock_clients.py against a live
+// endpoint.
 //
 // usage: connector_client PORT USER PASSWORD
 // Works in its own database, drops it at the end. Exit status 0 and a line "ok", or 1 and the line
