@@ -6,8 +6,8 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "storage/node/mounts.h"
 #include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/state/mounts.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

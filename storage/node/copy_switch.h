@@ -22,7 +22,7 @@
 #include <memory>
 #include <string>
 
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 

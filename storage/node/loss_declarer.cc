@@ -7,8 +7,8 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/copy_switch.h"
-#include "storage/node/mounts.h"
-#include "storage/node/peer_links.h"
+#include "storage/node/state/mounts.h"
+#include "storage/node/state/peer_links.h"
 
 namespace sixfold::storage {
 

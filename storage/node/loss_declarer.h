@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/node/storage_node.h"
 #include "storage/quorum/loss_declaration.h"
 

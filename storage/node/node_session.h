@@ -6,7 +6,7 @@
 
 #include "core/base/net/network.h"
 #include "storage/copy/transfer/base_image.h"
-#include "storage/node/scrub/compared_bases.h"
+#include "storage/node/state/compared_bases.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

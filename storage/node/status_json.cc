@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "storage/node/disk_space_monitor.h"
-#include "storage/node/mounts.h"
+#include "storage/node/disk/disk_space_monitor.h"
+#include "storage/node/state/mounts.h"
 
 namespace sixfold::storage {
 

@@ -7,7 +7,7 @@
 #include "core/base/ids.h"
 #include "core/base/uuid.h"
 #include "storage/node/apply/apply_monitor.h"
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 

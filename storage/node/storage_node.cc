@@ -7,14 +7,14 @@
 #include "core/topology/control_socket.h"
 #include "storage/node/checkpoint/group_growth.h"
 #include "storage/node/copy_switch.h"
-#include "storage/node/disk_space_monitor.h"
+#include "storage/node/disk/disk_space_monitor.h"
 #include "storage/node/log_retention.h"
 #include "storage/node/loss_declarer.h"
-#include "storage/node/mounts.h"
 #include "storage/node/node_session.h"
 #include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/scrub/base_scrub.h"
 #include "storage/node/scrub/log_scrub.h"
+#include "storage/node/state/mounts.h"
 #include "storage/node/status_json.h"
 
 namespace sixfold::storage {

@@ -26,9 +26,9 @@
 #include "storage/node/apply/read_watch.h"
 #include "storage/node/apply/shared_memory.h"
 #include "storage/node/checkpoint/drainer.h"
-#include "storage/node/fault_disk.h"
-#include "storage/node/log_archive.h"
-#include "storage/node/scrub/scrub_options.h"
+#include "storage/node/disk/fault_disk.h"
+#include "storage/node/disk/log_archive.h"
+#include "storage/node/state/scrub_options.h"
 
 namespace sixfold {
 class BackgroundWorker;

@@ -2,7 +2,7 @@
 // list of steps, each a byte that says what and a few that say how.
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "storage/node/copy_host.h"
+#include "storage/node/disk/copy_host.h"
 #include "test/fuzz/input.h"
 #include "test/fuzz/memory_disk.h"
 

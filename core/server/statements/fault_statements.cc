@@ -1,6 +1,6 @@
 // ALTER SYSTEM: Aurora's fault injection queries. A crash is real, everything else is simulated for
-// a while: by the storage daemons, which the writer orders to (storage/node/fault_disk.h), and by
-// the readers (standing_reader.h).
+// a while: by the storage daemons, which the writer orders to (storage/node/disk/fault_disk.h), and
+// by the readers (standing_reader.h).
 //
 // Disks are the volume's logical blocks (protection groups), nodes its copies by place: 0 and 1 in
 // the first AZ, … 4 and 5 in the third. Each copy of a disk is a segment of it, and p percent of

@@ -11,7 +11,7 @@
 #include "storage/copy/checkpoint/stretch.h"
 #include "storage/node/apply/feed_choice.h"
 #include "storage/node/apply/record_assembler.h"
-#include "storage/node/copy_host.h"
+#include "storage/node/disk/copy_host.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {

@@ -18,7 +18,7 @@
 
 #include "core/base/disk/shared_memory_directories.h"
 #include "storage/node/apply/feed_choice.h"
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {

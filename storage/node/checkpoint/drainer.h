@@ -26,7 +26,7 @@
 #include "core/base/runtime/task_loop.h"
 #include "storage/node/apply/recent_feeder.h"
 #include "storage/node/checkpoint/drain_troubles.h"
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 

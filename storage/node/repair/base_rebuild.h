@@ -9,9 +9,9 @@
 
 #include "core/base/runtime/task_loop.h"
 #include "storage/copy/transfer/base_image.h"
-#include "storage/node/copy_slot.h"
-#include "storage/node/peer_links.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/node/repair/give_way.h"
+#include "storage/node/state/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "storage/node/copy_slot.h"
-#include "storage/node/peer_links.h"
+#include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/peer_links.h"
 
 namespace sixfold::storage {
 

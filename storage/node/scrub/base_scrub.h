@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "storage/copy/transfer/base_compare.h"
-#include "storage/node/copy_slot.h"
-#include "storage/node/peer_links.h"
+#include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/peer_links.h"
 
 namespace sixfold::storage {
 

@@ -1,6 +1,6 @@
 // How the daemon answers a peer that compares its bases with ours.
 #include "storage/node/node_session.h"
-#include "storage/node/scrub/compared_bases.h"
+#include "storage/node/state/compared_bases.h"
 #include "storage/node/storage_node.h"
 
 namespace sixfold::storage {

@@ -11,9 +11,9 @@
 #include <deque>
 #include <memory>
 
-#include "storage/node/copy_slot.h"
-#include "storage/node/peer_links.h"
-#include "storage/node/scrub/scrub_options.h"
+#include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/peer_links.h"
+#include "storage/node/state/scrub_options.h"
 
 namespace sixfold::storage {
 

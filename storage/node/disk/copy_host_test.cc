@@ -1,5 +1,5 @@
 // What reaches the disk before what is said: promises, membership records, batches.
-#include "storage/node/copy_host.h"
+#include "storage/node/disk/copy_host.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "storage/node/copy_host.h"
+#include "storage/node/disk/copy_host.h"
 
 #include "core/base/check.h"
 #include "core/base/log.h"

@@ -1,5 +1,5 @@
 // What a simulated fault of a disk does to writes, and to which.
-#include "storage/node/fault_disk.h"
+#include "storage/node/disk/fault_disk.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "storage/node/log_archive.h"
+#include "storage/node/disk/log_archive.h"
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"

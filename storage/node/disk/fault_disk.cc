@@ -1,4 +1,4 @@
-#include "storage/node/fault_disk.h"
+#include "storage/node/disk/fault_disk.h"
 
 #include <algorithm>
 #include <utility>

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "storage/copy/base_store.h"
-#include "storage/node/copy_host.h"
+#include "storage/node/disk/copy_host.h"
 
 namespace sixfold::storage {
 

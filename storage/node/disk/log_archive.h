@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "core/base/runtime/background_worker.h"
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 

@@ -1,4 +1,4 @@
-#include "storage/node/scrub/compared_bases.h"
+#include "storage/node/state/compared_bases.h"
 
 #include "storage/copy/transfer/base_compare.h"
 

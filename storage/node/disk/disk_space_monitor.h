@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "core/base/disk/disk.h"
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/quorum/messages.h"
 
 namespace sixfold::storage {

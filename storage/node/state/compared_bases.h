@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "storage/node/copy_slot.h"
+#include "storage/node/disk/copy_slot.h"
 #include "storage/quorum/messages.h"
 
 namespace sixfold::storage {

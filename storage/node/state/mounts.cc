@@ -1,4 +1,4 @@
-#include "storage/node/mounts.h"
+#include "storage/node/state/mounts.h"
 
 #include <set>
 

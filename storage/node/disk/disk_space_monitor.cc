@@ -1,4 +1,4 @@
-#include "storage/node/disk_space_monitor.h"
+#include "storage/node/disk/disk_space_monitor.h"
 
 #include <algorithm>
 #include <utility>
