@@ -6,9 +6,7 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
-#include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/state/mounts.h"
-#include "storage/node/storage_node.h"
 
 namespace sixfold::storage {
 
@@ -22,12 +20,20 @@ constexpr uint64_t kWellMs = 60'000;       // then its next failure is a first o
 }  // namespace
 
 /// What is missing at the start is so since then, for all that is known.
-CopySwitch::CopySwitch(StorageNode& node) : node_(node) {
-  for (Order& order : orders_) order.failed_ms = node_.seams_.clock.MonotonicMillis();
+CopySwitch::CopySwitch(Disk& disk, const Clock& clock, const NodeOptions& options, CopySet& copies,
+                       ServingState& serving, SessionSet& sessions, PeerCatchUp& catch_up)
+    : disk_(disk),
+      clock_(clock),
+      options_(options),
+      copies_(copies),
+      serving_(serving),
+      sessions_(sessions),
+      catch_up_(catch_up) {
+  for (Order& order : orders_) order.failed_ms = clock_.MonotonicMillis();
 }
 
 CopySlot* CopySwitch::Find(CopyId copy) {
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     if (slot->id() == copy && copy != CopyId()) return slot.get();
   }
   return nullptr;
@@ -35,7 +41,7 @@ CopySlot* CopySwitch::Find(CopyId copy) {
 
 void CopySwitch::Detach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
-  if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", node_.options_.az, copy));
+  if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", options_.az, copy));
   slot->trouble = OkStatus();
   if (slot->detached()) {
     slot->Close();  // A failed copy that is being examined holds its lock.
@@ -49,9 +55,9 @@ void CopySwitch::Detach(CopyId copy, Done done) {
 
 void CopySwitch::Attach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
-  if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", node_.options_.az, copy));
-  const std::string directory = DirectoryOfCopy(node_.seams_.disk, node_.options_, slot->number);
-  const Status mounted = CheckDiskIsMounted(node_.seams_.disk, node_.options_, directory);
+  if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", options_.az, copy));
+  const std::string directory = DirectoryOfCopy(disk_, options_, slot->number);
+  const Status mounted = CheckDiskIsMounted(disk_, options_, directory);
   if (!mounted.ok()) return done(mounted);
   if (slot->detached()) {
     slot->directory = directory;
@@ -66,17 +72,17 @@ void CopySwitch::Attach(CopyId copy, Done done) {
 }
 
 Status CopySwitch::AcceptNewDisk(const std::string& mount) {
-  const NodeOptions& options = node_.options_;
+  const NodeOptions& options = options_;
   if (std::ranges::find(options.mounts, mount) == options.mounts.end()) {
     return NotFound("AZ {} has no mount {}; its mounts are {}", options.az, mount,
                     fmt::join(options.mounts, ", "));
   }
   bool accepted = false;
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     if (MountOf(options, slot->directory) != mount || !slot->detached()) continue;
-    ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, options, slot->directory));
+    ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options, slot->directory));
     if (found.has_value()) continue;
-    RETURN_IF_ERROR(AcceptEmptyDisk(node_.seams_.disk, slot->directory));
+    RETURN_IF_ERROR(AcceptEmptyDisk(disk_, slot->directory));
     RETURN_IF_ERROR(Open(*slot, /*base_sound=*/true));
     accepted = true;
   }
@@ -92,28 +98,28 @@ void CopySwitch::Leave(CopySlot& slot) {
     log::Info("copy {} at {} leaves", slot.id(), slot.directory);
     slot.out_id = slot.id();
     slot.out = true;
-    node_.ForgetCompared(true);
-    node_.ServeOneBase();
-    node_.Changed();
-    node_.SendAcks();
+    sessions_.ReleaseComparisons();
+    serving_.ChooseServedCopy();
+    copies_.MarkChanged();
+    sessions_.SendAcks();
   }
   CloseFiles(slot);
 }
 
 Status CopySwitch::ReplaceLostCopy(CopySlot& slot) {
-  RETURN_IF_ERROR(node_.seams_.disk.MakeDirectories(slot.directory));
+  RETURN_IF_ERROR(disk_.MakeDirectories(slot.directory));
   return Open(slot, /*base_sound=*/true);
 }
 
 void CopySwitch::Tick() {
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     TakeOutFailed(*slot);
     if (slot->out && !slot->detached()) CloseFiles(*slot);
   }
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = clock_.MonotonicMillis();
   if (now_ms < looked_ms_ + kLookMs) return;
   looked_ms_ = now_ms;
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     LookForItsDisk(*slot);
     CheckLogFiles(*slot);
     LookForItsReturn(*slot, now_ms);
@@ -124,15 +130,15 @@ void CopySwitch::Tick() {
 /// A daemon that started without either of its disks starts serving when the first one appears.
 void CopySwitch::StartVolumeOnceFound() {
   const auto serves = [](const auto& slot) { return slot->serves(); };
-  if (node_.feeder_ != nullptr || std::ranges::none_of(node_.slots_, serves)) return;
-  if (const Status started = node_.StartVolume(); !started.ok())
+  if (serving_.started() || std::ranges::none_of(copies_.slots(), serves)) return;
+  if (const Status started = serving_.Start(); !started.ok())
     log::Error("cannot serve the volume: {}", ToString(started));
 }
 
 /// The copy stays in service, because closing a deleted segment would lose it, and the same may
 /// have happened to every copy. Checkpoints move its commits into the base store meanwhile.
 void CopySwitch::CheckLogFiles(CopySlot& slot) {
-  if (!slot.serves() || node_.drainer_ == nullptr) return;
+  if (!slot.serves() || !serving_.started()) return;
   std::string deleted = slot.host->log().DeletedSegmentAbove(slot.host->base_applied());
   if (!deleted.empty() && slot.deleted_segment.empty()) {
     log::Warning(
@@ -140,13 +146,13 @@ void CopySwitch::CheckLogFiles(CopySlot& slot) {
         slot.id(), deleted);
   }
   slot.deleted_segment = std::move(deleted);
-  if (!slot.deleted_segment.empty()) node_.drainer_->DrainSoon();
+  if (!slot.deleted_segment.empty()) serving_.drainer().DrainSoon();
 }
 
 /// Writes to files of a directory that was removed or unmounted may still succeed, into nowhere.
 void CopySwitch::LookForItsDisk(CopySlot& slot) {
   if (slot.host == nullptr || slot.out || !slot.host->health().ok()) return;
-  if (CopyHost::Exists(node_.seams_.disk, slot.directory).value_or(false)) return;
+  if (CopyHost::Exists(disk_, slot.directory).value_or(false)) return;
   const Status there = CheckItIsThere(slot);
   if (!there.ok()) slot.host->Fail(there);
 }
@@ -155,7 +161,7 @@ void CopySwitch::TakeOutFailed(CopySlot& slot) {
   if (slot.host == nullptr || slot.out || slot.host->health().ok()) return;
   slot.trouble = slot.host->health();
   Order& order = orders_[slot.number];
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = clock_.MonotonicMillis();
   if (now_ms >= order.returned_ms + kWellMs) order.pause_ms = 0;
   order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
   order.look_at_ms = now_ms + order.pause_ms;
@@ -171,9 +177,9 @@ bool CopySwitch::MayReturn(const CopySlot& slot) const {
 /// none is made there without an operator's word. That is, moving away what could not be read is
 /// one.
 Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
-  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.directory));
+  ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options_, slot.directory));
   if (!found.has_value() && slot.id() == CopyId())
-    return CheckDiskIsMounted(node_.seams_.disk, node_.options_, slot.directory);
+    return CheckDiskIsMounted(disk_, options_, slot.directory);
   if (!found.has_value()) {
     return Unavailable(
         "{} is gone; it goes on once that is back, and on an empty disk after: sixfoldctl copy "
@@ -181,7 +187,7 @@ Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
         slot.directory, slot.id());
   }
   const bool same = slot.id() == CopyId() || found->copy == slot.id();
-  if (!same || (found->volume != node_.volume_ && !node_.volume_.IsNil())) {
+  if (!same || (found->volume != copies_.volume() && !copies_.volume().IsNil())) {
     return FailedPrecondition("{} holds copy {} of volume {}, not copy {}", slot.directory,
                               found->copy, found->volume.ToString(), slot.id());
   }
@@ -192,33 +198,29 @@ void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
   Order& order = orders_[slot.number];
   if (!MayReturn(slot) || order.looking || now_ms < order.look_at_ms) return;
   // A substitute may lie on the sibling's disk, which was not mounted either.
-  if (HasEmptyMount(slot))
-    slot.directory = DirectoryOfCopy(node_.seams_.disk, node_.options_, slot.number);
+  if (HasEmptyMount(slot)) slot.directory = DirectoryOfCopy(disk_, options_, slot.number);
   if (const Status there = CheckItIsThere(slot); !there.ok()) {
     if (MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
     return StayOut(slot, there);
   }
-  if (!CopyHost::Exists(node_.seams_.disk, slot.directory).value_or(true))
-    return Return(slot, true);
-  if (const Status locked = node_.LockSlot(slot); !locked.ok()) return StayOut(slot, locked);
+  if (!CopyHost::Exists(disk_, slot.directory).value_or(true)) return Return(slot, true);
+  if (const Status locked = copies_.LockDirectory(slot); !locked.ok()) return StayOut(slot, locked);
   order.looking = true;
   const std::string probe = slot.directory + "/probe";
-  node_.seams_.disk.CreateZeroedInBackground(
+  disk_.CreateZeroedInBackground(
       probe, kBlockBytes,
       [this, &slot, probe, alive = alive_](StatusOr<std::unique_ptr<File>> made) {
         if (!*alive) return;
         // No room is no reason to stay out: what needs some waits for it.
         const bool full = made.status().code() == StatusCode::kResourceExhausted;
-        OnDiskTried(slot, full        ? OkStatus()
-                          : made.ok() ? node_.seams_.disk.Remove(probe)
-                                      : made.status());
+        OnDiskTried(slot, full ? OkStatus() : made.ok() ? disk_.Remove(probe) : made.status());
       });
 }
 
 /// Not by an empty directory's word alone, and only where the other one has room for twice as much.
 bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
-  const NodeOptions& options = node_.options_;
-  const CopySlot& other = *node_.slots_[1 - slot.number];
+  const NodeOptions& options = options_;
+  const CopySlot& other = copies_.sibling(slot);
   if (options.replace_after_ms == 0 || options.mounts.size() < 2 || !other.serves()) return false;
   if (now_ms < orders_[slot.number].failed_ms + options.replace_after_ms) return false;
   if (slot.directory != options.copy_directories[slot.number]) return false;
@@ -229,7 +231,7 @@ bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
 }
 
 void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
-  const std::string directory = SubstituteDirectory(node_.options_, slot.number);
+  const std::string directory = SubstituteDirectory(options_, slot.number);
   log::Warning("copy {} at {} has been away for {} s: a new one is built at {}", slot.id(),
                slot.directory, (now_ms - orders_[slot.number].failed_ms) / 1'000, directory);
   slot.Close();
@@ -241,15 +243,15 @@ void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
 void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
   orders_[slot.number].looking = false;
   if (!MayReturn(slot)) return;
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = clock_.MonotonicMillis();
   if (!status.ok() && MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
   if (!status.ok()) return StayOut(slot, status);
-  if (!slot.base_suspect || node_.drainer_ == nullptr) return Return(slot, true);
+  if (!slot.base_suspect || !serving_.started()) return Return(slot, true);
   orders_[slot.number].looking = true;
   log::Info("copy {} at {}: its base is read through", slot.id(), slot.directory);
   auto sound = std::make_shared<Status>();
-  const BaseOptions options{.directory = slot.base_directory(), .volume = node_.volume_};
-  node_.drainer_->RunInBackground(
+  const BaseOptions options{.directory = slot.base_directory(), .volume = copies_.volume()};
+  serving_.drainer().RunInBackground(
       [options, sound] {
         auto base = BaseStore::Open(options);
         *sound = base.ok() ? (*base)->Verify() : base.status();
@@ -276,7 +278,7 @@ void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
   Order& order = orders_[slot.number];
   order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
   if (HasEmptyMount(slot)) order.pause_ms = kReturnMsMin;  // Looking at it costs nothing.
-  order.look_at_ms = node_.seams_.clock.MonotonicMillis() + order.pause_ms;
+  order.look_at_ms = clock_.MonotonicMillis() + order.pause_ms;
   slot.Close();
   if (ToString(why) != ToString(slot.trouble))
     log::Info("copy {} at {} stays out: {}", slot.id(), slot.directory, ToString(why));
@@ -287,15 +289,16 @@ void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
 void CopySwitch::CloseFiles(CopySlot& slot) {
   Order& order = orders_[slot.number];
   if (order.closing || !slot.host->idle()) return;
-  if (node_.drainer_ != nullptr && node_.drainer_->busy()) return;
-  if (!node_.catch_up_->Leave(slot)) return;
+  if (serving_.started() && serving_.drainer().busy()) return;
+  if (!catch_up_.Leave(slot)) return;
   order.closing = true;
-  if (node_.drainer_ == nullptr) {
+  if (!serving_.started()) {
     slot.base.reset();
     return Closed(slot);
   }
   // In turn with what else runs on the drain thread (a comparison).
-  node_.drainer_->RunInBackground([&slot] { slot.base.reset(); }, [this, &slot] { Closed(slot); });
+  serving_.drainer().RunInBackground([&slot] { slot.base.reset(); },
+                                     [this, &slot] { Closed(slot); });
 }
 
 void CopySwitch::Closed(CopySlot& slot) {
@@ -311,17 +314,17 @@ void CopySwitch::Closed(CopySlot& slot) {
 
 Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
   CHECK(slot.detached());
-  ASSIGN_OR_RETURN(const auto found, FindCopy(node_.seams_.disk, node_.options_, slot.directory));
+  ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options_, slot.directory));
   // A daemon that started without either of its disks does not know the volume yet.
-  if (found.has_value() && node_.volume_.IsNil()) node_.volume_ = found->volume;
-  if (found.has_value() && found->volume != node_.volume_) {
+  if (found.has_value()) copies_.SetVolumeIfUnknown(found->volume);
+  if (found.has_value() && found->volume != copies_.volume()) {
     return FailedPrecondition("{} holds volume {}, but {} is expected", slot.directory,
-                              found->volume.ToString(), node_.volume_.ToString());
+                              found->volume.ToString(), copies_.volume().ToString());
   }
   slot.rebuilding = false;
   slot.waits_for.clear();
   if (found.has_value()) {
-    if (Status opened = node_.OpenSlot(slot); !opened.ok()) {
+    if (Status opened = copies_.OpenCopy(slot); !opened.ok()) {
       slot.Close();
       return opened;
     }
@@ -332,10 +335,10 @@ Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
   }
   slot.out = slot.base_suspect = false;
   slot.trouble = OkStatus();
-  orders_[slot.number].returned_ms = node_.seams_.clock.MonotonicMillis();
-  node_.catch_up_->Enter(slot);
+  orders_[slot.number].returned_ms = clock_.MonotonicMillis();
+  catch_up_.Enter(slot);
   // The writer asks for promises when it connects.
-  node_.CloseWriters(Unavailable("a copy joined"));
+  sessions_.CloseWriters(Unavailable("a copy joined"));
   return OkStatus();
 }
 

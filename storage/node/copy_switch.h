@@ -22,15 +22,22 @@
 #include <memory>
 #include <string>
 
+#include "core/base/clock.h"
+#include "core/base/disk/disk.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_options.h"
+#include "storage/node/state/serving_state.h"
+#include "storage/node/state/session_set.h"
 
 namespace sixfold::storage {
 
-class StorageNode;
-
 class CopySwitch {
  public:
-  explicit CopySwitch(StorageNode& node);
+  /// The references must outlive this object.
+  CopySwitch(Disk& disk, const Clock& clock, const NodeOptions& options, CopySet& copies,
+             ServingState& serving, SessionSet& sessions, PeerCatchUp& catch_up);
   ~CopySwitch() { *alive_ = false; }
 
   /// The reply's status: OK once done.
@@ -76,7 +83,13 @@ class CopySwitch {
   void Return(CopySlot& slot, bool base_sound);
   void StayOut(CopySlot& slot, const Status& why);
 
-  StorageNode& node_;
+  Disk& disk_;
+  const Clock& clock_;
+  const NodeOptions& options_;
+  CopySet& copies_;
+  ServingState& serving_;
+  SessionSet& sessions_;
+  PeerCatchUp& catch_up_;
   std::array<Order, 2> orders_;  // by slot
   uint64_t looked_ms_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -6,7 +6,6 @@
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/node/copy_switch.h"
 #include "storage/node/state/mounts.h"
 #include "storage/node/state/peer_links.h"
 
@@ -64,15 +63,13 @@ struct LossDeclarer::Operation {
   Status write_status;
 };
 
-LossDeclarer::LossDeclarer(const StorageNode::Seams& seams, const NodeOptions& options,
-                           const Uuid& volume, const std::vector<std::unique_ptr<CopySlot>>& slots,
-                           CopySwitch& copy_switch, std::function<void()> disconnect_writers)
+LossDeclarer::LossDeclarer(const NodeSeams& seams, const NodeOptions& options,
+                           const CopySet& copies, SessionSet& sessions, CopySwitch& copy_switch)
     : seams_(seams),
       options_(options),
-      volume_(volume),
-      slots_(slots),
-      copy_switch_(copy_switch),
-      disconnect_writers_(std::move(disconnect_writers)) {}
+      copies_(copies),
+      sessions_(sessions),
+      copy_switch_(copy_switch) {}
 
 LossDeclarer::~LossDeclarer() = default;
 
@@ -96,7 +93,7 @@ void LossDeclarer::Declare(Request request, Done done) {
   operation_->peers = std::make_unique<PeerLinks>(
       seams_.network, seams_.clock,
       Hello{options_.cluster_id, fmt::format("survey of {}", options_.az)},
-      [this] { return volume_; }, options_.peers);
+      [this] { return copies_.volume(); }, options_.peers);
   operation_->peers->KeepConnected();
 }
 
@@ -123,7 +120,7 @@ bool LossDeclarer::IsSurveyComplete() const {
 
 std::vector<CopyReport> LossDeclarer::CollectReports() const {
   std::vector<CopyReport> reports;
-  for (const auto& slot : slots_) {
+  for (const auto& slot : copies_.slots()) {
     if (slot->takes_part() && slot->host->health().ok()) reports.push_back(slot->host->Report());
   }
   for (const auto& peer : operation_->peers->peers()) {
@@ -136,7 +133,7 @@ std::vector<CopyReport> LossDeclarer::CollectReports() const {
 bool LossDeclarer::StoreDeclaration() {
   const LossDeclaration& declaration = operation_->declaration;
   bool complete = true;
-  for (const auto& slot : slots_) {
+  for (const auto& slot : copies_.slots()) {
     if (!declaration.survivors.contains(slot->id())) continue;
     if (!slot->takes_part() || !slot->host->health().ok()) {
       operation_->write_status.Update(Unavailable(
@@ -161,7 +158,7 @@ bool LossDeclarer::StoreDeclaration() {
 /// A copy that an operator detached stays detached, because its disk may be unmounted on purpose.
 std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
   std::vector<Replacement> replacements;
-  for (const auto& slot : slots_) {
+  for (const auto& slot : copies_.slots()) {
     const size_t place = 2 * options_.az_index + slot->number;
     if (!operation_->declaration.membership.IsVacant(place)) continue;
     if (!slot->detached() || slot->trouble.ok()) continue;
@@ -175,7 +172,7 @@ std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
 }
 
 void LossDeclarer::Finish(const Status& status) {
-  if (operation_->stored) disconnect_writers_();
+  if (operation_->stored) sessions_.CloseWriters(Unavailable("copies were declared lost"));
   StatusOr<Result> result = status.ok()
                                 ? StatusOr<Result>(Result{operation_->declaration,
                                                           operation_->stored, ReplaceLostCopies()})

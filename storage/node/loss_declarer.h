@@ -17,8 +17,12 @@
 #include <string>
 #include <vector>
 
+#include "storage/node/copy_switch.h"
 #include "storage/node/disk/copy_slot.h"
-#include "storage/node/storage_node.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_options.h"
+#include "storage/node/state/node_seams.h"
+#include "storage/node/state/session_set.h"
 #include "storage/quorum/loss_declaration.h"
 
 namespace sixfold::storage {
@@ -41,10 +45,9 @@ class LossDeclarer {
   };
   using Done = std::function<void(StatusOr<Result>)>;
 
-  /// All references must outlive the declarer. `volume` is nil while the daemon does not know it.
-  LossDeclarer(const StorageNode::Seams& seams, const NodeOptions& options, const Uuid& volume,
-               const std::vector<std::unique_ptr<CopySlot>>& slots, CopySwitch& copy_switch,
-               std::function<void()> disconnect_writers);
+  /// All references must outlive the declarer.
+  LossDeclarer(const NodeSeams& seams, const NodeOptions& options, const CopySet& copies,
+               SessionSet& sessions, CopySwitch& copy_switch);
   ~LossDeclarer();
 
   /// Starts a request. `done` receives the errors of PlanLossDeclaration, the error of a failed
@@ -65,12 +68,11 @@ class LossDeclarer {
   std::vector<Replacement> ReplaceLostCopies();
   void Finish(const Status& status);
 
-  const StorageNode::Seams& seams_;
+  const NodeSeams& seams_;
   const NodeOptions& options_;
-  const Uuid& volume_;
-  const std::vector<std::unique_ptr<CopySlot>>& slots_;
+  const CopySet& copies_;
+  SessionSet& sessions_;
   CopySwitch& copy_switch_;
-  const std::function<void()> disconnect_writers_;
   std::shared_ptr<Operation> operation_;  // null while idle; shared with superblock writes
 };
 

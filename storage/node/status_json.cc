@@ -62,13 +62,6 @@ nlohmann::json NewestMembershipJson(const NodeStatus& status) {
 
 }  // namespace
 
-std::string DescribeIncompleteLog(const CopyHost& host) {
-  return fmt::format(
-      "files in {}/log are missing or corrupt: the log ends at LSN {}, but had reached {}. The "
-      "rest is fetched from the other copies; if none has it, restore the files",
-      host.directory(), host.state().durable(), host.superblock().log_extent);
-}
-
 std::string EncodeNodeStatus(const NodeStatus& status) {
   nlohmann::json copies = nlohmann::json::array();
   // Of the copy that is furthest with splits and merges.

@@ -36,9 +36,6 @@ struct CopyHash {
 };
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes);
 
-/// Returns the explanation that the status and the log give for a log that has lost files.
-std::string DescribeIncompleteLog(const CopyHost& host);
-
 std::string EncodeNodeStatus(const NodeStatus& status);
 /// The "cmd" of a request; "" when it is none.
 /// The copy a command names ("copy": id); none: CopyId().

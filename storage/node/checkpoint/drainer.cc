@@ -47,7 +47,7 @@ StatusOr<size_t> TakeRegroupTurn(BaseStore& base) {
 }  // namespace
 
 Drainer::Drainer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
-                 RecentFeeder& feeder, std::vector<std::unique_ptr<CopySlot>>& slots,
+                 RecentFeeder& feeder, const std::vector<std::unique_ptr<CopySlot>>& slots,
                  const DrainOptions& options)
     : loop_(loop),
       clock_(clock),

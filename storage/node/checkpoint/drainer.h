@@ -43,7 +43,7 @@ struct DrainOptions {
 class Drainer {
  public:
   Drainer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
-          RecentFeeder& feeder, std::vector<std::unique_ptr<CopySlot>>& slots,
+          RecentFeeder& feeder, const std::vector<std::unique_ptr<CopySlot>>& slots,
           const DrainOptions& options);
   ~Drainer();
 
@@ -103,7 +103,7 @@ class Drainer {
   TaskLoop& loop_;
   const Clock& clock_;
   RecentFeeder& feeder_;
-  std::vector<std::unique_ptr<CopySlot>>& slots_;
+  const std::vector<std::unique_ptr<CopySlot>>& slots_;
   DrainOptions options_;
   std::deque<Sample> samples_;
   std::vector<Moment> moments_;  // that some base may not have listed yet

@@ -278,4 +278,11 @@ void CopyHost::Fail(const Status& status) {
   changed_();
 }
 
+std::string DescribeIncompleteLog(const CopyHost& host) {
+  return fmt::format(
+      "files in {}/log are missing or corrupt: the log ends at LSN {}, but had reached {}. The "
+      "rest is fetched from the other copies; if none has it, restore the files",
+      host.directory(), host.state().durable(), host.superblock().log_extent);
+}
+
 }  // namespace sixfold::storage

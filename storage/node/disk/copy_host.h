@@ -128,4 +128,7 @@ class CopyHost {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
+/// Returns the explanation that the status and the log give for a log that has lost files.
+std::string DescribeIncompleteLog(const CopyHost& host);
+
 }  // namespace sixfold::storage

@@ -1,7 +1,5 @@
 #include "storage/node/repair/base_fetch.h"
 
-#include "storage/node/storage_node.h"
-
 namespace sixfold::storage {
 
 namespace {
@@ -14,15 +12,17 @@ constexpr uint64_t kKeepLogNs = 1'000'000'000;
 
 }  // namespace
 
-BaseFetch::BaseFetch(StorageNode& node, CopySlot& slot, Peer& peer, Built built)
-    : BaseRebuild(node, slot, peer.address, std::move(built)),
+BaseFetch::BaseFetch(const Context& context, PeerLinks& links, CopySlot& slot, Peer& peer,
+                     Built built)
+    : BaseRebuild(context, slot, peer.address, std::move(built)),
+      links_(links),
       peer_(peer),
-      tag_(node.links_->NewTag()) {
+      tag_(links.NewTag()) {
   Ask();
 }
 
 void BaseFetch::Ask() {
-  asked_ns_ = node_.seams_.clock.MonotonicNanos();
+  asked_ns_ = seams_.clock.MonotonicNanos();
   BeginPiece();
   ++unanswered_;
   FetchBase fetch;
@@ -35,7 +35,7 @@ void BaseFetch::Ask() {
 void BaseFetch::OnGone(const Peer& peer) { ended_ |= &peer == &peer_ && !all_came_; }
 
 bool BaseFetch::Tick() {
-  const uint64_t now_ns = node_.seams_.clock.MonotonicNanos();
+  const uint64_t now_ns = seams_.clock.MonotonicNanos();
   if (unanswered_ > 0 && !all_came_ && now_ns - asked_ns_ > kPartTimeoutNs) ended_ = true;
   if (writing_ && now_ns - asked_ns_ > kKeepLogNs) KeepLog(now_ns);
   return BaseRebuild::Tick();
@@ -47,7 +47,7 @@ void BaseFetch::KeepLog(uint64_t now_ns) {
   if (!peer_.greeted) return;
   asked_ns_ = now_ns;
   Fetch fetch;
-  fetch.tag = node_.links_->NewTag();
+  fetch.tag = links_.NewTag();
   fetch.from = image_;
   fetch.max_bytes = 0;
   PeerLinks::Ask(peer_, MessageType::kFetch, fetch);
@@ -96,10 +96,10 @@ void BaseFetch::WriteNext() {
   slot_.base.reset();
   auto part = std::make_shared<const FetchBaseReply>(std::move(parts_.front()));
   parts_.pop_front();
-  node_.drainer_->RunInBackground([this, part] { written_ = Write(*part); },
-                                  [this, last = part->last, alive = alive_] {
-                                    if (*alive) OnWritten(last);
-                                  });
+  serving_.drainer().RunInBackground([this, part] { written_ = Write(*part); },
+                                     [this, last = part->last, alive = alive_] {
+                                       if (*alive) OnWritten(last);
+                                     });
 }
 
 Status BaseFetch::Write(const FetchBaseReply& part) {

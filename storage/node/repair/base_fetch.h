@@ -14,7 +14,7 @@ namespace sixfold::storage {
 
 class BaseFetch final : public BaseRebuild {
  public:
-  BaseFetch(StorageNode& node, CopySlot& slot, Peer& peer, Built built);
+  BaseFetch(const Context& context, PeerLinks& links, CopySlot& slot, Peer& peer, Built built);
 
   const Peer* peer() const override { return &peer_; }
   bool OnAnswer(const Peer& peer, uint64_t tag, std::string_view body) override;
@@ -31,6 +31,7 @@ class BaseFetch final : public BaseRebuild {
   void OnWritten(bool last);
   bool IsOfUse(const FetchBaseReply& part) const;
 
+  PeerLinks& links_;
   Peer& peer_;
   const uint64_t tag_;
   uint64_t session_ = 0;

@@ -6,17 +6,17 @@
 #include "core/base/log.h"
 #include "core/base/runtime/worker_thread.h"
 #include "core/base/sim_hooks.h"
-#include "storage/node/storage_node.h"
 
 namespace sixfold::storage {
 
-BaseRebuild::BaseRebuild(StorageNode& node, CopySlot& slot, std::string from, Built built)
-    : node_(node),
+BaseRebuild::BaseRebuild(const Context& context, CopySlot& slot, std::string from, Built built)
+    : seams_(context.seams),
+      serving_(context.serving),
       slot_(slot),
-      options_{.directory = slot.base_directory(), .volume = node.volume_},
+      options_{.directory = slot.base_directory(), .volume = context.copies.volume()},
       from_(std::move(from)),
       built_(std::move(built)),
-      heard_vdl_(node.heard_vdl_) {}
+      heard_vdl_(context.serving.heard_vdl()) {}
 
 bool BaseRebuild::IsOfUse(Lsn image) const {
   const Lsn acknowledged = std::max(slot_.host->state().durable(), slot_.host->base_applied());
@@ -33,7 +33,7 @@ void BaseRebuild::End(const Status& status) {
   }
   if (absl::IsResourceExhausted(status)) {
     constexpr uint64_t kRetryMs = 10'000;
-    slot_.space.retry_at_ms = node_.seams_.clock.MonotonicMillis() + kRetryMs;
+    slot_.space.retry_at_ms = seams_.clock.MonotonicMillis() + kRetryMs;
     slot_.waits_for = fmt::format("cannot be rebuilt: {}", MessageOf(status));
   }
   // What is damaged there is mended there, and another one is asked.
@@ -43,32 +43,31 @@ void BaseRebuild::End(const Status& status) {
 }
 
 std::unique_ptr<BackgroundWorker> BaseRebuild::MakeWorker() const {
-  const StorageNode::Seams& seams = node_.seams_;
-  if (seams.make_worker) return seams.make_worker();
-  return std::make_unique<WorkerThread>(seams.loop, WorkerThread::Priority::kLast);
+  if (seams_.make_worker) return seams_.make_worker();
+  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kLast);
 }
 
-uint64_t BaseRebuild::NowUs() const { return node_.seams_.clock.MonotonicNanos() / 1000; }
+uint64_t BaseRebuild::NowUs() const { return seams_.clock.MonotonicNanos() / 1000; }
 
 bool BaseRebuild::HeardCommits() {
-  const Lsn before = std::exchange(heard_vdl_, node_.heard_vdl_);
+  const Lsn before = std::exchange(heard_vdl_, serving_.heard_vdl());
   return before != heard_vdl_;
 }
 
 void BaseRebuild::BeginPiece() {
   piece_us_ = NowUs();
-  way_.OnBegin(piece_us_, node_.heard_vdl_);
+  way_.OnBegin(piece_us_, serving_.heard_vdl());
 }
 
 /// A disk that took a piece into its memory makes the next commits wait until it has written that:
 /// for about as long again.
 void BaseRebuild::Rest(std::function<void()> go_on) {
   const uint64_t took_us = NowUs() - piece_us_;
-  settled_ = node_.seams_.loop.After(
+  settled_ = seams_.loop.After(
       static_cast<uint64_t>((GiveWay::kHeldUp - 1) * static_cast<double>(took_us)),
-      [this] { way_.OnWorked(NowUs(), node_.heard_vdl_); });
-  rest_ = node_.seams_.loop.After(way_.RestUs(took_us), [this, go_on = std::move(go_on)] {
-    way_.OnRested(NowUs(), node_.heard_vdl_);
+      [this] { way_.OnWorked(NowUs(), serving_.heard_vdl()); });
+  rest_ = seams_.loop.After(way_.RestUs(took_us), [this, go_on = std::move(go_on)] {
+    way_.OnRested(NowUs(), serving_.heard_vdl());
     go_on();
   });
 }

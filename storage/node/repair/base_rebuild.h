@@ -11,14 +11,21 @@
 #include "storage/copy/transfer/base_image.h"
 #include "storage/node/disk/copy_slot.h"
 #include "storage/node/repair/give_way.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_seams.h"
 #include "storage/node/state/peer_links.h"
+#include "storage/node/state/serving_state.h"
 
 namespace sixfold::storage {
 
-class StorageNode;
-
 class BaseRebuild {
  public:
+  /// Names the parts of the daemon that a rebuild uses. They must outlive it.
+  struct Context {
+    const NodeSeams& seams;
+    const CopySet& copies;
+    ServingState& serving;
+  };
   using Peer = PeerLinks::Peer;
   /// Told once, when the slot has its base: of the LSN that it has.
   using Built = std::function<void(Lsn image)>;
@@ -40,7 +47,7 @@ class BaseRebuild {
 
  protected:
   /// `from`: for the log.
-  BaseRebuild(StorageNode& node, CopySlot& slot, std::string from, Built built);
+  BaseRebuild(const Context& context, CopySlot& slot, std::string from, Built built);
   /// What this copy once acknowledged must be in the image: its log is about to be thrown away.
   bool IsOfUse(Lsn image) const;
   /// The slot has its base now, or never gets it from here.
@@ -53,7 +60,8 @@ class BaseRebuild {
   /// … and is done: leaves the disk to commits for a while (GiveWay).
   void Rest(std::function<void()> go_on);
 
-  StorageNode& node_;
+  const NodeSeams& seams_;
+  ServingState& serving_;
   CopySlot& slot_;
   const BaseOptions options_;
   Lsn image_;

@@ -6,7 +6,6 @@
 #include "core/base/sim_hooks.h"
 #include "storage/node/repair/base_fetch.h"
 #include "storage/node/repair/sibling_base.h"
-#include "storage/node/storage_node.h"
 
 namespace sixfold::storage {
 
@@ -44,9 +43,16 @@ struct PeerCatchUp::Need {
   Lsn log_from = kMaxLsn;  // its base is its sibling's, whose log it needs from here on
 };
 
-PeerCatchUp::PeerCatchUp(StorageNode& node) : node_(node), links_(*node.links_) {
+PeerCatchUp::PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
+                         ServingState& serving, SessionSet& sessions, PeerLinks& links)
+    : seams_(seams),
+      options_(options),
+      copies_(copies),
+      serving_(serving),
+      sessions_(sessions),
+      links_(links) {
   links_.AddUser(*this);
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     needs_.push_back(std::make_unique<Need>());
     needs_.back()->slot = slot.get();
     needs_.back()->wants_base = !slot->out && (slot->host == nullptr || slot->rebuilding);
@@ -79,8 +85,8 @@ bool PeerCatchUp::Rebuild(CopySlot& slot) {
 }
 
 void PeerCatchUp::Tick() {
-  came_bytes_ = node_.heard_vdl_ - heard_vdl_;
-  heard_vdl_ = node_.heard_vdl_;
+  came_bytes_ = serving_.heard_vdl() - heard_vdl_;
+  heard_vdl_ = serving_.heard_vdl();
   bool wanted = false;
   for (const auto& need : needs_) {
     Look(*need->slot);
@@ -88,7 +94,7 @@ void PeerCatchUp::Tick() {
   }
   if (!wanted) return;
   links_.KeepConnected();
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = seams_.clock.MonotonicMillis();
   for (const auto& need : needs_) {
     if (need->tag != 0 && now_ms - need->asked_at_ms > kAnswerTimeoutMs) need->tag = 0;
     if (need->base != nullptr) TendBase(*need);
@@ -105,7 +111,7 @@ void PeerCatchUp::Tick() {
 void PeerCatchUp::TendBase(Need& need) {
   const Lsn image = need.base->image();
   if (image != Lsn() && heard_vdl_ > image && !need.slot->out)
-    need.slot->host->log().MakeRoom(heard_vdl_ - image + node_.options_.log.segment_bytes);
+    need.slot->host->log().MakeRoom(heard_vdl_ - image + options_.log.segment_bytes);
   if (!need.base->Tick()) need.base.reset();
 }
 
@@ -121,7 +127,7 @@ void PeerCatchUp::Look(CopySlot& slot) {
     return;
   }
   CopyState& state = slot.host->state();
-  const bool lacks = state.acknowledged() < std::max(state.vdl_heard(), node_.heard_vdl_);
+  const bool lacks = state.acknowledged() < std::max(state.vdl_heard(), serving_.heard_vdl());
   const bool moves = state.acknowledged() != need.seen || state.writes_under_way();
   need.seen = state.acknowledged();
   if (need.log_from != kMaxLsn) need.log_from = lacks ? state.applicable() : kMaxLsn;
@@ -155,7 +161,7 @@ bool PeerCatchUp::OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::stri
 bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
   if (slot.host->state().writes_under_way()) return true;  // of the last step
   const Lsn from = slot.host->state().applicable();
-  for (const auto& other : node_.slots_) {
+  for (const auto& other : copies_.slots()) {
     if (other.get() == &slot || !other->serves()) continue;
     const Lsn vdl = other->host->state().given_to_peers();
     if (vdl <= from || other->host->log().start() > from) continue;
@@ -179,7 +185,7 @@ void PeerCatchUp::AskForLog(CopySlot& slot, Need& need) {
   if (peer == nullptr) return;
   need.tag = links_.NewTag();
   need.asked = peer;
-  need.asked_at_ms = node_.seams_.clock.MonotonicMillis();
+  need.asked_at_ms = seams_.clock.MonotonicMillis();
   Fetch fetch;
   fetch.tag = need.tag;
   fetch.from = slot.host->state().applicable();
@@ -205,7 +211,7 @@ void PeerCatchUp::OnLog(CopySlot& slot, Need& need, const FetchReply& reply) {
 /// Another one may have kept it, for this copy even: whoever gave it a base. Or nobody: those that
 /// have not recycled it can be as far behind as this copy is, and then never say more than that.
 void PeerCatchUp::NoteRecycled(CopySlot& slot, Need& need, Lsn log_start) {
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (need.recycled_since_ms == 0) need.recycled_since_ms = now_ms;
   if (++need.recycled < links_.greeted() && now_ms < need.recycled_since_ms + kHopeForLogMs) return;
   need.recycled = need.recycled_since_ms = 0;
@@ -228,8 +234,8 @@ void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl)
     const auto verdict = slot.host->OnPeerBatch({view->header(), std::move(padded)}, vdl);
     if (verdict > CopyState::AppendVerdict::kDuplicate) break;
   }
-  node_.seams_.disk.Flush();
-  node_.Changed();
+  seams_.disk.Flush();
+  copies_.MarkChanged();
 }
 
 /// An empty disk becomes a copy with an id of its own that counts in no quorum.
@@ -240,13 +246,12 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
     for (const CopyReport& report : peer->hello.copies) {
       if (report.membership.NewerThan(*newest)) newest = &report.membership;
     }
-    if (node_.volume_.IsNil()) node_.volume_ = peer->hello.volume;
-    const CopyId id(1000 + node_.seams_.random.Next64() % (uint64_t{1} << 40));
-    const Status formatted =
-        CopyHost::Format(node_.seams_.disk, slot.directory,
-                         {node_.volume_, node_.options_.cluster_id, node_.options_.az}, id,
-                         CopyStanding::kRebuilding, *newest);
-    if (const Status opened = formatted.ok() ? node_.OpenSlot(slot) : formatted; !opened.ok()) {
+    copies_.SetVolumeIfUnknown(peer->hello.volume);
+    const CopyId id(1000 + seams_.random.Next64() % (uint64_t{1} << 40));
+    const Status formatted = CopyHost::Format(seams_.disk, slot.directory,
+                                              {copies_.volume(), options_.cluster_id, options_.az},
+                                              id, CopyStanding::kRebuilding, *newest);
+    if (const Status opened = formatted.ok() ? copies_.OpenCopy(slot) : formatted; !opened.ok()) {
       const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
       if (std::exchange(slot.waits_for, reason) != reason)
         log::Error("{}: {}", slot.directory, reason);
@@ -257,31 +262,31 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
     slot.rebuilding = true;
     log::Warning("no copy at {}: copy {} is being rebuilt there", slot.directory, id);
     // The writer asks for promises when it connects.
-    node_.CloseWriters(Unavailable("a copy joined"));
+    sessions_.CloseWriters(Unavailable("a copy joined"));
     return;
   }
 }
 
 void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
   if (slot.host == nullptr) Adopt(slot);
-  if (slot.host == nullptr || node_.drainer_ == nullptr) {
-    if (slot.host != nullptr && node_.feeder_ == nullptr) {
-      const Status started = node_.StartVolume();
+  if (slot.host == nullptr || !serving_.started()) {
+    if (slot.host != nullptr) {
+      const Status started = serving_.Start();
       if (!started.ok()) log::Error("start: {}", ToString(started));
     }
     return;
   }
   if (!slot.rebuilding) {
     // Its base is about to be thrown away; nobody may read it or drain into it.
-    if (node_.drainer_->busy()) return;
+    if (serving_.drainer().busy()) return;
     slot.rebuilding = true;
-    node_.ServeOneBase();
+    serving_.ChooseServedCopy();
   }
   need.log_from = kMaxLsn;
   // By turns: what is damaged there, or older than what this copy had, a peer may have.
-  const CopySlot& sibling = *node_.slots_[1 - slot.number];
+  const CopySlot& sibling = copies_.sibling(slot);
   if (need.bases_begun % 2 == 0 && sibling.serves()) {
-    if (node_.drainer_->busy() || DrainsFirst(sibling, need)) return;
+    if (serving_.drainer().busy() || DrainsFirst(sibling, need)) return;
     ++need.bases_begun;
     if (CopyFrom(sibling, slot, need)) return;
   }
@@ -289,17 +294,18 @@ void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
   if (peer == nullptr) return;
   ++need.bases_begun;
   need.base = std::make_unique<BaseFetch>(
-      node_, slot, *peer, [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+      BaseRebuild::Context{seams_, copies_, serving_}, links_, slot, *peer,
+      [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
 }
 
 /// What the sibling's base lacks would go to this copy's log, and from there into its base.
 bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
   const CopyHost& host = *sibling.host;
   const bool lacks_much = host.state().applicable() > host.base_applied() + kLogBytesWorthADrain;
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (lacks_much && need.checkpoint_wait_until_ms == 0) {
-    node_.drainer_->DrainSoon();
-    need.checkpoint_wait_until_ms = now_ms + node_.options_.drain.age_min_ms + kCheckpointStartMs;
+    serving_.drainer().DrainSoon();
+    need.checkpoint_wait_until_ms = now_ms + options_.drain.age_min_ms + kCheckpointStartMs;
   }
   if (lacks_much && now_ms < need.checkpoint_wait_until_ms) return true;
   need.checkpoint_wait_until_ms = 0;
@@ -307,9 +313,10 @@ bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
 }
 
 bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need) {
-  node_.drainer_->DrainForPeer();
-  auto rebuild = SiblingBase::Begin(
-      node_, slot, sibling, [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+  serving_.drainer().DrainForPeer();
+  auto rebuild =
+      SiblingBase::Begin({seams_, copies_, serving_}, slot, sibling,
+                         [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
   if (rebuild == nullptr) return false;
   need.log_from = rebuild->image();
   need.base = std::move(rebuild);
@@ -338,8 +345,8 @@ void PeerCatchUp::FinishBase(CopySlot& slot, Need& need, Lsn image) {
     if (links_.peers()[i].get() == need.base->peer()) need.next_peer = i;
   }
   SIM_MARK("a base is rebuilt");
-  node_.ReseatRecent();
-  node_.Changed();
+  serving_.ResetRecentIfStranded();
+  copies_.MarkChanged();
 }
 
 }  // namespace sixfold::storage

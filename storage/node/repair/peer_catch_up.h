@@ -11,15 +11,20 @@
 #include <vector>
 
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_options.h"
+#include "storage/node/state/node_seams.h"
 #include "storage/node/state/peer_links.h"
+#include "storage/node/state/serving_state.h"
+#include "storage/node/state/session_set.h"
 
 namespace sixfold::storage {
 
-class StorageNode;
-
 class PeerCatchUp final : public PeerLinks::User {
  public:
-  explicit PeerCatchUp(StorageNode& node);
+  /// The references must outlive this object.
+  PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
+              ServingState& serving, SessionSet& sessions, PeerLinks& links);
   ~PeerCatchUp() override;
 
   /// Lets go of a copy that is taken out; false: a part of a base is being written, ask again.
@@ -59,7 +64,11 @@ class PeerCatchUp final : public PeerLinks::User {
   bool CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need);
   void FinishBase(CopySlot& slot, Need& need, Lsn image);
 
-  StorageNode& node_;
+  const NodeSeams& seams_;
+  const NodeOptions& options_;
+  CopySet& copies_;
+  ServingState& serving_;
+  SessionSet& sessions_;
   PeerLinks& links_;
   std::vector<std::unique_ptr<Need>> needs_;  // by slot
   Lsn heard_vdl_;                             // at the last tick

@@ -15,7 +15,7 @@ constexpr size_t kCheckedBesideCommitsBytes = 3 << 18;
 
 }  // namespace
 
-std::unique_ptr<SiblingBase> SiblingBase::Begin(StorageNode& node, CopySlot& slot,
+std::unique_ptr<SiblingBase> SiblingBase::Begin(const Context& context, CopySlot& slot,
                                                 const CopySlot& sibling, Built built) {
   auto pages = BaseImage::Of(*sibling.base);
   auto rows = sibling.base->Export();
@@ -24,7 +24,7 @@ std::unique_ptr<SiblingBase> SiblingBase::Begin(StorageNode& node, CopySlot& slo
     log::Warning("read the base of copy {}: {}", sibling.id(), ToString(why));
     return nullptr;
   }
-  std::unique_ptr<SiblingBase> rebuild(new SiblingBase(node, slot, sibling, std::move(built),
+  std::unique_ptr<SiblingBase> rebuild(new SiblingBase(context, slot, sibling, std::move(built),
                                                        {std::move(*pages), std::move(*rows)}));
   if (!rebuild->IsOfUse(rebuild->image_)) return nullptr;
   SIM_MARK("a base is copied from the sibling");
@@ -33,9 +33,9 @@ std::unique_ptr<SiblingBase> SiblingBase::Begin(StorageNode& node, CopySlot& slo
   return rebuild;
 }
 
-SiblingBase::SiblingBase(StorageNode& node, CopySlot& slot, const CopySlot& sibling, Built built,
-                         Source source)
-    : BaseRebuild(node, slot, sibling.directory, std::move(built)),
+SiblingBase::SiblingBase(const Context& context, CopySlot& slot, const CopySlot& sibling,
+                         Built built, Source source)
+    : BaseRebuild(context, slot, sibling.directory, std::move(built)),
       source_(std::move(source)),
       copier_(MakeWorker()),
       checker_(MakeWorker()) {

@@ -15,7 +15,7 @@ namespace sixfold::storage {
 class SiblingBase final : public BaseRebuild {
  public:
   /// Null: the sibling has no base that is of use now. Not while drains are under way.
-  static std::unique_ptr<SiblingBase> Begin(StorageNode& node, CopySlot& slot,
+  static std::unique_ptr<SiblingBase> Begin(const Context& context, CopySlot& slot,
                                             const CopySlot& sibling, Built built);
 
   bool writing() const override { return jobs_ > 0; }
@@ -26,7 +26,7 @@ class SiblingBase final : public BaseRebuild {
     std::unique_ptr<BaseExport> rows;  // of the same LSN
   };
 
-  SiblingBase(StorageNode& node, CopySlot& slot, const CopySlot& sibling, Built built,
+  SiblingBase(const Context& context, CopySlot& slot, const CopySlot& sibling, Built built,
               Source source);
   void CopySome();
   void CheckSome();

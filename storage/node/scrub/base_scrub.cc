@@ -5,9 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/scrub/copy_vote.h"
-#include "storage/node/storage_node.h"
 
 namespace sixfold::storage {
 
@@ -23,14 +21,23 @@ std::string NameOfRange(std::string_view begin) {
 
 }  // namespace
 
-BaseScrub::BaseScrub(StorageNode& node)
-    : node_(node), next_ms_(node.seams_.clock.MonotonicMillis() + node.options_.scrub.FirstMs()) {
-  node_.links_->AddUser(*this);
+BaseScrub::BaseScrub(TaskLoop& loop, const Clock& clock, const ScrubOptions& options,
+                     const CopySet& copies, ServingState& serving, PeerLinks& links,
+                     PeerCatchUp& catch_up)
+    : loop_(loop),
+      clock_(clock),
+      options_(options),
+      copies_(copies),
+      serving_(serving),
+      links_(links),
+      catch_up_(catch_up),
+      next_ms_(clock.MonotonicMillis() + options.FirstMs()) {
+  links_.AddUser(*this);
 }
 
 void BaseScrub::Tick() {
-  if (node_.drainer_ == nullptr || node_.options_.scrub.interval_ms == 0) return;
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  if (!serving_.started() || options_.interval_ms == 0) return;
+  const uint64_t now_ms = clock_.MonotonicMillis();
   const bool works = stage_ == Stage::kReading || stage_ == Stage::kMending;
   if (stage_ != Stage::kResting && !works && now_ms >= until_ms_) return End();
   if (stage_ == Stage::kMeeting) return TryMeeting();
@@ -40,25 +47,25 @@ void BaseScrub::Tick() {
 
 void BaseScrub::Begin() {
   const auto serves = [](const auto& slot) { return slot->serves(); };
-  if (std::none_of(node_.slots_.begin(), node_.slots_.end(), serves)) return;
-  node_.links_->KeepConnected();
-  peer_ = node_.links_->Next(&turn_);
+  if (std::none_of(copies_.slots().begin(), copies_.slots().end(), serves)) return;
+  links_.KeepConnected();
+  peer_ = links_.Next(&turn_);
   if (peer_ == nullptr) return;
-  begun_ms_ = node_.seams_.clock.MonotonicMillis();
+  begun_ms_ = clock_.MonotonicMillis();
   Ask(CopyId());
 }
 
 /// For hashes of the next range, or for the rows of this one.
 void BaseScrub::Ask(CopyId rows_of) {
   stage_ = rows_of == CopyId() ? Stage::kAsking : Stage::kFetching;
-  until_ms_ = node_.seams_.clock.MonotonicMillis() + kStageLimitMs;
-  tag_ = node_.links_->NewTag();
+  until_ms_ = clock_.MonotonicMillis() + kStageLimitMs;
+  tag_ = links_.NewTag();
   Compare question;
   question.tag = tag_;
   question.session = session_;
   question.copy = rows_of;
   question.begin = position_;
-  question.max_bytes = node_.options_.scrub.range_bytes;
+  question.max_bytes = options_.range_bytes;
   if (rows_of != CopyId()) question.end = theirs_.end;
   PeerLinks::Ask(*peer_, MessageType::kCompare, question);
 }
@@ -90,14 +97,14 @@ void BaseScrub::OnHashes(CompareReply reply) {
   theirs_ = std::move(reply);
   session_ = theirs_.session;
   stage_ = Stage::kMeeting;
-  node_.drainer_->MeetAt(theirs_.at);
+  serving_.drainer().MeetAt(theirs_.at);
   TryMeeting();
 }
 
 /// Our bases may be behind, and are drained to there; those that are past it are not compared.
 void BaseScrub::TryMeeting() {
   own_.clear();
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     const Lsn applied = slot->base->applied_lsn();
     if (applied < theirs_.at) return;
@@ -106,7 +113,7 @@ void BaseScrub::TryMeeting() {
   if (own_.empty()) {
     End();
     next_ms_ += kAheadMs;
-  } else if (!node_.drainer_->busy()) {
+  } else if (!serving_.drainer().busy()) {
     Read();
   }
 }
@@ -114,7 +121,7 @@ void BaseScrub::TryMeeting() {
 void BaseScrub::Read() {
   stage_ = Stage::kReading;
   auto status = std::make_shared<Status>();
-  node_.drainer_->RunAlone(
+  serving_.drainer().RunAlone(
       [this, status] {
         std::vector<std::unique_ptr<BaseExport>> bases;
         std::vector<const BaseExport*> compared;
@@ -134,7 +141,7 @@ void BaseScrub::Read() {
       [this, status, alive = alive_] {
         if (!*alive) return;
         // What follows may want the drain thread for itself, and this job is not over yet.
-        node_.seams_.loop.Post([this, status, alive] {
+        loop_.Post([this, status, alive] {
           if (*alive) status->ok() && peer_ != nullptr ? Judge() : End();
         });
       });
@@ -158,7 +165,7 @@ void BaseScrub::Judge() {
     undecided_ = 0;
     return Wrong(*right).empty() ? GoOn() : Fetch(*right);
   }
-  if (++undecided_ < node_.links_->peers().size()) return End();  // on with another one
+  if (++undecided_ < links_.peers().size()) return End();  // on with another one
   log::Error("{} differ between copies at {}, and it is undecided which are right",
              NameOfRange(position_), theirs_.at);
   undecided_ = 0;
@@ -215,7 +222,7 @@ struct BaseScrub::Mending {
 };
 
 void BaseScrub::Mend(std::string rows, uint64_t right) {
-  if (node_.drainer_->busy()) return End();  // next time
+  if (serving_.drainer().busy()) return End();  // next time
   auto mending = std::make_shared<Mending>();
   mending->begin = position_;
   mending->end = theirs_.end;
@@ -224,7 +231,7 @@ void BaseScrub::Mend(std::string rows, uint64_t right) {
   for (const Own* own : Wrong(right)) {
     if (own->slot->base->applied_lsn() != theirs_.at) return End();
     // Its old versions are given up.
-    node_.ServeAnotherThan(*own->slot);
+    serving_.MoveReadersOff(*own->slot);
     mending->patients.push_back({own->slot, own->digest.damage, {}});
   }
   for (const Own& own : own_) {
@@ -234,10 +241,10 @@ void BaseScrub::Mend(std::string rows, uint64_t right) {
     mending->from = own.slot->base.get();
   }
   stage_ = Stage::kMending;
-  node_.drainer_->RunAlone([mending] { mending->Run(); },
-                           [this, mending, alive = alive_] {
-                             if (*alive) OnMended(*mending);
-                           });
+  serving_.drainer().RunAlone([mending] { mending->Run(); },
+                              [this, mending, alive = alive_] {
+                                if (*alive) OnMended(*mending);
+                              });
 }
 
 void BaseScrub::OnMended(const Mending& mending) {
@@ -255,7 +262,7 @@ void BaseScrub::OnMended(const Mending& mending) {
     } else if (patient.mended.code() == StatusCode::kDataLoss) {
       ++slot.corruptions_found;
       log::Error("{}; its base is rebuilt from peers: {}", what, ToString(patient.mended));
-      node_.catch_up_->Rebuild(slot);
+      catch_up_.Rebuild(slot);
     } else {
       log::Warning("{}; they could not be replaced yet: {}", what, ToString(patient.mended));
     }
@@ -265,18 +272,17 @@ void BaseScrub::OnMended(const Mending& mending) {
 
 /// Behind this range.
 void BaseScrub::GoOn() {
-  const ScrubOptions& options = node_.options_.scrub;
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
+  const uint64_t now_ms = clock_.MonotonicMillis();
   position_ = theirs_.end;
   if (position_.empty()) {
     ++passes_;
     End();
-    next_ms_ = now_ms + options.interval_ms;
+    next_ms_ = now_ms + options_.interval_ms;
     return;
   }
-  if (now_ms >= begun_ms_ + options.session_ms) return End();
+  if (now_ms >= begun_ms_ + options_.session_ms) return End();
   stage_ = Stage::kResting;
-  next_ms_ = now_ms + options.PauseMs(options.range_bytes);
+  next_ms_ = now_ms + options_.PauseMs(options_.range_bytes);
 }
 
 void BaseScrub::End() {
@@ -285,8 +291,8 @@ void BaseScrub::End() {
   session_ = 0;
   tag_ = 0;
   own_.clear();
-  node_.drainer_->MeetAt(Lsn());
-  next_ms_ = node_.seams_.clock.MonotonicMillis() + kBetweenSessionsMs;
+  serving_.drainer().MeetAt(Lsn());
+  next_ms_ = clock_.MonotonicMillis() + kBetweenSessionsMs;
 }
 
 }  // namespace sixfold::storage

@@ -16,17 +16,23 @@
 #include <string>
 #include <vector>
 
+#include "core/base/clock.h"
+#include "core/base/runtime/task_loop.h"
 #include "storage/copy/transfer/base_compare.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/state/copy_set.h"
 #include "storage/node/state/peer_links.h"
+#include "storage/node/state/scrub_options.h"
+#include "storage/node/state/serving_state.h"
 
 namespace sixfold::storage {
 
-class StorageNode;
-
 class BaseScrub final : public PeerLinks::User {
  public:
-  explicit BaseScrub(StorageNode& node);
+  /// The references must outlive this object.
+  BaseScrub(TaskLoop& loop, const Clock& clock, const ScrubOptions& options, const CopySet& copies,
+            ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up);
   ~BaseScrub() override { *alive_ = false; }
 
   /// Every 50 ms or so.
@@ -61,7 +67,13 @@ class BaseScrub final : public PeerLinks::User {
   void End();
   std::vector<Own*> Wrong(uint64_t right);
 
-  StorageNode& node_;
+  TaskLoop& loop_;
+  const Clock& clock_;
+  const ScrubOptions& options_;
+  const CopySet& copies_;
+  ServingState& serving_;
+  PeerLinks& links_;
+  PeerCatchUp& catch_up_;
   Stage stage_ = Stage::kResting;
   uint64_t next_ms_;       // of resting: until then
   uint64_t until_ms_ = 0;  // of any other stage

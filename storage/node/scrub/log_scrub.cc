@@ -2,8 +2,6 @@
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/node/repair/peer_catch_up.h"
-#include "storage/node/storage_node.h"
 
 namespace sixfold::storage {
 
@@ -14,16 +12,23 @@ constexpr uint64_t kAnswerLimitMs = 5'000;
 
 }  // namespace
 
-LogScrub::LogScrub(StorageNode& node) : node_(node) {
-  node_.links_->AddUser(*this);
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
-  for (Place& place : places_) place.next_ms = now_ms + node_.options_.scrub.FirstMs();
+LogScrub::LogScrub(const Clock& clock, const ScrubOptions& options, const CopySet& copies,
+                   ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up)
+    : clock_(clock),
+      options_(options),
+      copies_(copies),
+      serving_(serving),
+      links_(links),
+      catch_up_(catch_up) {
+  links_.AddUser(*this);
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  for (Place& place : places_) place.next_ms = now_ms + options_.FirstMs();
 }
 
 void LogScrub::Tick() {
-  if (node_.drainer_ == nullptr) return;
-  const uint64_t now_ms = node_.seams_.clock.MonotonicMillis();
-  for (const auto& slot : node_.slots_) Look(*slot, places_[slot->number], now_ms);
+  if (!serving_.started()) return;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  for (const auto& slot : copies_.slots()) Look(*slot, places_[slot->number], now_ms);
 }
 
 void LogScrub::Look(CopySlot& slot, Place& place, uint64_t now_ms) {
@@ -46,7 +51,7 @@ void LogScrub::Look(CopySlot& slot, Place& place, uint64_t now_ms) {
 }
 
 bool LogScrub::Begin(CopySlot& slot, Place& place, uint64_t now_ms) {
-  if (node_.options_.scrub.interval_ms == 0) return false;
+  if (options_.interval_ms == 0) return false;
   place.passing = true;
   place.next = Lsn();
   place.end = slot.host->state().applicable();
@@ -63,26 +68,25 @@ void LogScrub::CheckSuperblock(CopySlot& slot) {
 }
 
 void LogScrub::ReadNext(CopySlot& slot, Place& place, uint64_t now_ms) {
-  const ScrubOptions& options = node_.options_.scrub;
   auto piece =
       std::make_shared<LogPiece>(slot.host->log().PieceAt(place.next, place.end, kPieceBytes));
   if (piece->batches.empty()) {
     place.passing = false;
     ++place.passes;
-    place.next_ms = now_ms + std::max<uint64_t>(options.interval_ms, 1);
+    place.next_ms = now_ms + std::max<uint64_t>(options_.interval_ms, 1);
     return;
   }
   place.next = piece->batches.back().end;
-  place.next_ms = now_ms + options.PauseMs(place.next - piece->batches.front().first);
+  place.next_ms = now_ms + options_.PauseMs(place.next - piece->batches.front().first);
   place.reading = true;
   auto damage = std::make_shared<LogDamage>();
   // The file is let go of at home, whose thread it belongs to.
-  node_.drainer_->RunInBackground([raw = piece.get(), damage] { *damage = FindDamage(*raw); },
-                                  [this, &slot, &place, piece, damage, alive = alive_] {
-                                    if (!*alive) return;
-                                    place.reading = false;
-                                    if (slot.serves()) OnRead(slot, place, *piece, *damage);
-                                  });
+  serving_.drainer().RunInBackground([raw = piece.get(), damage] { *damage = FindDamage(*raw); },
+                                     [this, &slot, &place, piece, damage, alive = alive_] {
+                                       if (!*alive) return;
+                                       place.reading = false;
+                                       if (slot.serves()) OnRead(slot, place, *piece, *damage);
+                                     });
 }
 
 void LogScrub::OnRead(CopySlot& slot, Place& place, const LogPiece& piece,
@@ -109,11 +113,11 @@ void LogScrub::MendNext(CopySlot& slot, Place& place, uint64_t now_ms) {
   place.tag = 0;
   if (!slot.host->log().Holds(place.damaged.front())) return place.damaged.pop_front();
   if (MendFromSibling(slot, place)) return;
-  node_.links_->KeepConnected();
-  PeerLinks::Peer* const peer = node_.links_->Next(&turn_);
+  links_.KeepConnected();
+  PeerLinks::Peer* const peer = links_.Next(&turn_);
   if (peer == nullptr) return;
-  if (place.peers_asked++ >= 2 * node_.links_->peers().size()) return GiveUp(slot, place);
-  place.tag = node_.links_->NewTag();
+  if (place.peers_asked++ >= 2 * links_.peers().size()) return GiveUp(slot, place);
+  place.tag = links_.NewTag();
   place.asked = peer;
   place.asked_ms = now_ms;
   Fetch fetch;
@@ -127,18 +131,18 @@ void LogScrub::MendNext(CopySlot& slot, Place& place, uint64_t now_ms) {
 void LogScrub::GiveUp(CopySlot& slot, Place& place) {
   const BatchEntry entry = place.damaged.front();
   const Lsn drained = slot.host->base_applied();
-  const bool needed = node_.feeder_->position() < entry.end ||
-                      (drained < entry.end && drained < node_.feeder_->complete_from());
+  const bool needed = serving_.feeder().position() < entry.end ||
+                      (drained < entry.end && drained < serving_.feeder().complete_from());
   log::Warning("copy {}: the batch at {} is damaged, and nobody who answers has it any more{}",
                slot.id(), entry.first, needed ? "; its base is rebuilt from peers" : "");
   place.damaged.pop_front();
   place.peers_asked = 0;
-  if (needed) node_.catch_up_->Rebuild(slot);
+  if (needed) catch_up_.Rebuild(slot);
 }
 
 bool LogScrub::MendFromSibling(CopySlot& slot, Place& place) {
   const BatchEntry& entry = place.damaged.front();
-  for (const auto& other : node_.slots_) {
+  for (const auto& other : copies_.slots()) {
     if (other.get() == &slot || !other->serves() || !other->host->log().Holds(entry)) continue;
     std::string batch;
     if (!other->host->log().Read(entry.first, entry.end, 1, &batch).ok()) continue;
@@ -172,7 +176,7 @@ bool LogScrub::Mend(CopySlot& slot, Place& place, std::string_view batches, std:
 }
 
 bool LogScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
-  for (const auto& slot : node_.slots_) {
+  for (const auto& slot : copies_.slots()) {
     Place& place = places_[slot->number];
     if (place.tag != tag || place.asked != &peer) continue;
     place.tag = 0;

@@ -11,17 +11,21 @@
 #include <deque>
 #include <memory>
 
+#include "core/base/clock.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/state/copy_set.h"
 #include "storage/node/state/peer_links.h"
 #include "storage/node/state/scrub_options.h"
+#include "storage/node/state/serving_state.h"
 
 namespace sixfold::storage {
 
-class StorageNode;
-
 class LogScrub final : public PeerLinks::User {
  public:
-  explicit LogScrub(StorageNode& node);
+  /// The references must outlive this object.
+  LogScrub(const Clock& clock, const ScrubOptions& options, const CopySet& copies,
+           ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up);
   ~LogScrub() override { *alive_ = false; }
 
   /// Every 50 ms or so.
@@ -60,7 +64,12 @@ class LogScrub final : public PeerLinks::User {
   bool Mend(CopySlot& slot, Place& place, std::string_view batches, std::string_view from);
   void GiveUp(CopySlot& slot, Place& place);
 
-  StorageNode& node_;
+  const Clock& clock_;
+  const ScrubOptions& options_;
+  const CopySet& copies_;
+  ServingState& serving_;
+  PeerLinks& links_;
+  PeerCatchUp& catch_up_;
   std::array<Place, 2> places_;  // by slot
   size_t turn_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

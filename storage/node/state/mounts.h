@@ -14,7 +14,8 @@
 #include <vector>
 
 #include "core/base/disk/disk.h"
-#include "storage/node/storage_node.h"
+#include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/node_options.h"
 
 namespace sixfold::storage {
 

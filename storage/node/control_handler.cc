@@ -1,0 +1,73 @@
+#include "storage/node/control_handler.h"
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace sixfold::storage {
+
+ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
+                               CopySwitch& copy_switch, LossDeclarer& loss_declarer,
+                               std::function<std::string()> status_json)
+    : copies_(copies),
+      serving_(serving),
+      copy_switch_(copy_switch),
+      loss_declarer_(loss_declarer),
+      status_json_(std::move(status_json)) {}
+
+void ControlHandler::Answer(const std::string& request, topology::ControlReply reply) {
+  const std::string command = ControlCommand(request);
+  if (command == "status") return reply(status_json_());
+  if (command == "attach" || command == "detach")
+    return AnswerAttachOrDetach(request, command == "attach", std::move(reply));
+  if (command == "declare_lost") return loss_declarer_.Answer(request, std::move(reply));
+  if (command == "replace")
+    return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
+  if (!serving_.started()) return reply(R"({"error":"no copy yet"})");
+  if (command == "drain") {
+    serving_.drainer().DrainSoon();
+    return reply("{}");
+  }
+  if (command == "hash") return AnswerHash(std::move(reply));
+  reply(
+      R"({"error":"unknown command; known: status, drain, hash, detach, attach, replace, declare_lost"})");
+}
+
+void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,
+                                          topology::ControlReply reply) {
+  const CopyId copy = ControlCopy(request);
+  const auto done = [reply = std::move(reply)](const Status& status) {
+    reply(EncodeOutcome(status));
+  };
+  attach ? copy_switch_.Attach(copy, done) : copy_switch_.Detach(copy, done);
+}
+
+/// Reads the whole base store of each copy, between two checkpoints.
+void ControlHandler::AnswerHash(topology::ControlReply reply) {
+  auto hashes = std::make_shared<std::vector<CopyHash>>();
+  // A split that has just finished replaces the base store's groups on the home thread.
+  serving_.drainer().RunAloneWhenIdle(
+      [this, hashes] {
+        for (const auto& slot : copies_.slots()) {
+          if (!slot->serves()) continue;
+          const Lsn at = slot->base->applied_lsn();
+          hashes->push_back({slot->host->state().copy(), at, slot->base->RangeHash(at)});
+        }
+      },
+      [this, hashes, reply = std::move(reply)] {
+        for (const CopyHash& each : *hashes) FailCopyIfCorrupt(each);
+        reply(EncodeCopyHashes(*hashes));
+      });
+}
+
+/// Takes a copy offline if its base store could not be read to the end.
+void ControlHandler::FailCopyIfCorrupt(const CopyHash& hash) {
+  if (hash.hash.status().code() != StatusCode::kDataLoss) return;
+  for (const auto& slot : copies_.slots()) {
+    if (slot->id() != hash.copy || !slot->serves()) continue;
+    slot->base_suspect = true;
+    slot->host->Fail(WithContext(hash.hash.status(), "comparison"));
+  }
+}
+
+}  // namespace sixfold::storage

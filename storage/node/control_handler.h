@@ -1,0 +1,40 @@
+// Answers the commands of a storage daemon's control socket (docs/formats/control-api.md).
+//
+// Home thread only. The `hash` command reads the base stores on the checkpoint thread.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "core/topology/control_socket.h"
+#include "storage/node/copy_switch.h"
+#include "storage/node/loss_declarer.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/serving_state.h"
+#include "storage/node/status_json.h"
+
+namespace sixfold::storage {
+
+class ControlHandler {
+ public:
+  /// The references must outlive the handler. `status_json` returns the reply to `status`.
+  ControlHandler(const CopySet& copies, ServingState& serving, CopySwitch& copy_switch,
+                 LossDeclarer& loss_declarer, std::function<std::string()> status_json);
+
+  /// Runs the command in the JSON text `request`, and calls `reply` with the JSON result, possibly
+  /// later. Errors are reported in the result.
+  void Answer(const std::string& request, topology::ControlReply reply);
+
+ private:
+  void AnswerAttachOrDetach(const std::string& request, bool attach, topology::ControlReply reply);
+  void AnswerHash(topology::ControlReply reply);
+  void FailCopyIfCorrupt(const CopyHash& hash);
+
+  const CopySet& copies_;
+  ServingState& serving_;
+  CopySwitch& copy_switch_;
+  LossDeclarer& loss_declarer_;
+  const std::function<std::string()> status_json_;
+};
+
+}  // namespace sixfold::storage

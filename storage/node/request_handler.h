@@ -1,0 +1,63 @@
+// Answers the messages of the storage protocol (docs/formats/storage-protocol.md).
+//
+// A batch arrives once and is appended to both copies. CopyState makes the quorum decisions; this
+// class decodes requests, passes them to the copies and sends the replies. A malformed message
+// closes its connection.
+//
+// Home thread only. The rows for a comparison are read on the checkpoint thread.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "storage/node/disk/fault_disk.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_options.h"
+#include "storage/node/state/node_seams.h"
+#include "storage/node/state/serving_state.h"
+#include "storage/node/state/session_set.h"
+#include "storage/quorum/messages.h"
+
+namespace sixfold::storage {
+
+class RequestHandler {
+ public:
+  /// The references must outlive the handler. `fault_disk` receives the simulated disk faults.
+  RequestHandler(const NodeSeams& seams, const NodeOptions& options, FaultDisk& fault_disk,
+                 CopySet& copies, ServingState& serving, SessionSet& sessions);
+  ~RequestHandler() { *alive_ = false; }
+
+  /// Opens a session for a new connection and starts reading from it. `remote` is true if the
+  /// client is on another host.
+  void OnAccept(std::unique_ptr<Connection> connection, bool remote);
+
+ private:
+  void OnMessage(NodeSession& session, uint16_t type, std::string_view body);
+  Status Dispatch(NodeSession& session, uint16_t type, std::string_view body);
+
+  // Each of these handles one message type. An error closes the session.
+  Status OnHello(NodeSession& session, std::string_view body);
+  Status OnPromise(NodeSession& session, std::string_view body);
+  Status OnAppend(NodeSession& session, std::string_view body);
+  Status OnVdl(NodeSession& session, std::string_view body);
+  Status OnFetch(NodeSession& session, std::string_view body);
+  Status OnFetchBase(NodeSession& session, std::string_view body);
+  Status OnCompare(NodeSession& session, std::string_view body);
+  Status OnFault(NodeSession& session, std::string_view body);
+
+  uint64_t SendTimeNs(const NodeSession& session, uint64_t sent_ns) const;
+  CopySlot* ChooseFetchSource(const NodeSession& session, const Fetch& fetch) const;
+  void HandleUnreadableLog(CopySlot& slot, const Fetch& fetch, const Status& why);
+  void BeginImage(NodeSession& session);
+
+  const NodeSeams& seams_;
+  const NodeOptions& options_;
+  FaultDisk& fault_disk_;
+  CopySet& copies_;
+  ServingState& serving_;
+  SessionSet& sessions_;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,137 @@
+#include "storage/node/state/copy_set.h"
+
+#include <optional>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+
+Status CopySet::Open(const FoundMounts& found) {
+  CHECK(slots_.empty());
+  CHECK_EQ(options_.copy_directories.size(), 2u);
+  volume_ = found.volume;
+  size_t usable = 0;
+  for (uint32_t n = 0; n < options_.copy_directories.size(); ++n) {
+    auto slot = std::make_unique<CopySlot>();
+    slot->number = n;
+    slot->directory = DirectoryOfCopy(disk_, options_, n);
+    slot->trouble = found.copies[n].trouble;
+    if (slot->trouble.ok()) slot->trouble = OpenOrFormat(*slot);
+    if (!slot->trouble.ok()) {
+      if (options_.create || IsMisconfigured(slot->trouble)) return slot->trouble;
+      log::Error("copy {} at {} takes no part any more: {}", found.copies[n].id, slot->directory,
+                 ToString(slot->trouble));
+      slot->Close();
+      slot->out = true;
+      slot->out_id = found.copies[n].id;
+    }
+    usable += slot->trouble.ok() || IsAbsentOrCorrupt(slot->trouble);
+    slots_.push_back(std::move(slot));
+  }
+  return usable > 0 ? OkStatus() : slots_[0]->trouble;
+}
+
+Status CopySet::OpenOrFormat(CopySlot& slot) {
+  if (options_.create) {
+    RETURN_IF_ERROR(disk_.MakeDirectories(slot.directory));
+    RETURN_IF_ERROR(LockDirectory(slot));
+  }
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk_, slot.directory));
+  if (!exists && !options_.create) return OkStatus();
+  if (!exists) {
+    std::vector<CopyId> founding;
+    for (uint64_t id = 1; id <= kCopies; ++id) founding.emplace_back(id);
+    const CopyId id(2 * options_.az_index + slot.number + 1);
+    RETURN_IF_ERROR(
+        CopyHost::Format(disk_, slot.directory, {volume_, options_.cluster_id, options_.az}, id,
+                         CopyStanding::kMember, Membership::Founding(std::move(founding))));
+    log::Info("formatted copy {} at {}", id, slot.directory);
+  }
+  return OpenCopy(slot);
+}
+
+Status CopySet::LockDirectory(CopySlot& slot) {
+  if (slot.lock != nullptr) return OkStatus();
+  ASSIGN_OR_RETURN(slot.lock, disk_.Lock(slot.directory, options_.data_dir));
+  return OkStatus();
+}
+
+Status CopySet::OpenCopy(CopySlot& slot) {
+  RETURN_IF_ERROR(LockDirectory(slot));
+  auto base = BaseStore::Open({.directory = slot.base_directory(), .volume = volume_});
+  slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
+  if (!base.ok() && !slot.rebuilding) return base.status();
+  if (!base.ok()) {
+    slot.waits_for = fmt::format("its base store is rebuilt from the other copies: {}",
+                                 MessageOf(base.status()));
+    log::Warning("copy at {}: {}", slot.directory, slot.waits_for);
+  }
+  const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
+  std::optional<Lsn> needed_from;
+  if (applied != Lsn()) needed_from = applied;
+  ASSIGN_OR_RETURN(slot.host, CopyHost::Open(disk_, slot.directory, options_.log, needed_from,
+                                             [this] { MarkChanged(); }));
+  // A log that went on from a base that is gone (a rebuild was cut short as it began).
+  slot.rebuilding |= !needed_from.has_value() && slot.host->log().start() > kFirstLogLsn;
+  if (slot.rebuilding) SIM_MARK("half a base is found");
+  slot.host->set_place(static_cast<uint8_t>(2 * options_.az_index + slot.number));
+  if (base.ok() && !slot.rebuilding) slot.base = std::move(*base);
+  if (slot.host->state().standing() == CopyStanding::kRebuilding && applied == Lsn())
+    slot.rebuilding = true;
+  log::Info("copy {} at {}: log {}-{}, durable up to {} for sure, base up to {}{}",
+            slot.host->state().copy(), slot.directory, slot.host->log().start(),
+            slot.host->state().tail().end, slot.host->state().vdl(), applied,
+            slot.host->state().uncertain() ? ", something damaged behind its end" : "");
+  if (slot.host->log_is_incomplete())
+    log::Warning("copy {} at {}: {}", slot.host->state().copy(), slot.directory,
+                 DescribeIncompleteLog(*slot.host));
+  return OkStatus();
+}
+
+void CopySet::VerifyBaseStores() {
+  for (const auto& slot : slots_) {
+    if (slot->base == nullptr) continue;
+    log::Warning("copy {} at {}: the daemon died amid drains, its base is read through", slot->id(),
+                 slot->directory);
+    const Status sound = slot->base->Verify();
+    if (sound.ok()) continue;
+    log::Error("copy {} at {}: its base is rebuilt from peers: {}", slot->id(), slot->directory,
+               ToString(sound));
+    slot->base.reset();
+    slot->rebuilding = true;
+  }
+}
+
+void CopySet::MaintainLogs() {
+  for (const auto& slot : slots_) {
+    if (slot->host == nullptr) continue;
+    if (options_.records_log_extent && slot->takes_part()) slot->host->RecordLogExtent();
+    slot->host->log().Retry();
+    if (slot->answer == AckState::kFollowing) slot->host->log().Hurry();
+  }
+  disk_.Flush();
+}
+
+void CopySet::RecordDurableLsn(std::function<void()> done) {
+  const auto pending = std::make_shared<size_t>(slots_.size());
+  const auto finish_one = [pending, done = std::move(done)] {
+    if (--*pending == 0) done();
+  };
+  for (const auto& slot : slots_)
+    slot->takes_part() ? slot->host->RecordDurableLsn(finish_one) : finish_one();
+}
+
+std::array<FeedSource, 2> CopySet::FeedSources() const {
+  std::array<FeedSource, 2> sources;
+  for (const auto& slot : slots_) {
+    if (!slot->serves()) continue;
+    sources[slot->number] = {true, slot->host->log().start(), slot->host->state().applicable(),
+                             slot->base->applied_lsn()};
+  }
+  return sources;
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,290 @@
+#include "storage/node/state/serving_state.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/base/runtime/worker_thread.h"
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kWatchMs = 500;
+// If this many daemons in a row crashed during a checkpoint, a corrupt base store may be the cause.
+// LMDB trusts its pages, so changing a corrupt one can crash the process again and again.
+constexpr uint64_t kMaxUnfinishedCheckpoints = 2;
+
+}  // namespace
+
+ServingState::ServingState(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
+                           Callbacks callbacks)
+    : seams_(seams),
+      options_(options),
+      copies_(copies),
+      callbacks_(std::move(callbacks)),
+      apply_monitor_(seams.clock),
+      read_watch_(seams.clock, options.read_hold_max_ms) {}
+
+Status ServingState::Start() {
+  CHECK(!started());
+  shared_memory_ = std::make_unique<SharedMemory>(
+      SharedMemoryDirectories(options_.cluster_id, options_.data_dir, options_.az),
+      options_.shared_memory, copies_.volume());
+  uint64_t unfinished = shared_memory_->unfinished_checkpoints();
+  if (unfinished >= kMaxUnfinishedCheckpoints) {
+    copies_.VerifyBaseStores();
+    unfinished = 0;
+  }
+  ASSIGN_OR_RETURN(auto recent, shared_memory_->OpenLayer(copies_.slots(), copies_.FeedSources(),
+                                                          seams_.random));
+  if (const auto warning = shared_memory_->SizeWarning()) log::Warning("{}", *warning);
+  recent->progress().page().drains_unfinished.store(unfinished);
+  recent->set_base_lookup([this](std::string_view key, std::string* value) {
+    return ReadNewestFromBaseStore(key, value);
+  });
+  feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
+  DrainOptions drain = options_.drain;
+  const size_t azs = options_.peers.size() + 1;
+  drain.phase_ms = drain.interval_ms * options_.az_index / azs;
+  // Under a steady load bytes decide, and they are the same everywhere: apart by a sixth.
+  drain.bytes -= drain.bytes * options_.az_index / (2 * azs);
+  drainer_ = std::make_unique<Drainer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
+                                       copies_.slots(), drain);
+  drainer_->set_on_regrouped([this](const CopySlot& slot) {
+    if (&slot == served_) PublishServedCopy();
+  });
+  growth_ = std::make_unique<GroupGrowth>(*drainer_, options_.group_bytes,
+                                          callbacks_.request_group_changes);
+  if (!options_.archive.directory.empty()) {
+    archive_ = std::make_unique<LogArchive>(
+        options_.archive, fmt::format("{}-{}", copies_.volume().ToString(), options_.az),
+        copies_.slots(), MakeWorker());
+  }
+  for (const auto& slot : copies_.slots()) {
+    if (slot->host != nullptr)
+      RecordWriterProgress(slot->host->state().promised(), slot->host->state().applicable(), 0);
+  }
+  feeder_->recent().progress().page().heard_ns.store(0);  // no writer was heard yet
+  ChooseServedCopy();
+  AdvanceRecent();
+  return OkStatus();
+}
+
+void ServingState::Stop() {
+  *alive_ = false;
+  drainer_.reset();
+}
+
+/// Returns a worker whose disk I/O yields to the writes of the log.
+std::unique_ptr<BackgroundWorker> ServingState::MakeWorker() const {
+  if (seams_.make_worker) return seams_.make_worker();
+  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kReadAndWriteLast);
+}
+
+bool ServingState::VerifySharedMemory() {
+  const Status verified = shared_memory_->Verify(feeder_->recent());
+  if (verified.ok()) return true;
+  if (seams_.restart && !std::exchange(restart_requested_, true)) {
+    SIM_MARK("shared memory is discarded while the daemon runs");
+    log::Error(
+        "shared memory is unusable: {}. The storage daemon restarts and rebuilds it from the log, "
+        "which holds every commit",
+        MessageOf(verified));
+    shared_memory_->Discard();
+    seams_.restart(verified);
+  }
+  return false;
+}
+
+/// Reads the current value of a counter that the recent layer must add to. Until that succeeds,
+/// nothing newer can be applied. A scrub would never find the corruption, because the peers are
+/// ahead by then. A corrupt base store is therefore rebuilt at once.
+StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::string* value) {
+  if (served_ == nullptr || served_->base == nullptr) return Unavailable("no base is served");
+  const RecentLayer& recent = feeder_->recent();
+  // A base that is past the recent layer knows the counter's future, which a base that is drained
+  // from here would then have at too low an LSN.
+  const auto fits = [&recent, key](const CopySlot& slot) {
+    if (!slot.serves()) return false;
+    const Lsn applied = slot.base->AppliedLsnOf(key);
+    return applied >= recent.covered_from() && applied <= recent.applied();
+  };
+  const CopySlot* asked = served_;
+  for (const auto& slot : copies_.slots()) {
+    if (!fits(*asked) && fits(*slot)) asked = slot.get();
+  }
+  auto found = asked->base->GetNewest(key, value);
+  if (found.status().code() != StatusCode::kDataLoss) return found;
+  for (const auto& slot : copies_.slots()) {
+    if (slot.get() == asked || !fits(*slot)) continue;
+    auto other = slot->base->GetNewest(key, value);
+    if (other.ok()) return other;
+  }
+  for (const auto& slot : copies_.slots()) {
+    if (slot.get() != asked || !callbacks_.rebuild_base_store(*slot)) continue;
+    log::Error("copy {}: its base is rebuilt from peers: {}", slot->id(), ToString(found.status()));
+    ++slot->corruptions_found;
+  }
+  return found;
+}
+
+void ServingState::UpdateServedCopy() {
+  for (const auto& slot : copies_.slots()) {
+    if (slot->serves()) PrepareForSnapshots(*slot);
+  }
+  ResetRecentIfStranded();
+  ChooseServedCopy();
+}
+
+void ServingState::ChooseServedCopy() {
+  if (served_ != nullptr && served_->serves()) return;
+  served_ = nullptr;
+  for (const auto& slot : copies_.slots()) {
+    // A base that starts where the recent layer no longer reaches would leave a hole.
+    if (!slot->serves() || slot->base->applied_lsn() < feeder_->recent().covered_from()) continue;
+    if (!PrepareForSnapshots(*slot)) continue;
+    served_ = slot.get();
+    PublishFloor();
+    PublishServedCopy();
+    return;
+  }
+}
+
+void ServingState::MoveReadersOff(const CopySlot& slot) {
+  if (served_ != &slot) return;
+  for (const auto& other : copies_.slots()) {
+    if (other.get() == &slot || !other->serves() ||
+        other->base->applied_lsn() < feeder_->recent().covered_from() ||
+        !PrepareForSnapshots(*other))
+      continue;
+    served_ = other.get();
+    PublishFloor();
+    PublishServedCopy();
+  }
+}
+
+/// Returns true once the copy's base store is safe for this AZ's snapshots. A base store that was
+/// offline may have been checkpointed beyond snapshots that were registered without its knowledge.
+/// It retained nothing for them, so its floor is raised to refuse them. Later checkpoints see them.
+bool ServingState::PrepareForSnapshots(CopySlot& slot) {
+  std::atomic<uint64_t>& keeps = feeder_->recent().progress().page().keeps_snapshots[slot.number];
+  if (keeps.load() == slot.id().value()) return true;
+  if (drainer_->busy()) return false;
+  const Status raised = slot.base->RaiseFloor();
+  if (absl::IsResourceExhausted(raised)) {
+    slot.space.write_failed = true;  // DiskSpaceMonitor reports it once.
+    return false;
+  }
+  if (!raised.ok()) {
+    log::Error("base of {}: {}", slot.directory, ToString(raised));
+    return false;
+  }
+  keeps.store(slot.id().value());
+  return true;
+}
+
+void ServingState::ResetRecentIfStranded() {
+  if (feeder_ == nullptr || drainer_->busy() || feeder_->amid_round()) return;
+  const auto sources = copies_.FeedSources();
+  if (ChooseFeed(sources, feeder_->position()).has_value()) return;
+  const auto seat = ChooseSeat(sources);
+  if (!seat.has_value() || *seat <= feeder_->position()) return;
+  CopySlot* seated = nullptr;
+  for (const auto& slot : copies_.slots()) {
+    if (slot->serves() && slot->base->applied_lsn() >= *seat) seated = slot.get();
+  }
+  CHECK(seated != nullptr);
+  served_ = nullptr;
+  if (!PrepareForSnapshots(*seated)) return;
+  served_ = seated;
+  SIM_MARK("the recent layer starts over from a rebuilt base");
+  log::Info("the recent layer goes on from the base rebuilt up to {}, it stood at {}", *seat,
+            feeder_->position());
+  PublishFloor();
+  const Status status = feeder_->Reset(*seat, "");
+  if (!status.ok()) log::Error("recent layer: {}", ToString(status));
+  PublishServedCopy();
+}
+
+void ServingState::RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns) {
+  if (epoch < heard_epoch_) return;
+  heard_epoch_ = epoch;
+  heard_vdl_ = std::max(heard_vdl_, vdl);
+  apply_monitor_.NoteWriter(heard_vdl_, sent_ns);
+  if (feeder_ == nullptr) return;
+  ProgressPage& page = feeder_->recent().progress().page();
+  page.epoch.store(epoch.value());
+  page.durable.store(std::max(page.durable.load(), heard_vdl_.value()));  // also after a restart
+  page.heard_ns.store(seams_.clock.MonotonicNanos());
+}
+
+void ServingState::AdvanceRecent() {
+  if (feeder_ == nullptr || feeder_->recent().corrupt()) return;
+  const auto feed = ChooseFeed(copies_.FeedSources(), feeder_->position());
+  if (!feed.has_value() && !feeder_->amid_round()) return PublishLag();
+  auto more = feeder_->Advance(feed.has_value() ? copies_.slots()[*feed]->host.get() : nullptr);
+  apply_monitor_.NoteAttempt(more);
+  PublishLag();
+  if (!more.ok()) {
+    if (feed.has_value() && more.status().code() == StatusCode::kDataLoss)
+      copies_.slots()[*feed]->log_suspect = feeder_->position();
+    return;
+  }
+  if (!*more || advance_posted_) return;
+  advance_posted_ = true;
+  seams_.loop.Post([this, alive = alive_] {
+    if (!*alive) return;
+    advance_posted_ = false;
+    AdvanceRecent();
+  });
+}
+
+void ServingState::TickBackgroundWork(Lsn log_pin) {
+  if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(heard_vdl_));
+  drainer_->Tick(log_pin);
+  growth_->Tick(served_, seams_.clock.MonotonicMillis());
+  if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
+}
+
+void ServingState::WatchReaders() {
+  const uint64_t now_ms = seams_.clock.MonotonicMillis();
+  if (now_ms < watched_ms_ + kWatchMs) return;
+  watched_ms_ = now_ms;
+  std::vector<std::shared_ptr<LmdbEnv>> envs = {feeder_->recent().env().tree()};
+  for (const auto& slot : copies_.slots()) {
+    if (!slot->serves()) continue;
+    const auto groups = slot->base->Envs();
+    envs.insert(envs.end(), groups.begin(), groups.end());
+  }
+  read_watch_.Look(envs);
+}
+
+/// Tells readers the directory of the served base store.
+void ServingState::PublishServedCopy() { feeder_->recent().ServeBase(served_->base->directory()); }
+
+void ServingState::PublishFloor() {
+  if (served_ == nullptr || served_->base == nullptr) return;
+  feeder_->recent().progress().page().floor.store(served_->base->floor().value());
+}
+
+void ServingState::PublishCorruptionCounts() {
+  uint64_t found = 0, repaired = 0;
+  for (const auto& slot : copies_.slots()) {
+    found += slot->corruptions_found;
+    repaired += slot->corruptions_repaired;
+  }
+  ProgressPage& page = feeder_->recent().progress().page();
+  page.corruptions_found.store(found);
+  page.corruptions_repaired.store(repaired);
+}
+
+void ServingState::PublishLag() {
+  const uint64_t lag_us = apply_monitor_.Update(feeder_->recent().applied(), feeder_->MustWait());
+  feeder_->recent().progress().page().lag_us.store(lag_us, std::memory_order_relaxed);
+}
+
+}  // namespace sixfold::storage

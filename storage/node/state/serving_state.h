@@ -1,0 +1,137 @@
+// Owns the state that makes an AZ readable: the shared memory with the recent layer, the choice of
+// the copy whose base store readers use (the served copy), and the background work that moves the
+// log on from there (checkpoints, group splits and the log archive).
+//
+//   durable batches --> recent layer --checkpoint--> base stores
+//
+// Nothing is served before Start(), which needs the id of the volume. A daemon that has lost both
+// of its disks learns the id from a peer. Functions that need Start() say so.
+//
+// Invariants:
+//  1. A copy becomes the served copy only if its base store reaches the start of the recent layer
+//     and retains row versions for the snapshots that are registered in this AZ.
+//  2. The floor of a base store is published before readers are sent to it.
+//  3. heard_epoch() and heard_vdl() never decrease.
+//
+// Home thread only.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "storage/node/apply/apply_monitor.h"
+#include "storage/node/apply/read_watch.h"
+#include "storage/node/apply/recent_feeder.h"
+#include "storage/node/apply/shared_memory.h"
+#include "storage/node/checkpoint/drainer.h"
+#include "storage/node/checkpoint/group_growth.h"
+#include "storage/node/disk/log_archive.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/node_options.h"
+#include "storage/node/state/node_seams.h"
+
+namespace sixfold::storage {
+
+class ServingState {
+ public:
+  /// Requests that the layers above carry out.
+  struct Callbacks {
+    /// Requests a new base store for a copy. Returns false if no new rebuild was requested.
+    std::function<bool(CopySlot&)> rebuild_base_store;
+    /// Asks the writer to log splits and merges of protection groups.
+    std::function<void(const Regroup&)> request_group_changes;
+  };
+
+  /// The references must outlive this object.
+  ServingState(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
+               Callbacks callbacks);
+
+  /// Opens the recent layer and starts the background work. The id of the volume must be known.
+  /// Returns an error if the shared memory cannot be opened; the call may then be repeated.
+  Status Start();
+  /// Waits for the running background job of the checkpointer and drops the queued ones. Call it
+  /// before destroying anything that those jobs use. Only destruction may follow.
+  void Stop();
+  bool started() const { return feeder_ != nullptr; }
+
+  /// Returns true if the shared memory is intact. Otherwise discards it and requests a restart of
+  /// the daemon, which is the only way to rebuild it. Needs Start().
+  bool VerifySharedMemory();
+  /// Prepares every usable copy for readers, and replaces the served copy if necessary. Call it
+  /// periodically. Needs Start().
+  void UpdateServedCopy();
+  /// Selects a served copy if there is none or the current one has become unusable.
+  void ChooseServedCopy();
+  /// Sends readers to the other copy if they use `slot` and the other copy can serve them.
+  void MoveReadersOff(const CopySlot& slot);
+  /// Restarts the recent layer from a base store that is ahead of it, if no log continues from the
+  /// layer's position. This happens after a base store has been rebuilt.
+  void ResetRecentIfStranded();
+
+  /// Records a message in which the writer of `epoch` announced `vdl`, unless a newer epoch is
+  /// known. `sent_ns` is the send time on this host's monotonic clock, or 0 if it is not known.
+  void RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns);
+  /// Applies a slice of durable log to the recent layer, and posts a task for the rest.
+  void AdvanceRecent();
+  /// Starts the checkpoints, group splits and archiving that are due. The log from `log_pin` on is
+  /// not recycled. Needs Start().
+  void TickBackgroundWork(Lsn log_pin);
+  /// Terminates processes that have held a read transaction for too long. Needs Start().
+  void WatchReaders();
+
+  /// Publishes the oldest LSN that the served copy can read, so that readers of older snapshots go
+  /// to another AZ.
+  void PublishFloor();
+  /// Publishes how many corruptions the copies have found and repaired. Needs Start().
+  void PublishCorruptionCounts();
+
+  /// These two need Start().
+  RecentFeeder& feeder() const { return *feeder_; }
+  Drainer& drainer() const { return *drainer_; }
+
+  /// Returns the served copy, or null if no copy can serve.
+  const CopySlot* served() const { return served_; }
+  /// Returns the newest epoch of any writer that has contacted this daemon.
+  Epoch heard_epoch() const { return heard_epoch_; }
+  /// Returns the highest VDL that a writer has announced.
+  Lsn heard_vdl() const { return heard_vdl_; }
+  ApplyStatus apply_status() const { return apply_monitor_.status(); }
+  /// Returns the LSN up to which the log is archived, or 0 if nothing is.
+  Lsn archived() const { return archive_ != nullptr ? archive_->archived() : Lsn(); }
+  /// Returns a warning for the operator if the shared memory is too small. Needs Start().
+  std::optional<std::string> SizeWarning() const { return shared_memory_->SizeWarning(); }
+
+ private:
+  std::unique_ptr<BackgroundWorker> MakeWorker() const;
+  StatusOr<bool> ReadNewestFromBaseStore(std::string_view key, std::string* value);
+  bool PrepareForSnapshots(CopySlot& slot);
+  void PublishServedCopy();
+  void PublishLag();
+
+  const NodeSeams& seams_;
+  const NodeOptions& options_;
+  CopySet& copies_;
+  const Callbacks callbacks_;
+
+  // Start() creates these.
+  std::unique_ptr<SharedMemory> shared_memory_;
+  std::unique_ptr<RecentFeeder> feeder_;
+  std::unique_ptr<Drainer> drainer_;
+  std::unique_ptr<GroupGrowth> growth_;
+  std::unique_ptr<LogArchive> archive_;  // Null if no archive is configured.
+
+  const CopySlot* served_ = nullptr;
+  Epoch heard_epoch_;
+  Lsn heard_vdl_;
+  ApplyMonitor apply_monitor_;
+  ReadWatch read_watch_;
+  uint64_t watched_ms_ = 0;  // The time at which read_watch_ last ran.
+  bool advance_posted_ = false;
+  bool restart_requested_ = false;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,118 @@
+#include "storage/node/state/session_set.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+
+namespace sixfold::storage {
+
+namespace {
+
+constexpr uint64_t kPinMs = 10'000;
+constexpr uint64_t kComparedIdleMs = 5'000;
+
+}  // namespace
+
+NodeSession& SessionSet::Add(std::unique_ptr<Connection> connection, bool remote) {
+  NodeSession& session = *sessions_.emplace_back(std::make_unique<NodeSession>());
+  session.remote = remote;
+  session.connection = std::move(connection);
+  return session;
+}
+
+bool SessionSet::Contains(const NodeSession* session) const {
+  return std::ranges::any_of(sessions_, [&](const auto& held) { return held.get() == session; });
+}
+
+void SessionSet::Close(NodeSession& session, const Status& why) {
+  if (!session.sender.empty()) log::Info("{} is gone: {}", session.sender, ToString(why));
+  if (writer_ == &session) writer_ = nullptr;
+  std::erase_if(sessions_, [&](const auto& held) { return held.get() == &session; });
+}
+
+void SessionSet::CloseWriters(const Status& why) {
+  std::vector<NodeSession*> writers;
+  for (const auto& session : sessions_) {
+    if (session->writes) writers.push_back(session.get());
+  }
+  for (NodeSession* session : writers) Close(*session, why);
+}
+
+void SessionSet::OfferWriter(NodeSession& session) {
+  DCHECK(Contains(&session));
+  if (writer_ == nullptr || writer_->epoch <= session.epoch) writer_ = &session;
+}
+
+void SessionSet::SendAcks() {
+  if (!copies_.changed()) return;
+  if (serving_.started() && serving_.feeder().MustWait()) {
+    SIM_MARK("a full recent layer holds the writer back");
+    return;
+  }
+  copies_.ClearChanged();
+  if (writer_ == nullptr) return;
+  Ack ack{writer_->epoch, {}};
+  for (const auto& slot : copies_.slots()) {
+    if (slot->host == nullptr || slot->rebuilding) continue;
+    const CopyState& state = slot->host->state();
+    if (state.promised() != writer_->epoch) continue;
+    const bool well = slot->takes_part() && slot->host->health().ok();
+    const AckState answer = well ? slot->answer : AckState::kFailed;
+    ack.copies.push_back({state.copy(), answer, state.promised(), state.acknowledged()});
+  }
+  if (!ack.copies.empty())
+    writer_->connection->Send(static_cast<uint16_t>(MessageType::kAck), ack.Encode());
+}
+
+void SessionSet::SendSpaceReport(const SpaceReport& report) {
+  if (writer_ == nullptr) return;
+  // A new connection assumes that nothing is limited.
+  const bool limited = std::ranges::any_of(report.copies, [](const SpaceReport::Copy& copy) {
+    return copy.room_bytes != SpaceReport::kUnlimited;
+  });
+  if (std::exchange(writer_->space_limited, limited) || limited)
+    writer_->connection->Send(static_cast<uint16_t>(MessageType::kSpace), report.Encode());
+}
+
+void SessionSet::RequestGroupChanges(const Regroup& wanted) {
+  if (writer_ == nullptr) return;
+  writer_->connection->Send(static_cast<uint16_t>(MessageType::kRegroup), wanted.Encode());
+}
+
+/// A peer fetches for its two copies, which may be at different positions. The lower one counts.
+void SessionSet::PinLog(NodeSession& session, Lsn from) {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (now_ms - session.pins_since_ms >= kPinMs) {
+    session.pinned_before = now_ms - session.pins_since_ms < 2 * kPinMs ? session.pinned : kMaxLsn;
+    session.pinned = from;
+    session.pins_since_ms = now_ms;
+  }
+  session.pinned = std::min(session.pinned, from);
+}
+
+Lsn SessionSet::LogPin() const {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  Lsn pin = kMaxLsn;
+  for (const auto& session : sessions_) {
+    const uint64_t age_ms = now_ms - session->pins_since_ms;
+    if (age_ms < kPinMs) pin = std::min(pin, session->pinned_before);
+    if (age_ms < 2 * kPinMs) pin = std::min(pin, session->pinned);
+  }
+  return pin;
+}
+
+void SessionSet::ReleaseComparisons() {
+  for (const auto& session : sessions_) session->compared.reset();
+}
+
+void SessionSet::ReleaseIdleComparisons() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  for (const auto& session : sessions_) {
+    if (now_ms >= session->compared_ms + kComparedIdleMs) session->compared.reset();
+  }
+}
+
+}  // namespace sixfold::storage

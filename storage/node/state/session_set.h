@@ -1,0 +1,94 @@
+// Owns the connections that writers, candidates and peers have opened to a storage daemon, and
+// sends the messages that the daemon originates: acknowledgements, space reports and requests to
+// split or merge protection groups. All three go to the current writer.
+//
+// Invariant: the current writer is one of the open sessions, or there is none.
+//
+// Home thread only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/net/network.h"
+#include "storage/copy/transfer/base_image.h"
+#include "storage/node/state/compared_bases.h"
+#include "storage/node/state/copy_set.h"
+#include "storage/node/state/serving_state.h"
+#include "storage/quorum/messages.h"
+
+namespace sixfold::storage {
+
+/// Holds the state of one connection to the storage daemon.
+struct NodeSession {
+  std::unique_ptr<Connection> connection;
+  std::string sender;          // The name of the client. It is empty until its hello.
+  bool remote = false;         // The client is on another host, with a different monotonic clock.
+  bool writes = false;         // The client has requested a promise.
+  Epoch epoch;                 // The epoch that a copy of this AZ has promised to the client.
+  bool space_limited = false;  // The last space report that the client got had a limit.
+
+  // The lowest LSNs that a peer has fetched in the current and in the previous interval. The log is
+  // retained from there on, until the peer stops fetching.
+  Lsn pinned = kMaxLsn;
+  Lsn pinned_before = kMaxLsn;
+  uint64_t pins_since_ms = 0;
+
+  // The image of a base store that a peer is copying.
+  std::unique_ptr<BaseImage> image;
+  uint64_t image_id = 0;
+
+  // The snapshots of the base stores that a peer is comparing with its own.
+  std::shared_ptr<ComparedBases> compared;
+  uint64_t compared_id = 0;
+  uint64_t compared_ms = 0;  // The time of the peer's last request.
+};
+
+class SessionSet {
+ public:
+  /// The references must outlive the set.
+  SessionSet(const Clock& clock, CopySet& copies, const ServingState& serving)
+      : clock_(clock), copies_(copies), serving_(serving) {}
+
+  /// Adds a session for a connection that has not been started. It lives until Close().
+  NodeSession& Add(std::unique_ptr<Connection> connection, bool remote);
+  /// Returns true if `session` is open. The pointer may be that of a destroyed session.
+  bool Contains(const NodeSession* session) const;
+  /// Closes the connection and destroys the session. `why` is logged.
+  void Close(NodeSession& session, const Status& why);
+  /// Closes every session that has requested a promise. Writers then reconnect, and so learn of
+  /// changes to the set of copies.
+  void CloseWriters(const Status& why);
+
+  /// Makes `session` the current writer, unless the current one has a newer epoch.
+  void OfferWriter(NodeSession& session);
+  /// Sends the positions of the copies to the writer if they have changed. Sends nothing while the
+  /// recent layer is full, which applies backpressure to the writer.
+  void SendAcks();
+  /// Sends `report` to the writer if it has a limit, or if the previous report had one.
+  void SendSpaceReport(const SpaceReport& report);
+  /// Asks the writer, if there is one, to log splits and merges of protection groups.
+  void RequestGroupChanges(const Regroup& wanted);
+
+  /// Retains the log from `from` on for the peer of `session`, for the next 10 to 20 seconds.
+  void PinLog(NodeSession& session, Lsn from);
+  /// Returns the lowest LSN that is retained for a peer, or kMaxLsn if there is none.
+  Lsn LogPin() const;
+
+  /// Releases the snapshots of all comparisons. Peers must then begin new ones.
+  void ReleaseComparisons();
+  /// Releases the snapshots of the comparisons that have been idle for five seconds.
+  void ReleaseIdleComparisons();
+
+ private:
+  const Clock& clock_;
+  CopySet& copies_;
+  const ServingState& serving_;
+  std::vector<std::unique_ptr<NodeSession>> sessions_;
+  NodeSession* writer_ = nullptr;
+};
+
+}  // namespace sixfold::storage
