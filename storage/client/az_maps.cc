@@ -49,7 +49,7 @@ StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& directory) {
   ASSIGN_OR_RETURN(WatchedFile file, WatchedFile::At(directory + "/snapshots"));
   std::unique_ptr<AzMaps> maps(
       new AzMaps(std::move(progress), std::move(snapshots), std::move(file)));
-  std::lock_guard lock(maps->mutex_);
+  MutexLock lock(maps->mutex_);
   RETURN_IF_ERROR(maps->CurrentPlaces().status());
   return maps;
 }
@@ -69,7 +69,7 @@ Lsn AzMaps::catalog() const {
 bool AzMaps::Abandoned() const { return !snapshots_file_.Check().ok(); }
 
 void AzMaps::Retire() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   retired_ = true;
   pool_.clear();
   places_.reset();
@@ -77,7 +77,7 @@ void AzMaps::Retire() {
 }
 
 void AzMaps::ReleaseStalePlaces() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (places_ == nullptr || places_->generation == page().generation.load()) return;
   pool_.clear();
   places_.reset();
@@ -99,7 +99,6 @@ StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places&
   return places;
 }
 
-// Under mutex_.
 StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
   if (retired_ || corrupt()) return BeingRebuilt();
   if (places_ != nullptr && places_->faulted()) {  // reopened once nobody uses it any more
@@ -122,7 +121,7 @@ StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
 }
 
 StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   ASSIGN_OR_RETURN(auto places, CurrentPlaces());
   if (!pool_.empty()) {
     auto state = std::move(pool_.back());
@@ -141,13 +140,13 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
 
 void AzMaps::GiveBack(std::unique_ptr<ReadState> state) {
   DCHECK(state->az == this);
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (state->places != places_ || pool_.size() >= kPooledStates) return;
   pool_.push_back(std::move(state));
 }
 
 Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   CHECK(!held_.contains(lsn), "snapshot {} is registered already", lsn);
   SnapshotSlot* slot = nullptr;
   if (!spare_slots_.empty()) {
@@ -168,7 +167,7 @@ Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
 }
 
 void AzMaps::Unregister(Lsn lsn) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   auto held = held_.find(lsn);
   if (held == held_.end()) return;
   if (spare_slots_.size() < kSpareSlots) {
@@ -184,7 +183,7 @@ void AzMaps::Unregister(Lsn lsn) {
 /// and the daemon can see it, no checkpoint up to then has missed it.
 bool AzMaps::Holds(Lsn lsn) const {
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     const auto held = held_.find(lsn);
     if (held == held_.end() || !snapshots_.Shows(held->second.slot, lsn, held->second.since_ns))
       return false;

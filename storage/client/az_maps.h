@@ -5,10 +5,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "storage/copy/base_reader.h"
 #include "storage/recent/progress_page.h"
 #include "storage/recent/recent_cursor.h"
@@ -97,19 +97,18 @@ class AzMaps final : public SnapshotRegistry {
         snapshots_(std::move(snapshots)),
         snapshots_file_(std::move(snapshots_file)) {}
   StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) const;
-  StatusOr<std::shared_ptr<const ReadPlaces>> CurrentPlaces();
+  StatusOr<std::shared_ptr<const ReadPlaces>> CurrentPlaces() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Progress progress_;
   SnapshotTable snapshots_;
   const WatchedFile snapshots_file_;
 
-  // Guarded by mutex_.
-  mutable std::mutex mutex_;
-  std::shared_ptr<const ReadPlaces> places_;
-  std::vector<std::unique_ptr<ReadState>> pool_;
-  std::map<Lsn, Registration> held_;
-  std::vector<SnapshotSlot*> spare_slots_;  // claimed, empty
-  bool retired_ = false;
+  mutable Mutex mutex_;
+  std::shared_ptr<const ReadPlaces> places_ ABSL_GUARDED_BY(mutex_);
+  std::vector<std::unique_ptr<ReadState>> pool_ ABSL_GUARDED_BY(mutex_);
+  std::map<Lsn, Registration> held_ ABSL_GUARDED_BY(mutex_);
+  std::vector<SnapshotSlot*> spare_slots_ ABSL_GUARDED_BY(mutex_);  // claimed, empty
+  bool retired_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace sixfold::storage

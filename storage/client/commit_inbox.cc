@@ -6,7 +6,7 @@
 namespace sixfold::storage {
 
 CommitInbox::Verdict CommitInbox::Put(PendingCommit& commit) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (closed_) return Verdict::kClosed;
   bytes_ += commit.bytes();
   queued_.push_back(std::move(commit));
@@ -16,7 +16,7 @@ CommitInbox::Verdict CommitInbox::Put(PendingCommit& commit) {
 }
 
 void CommitInbox::TakeInto(std::deque<PendingCommit>* to) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   to->insert(to->end(), std::make_move_iterator(queued_.begin()),
              std::make_move_iterator(queued_.end()));
   queued_.clear();
@@ -25,7 +25,7 @@ void CommitInbox::TakeInto(std::deque<PendingCommit>* to) {
 }
 
 bool CommitInbox::WakeAt(size_t commits) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   wake_at_ = commits;
   if (woken_ || queued_.empty() || !Due()) return false;
   woken_ = true;
@@ -33,7 +33,7 @@ bool CommitInbox::WakeAt(size_t commits) {
 }
 
 void CommitInbox::Close() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   closed_ = true;
 }
 

@@ -4,9 +4,9 @@
 
 #include <cstddef>
 #include <deque>
-#include <mutex>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "storage/client/pending_commit.h"
 
 namespace sixfold::storage {
@@ -32,15 +32,17 @@ class CommitInbox {
   void Close();
 
  private:
-  bool Due() const { return queued_.size() >= wake_at_ || bytes_ >= full_bytes_; }
+  bool Due() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return queued_.size() >= wake_at_ || bytes_ >= full_bytes_;
+  }
 
   const size_t full_bytes_;
-  std::mutex mutex_;
-  std::vector<PendingCommit> queued_;
-  size_t bytes_ = 0;
-  size_t wake_at_ = 1;
-  bool woken_ = false;  // and did not look yet
-  bool closed_ = false;
+  Mutex mutex_;
+  std::vector<PendingCommit> queued_ ABSL_GUARDED_BY(mutex_);
+  size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  size_t wake_at_ ABSL_GUARDED_BY(mutex_) = 1;
+  bool woken_ ABSL_GUARDED_BY(mutex_) = false;  // and did not look yet
+  bool closed_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace sixfold::storage

@@ -4,15 +4,14 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <optional>
 #include <thread>
 
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/disk/temporary_directory.h"
+#include "core/base/mutex.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/log/record.h"
@@ -37,40 +36,40 @@ struct InProcessVolume::State {
   std::unique_ptr<BaseStore> base;
   std::unique_ptr<MappedVolumeReader> reader;
 
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::deque<QueuedCommit> queue;
-  bool paused = false;
-  bool stopping = false;
-  bool fenced = false;
-  CommitOutcome outcome = CommitOutcome::kDurable;
-  Lsn end{kFirstLsn};  // of the imagined log; the writer thread's
+  Mutex mutex;
+  ConditionVariable changed;
+  std::deque<QueuedCommit> queue ABSL_GUARDED_BY(mutex);
+  bool paused ABSL_GUARDED_BY(mutex) = false;
+  bool stopping ABSL_GUARDED_BY(mutex) = false;
+  bool fenced ABSL_GUARDED_BY(mutex) = false;
+  CommitOutcome outcome ABSL_GUARDED_BY(mutex) = CommitOutcome::kDurable;
   std::thread thread;
 
-  std::mutex storing;  // one of the writer thread and Drain() at a time
-  uint64_t drain_every = 0;
-  uint64_t commits_since_drain = 0;
-  std::vector<DroppedPrefix> dropped;  // since the last drain
+  Mutex storing;  // one of the writer thread and Drain() at a time
+  Lsn end ABSL_GUARDED_BY(storing) = Lsn(kFirstLsn);  // The end of the simulated log.
+  uint64_t drain_every ABSL_GUARDED_BY(storing) = 0;
+  uint64_t commits_since_drain ABSL_GUARDED_BY(storing) = 0;
+  std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(storing);  // since the last drain
 
   void Run();
-  void DrainAll();  // under storing
+  void DrainAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(storing);
   void Decide(QueuedCommit commit, CommitOutcome decided);
 };
 
 void InProcessVolume::State::Run() {
-  std::unique_lock lock(mutex);
+  MutexLock lock(mutex);
   while (true) {
-    changed.wait(lock, [&] { return stopping || (!paused && !queue.empty()); });
+    while (!stopping && (paused || queue.empty())) changed.Wait(mutex);
     if (stopping) break;
     QueuedCommit commit = std::move(queue.front());
     queue.pop_front();
     CommitOutcome decided = fenced ? CommitOutcome::kRefused : outcome;
-    lock.unlock();
+    lock.Unlock();
     Decide(std::move(commit), decided);
-    lock.lock();
+    lock.Lock();
   }
   auto rest = std::move(queue);
-  lock.unlock();
+  lock.Unlock();
   for (QueuedCommit& commit : rest) commit.done(CommitOutcome::kRefused, Lsn(0));
 }
 
@@ -79,7 +78,7 @@ void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) 
     commit.done(decided, Lsn(0));
     return;
   }
-  std::unique_lock storing_lock(storing);
+  MutexLock storing_lock(storing);
   std::string_view input = commit.record;
   auto record = RecordView::Parse(&input, end);
   CHECK(record.ok(), "{}", ToString(record.status()));
@@ -99,7 +98,7 @@ void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) 
   ++commits_since_drain;
   if (drain_every != 0 && commits_since_drain >= drain_every) DrainAll();
   Lsn lsn = end;
-  storing_lock.unlock();
+  storing_lock.Unlock();
   commit.done(CommitOutcome::kDurable, lsn);
 }
 
@@ -153,10 +152,10 @@ StatusOr<std::unique_ptr<InProcessVolume>> InProcessVolume::Create(
 
 InProcessVolume::~InProcessVolume() {
   {
-    std::lock_guard lock(state_->mutex);
+    MutexLock lock(state_->mutex);
     state_->stopping = true;
   }
-  state_->changed.notify_all();
+  state_->changed.NotifyAll();
   state_->thread.join();
   state_->reader.reset();
   state_->recent.reset();
@@ -195,29 +194,29 @@ void InProcessVolume::Commit(const CommitRequest& request, CommitCallback done) 
   EncodeRecord(header, mutations, request.dropped_prefixes, &commit.record);
   commit.done = std::move(done);
   {
-    std::lock_guard lock(state_->mutex);
+    MutexLock lock(state_->mutex);
     state_->queue.push_back(std::move(commit));
   }
-  state_->changed.notify_all();
+  state_->changed.NotifyAll();
 }
 
 Lsn InProcessVolume::durable() const { return state_->reader->Progress().durable; }
 Epoch InProcessVolume::epoch() const { return Epoch(1); }
 
 bool InProcessVolume::fenced() const {
-  std::lock_guard lock(state_->mutex);
+  MutexLock lock(state_->mutex);
   return state_->fenced;
 }
 
 bool InProcessVolume::writable() const { return !fenced(); }
 
 void InProcessVolume::Drain() {
-  std::lock_guard lock(state_->storing);
+  MutexLock lock(state_->storing);
   state_->DrainAll();
 }
 
 size_t InProcessVolume::StaleReads() const {
-  std::lock_guard lock(state_->storing);
+  MutexLock lock(state_->storing);
   auto envs = state_->base->Envs();
   envs.push_back(state_->recent->env().tree());
   size_t stale = 0;
@@ -229,23 +228,23 @@ size_t InProcessVolume::StaleReads() const {
 }
 
 void InProcessVolume::DrainEvery(uint64_t commits) {
-  std::lock_guard lock(state_->storing);
+  MutexLock lock(state_->storing);
   state_->drain_every = commits;
 }
 
 void InProcessVolume::Pause(bool paused) {
-  std::lock_guard lock(state_->mutex);
+  MutexLock lock(state_->mutex);
   state_->paused = paused;
-  state_->changed.notify_all();
+  state_->changed.NotifyAll();
 }
 
 void InProcessVolume::SetOutcome(CommitOutcome outcome) {
-  std::lock_guard lock(state_->mutex);
+  MutexLock lock(state_->mutex);
   state_->outcome = outcome;
 }
 
 void InProcessVolume::SetFenced() {
-  std::lock_guard lock(state_->mutex);
+  MutexLock lock(state_->mutex);
   state_->fenced = true;
 }
 

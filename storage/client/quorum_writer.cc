@@ -242,14 +242,14 @@ void QuorumWriter::RefuseFirst(std::string full_disk) {
   const PendingCommit commit = std::move(waiting_.front());
   waiting_.pop_front();
   {
-    std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     refusing_full_disk_ = std::move(full_disk);
   }
   if (commit.done) commit.done(CommitOutcome::kRefused, Lsn());
 }
 
 std::string QuorumWriter::RefusingFullDisk() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return fenced() ? "" : refusing_full_disk_;
 }
 
@@ -457,7 +457,7 @@ void QuorumWriter::DecideInFlight() {
     if (commit.done) {
       commit.done(CommitOutcome::kDurable, commit.lsn);
     } else {
-      std::lock_guard lock(mutex_);
+      MutexLock lock(mutex_);
       SIM_MARK("an unknown commit becomes durable");
       decided_.push_back({commit.txn, commit.lsn});
     }
@@ -465,7 +465,7 @@ void QuorumWriter::DecideInFlight() {
 }
 
 std::vector<DecidedCommit> QuorumWriter::TakeDecided() {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return std::exchange(decided_, {});
 }
 

@@ -16,11 +16,11 @@
 
 #include <atomic>
 #include <deque>
-#include <mutex>
 #include <optional>
 #include <set>
 
 #include "core/base/clock.h"
+#include "core/base/mutex.h"
 #include "core/base/net/network.h"
 #include "core/base/random.h"
 #include "core/base/runtime/task_loop.h"
@@ -157,9 +157,10 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::atomic<bool> fenced_{false};
   std::atomic<bool> writable_{false};
 
-  std::mutex mutex_;
-  std::vector<DecidedCommit> decided_;  // guarded by mutex_; durable after they were told unknown
-  std::string refusing_full_disk_;      // guarded by mutex_
+  Mutex mutex_;
+  std::vector<DecidedCommit> decided_
+      ABSL_GUARDED_BY(mutex_);  // durable after they were told unknown
+  std::string refusing_full_disk_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::storage

@@ -79,6 +79,7 @@ StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::Open(
 /// can.
 Status MappedVolumeReader::AttachAll() {
   CHECK(!azs_.empty());
+  MutexLock lock(mutex_);
   Status first_error;
   for (const auto& az : azs_) first_error.Update(Attach(*az, 0));
   for (size_t i = 0; i < azs_.size(); ++i) {
@@ -100,14 +101,13 @@ StatusOr<std::unique_ptr<AzMaps>> MappedVolumeReader::Az::OpenMaps() const {
   return first_error;
 }
 
-// Under mutex_, once the reader is shared.
 Status MappedVolumeReader::Attach(Az& az, uint64_t now_ns) const {
   ASSIGN_OR_RETURN(std::unique_ptr<AzMaps> maps, az.OpenMaps());
   for (const auto& [lsn, held] : held_) {
     // Refused where a checkpoint there has gone beyond it: that AZ will not read this snapshot.
     (void)maps->Register(lsn, held.owner, now_ns);
   }
-  AzMaps* const old = az.maps.exchange(az.owned.emplace_back(std::move(maps)).get());
+  AzMaps* const old = az.maps.exchange(owned_maps_.emplace_back(std::move(maps)).get());
   if (old == nullptr) return OkStatus();
   SIM_MARK("a reader moves to new shared memory");
   old->Retire();
@@ -120,7 +120,7 @@ void MappedVolumeReader::RefreshMaps() const {
   uint64_t due = next_try_ns_.load(std::memory_order_relaxed);
   if (now < due || !next_try_ns_.compare_exchange_strong(due, now + kRefreshMapsNs)) [[likely]]
     return;
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (const auto& az : azs_) {
     AzMaps* const maps = az->maps.load();
     if (maps != nullptr) maps->ReleaseStalePlaces();
@@ -266,7 +266,7 @@ StatusOr<VolumeSize> MappedVolumeReader::SizeNow() {
 
 StatusOr<std::unique_ptr<SnapshotHold>> MappedVolumeReader::Hold(Lsn lsn, ConnectionId owner) {
   if (lsn == Lsn(0)) return InvalidArgument("hold snapshot 0");
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   auto held = held_.find(lsn);
   if (held != held_.end()) {
     ++held->second.holders;
@@ -284,7 +284,7 @@ StatusOr<std::unique_ptr<SnapshotHold>> MappedVolumeReader::Hold(Lsn lsn, Connec
 }
 
 void MappedVolumeReader::Drop(Lsn lsn) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   auto held = held_.find(lsn);
   CHECK(held != held_.end());
   if (--held->second.holders > 0) return;

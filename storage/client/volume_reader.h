@@ -20,12 +20,12 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/disk/shared_memory_directories.h"
+#include "core/base/mutex.h"
 #include "storage/client/az_maps.h"
 #include "storage/client/volume.h"
 
@@ -64,9 +64,7 @@ class MappedVolumeReader final : public VolumeReader {
 
     std::string name;
     std::function<std::vector<std::string>()> list_directories;
-    // The last one is current. The others are retired, but threads may still point to them.
-    std::vector<std::unique_ptr<AzMaps>> owned;  // guarded by mutex_
-    std::atomic<AzMaps*> maps = nullptr;         // null: not open yet
+    std::atomic<AzMaps*> maps = nullptr;  // null: not open yet
     std::atomic<uint64_t> shunned_until_ns = 0;
   };
   struct Held {
@@ -80,7 +78,7 @@ class MappedVolumeReader final : public VolumeReader {
   void Reconsider() const;
   /// Opens the AZs that are missing or have new shared memory, and releases what is stale.
   void RefreshMaps() const;
-  Status Attach(Az& az, uint64_t now_ns) const;
+  Status Attach(Az& az, uint64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status AttachAll();
   /// A host that is short of processors makes reads move all the time: that is told once a minute.
   bool IsNews(std::atomic<uint64_t>* next_told_ns) const;
@@ -95,8 +93,10 @@ class MappedVolumeReader final : public VolumeReader {
   mutable std::atomic<uint64_t> next_told_away_ns_ = 0;
   mutable std::atomic<uint64_t> next_told_home_ns_ = 0;
 
-  mutable std::mutex mutex_;
-  std::map<Lsn, Held> held_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  // The current maps of every AZ, and the retired ones, to which threads may still point.
+  mutable std::vector<std::unique_ptr<AzMaps>> owned_maps_ ABSL_GUARDED_BY(mutex_);
+  std::map<Lsn, Held> held_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::storage

@@ -21,19 +21,20 @@ StatusOr<std::shared_ptr<BaseReader>> BaseReader::Open(const std::string& direct
   auto reader = std::make_shared<BaseReader>();
   reader->directory_ = directory;
   ASSIGN_OR_RETURN(reader->map_, GroupMap::Load(directory));
+  MutexLock lock(reader->mutex_);
   reader->groups_.resize(reader->map_.size());
   return reader;
 }
 
 bool BaseReader::faulted() const {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return std::any_of(groups_.begin(), groups_.end(), [](const Group& group) {
     return group.env != nullptr && group.env->faulted();
   });
 }
 
 StatusOr<BaseReader::Group> BaseReader::OpenGroup(size_t index) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   CHECK_LT(index, groups_.size());
   Group& group = groups_[index];
   if (group.env == nullptr) {
@@ -47,7 +48,7 @@ StatusOr<BaseReader::Group> BaseReader::OpenGroup(size_t index) {
 }
 
 StatusOr<std::shared_ptr<BaseReader>> BaseReader::Newer(uint64_t changes) {
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   if (newer_ == nullptr || newer_->map().changes() < changes) {
     ASSIGN_OR_RETURN(auto reader, Open(directory_));
     if (reader->map().changes() < changes)

@@ -14,12 +14,12 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 #include "storage/copy/group/base_group.h"
 #include "storage/copy/group/group_map.h"
@@ -54,9 +54,9 @@ class BaseReader {
  private:
   std::string directory_;
   GroupMap map_;
-  mutable std::mutex mutex_;
-  std::vector<Group> groups_;          // env null: not open yet; guarded by mutex_
-  std::shared_ptr<BaseReader> newer_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::vector<Group> groups_ ABSL_GUARDED_BY(mutex_);  // env null: not open yet
+  std::shared_ptr<BaseReader> newer_ ABSL_GUARDED_BY(mutex_);
 };
 
 class BaseCursor;

@@ -49,9 +49,13 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
   RETURN_IF_ERROR(CreateBaseIfAbsent(options));
   ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.directory));
   RETURN_IF_ERROR(CheckBaseFiles(options.directory, store->map_));
-  ASSIGN_OR_RETURN(store->group_changes_, LoadGroupChanges(options.directory));
-  while (!store->group_changes_.empty() && !store->map_.Allows(store->group_changes_.front()))
-    store->group_changes_.erase(store->group_changes_.begin());  // done
+  ASSIGN_OR_RETURN(std::vector<GroupChange> changes, LoadGroupChanges(options.directory));
+  while (!changes.empty() && !store->map_.Allows(changes.front()))
+    changes.erase(changes.begin());  // done
+  {
+    MutexLock lock(store->changes_mutex_);
+    store->group_changes_ = std::move(changes);
+  }
   ASSIGN_OR_RETURN(store->moments_, MomentsOrNone(options.directory));
   RETURN_IF_ERROR(store->FindGone());
   for (size_t i = 0; i < store->map_.size(); ++i) {
@@ -69,6 +73,7 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
 
 /// What a crash left of groups that were merged, or were to be made by a split, and of an import.
 Status BaseStore::FindGone() {
+  MutexLock lock(changes_mutex_);
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(options_.directory, error)) {
     const std::string path = entry.path();

@@ -7,12 +7,12 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 #include "core/base/runtime/background_worker.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
@@ -139,12 +139,14 @@ class BaseStore {
   GroupMap map_;
   std::vector<std::unique_ptr<BaseGroup>> groups_;
   std::vector<Moment> moments_;  // as their file has them
-  mutable std::mutex changes_mutex_;
-  // Guarded by changes_mutex_:
-  std::vector<GroupChange> group_changes_;  // the first one is under way
-  std::vector<std::string> gone_;           // directories of groups that are in no map any more
   std::unique_ptr<Regrouping> regrouping_;
   std::optional<GroupMap> next_map_;  // by RegroupStep, for InstallMap
+
+  mutable Mutex changes_mutex_;
+  std::vector<GroupChange> group_changes_
+      ABSL_GUARDED_BY(changes_mutex_);  // the first one is under way
+  std::vector<std::string> gone_
+      ABSL_GUARDED_BY(changes_mutex_);  // directories of groups that are in no map any more
 };
 
 /// All rows of a base as of one LSN. Holds read transactions: keep it no longer than it is read.

@@ -7,14 +7,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <condition_variable>
 #include <cstdio>
 #include <cstring>
 #include <map>
-#include <mutex>
 
 #include "core/base/check.h"
 #include "core/base/disk/unique_fd.h"
+#include "core/base/mutex.h"
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/lmdb_metas.h"
 
@@ -44,16 +43,17 @@ constexpr size_t kReserveStepBytes = size_t{1} << 20;
 
 /// LMDB demands one open handle per environment and process, whoever asks: so this is process-wide.
 struct EnvRegistry {
-  std::mutex mutex;
-  std::map<std::string, std::weak_ptr<LmdbEnv>> open;  // expired: it is about to be closed
-  std::condition_variable closed;
+  Mutex mutex;
+  std::map<std::string, std::weak_ptr<LmdbEnv>> open
+      ABSL_GUARDED_BY(mutex);  // expired: it is about to be closed
+  ConditionVariable closed;
 
   /// Null: it is not open. One that is on its way out is waited for: closing it would take the
   /// file locks of its successor along, and with them what protects that one's readers.
-  std::shared_ptr<LmdbEnv> Find(const std::string& identity, std::unique_lock<std::mutex>& lock) {
+  std::shared_ptr<LmdbEnv> Find(const std::string& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     for (auto known = open.find(identity); known != open.end(); known = open.find(identity)) {
       if (auto found = known->second.lock()) return found;
-      closed.wait(lock);
+      closed.Wait(mutex);
     }
     return nullptr;
   }
@@ -163,10 +163,10 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
     return ErrnoStatus(errno, "create " + directory);
   }
   EnvRegistry& registry = Registry();
-  std::unique_lock lock(registry.mutex);
+  MutexLock lock(registry.mutex);
   ASSIGN_OR_RETURN(std::string identity, FileIdentity(directory));
-  if (auto found = registry.Find(identity, lock)) {
-    lock.unlock();  // this may have become its last owner
+  if (auto found = registry.Find(identity)) {
+    lock.Unlock();  // this may have become its last owner
     if (options.writable && !found->writable()) {
       return FailedPrecondition("open {}: this process has it open for reading only", directory);
     }
@@ -213,15 +213,19 @@ const LmdbEnv& LmdbEnv::Of(MDB_txn* txn) {
 LmdbEnv::~LmdbEnv() {
   if (env_ == nullptr) return;
   EnvRegistry& registry = Registry();
-  std::unique_lock lock(registry.mutex, std::defer_lock);
-  if (!registry_key_.empty()) {  // else Open failed, and has the lock
-    lock.lock();
-    auto found = registry.open.find(registry_key_);
-    if (found != registry.open.end() && found->second.expired()) registry.open.erase(found);
+  const auto close_env = [&] {
+    range_.Clear();
+    mdb_env_close(env_);
+    registry.closed.NotifyAll();
+  };
+  if (registry_key_.empty()) {  // Open() has failed, and still holds the registry's mutex.
+    close_env();
+    return;
   }
-  range_.Clear();
-  mdb_env_close(env_);
-  registry.closed.notify_all();
+  MutexLock lock(registry.mutex);
+  auto found = registry.open.find(registry_key_);
+  if (found != registry.open.end() && found->second.expired()) registry.open.erase(found);
+  close_env();
 }
 
 int LmdbEnv::OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, unsigned* table) {
@@ -238,7 +242,7 @@ int LmdbEnv::OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, u
 }
 
 StatusOr<unsigned> LmdbEnv::OpenTable(const char* name, KeyOrder order) {
-  std::lock_guard lock(tables_mutex_);
+  MutexLock lock(tables_mutex_);
   if (auto known = tables_.find(name); known != tables_.end()) return known->second;
   RETURN_IF_ERROR(Probe());
   MDB_dbi table = 0;

@@ -15,12 +15,12 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 #include "storage/lmdb/map_guard.h"
 
@@ -120,8 +120,8 @@ class LmdbEnv {
   GuardedRange range_;
   char* map_ = nullptr;
   size_t reserved_bytes_ = 0;
-  std::mutex tables_mutex_;
-  std::map<std::string, unsigned> tables_;  // guarded by tables_mutex_
+  Mutex tables_mutex_;
+  std::map<std::string, unsigned> tables_ ABSL_GUARDED_BY(tables_mutex_);
   std::string registry_key_;
 };
 

@@ -326,7 +326,7 @@ void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
   medium_ = medium;
   approved_bytes_ = 0;
   bytes_ = writer_->live_bytes();
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   shared_env_ = writer_->env();
 }
 
@@ -352,7 +352,7 @@ void RecentLayer::ServeBase(std::string_view base_directory) {
 }
 
 std::shared_ptr<const RecentEnv> RecentLayer::ShareEnv() const {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return shared_env_;
 }
 
@@ -362,7 +362,7 @@ Status RecentLayer::Verify() {
   if (!corrupt()) {
     if (const Status verified = VerifyFiles(); !verified.ok()) MarkCorrupt(verified);
   }
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return corruption_;
 }
 
@@ -384,7 +384,7 @@ Status RecentLayer::VerifyFiles() const {
 
 void RecentLayer::MarkCorrupt(const Status& cause) {
   {
-    const std::lock_guard lock(mutex_);
+    MutexLock lock(mutex_);
     corruption_.Update(Corrupt("{}", MessageOf(cause)));
   }
   corrupt_.store(true);
@@ -393,7 +393,7 @@ void RecentLayer::MarkCorrupt(const Status& cause) {
 
 /// Returns the error for a change that is refused. It is not DataLoss, which would blame the log.
 Status RecentLayer::Corruption() const {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   return Unavailable("shared memory must be rebuilt: {}", MessageOf(corruption_));
 }
 

@@ -22,10 +22,10 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 
+#include "core/base/mutex.h"
 #include "core/base/uuid.h"
 #include "storage/log/record.h"
 #include "storage/recent/progress_page.h"
@@ -161,9 +161,9 @@ class RecentLayer {
   } published_;
 
   std::atomic<bool> corrupt_ = false;
-  mutable std::mutex mutex_;
-  std::shared_ptr<const RecentEnv> shared_env_;  // guarded by mutex_
-  Status corruption_;                            // guarded by mutex_
+  mutable Mutex mutex_;
+  std::shared_ptr<const RecentEnv> shared_env_ ABSL_GUARDED_BY(mutex_);
+  Status corruption_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::storage

@@ -11,7 +11,7 @@ uint64_t VersionDigest(std::string_view key, Lsn lsn, bool tombstone, std::strin
 }
 
 void VersionDigests::Add(std::span<const DigestChange> changes) {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   for (const DigestChange& change : changes) {
     if (commits_.empty() || commits_.back().lsn < change.lsn) {
       commits_.push_back(change);
@@ -27,7 +27,7 @@ void VersionDigests::Add(std::span<const DigestChange> changes) {
 }
 
 uint64_t VersionDigests::Sum(Lsn from, Lsn to) const {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   uint64_t sum = 0;
   for (auto commit = std::ranges::upper_bound(commits_, from, {}, &DigestChange::lsn);
        commit != commits_.end() && commit->lsn <= to; ++commit) {
@@ -37,7 +37,7 @@ uint64_t VersionDigests::Sum(Lsn from, Lsn to) const {
 }
 
 void VersionDigests::ForgetUpTo(Lsn lsn) {
-  const std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   commits_.erase(commits_.begin(), std::ranges::upper_bound(commits_, lsn, {}, &DigestChange::lsn));
 }
 

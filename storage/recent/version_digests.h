@@ -9,11 +9,11 @@
 
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <span>
 #include <string_view>
 
 #include "core/base/ids.h"
+#include "core/base/mutex.h"
 
 namespace sixfold::storage {
 
@@ -35,8 +35,8 @@ class VersionDigests {
   void ForgetUpTo(Lsn lsn);
 
  private:
-  mutable std::mutex mutex_;
-  std::deque<DigestChange> commits_;  // by ascending LSN; guarded by mutex_
+  mutable Mutex mutex_;
+  std::deque<DigestChange> commits_ ABSL_GUARDED_BY(mutex_);  // by ascending LSN
 };
 
 }  // namespace sixfold::storage

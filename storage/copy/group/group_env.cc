@@ -16,19 +16,19 @@ StatusOr<GroupTables> GroupTables::Open(LmdbEnv& env) {
 }
 
 StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::Use() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   if (auto env = open_.lock()) return env;
   const size_t last_txn_id = last_txn_id_;
-  lock.unlock();
+  lock.Unlock();
   ASSIGN_OR_RETURN(auto env, OpenAgain(last_txn_id));  // two who do so at once get the same
-  lock.lock();
+  lock.Lock();
   open_ = kept_ = env;
   return env;
 }
 
 void GroupEnv::CloseWhenUnused() {
   std::shared_ptr<LmdbEnv> closing;  // after the lock is given back
-  std::lock_guard lock(mutex_);
+  MutexLock lock(mutex_);
   closing = std::move(kept_);
   if (closing != nullptr) last_txn_id_ = closing->last_txn_id();
 }

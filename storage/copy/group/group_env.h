@@ -9,9 +9,9 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 
+#include "core/base/mutex.h"
 #include "core/base/status.h"
 #include "storage/lmdb/lmdb_env.h"
 
@@ -43,11 +43,10 @@ class GroupEnv {
 
   const std::string directory_;
   const LmdbOptions options_;
-  std::mutex mutex_;
-  // Guarded by mutex_:
-  std::shared_ptr<LmdbEnv> kept_;  // null: it is closed, or to be
-  std::weak_ptr<LmdbEnv> open_;
-  size_t last_txn_id_ = 0;  // when it was last let go
+  Mutex mutex_;
+  std::shared_ptr<LmdbEnv> kept_ ABSL_GUARDED_BY(mutex_);  // null: it is closed, or to be
+  std::weak_ptr<LmdbEnv> open_ ABSL_GUARDED_BY(mutex_);
+  size_t last_txn_id_ ABSL_GUARDED_BY(mutex_) = 0;  // when it was last let go
 };
 
 }  // namespace sixfold::storage

@@ -12,13 +12,13 @@
 namespace sixfold::storage {
 
 std::vector<GroupChange> BaseStore::group_changes() const {
-  std::lock_guard lock(changes_mutex_);
+  MutexLock lock(changes_mutex_);
   return group_changes_;
 }
 
 bool BaseStore::regrouping() const {
   {
-    std::lock_guard lock(changes_mutex_);
+    MutexLock lock(changes_mutex_);
     if (!group_changes_.empty() || !gone_.empty()) return true;
   }
   return std::any_of(groups_.begin(), groups_.end(),
@@ -27,7 +27,7 @@ bool BaseStore::regrouping() const {
 
 bool BaseStore::may_regroup() const {
   {
-    std::lock_guard lock(changes_mutex_);
+    MutexLock lock(changes_mutex_);
     if (!gone_.empty()) return true;
     if (!group_changes_.empty() && AllHave(group_changes_.front().lsn)) return true;
   }
@@ -42,7 +42,7 @@ bool BaseStore::has_spare() const {
 
 Status BaseStore::ReplaceGroupChanges(std::vector<GroupChange> changes) {
   RETURN_IF_ERROR(StoreGroupChanges(options_.directory, changes));
-  std::lock_guard lock(changes_mutex_);
+  MutexLock lock(changes_mutex_);
   group_changes_ = std::move(changes);
   return OkStatus();
 }
@@ -147,7 +147,7 @@ Status BaseStore::InstallMap() {
   }
   PlaceGroups();
   {
-    std::lock_guard lock(changes_mutex_);
+    MutexLock lock(changes_mutex_);
     group_changes_.erase(group_changes_.begin());
     if (change.merges()) gone_.push_back(GroupDirectory(options_.directory, change.group));
   }
@@ -159,7 +159,7 @@ Status BaseStore::InstallMap() {
 StatusOr<bool> BaseStore::RemoveGone() {
   std::string directory;
   {
-    std::lock_guard lock(changes_mutex_);
+    MutexLock lock(changes_mutex_);
     if (gone_.empty()) return false;
     directory = gone_.back();
   }
@@ -170,7 +170,7 @@ StatusOr<bool> BaseStore::RemoveGone() {
       return ErrnoStatus(errno, "rename " + directory);
   }
   RETURN_IF_ERROR(Wipe(aside));
-  std::lock_guard lock(changes_mutex_);
+  MutexLock lock(changes_mutex_);
   gone_.pop_back();
   return true;
 }

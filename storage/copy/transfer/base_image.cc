@@ -7,12 +7,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
-#include <mutex>
 
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/write_ring.h"
+#include "core/base/mutex.h"
 #include "storage/copy/group/free_pages.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/lmdb_metas.h"
@@ -175,16 +175,16 @@ Status BaseImport::Add(std::string_view piece) {
 struct BaseImport::Copying {
   BaseImage& image;
   const int file;
-  size_t bytes;  // still to be copied
-  std::mutex mutex = {};
-  Status status = {};
+  size_t bytes ABSL_GUARDED_BY(mutex);  // still to be copied
+  Mutex mutex = {};
+  Status status ABSL_GUARDED_BY(mutex) = {};
 
   void Run() {
     AlignedBuffer pages;
     for (;;) {
       uint64_t offset = 0;
       {
-        std::lock_guard lock(mutex);
+        MutexLock lock(mutex);
         if (bytes == 0 || !status.ok()) return;
         const auto next = image.NextPages(std::min(kCopiedAtOnceBytes, bytes), &pages);
         status = next.status();
@@ -194,7 +194,7 @@ struct BaseImport::Copying {
         offset = *next;
       }
       const Status written = WriteFully(file, offset, pages.view());
-      std::lock_guard lock(mutex);
+      MutexLock lock(mutex);
       status.Update(written);
     }
   }
@@ -209,6 +209,7 @@ StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker
   Copying copying{image, file_.get(), bytes};
   const size_t threads = bytes > kCopiedAtOnceBytes ? kCopyingThreads : 1;
   worker.RunParts(threads, [&](size_t) { copying.Run(); });
+  MutexLock lock(copying.mutex);
   RETURN_IF_ERROR(WithContext(copying.status, directory_));
   return true;
 }
