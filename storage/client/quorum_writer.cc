@@ -9,6 +9,7 @@
 #include "core/base/log.h"
 #include "core/base/memory_account.h"
 #include "core/base/net/posix_network.h"
+#include "core/base/random.h"
 #include "core/base/runtime/background_thread.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/sim_hooks.h"
@@ -27,13 +28,6 @@ constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
 constexpr uint64_t kVdlSoonUs = 300;  // longer than commits wait for company
 constexpr uint64_t kRewindAgainMs = 200;
-constexpr uint64_t kNewcomerDistanceBytes = 4 << 20;
-
-/// Returns true for a copy that is being rebuilt, or that has returned after it was declared lost.
-bool SeeksAdmission(const Membership& membership, const CopyReport& report) {
-  return !membership.Contains(report.copy) &&
-         (report.standing == CopyStanding::kRebuilding || membership.IsVacant(report.place));
-}
 
 }  // namespace
 
@@ -512,7 +506,7 @@ void QuorumWriter::Tick() {
   }
   vdl_due_ = false;
   UpdateWritable();
-  LookForNewcomers();
+  AdvanceMembership();
   RefuseAndGiveUp(clock_.MonotonicMillis());
   LeaveASharedEpoch(clock_.MonotonicMillis());
   CloseBatches();
@@ -629,61 +623,13 @@ void QuorumWriter::SendMembership(Membership membership) {
   // Both sets count from this record on, so that it is durable only at a write quorum of each.
   tracker_->SetMembership(membership);
   SendBatch(builder, kBatchMembership, 0);
-  membership_end_ = tail_.end;
-  for (const auto& link : links_) {
-    for (auto& [id, copy] : link->copies())
-      copy.was_sent_membership = copy.state == AckState::kFollowing;
-  }
+  membership_changer_.OnRecordSent(tail_.end);
 }
 
-/// A copy that is rebuilt from a base store skips part of the log, and with it any membership
-/// records there. Returns true if a member has caught up and may have missed the newest one.
-bool QuorumWriter::AnyMemberMissedMembership() const {
-  const Membership& current = tracker_->membership();
-  for (const auto& link : links_) {
-    if (link->state() != DaemonLink::State::kReady) continue;
-    for (const auto& [id, copy] : link->copies()) {
-      const bool caught_up =
-          copy.report.accepted && copy.state == AckState::kFollowing && copy.end >= tracker_->vdl();
-      if (caught_up && current.Contains(id) && !copy.was_sent_membership &&
-          current.NewerThan(copy.report.membership)) {
-        return true;
-      }
-    }
-  }
-  return false;
-}
-
-/// A rebuilt copy that caught up takes the place of the one it replaces, in two records. A copy
-/// that was declared lost and has returned takes its vacant place again in the same way.
-void QuorumWriter::LookForNewcomers() {
-  if (tracker_->vdl() < membership_end_ || !writable()) return;
-  if (tracker_->room() < options_.batch_bytes) return;
-  const Membership& current = tracker_->membership();
-  if (!current.next.empty()) {
-    log::Info("membership change is durable; settling");
-    return SendMembership(*current.Settled());
-  }
-  for (const auto& link : links_) {
-    if (link->state() != DaemonLink::State::kReady) continue;
-    for (const auto& [id, copy] : link->copies()) {
-      const size_t place = copy.report.place;
-      if (!copy.report.accepted || !SeeksAdmission(current, copy.report)) continue;
-      if (copy.state != AckState::kFollowing || copy.end + kNewcomerDistanceBytes < tracker_->vdl())
-        continue;
-      const auto changed = current.Admitting(place, id);
-      if (!changed.ok()) continue;
-      if (current.IsVacant(place)) {
-        log::Info("copy {} has caught up; it takes the place of a copy declared lost", id);
-      } else {
-        log::Info("copy {} is rebuilt; it takes the place of copy {}", id, current.members[place]);
-      }
-      return SendMembership(*changed);
-    }
-  }
-  if (!AnyMemberMissedMembership()) return;
-  SIM_MARK("the membership is logged again for a copy that was away");
-  SendMembership(current.LoggedAgain());
+void QuorumWriter::AdvanceMembership() {
+  if (!writable() || tracker_->room() < options_.batch_bytes) return;
+  auto next = membership_changer_.NextRecord(tracker_->membership(), tracker_->vdl());
+  if (next.has_value()) SendMembership(*std::move(next));
 }
 
 // ---- growth ----

@@ -22,15 +22,19 @@
 #include "core/base/clock.h"
 #include "core/base/mutex.h"
 #include "core/base/net/network.h"
-#include "core/base/random.h"
 #include "core/base/runtime/task_loop.h"
 #include "storage/client/batch_pace.h"
 #include "storage/client/commit_inbox.h"
 #include "storage/client/daemon_link.h"
+#include "storage/client/membership_changer.h"
 #include "storage/client/pending_commit.h"
 #include "storage/client/space_budget.h"
 #include "storage/client/volume_opener.h"
 #include "storage/quorum/append_tracker.h"
+
+namespace sixfold {
+class Random;
+}  // namespace sixfold
 
 namespace sixfold::storage {
 
@@ -101,7 +105,6 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void CloseOne();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
-  bool AnyMemberMissedMembership() const;
   void Pump(DaemonLink& link);
   void JoinStream(DaemonLink& link);
   bool Rewind(DaemonLink& link, Lsn from);
@@ -120,7 +123,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::set<CopyId> Following() const;
   uint64_t NowUs() const { return clock_.MonotonicNanos() / 1000; }
   void UpdateWritable();
-  void LookForNewcomers();
+  void AdvanceMembership();
 
   VolumeOptions options_;
   std::unique_ptr<Home> home_;  // its own thread and loop; null where it lives on another's
@@ -143,11 +146,11 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::deque<OpenBatch> open_batches_;  // above the VDL
   uint64_t shared_since_ms_ = 0;        // copies of another candidate are missed
   Lsn announced_;                       // VDL sent to everybody
-  Lsn membership_end_;                  // of the membership record under way
   Lsn last_regroup_;                    // the last record of a group's split or merge that was sent
   CommitInbox inbox_;
   BatchPace pace_;
   SpaceBudget space_;
+  MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> company_timer_;
   bool vdl_due_ = false;
   std::unique_ptr<TaskLoop::OneShot> vdl_timer_;
