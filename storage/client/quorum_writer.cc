@@ -302,6 +302,7 @@ void QuorumWriter::CloseOne() {
     flags |= commit.batch_flags;
     record = std::string();
     if (++commit.next < commit.records.size()) continue;
+    DCHECK(in_flight_.empty() || in_flight_.back().lsn < lsn);
     in_flight_.push_back({commit.txn, lsn, now_ms, std::move(commit.done)});
     waiting_.pop_front();
     ++commits;
@@ -319,6 +320,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.header.sent_ns = clock_.MonotonicNanos();
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
+  CHECK_EQ(batch.header.prev_end, kept_.back().header.end_lsn);  // kept_ has no gaps.
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
@@ -429,6 +431,8 @@ void QuorumWriter::OnFetchReply(DaemonLink& link, const FetchReply& reply) {
 
 void QuorumWriter::OnDurable() {
   const Lsn vdl = tracker_->vdl();
+  CHECK_GE(vdl, durable());
+  CHECK_LE(vdl, tail_.end);
   durable_.store(vdl.value(), std::memory_order_release);
   size_t decided = 0;
   for (; !open_batches_.empty() && open_batches_.front().end <= vdl; open_batches_.pop_front())
@@ -466,6 +470,7 @@ std::vector<DecidedCommit> QuorumWriter::TakeDecided() {
 void QuorumWriter::ForgetOldBatches() {
   while (kept_.size() > 1 && kept_bytes_ > kKeptBytesMax &&
          kept_.front().header.end_lsn <= tracker_->vdl()) {
+    CHECK_GE(kept_bytes_, kept_.front().padded.size());
     kept_bytes_ -= kept_.front().padded.size();
     kept_.pop_front();
   }

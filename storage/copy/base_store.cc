@@ -91,6 +91,7 @@ Status BaseStore::FindGone() {
 }
 
 void BaseStore::PlaceGroups() {
+  CHECK_EQ(groups_.size(), map_.size());
   for (size_t i = 0; i < groups_.size(); ++i) {
     groups_[i]->SetPlace(map_.changes(), map_.group(i).end);
     groups_[i]->set_memory_bytes_max(options_.memory_bytes / groups_.size());

@@ -254,6 +254,8 @@ SegmentLog::Done SegmentLog::Counted(size_t bytes, Done done) {
   ++writes_under_way_;
   return [this, alive = alive_, bytes, done = std::move(done)](Status status) {
     if (*alive) {
+      CHECK_GT(writes_under_way_, 0u);
+      CHECK_GE(unwritten_bytes_, bytes);
       --writes_under_way_;
       unwritten_bytes_ -= bytes;
     }
@@ -297,6 +299,7 @@ bool SegmentLog::StartSegment(const Waiting& write) {
   }
   Segment segment = std::move(*spare);
   spares_.erase(spare);
+  CHECK_EQ(segment.file.use_count(), 1);  // Invariant 2: nobody reads a file that is reused.
   segment.start = write.first;
   segments_.insert_or_assign(write.first, std::move(segment));
   OrderSpare();
@@ -308,6 +311,7 @@ void SegmentLog::WriteBatch(Waiting write) {
   CHECK_GE(write.first, segment.start);
   const uint64_t offset = kBlockBytes + (write.first - segment.start);
   const std::string_view bytes = write.padded->view();
+  CHECK_LE(offset + bytes.size(), segment.file->size());
   write.done = Counted(bytes.size(), std::move(write.done));
   if (write.first != segment.start) {
     segment.file->SubmitWrite(offset, bytes,
@@ -515,6 +519,7 @@ void SegmentLog::WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
     if (!*alive) return;
     const auto held = std::find_if(mending_.begin(), mending_.end(),
                                    [raw](const auto& each) { return each.get() == raw; });
+    CHECK(held != mending_.end());
     // Destroyed last: this is a callback of that file.
     const std::shared_ptr<File> mended = std::move(*held);
     mending_.erase(held);

@@ -52,6 +52,7 @@ bool AppendTracker::Recount() {
   if (!membership_.next.empty())
     reached = std::min(reached, ReachedByQuorum(membership_.next, acks_));
   if (reached <= vdl_) return false;
+  CHECK_LE(reached, sent_);
   vdl_ = reached;
   return true;
 }

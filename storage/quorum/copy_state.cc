@@ -50,6 +50,7 @@ void CopyState::PromisePersisted(Epoch epoch) {
   promised_ = epoch;
   // What an older epoch left above the VDL is not this epoch's until its writer says so.
   verified_ = vdl_;
+  CheckInvariants();
 }
 
 CopyState::AppendVerdict CopyState::OnAppend(Epoch sender, const BatchHeader& header) {
@@ -104,6 +105,7 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
   if (!header.opens_epoch() && cut.last_lsn != Lsn() && cut.epoch != header.epoch)
     return AppendVerdict::kDiverged;
   SIM_MARK("a tail is cut");
+  CHECK_GE(cut.end, vdl_);  // Rule 3: what is known to be durable is never cut.
   open_.resize(keep);
   tail_ = cut;
   durable_ = std::min(durable_, cut.end);
@@ -161,6 +163,7 @@ void CopyState::LearnVdl(Lsn vdl) {
     anchor_ = TailAt(open_.front().entry);
     open_.pop_front();
   }
+  CheckInvariants();
 }
 
 void CopyState::OnRebuilt(const LogTail& tail) {
@@ -169,6 +172,14 @@ void CopyState::OnRebuilt(const LogTail& tail) {
   durable_ = verified_ = vdl_ = log_start_ = tail.end;
   vdl_heard_ = std::max(vdl_heard_, vdl_);
   damaged_ = false;
+  CheckInvariants();
+}
+
+void CopyState::CheckInvariants() const {
+  CHECK_LE(promised_, asked_);
+  CHECK_LE(vdl_, verified_);
+  CHECK_LE(vdl_, vdl_heard_);
+  CHECK_LE(durable_, tail_.end);
 }
 
 CopyReport CopyState::Report() const {

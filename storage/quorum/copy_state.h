@@ -114,6 +114,7 @@ class CopyState {
   void Push(const BatchHeader& header);
   void LearnVdl(Lsn vdl);
   void AdvanceDurable();
+  void CheckInvariants() const;
   bool MatchesHeld(const BatchHeader& header) const;
 
   CopyId copy_;

@@ -58,6 +58,7 @@ void RecoverySession::Choose(bool all_answered) {
     vdl = std::max(vdl, report.vdl);
     if (best == nullptr || Newer(report.tail, best->tail)) best = &report;
   }
+  CHECK(best != nullptr);
   if (!membership_.IsReadQuorum(certain)) {
     SIM_MARK("too few certain tails");
     if (!all_answered) return;  // somebody may hold more
@@ -78,6 +79,8 @@ void RecoverySession::Choose(bool all_answered) {
     at_kept_.insert(copy);
     if (report.log_start < promised_.at(source_).log_start) source_ = copy;
   }
+  CHECK_LE(vdl_, kept_.end);  // Rule 4.
+  CHECK(at_kept_.contains(source_));
   step_ = Step::kShip;
   CheckBroughtUp();
 }

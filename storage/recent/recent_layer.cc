@@ -119,6 +119,7 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
 
 Status RecentLayer::Apply(std::span<const DurableRecord> records, Lsn applied_to,
                           uint64_t fingerprint) {
+  CHECK_LE(covered_from(), applied());  // Invariant 1.
   CHECK_GE(applied_to, applied());
   for (const DurableRecord& record : records) CHECK_LE(record.lsn, applied_to);
   RETURN_IF_ERROR(ApplySlice(records));

@@ -20,6 +20,7 @@ StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
   const uint64_t offset = last.extent + last.value_bytes;
   last.newest = std::max(last.newest, lsn);  // a round may be applied again
   last.value_bytes += bytes;
+  DCHECK(last.value_bytes <= kExtentBytes);
   bytes_ += bytes;
   return offset;
 }
@@ -48,6 +49,7 @@ void ValueHeap::FreeUnseen() {
 void ValueHeap::Retire(Lsn lsn) {
   std::erase_if(filled_, [&](const Filled& filled) {
     if (filled.newest > lsn) return false;
+    CHECK_GE(bytes_, filled.value_bytes);
     bytes_ -= filled.value_bytes;
     retired_.push_back({filled.extent, tree_.last_txn_id()});
     return true;

@@ -104,6 +104,8 @@ StatusOr<size_t> BaseStore::GiveSpareBack() {
 /// What was done already stays in the file for a while: the map has no place for it any more. But a
 /// merge may take the group that a split made, which must not be made again then.
 Status BaseStore::BeginRegrouping(const GroupChange& change) {
+  CHECK(regrouping_ == nullptr);
+  DCHECK(map_.Allows(change));
   if (change.merges()) RETURN_IF_ERROR(ReplaceGroupChanges(group_changes()));
   const size_t index = map_.IndexOfGroup(change.group);
   BaseGroup& from = *groups_[index];
@@ -148,6 +150,7 @@ Status BaseStore::InstallMap() {
   PlaceGroups();
   {
     MutexLock lock(changes_mutex_);
+    CHECK(!group_changes_.empty() && group_changes_.front() == change);
     group_changes_.erase(group_changes_.begin());
     if (change.merges()) gone_.push_back(GroupDirectory(options_.directory, change.group));
   }

@@ -106,6 +106,7 @@ void CopyHost::PersistPromises() {
   asked.swap(asked_);
   for (AskedPromise& promise : asked) {
     Superblock next = superblock_->newest();
+    CHECK_GE(promise.epoch, next.promised);  // A promise on disk is never taken back.
     next.promised = promise.epoch;
     next.writer = promise.writer;
     next.membership = state_->membership().Encode();
@@ -125,6 +126,7 @@ void CopyHost::WriteSuperblock(Superblock next, std::function<void(const Status&
   superblock_->Write(std::move(next),
                      [this, alive = alive_, done = std::move(done)](Status status) {
                        if (!*alive) return;
+                       CHECK_GT(superblock_writes_, 0u);
                        --superblock_writes_;
                        if (!status.ok()) Fail(status);
                        done(status);
@@ -173,6 +175,7 @@ void CopyHost::Write(const SharedBatch& batch, CopyState::AppendVerdict verdict)
     if (!status.ok()) return Fail(status);
     Written(first, epoch);
   });
+  CHECK(log_->tail() == state_->tail());
 }
 
 void CopyHost::Written(Lsn first, Epoch epoch) {
@@ -202,6 +205,7 @@ void CopyHost::TakeMembership(const SharedBatch& batch) {
   next.standing = state_->standing();
   ++membership_writes_;
   WriteSuperblock(std::move(next), [this](const Status& status) {
+    CHECK_GT(membership_writes_, 0u);
     if (!status.ok() || --membership_writes_ > 0) return;
     std::vector<std::pair<Lsn, Epoch>> held;
     held.swap(held_back_);

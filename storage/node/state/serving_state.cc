@@ -264,7 +264,10 @@ void ServingState::WatchReaders() {
 }
 
 /// Tells readers the directory of the served base store.
-void ServingState::PublishServedCopy() { feeder_->recent().ServeBase(served_->base->directory()); }
+void ServingState::PublishServedCopy() {
+  CHECK(served_ != nullptr && served_->base != nullptr);
+  feeder_->recent().ServeBase(served_->base->directory());
+}
 
 void ServingState::PublishFloor() {
   if (served_ == nullptr || served_->base == nullptr) return;

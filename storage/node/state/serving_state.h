@@ -22,6 +22,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/check.h"
 #include "storage/node/apply/apply_monitor.h"
 #include "storage/node/apply/read_watch.h"
 #include "storage/node/apply/recent_feeder.h"
@@ -89,8 +90,14 @@ class ServingState {
   void PublishCorruptionCounts();
 
   /// These two need Start().
-  RecentFeeder& feeder() const { return *feeder_; }
-  Drainer& drainer() const { return *drainer_; }
+  RecentFeeder& feeder() const {
+    CHECK(feeder_ != nullptr);
+    return *feeder_;
+  }
+  Drainer& drainer() const {
+    CHECK(drainer_ != nullptr);
+    return *drainer_;
+  }
 
   /// Returns the served copy, or null if no copy can serve.
   const CopySlot* served() const { return served_; }
