@@ -21,9 +21,9 @@
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+#include "storage/copy/format/row_value.h"
 #include "storage/copy/group/base_group.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/row_value.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
 

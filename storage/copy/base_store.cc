@@ -13,9 +13,8 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_files.h"
-#include "storage/copy/checkpoint/group_drain.h"
+#include "storage/copy/group/group_drain.h"
 #include "storage/copy/split/group_changes.h"
-#include "storage/copy/transfer/base_compare.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_layer.h"
 
@@ -102,12 +101,7 @@ void BaseStore::SetLowOnSpace(bool low) {
   for (const auto& group : groups_) group->set_low_on_space(low);
 }
 
-Status BaseStore::Wipe(const std::string& directory) {
-  std::error_code error;
-  std::filesystem::remove_all(directory, error);
-  if (error) return Internal("remove {}: {}", directory, error.message());
-  return OkStatus();
-}
+Status BaseStore::Wipe(const std::string& directory) { return RemoveDirectoryTree(directory); }
 
 Lsn BaseStore::applied_lsn() const {
   Lsn lowest = kMaxLsn;

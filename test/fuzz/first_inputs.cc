@@ -5,9 +5,9 @@
 
 #include "core/protocol/output_buffer.h"
 #include "core/topology/topology.h"
+#include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/history/moments.h"
-#include "storage/copy/row_value.h"
+#include "storage/copy/group/moments.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"

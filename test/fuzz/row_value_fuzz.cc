@@ -2,7 +2,7 @@
 // length of a key, the key, the value.
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
-#include "storage/copy/row_value.h"
+#include "storage/copy/format/row_value.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_cursor.h"
 #include "test/fuzz/input.h"

@@ -1,9 +1,9 @@
 // The small files of a base: `groups`, `splits`, `moments`. Input: what one holds before its
 // checksum.
 #include "core/base/check.h"
+#include "storage/copy/format/small_file.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/history/moments.h"
-#include "storage/copy/small_file.h"
+#include "storage/copy/group/moments.h"
 #include "storage/copy/split/group_changes.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

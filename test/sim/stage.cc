@@ -10,8 +10,8 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
+#include "storage/copy/format/small_file.h"
 #include "storage/copy/history/past_view.h"
-#include "storage/copy/small_file.h"
 #include "storage/log/archive_file.h"
 
 namespace sixfold::sim {

@@ -38,7 +38,7 @@
 #include "core/base/uuid.h"
 #include "storage/copy/checkpoint/stretch.h"
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/history/moments.h"
+#include "storage/copy/group/moments.h"
 
 namespace sixfold::storage {
 

@@ -1,10 +1,11 @@
 #include "storage/copy/group/group_map.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/check.h"
 #include "core/base/disk/replace_file.h"
-#include "storage/copy/small_file.h"
+#include "storage/copy/format/small_file.h"
 
 namespace sixfold::storage {
 namespace {
@@ -111,6 +112,13 @@ Status GroupMap::Store(const std::string& base_directory) const {
 
 std::string GroupDirectory(const std::string& base_directory, GroupId id) {
   return fmt::format("{}/pg-{}", base_directory, id);
+}
+
+Status RemoveDirectoryTree(const std::string& directory) {
+  std::error_code error;
+  std::filesystem::remove_all(directory, error);
+  if (error) return Internal("remove {}: {}", directory, error.message());
+  return OkStatus();
 }
 
 }  // namespace sixfold::storage

@@ -61,4 +61,13 @@ class GroupMap {
 /// The directory of a group's environment.
 std::string GroupDirectory(const std::string& base_directory, GroupId id);
 
+/// Returns the lower of two ends of key ranges. An empty end lies after all keys.
+inline std::string_view LowerEnd(std::string_view a, std::string_view b) {
+  if (a.empty() || b.empty()) return a.empty() ? b : a;
+  return a < b ? a : b;
+}
+
+/// Removes a directory with everything in it. A directory that does not exist is not an error.
+Status RemoveDirectoryTree(const std::string& directory);
+
 }  // namespace sixfold::storage

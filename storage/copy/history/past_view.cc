@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "storage/copy/history/graves.h"
+#include "storage/copy/group/graves.h"
 #include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {

@@ -1,7 +1,7 @@
 #include "storage/copy/split/group_changes.h"
 
 #include "core/base/disk/replace_file.h"
-#include "storage/copy/small_file.h"
+#include "storage/copy/format/small_file.h"
 
 namespace sixfold::storage {
 namespace {

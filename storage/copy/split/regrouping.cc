@@ -5,9 +5,8 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "storage/copy/base_store.h"
-#include "storage/copy/history/graves.h"
-#include "storage/copy/row_value.h"
+#include "storage/copy/format/row_value.h"
+#include "storage/copy/group/graves.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
@@ -215,7 +214,7 @@ StatusOr<std::unique_ptr<Regrouping>> Regrouping::Split(BaseGroup& from, const G
                                                         const GroupChange& change,
                                                         const std::string& directory,
                                                         const Uuid& volume, size_t map_bytes) {
-  RETURN_IF_ERROR(BaseStore::Wipe(directory));
+  RETURN_IF_ERROR(RemoveDirectoryTree(directory));
   ASSIGN_OR_RETURN(
       auto made, BaseGroup::Open(directory, change.made(), volume, map_bytes, /*sync_later=*/true));
   RETURN_IF_ERROR(made->BeginAsPartOf(from));

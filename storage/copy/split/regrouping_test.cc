@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "core/base/random.h"
-#include "storage/copy/checkpoint/group_drain.h"
 #include "storage/copy/group/free_pages.h"
+#include "storage/copy/group/group_drain.h"
 #include "storage/copy/split/group_cuts.h"
 #include "test/lib/regrouping_fixture.h"
 

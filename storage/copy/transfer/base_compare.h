@@ -19,10 +19,6 @@ class BaseExport;
 
 /// The last end at or before `key`.
 std::string RangeEnd(std::string_view key);
-inline std::string_view LowerEnd(std::string_view a, std::string_view b) {
-  if (a.empty() || b.empty()) return a.empty() ? b : a;
-  return a < b ? a : b;
-}
 
 struct RangeDigest {
   std::string end;

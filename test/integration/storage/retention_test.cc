@@ -1,7 +1,7 @@
 // Stories of what a volume keeps of its past, over three real storage daemons: archived log, and
 // the history window.
+#include "storage/copy/format/small_file.h"
 #include "storage/copy/history/past_view.h"
-#include "storage/copy/small_file.h"
 #include "storage/log/archive_file.h"
 #include "test/integration/lib/storage_cluster.h"
 

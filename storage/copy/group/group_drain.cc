@@ -1,4 +1,4 @@
-#include "storage/copy/checkpoint/group_drain.h"
+#include "storage/copy/group/group_drain.h"
 
 #include <lmdb.h>
 

@@ -5,7 +5,6 @@
 #include "core/base/checksum.h"
 #include "storage/copy/base_store.h"
 #include "storage/copy/group/group_check.h"
-#include "storage/copy/transfer/base_compare.h"
 #include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {

@@ -1,9 +1,9 @@
-#include "storage/copy/history/moments.h"
+#include "storage/copy/group/moments.h"
 
 #include <algorithm>
 
 #include "core/base/disk/replace_file.h"
-#include "storage/copy/small_file.h"
+#include "storage/copy/format/small_file.h"
 
 namespace sixfold::storage {
 namespace {

@@ -1,4 +1,4 @@
-#include "storage/copy/history/graves.h"
+#include "storage/copy/group/graves.h"
 
 #include <lmdb.h>
 

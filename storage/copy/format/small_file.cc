@@ -1,4 +1,4 @@
-#include "storage/copy/small_file.h"
+#include "storage/copy/format/small_file.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/copy/format/row_value.h"
 #include "storage/copy/group/base_group.h"
-#include "storage/copy/history/graves.h"
-#include "storage/copy/row_value.h"
+#include "storage/copy/group/graves.h"
 
 namespace sixfold::storage {
 

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/row_value.h"
 
 namespace sixfold::storage {
 

@@ -1,4 +1,4 @@
-#include "storage/copy/row_value.h"
+#include "storage/copy/format/row_value.h"
 
 #include <cstring>
 
