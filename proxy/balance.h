@@ -1,4 +1,4 @@
-// Chooses one of the instances a connection may go to.
+// Balances new connections among the eligible instances of an endpoint.
 #pragma once
 
 #include "core/config/cluster_config.h"
@@ -6,9 +6,10 @@
 
 namespace sixfold::proxy {
 
-/// Index into `targets` (not empty). `turn` counts the connections of the endpoint: ties and round
-/// robin go by it. Weighted: fewest sessions per weight; a weight of 0 only where there is no
-/// other.
+/// Returns the index of the chosen entry in `targets`, which must not be empty. `turn` is a counter
+/// of the endpoint that drives round robin and breaks ties. The other policies choose the instance
+/// with the fewest sessions, relative to its weight if the endpoint is weighted. An instance with
+/// weight 0 is chosen only if there is no other.
 size_t ChooseTarget(const EndpointConfig& endpoint,
                     const std::vector<InstanceView::Target>& targets, uint64_t turn);
 

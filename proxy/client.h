@@ -1,7 +1,8 @@
-// A client that is not delivered yet: the proxy's copy of its socket and what is needed to find it
-// an instance. Either it was just accepted: it has been sent nothing and nothing was read from it.
-// Or an instance that ends gave it back: then it has a session, which goes on elsewhere, and may
-// have sent its next statement.
+// Defines the proxy's record of a client that has not been delivered to an instance yet.
+//
+// There are two kinds of client. A new client was just accepted, and nothing has been sent to it or
+// read from it. A returned client was handed back by an instance that is shutting down. It has a
+// session to resume on another instance, and it may already have sent its next statement.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +15,16 @@ namespace sixfold::proxy {
 
 struct Endpoint;
 
+/// Holds the proxy's descriptor of a client's socket, and the state of the search for an instance.
 struct Client {
   UniqueFd fd;
-  UniqueFd session;  // the file with its state; not valid: it is new
+  UniqueFd session;  // The file with the session's state; invalid for a new client.
   Endpoint* endpoint = nullptr;
-  std::string address;             // "127.0.0.1:54321"; "localhost" for a Unix socket
-  uint64_t deadline_ms = 0;        // monotonic: until then it waits for a target
-  std::vector<std::string> tried;  // instances that did not take it in this round
-  bool met_full_instance = false;  // one of them had max_connections already
-  bool stranded = false;           // its session can go on nowhere, now or later
+  std::string address;             // "127.0.0.1:54321", or "localhost" for a Unix socket.
+  uint64_t deadline_ms = 0;        // The monotonic time until which it waits for an instance.
+  std::vector<std::string> tried;  // The instances that did not accept it in this round.
+  bool met_full_instance = false;  // True if a connection or open-file limit prevented delivery.
+  bool stranded = false;           // True if waiting cannot help to resume its session.
 };
 
 }  // namespace sixfold::proxy

@@ -15,20 +15,21 @@ namespace {
 
 constexpr uint64_t kRetryUs = 10'000;
 constexpr size_t kMaxWaiting = 10'000;
-// Kept free for the control socket, the topology record and the links to instances.
+// The descriptors reserved for the control socket, the topology record and the links to instances.
 constexpr uint64_t kReservedFiles = 64;
-constexpr uint16_t kTooManyConnections = 1040;  // clients know it as one to retry
+constexpr uint16_t kTooManyConnections = 1040;  // ER_CON_COUNT_ERROR, which clients retry.
 
 }  // namespace
 
 std::string RefusalPacket(uint16_t error_number, std::string_view text) {
-  // Before the handshake the client has no capabilities, so there is no SQLSTATE in it.
+  // No capabilities have been negotiated before the handshake, so the packet has no SQLSTATE.
   std::string body;
   body.push_back(static_cast<char>(0xff));
   PutFixed<uint16_t>(&body, error_number);
   body.append(text);
   std::string packet;
-  PutFixed<uint32_t>(&packet, static_cast<uint32_t>(body.size()));  // 3 bytes of length, sequence 0
+  // A 3-byte length, then sequence number 0.
+  PutFixed<uint32_t>(&packet, static_cast<uint32_t>(body.size()));
   return packet + body;
 }
 
@@ -77,7 +78,7 @@ std::vector<InstanceView::Target> Dispatcher::TargetsOf(Client* client) {
   auto targets = view_.Targets(client->endpoint->config);
   if (client->session.valid() && !targets.empty()) {
     std::erase_if(targets, [](const auto& target) { return !target.member->local; });
-    // A reader of this host was there and comes back; the writer of another one stays there.
+    // A local reader may become available again, but a writer on another host will stay there.
     client->stranded |= targets.empty() && client->endpoint->config.type == EndpointType::kCluster;
   }
   std::erase_if(targets, [&](const InstanceView::Target& target) {
@@ -112,7 +113,8 @@ bool Dispatcher::HandOver(Client* client, const topology::Member& member) {
       });
   if (!offered.ok()) {
     log::Debug("instance {}: {}", instance, MessageOf(offered));
-    // With a full socket it only has to take those before: the next round finds room.
+    // A full socket only means that the instance has a backlog, so it may be retried in the next
+    // round.
     if (offered.code() != StatusCode::kResourceExhausted) view_.Rest(instance);
     return false;
   }
@@ -125,13 +127,14 @@ void Dispatcher::OnHandoffDone(Client client, topology::HandoffVerdict verdict,
   view_.AddInFlight(instance, -1);
   if (verdict == topology::HandoffVerdict::kAccepted) {
     ++client.endpoint->handed_over;
-    return;  // the instance has the socket; ours closes here
+    return;  // The instance has the socket, so the proxy's descriptor is closed here.
   }
-  // Who has a session would lose it, and the instance it comes from will have room.
+  // A returned client is not refused for max_connections, because it would lose its session. It
+  // waits instead, since the instance that it came from will have room again.
   if (verdict == topology::HandoffVerdict::kTooMany && !client.session.valid()) {
     client.met_full_instance = true;
   } else if (verdict == topology::HandoffVerdict::kNotRestored) {
-    client.stranded = true;  // unless another one takes it
+    client.stranded = true;  // Another instance may still accept it in this round.
   } else {
     view_.Rest(instance);
   }
@@ -157,7 +160,8 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
   if (!relay.ok()) {
     log::Debug("instance {}: {}", instance, MessageOf(relay.status()));
     if (relay.status().code() == StatusCode::kResourceExhausted) {
-      client->met_full_instance = true;  // out of descriptors: error 1040 instead of a long wait
+      // No descriptors are left, so refuse the client instead of letting it wait.
+      client->met_full_instance = true;
     } else {
       view_.Rest(instance);
     }
@@ -191,8 +195,9 @@ void Dispatcher::SetTopology(const topology::Topology& topology) {
     if (relay.to_writer && relay.instance != topology.writer) cut.push_back(id);
   for (const uint64_t id : cut) CloseRelay(id);
   if (!cut.empty())
-    log::Info("epoch {}: the writer is {}; {} relays to the former one cut", topology.epoch.value(),
-              topology.writer.empty() ? "not known" : topology.writer, cut.size());
+    log::Info("epoch {}: the writer is {}; closed {} relays to the former writer",
+              topology.epoch.value(), topology.writer.empty() ? "not known" : topology.writer,
+              cut.size());
   for (const topology::Member& member : topology.members)
     if (member.local && member.state == topology::MemberState::kUp)
       Channel(member.id).KeepConnected();
@@ -201,8 +206,8 @@ void Dispatcher::SetTopology(const topology::Topology& topology) {
 
 void Dispatcher::Refuse(const Client& client, std::string_view text) {
   ++client.endpoint->failed;
-  if (client.session.valid()) {  // amid its session an unasked packet would only confuse it
-    log::Info("endpoint {}: {} is closed: its session can go on nowhere",
+  if (client.session.valid()) {  // An unsolicited packet would confuse a client in mid-session.
+    log::Info("endpoint {}: closing the connection from {}: no instance can resume its session",
               client.endpoint->config.name, client.address);
     ::shutdown(client.fd.get(), SHUT_RDWR);
     return;
@@ -213,12 +218,14 @@ void Dispatcher::Refuse(const Client& client, std::string_view text) {
 }
 
 void Dispatcher::Enqueue(Client client) {
-  // No use in waiting: who is full is well, and says so himself as a server does.
+  // Waiting does not help in these cases. A full instance is healthy, so report the error that it
+  // would report itself.
   if (client.met_full_instance || client.stranded) return Refuse(client, "Too many connections");
   if (clock_.MonotonicMillis() >= client.deadline_ms || waiting_.size() >= kMaxWaiting) {
-    Refuse(client, fmt::format("No instance is there for endpoint '{}' now; try again later",
+    Refuse(client, fmt::format("No instance is available for endpoint '{}'; try again later",
                                client.endpoint->config.name));
-    log::Warning("endpoint {}: no instance for {}", client.endpoint->config.name, client.address);
+    log::Warning("endpoint {}: refused client {}: no instance is available",
+                 client.endpoint->config.name, client.address);
     return;
   }
   waiting_.push_back(Waiting{std::move(client), {}});
@@ -229,8 +236,9 @@ void Dispatcher::Enqueue(Client client) {
 }
 
 void Dispatcher::OnWaitingReadable(std::list<Waiting>::iterator waiting) {
-  // A new client says nothing before it is greeted, so what can be read is its end. One with a
-  // session may have sent its next statement, which is for an instance to read.
+  // A new client sends nothing before the greeting, so a readable socket means that it has
+  // disconnected. A returned client may have sent its next statement, which is left for the
+  // instance to read.
   char byte;
   const bool speaks = waiting->client.session.valid() &&
                       ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
@@ -241,7 +249,7 @@ void Dispatcher::OnWaitingReadable(std::list<Waiting>::iterator waiting) {
 void Dispatcher::RetryWaiting() {
   std::list<Waiting> again;
   again.swap(waiting_);
-  std::map<const Endpoint*, bool> hopeless;  // an endpoint without target is asked once a round
+  std::map<const Endpoint*, bool> hopeless;  // Each endpoint's targets are checked once per round.
   const uint64_t now_ms = clock_.MonotonicMillis();
   while (!again.empty()) {
     const Endpoint* endpoint = again.front().client.endpoint;

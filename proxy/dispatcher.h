@@ -1,14 +1,15 @@
-// Finds each accepted client an instance: hands its socket over, or relays; an instance that does
-// not take it leaves it for the next one; while there is none, the client waits, bounded by its
-// deadline, and is then told so in an ERR packet. Everything on the loop's thread.
+// Routes each accepted client to an instance.
 //
-// Invariants
-// 1. A client is at every moment in exactly one place: with one hand-off channel, in one relay, or
-//    in the queue of those that wait.
-// 2. A client is offered to a second instance only when the first can no longer take it.
-// 3. A relay to the writer is cut when the topology record names another one or none.
-// 4. A client that an instance gave back goes to instances of this host only: its socket and its
-//    session are handed over, never relayed.
+// The dispatcher hands the client's socket to the instance or relays the connection. If an instance
+// does not accept the client, the next one is tried. While none is available, the client waits
+// until its deadline and then receives an ERR packet. Everything runs on the loop's thread.
+//
+// Invariants:
+// 1. A client is always in exactly one place: a handoff channel, a relay, or the wait queue.
+// 2. A client is offered to a second instance only when the first can no longer accept it.
+// 3. A relay to the writer is closed when the topology record names another writer or none.
+// 4. A client that an instance handed back goes only to instances on this host. Its socket and its
+//    session are handed off, never relayed.
 #pragma once
 
 #include <list>
@@ -25,22 +26,28 @@
 
 namespace sixfold::proxy {
 
+/// Owns the handoff channels, the relays and the queue of waiting clients.
 class Dispatcher {
  public:
   Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
              HandoffChannel::FindEndpoint find_endpoint);
   ~Dispatcher();
 
-  /// Admits a client that was just accepted, or refuses it with ER_CON_COUNT_ERROR if the proxy is
-  /// close to its open-file limit.
+  /// Admits a client that was just accepted, or refuses it with ER_CON_COUNT_ERROR (1040) if the
+  /// proxy is close to its open-file limit.
   void AdmitNew(Client client);
+  /// Delivers the client to an instance. If none accepts it, queues or refuses the client.
   void Admit(Client client);
-  /// One that comes back from an instance.
+  /// Admits a client that an instance handed back, with a new deadline.
   void Readmit(Client client);
+  /// Applies a new topology record: closes the relays to a former writer and retries the waiting
+  /// clients.
   void SetTopology(const topology::Topology& topology);
 
   InstanceView& view() { return view_; }
+  /// Returns the number of the endpoint's clients that are waiting for an instance.
   size_t waiting(const Endpoint* endpoint) const;
+  /// Returns the number of the endpoint's open relays.
   size_t relays(const Endpoint* endpoint) const;
 
  private:
@@ -53,10 +60,11 @@ class Dispatcher {
     Endpoint* endpoint = nullptr;
     std::string instance;
     bool to_writer = false;
-    bool counted = false;  // in flight: until the instance greeted
+    bool counted = false;  // True while it counts as in flight, until the instance's greeting.
   };
 
-  /// True when an instance has it (or may get it); false leaves it with the caller.
+  /// Offers the client to the eligible instances. Returns true if a handoff or relay has started,
+  /// and false if the client stays with the caller.
   bool Deliver(Client* client);
   std::vector<InstanceView::Target> TargetsOf(Client* client);
   bool HandOver(Client* client, const topology::Member& member);
@@ -77,16 +85,16 @@ class Dispatcher {
   InstanceView view_;
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
   std::map<uint64_t, OpenRelay> relays_;
-  std::vector<std::unique_ptr<Relay>> ended_relays_;  // freed outside their own callbacks
+  std::vector<std::unique_ptr<Relay>> ended_relays_;  // Freed outside their own callbacks.
   EventLoop::Watch reaping_;
   uint64_t next_relay_ = 1;
-  std::list<Waiting> waiting_;  // in order of arrival
+  std::list<Waiting> waiting_;  // In order of arrival.
   EventLoop::Watch retry_;
   const uint64_t open_file_limit_;
   bool warned_of_file_limit_ = false;
 };
 
-/// The bytes of an ERR packet that stands in place of the server's greeting.
+/// Returns an ERR packet to send in place of the server's greeting.
 std::string RefusalPacket(uint16_t error_number, std::string_view text);
 
 }  // namespace sixfold::proxy

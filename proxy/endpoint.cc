@@ -12,7 +12,7 @@
 namespace sixfold::proxy {
 namespace {
 
-constexpr int kAcceptsPerTurn = 64;  // so that one busy endpoint does not starve the loop
+constexpr int kAcceptsPerTurn = 64;  // Keeps one busy endpoint from starving the loop.
 constexpr uint64_t kPauseUs = 100'000;
 
 std::string PeerName(const sockaddr_storage& address) {
@@ -42,7 +42,8 @@ void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& 
                             SOCK_NONBLOCK | SOCK_CLOEXEC));
       if (!fd.valid()) {
         if (errno != EMFILE && errno != ENFILE && errno != ENOMEM && errno != ENOBUFS) return;
-        log::Error("endpoint {}: accept: {}", endpoint->config.name, std::strerror(errno));
+        log::Error("endpoint {}: cannot accept a connection: {}", endpoint->config.name,
+                   std::strerror(errno));
         endpoint->accepting.Cancel();
         endpoint->pause = loop.After(kPauseUs, [&loop, &clock, &settings, endpoint, admit] {
           StartAccepting(loop, clock, settings, endpoint, admit);

@@ -1,5 +1,4 @@
-// One endpoint: its listening socket and its counters. Accepts on the loop and passes each client
-// on.
+// Accepts client connections on the proxy's endpoints.
 #pragma once
 
 #include <functional>
@@ -11,20 +10,22 @@
 
 namespace sixfold::proxy {
 
+/// Holds one endpoint's configuration, listening socket and counters.
 struct Endpoint {
   EndpointConfig config;
-  int listener = -1;  // borrowed
+  int listener = -1;  // Not owned.
   EventLoop::Watch accepting;
   EventLoop::Watch pause;
-  uint64_t next_turn = 0;  // round robin
+  uint64_t next_turn = 0;  // The counter for round robin and for breaking ties.
   uint64_t accepted = 0;
   uint64_t handed_over = 0;
   uint64_t relayed = 0;
-  uint64_t returned = 0;  // given back by instances that ended
-  uint64_t failed = 0;    // waited in vain
+  uint64_t returned = 0;  // Clients handed back by instances that were shutting down.
+  uint64_t failed = 0;    // Clients that were refused or closed without delivery.
 };
 
-/// Watches the listener. Out of descriptors, it pauses for a moment instead of spinning.
+/// Starts accepting on the endpoint's listener and passes each client to `admit`. If the process
+/// runs out of descriptors or memory, accepting pauses for 100 ms instead of spinning.
 void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& settings,
                     Endpoint* endpoint, std::function<void(Client)> admit);
 

@@ -46,8 +46,8 @@ Status HandoffChannel::Offer(Client* client, bool expects_writer, Done done) {
   if (Status sent =
           topology::SendClient(socket_.get(), handoff, client->fd.get(), client->session.get());
       !sent.ok()) {
-    // A dead process's connection: its clients come back by OnReadable, the next Offer connects
-    // anew.
+    // If the instance has died, OnReadable() returns its pending clients and a later Offer()
+    // reconnects.
     return sent;
   }
   pending_.emplace(handoff.id, Pending{std::move(*client), std::move(done),
@@ -67,7 +67,8 @@ Status HandoffChannel::Receive(Received* received) {
     }
     const auto& reply = std::get<topology::HandoffReply>(*event);
     const auto found = pending_.find(reply.id);
-    if (found == pending_.end()) return InvalidArgument("a reply to no question ({})", reply.id);
+    if (found == pending_.end())
+      return InvalidArgument("received a reply for unknown handoff {}", reply.id);
     received->settled.emplace_back(std::move(found->second), reply.verdict);
     pending_.erase(found);
   }
@@ -96,7 +97,8 @@ void HandoffChannel::OnReadable() {
   for (topology::Handoff& returned : received.returned) {
     const Status accepted = AcceptReturned(std::move(returned));
     if (accepted.ok()) continue;
-    status = accepted;  // neither this one nor those after it were confirmed: the instance's
+    // This client and the remaining ones are unconfirmed, so the instance keeps them.
+    status = accepted;
     break;
   }
   if (!status.ok()) Break(MessageOf(status));
@@ -106,13 +108,14 @@ void HandoffChannel::OnReadable() {
 void HandoffChannel::CheckDeadlines() {
   if (pending_.empty()) return deadlines_.Cancel();
   if (pending_.begin()->second.deadline_ms <= clock_.MonotonicMillis())
-    Break("no confirmation in time");
+    Break("the instance did not confirm within confirm_handoff_ms");
 }
 
 void HandoffChannel::Break(std::string_view why) {
   Received received;
-  // First no reply can come any more, then those that came are read: what is left was never taken.
-  // Clients given back meanwhile cannot be confirmed and stay the instance's.
+  // Shut down first so that no more replies can arrive, then read the queued ones. Any client still
+  // pending was never accepted. Clients handed back meanwhile cannot be confirmed, so the instance
+  // keeps them.
   ::shutdown(socket_.get(), SHUT_RDWR);
   (void)Receive(&received);
   auto& settled = received.settled;
@@ -121,7 +124,7 @@ void HandoffChannel::Break(std::string_view why) {
   deadlines_.Cancel();
   reconnect_ = loop_.After(kReconnectUs, [this] { KeepConnected(); });
   if (!pending_.empty())
-    log::Warning("hand-off to {}: {}; {} clients go elsewhere", path_, why, pending_.size());
+    log::Warning("handoff to {} failed: {}; rerouting {} clients", path_, why, pending_.size());
   for (auto& [id, pending] : pending_)
     settled.emplace_back(std::move(pending), topology::HandoffVerdict::kNotReady);
   pending_.clear();

@@ -1,11 +1,12 @@
-// The connection to one local instance over which client sockets are handed to it, and come back
-// when it ends.
+// Implements the proxy's side of the handoff protocol (core/topology/handoff.h) for one local
+// instance.
 //
-// States of a client given to Offer(): pending until its confirmation; then `done` runs once, with
-// the client and whether the instance took it. A refusal, a broken connection and a confirmation
-// that does not come within the limit all give the client back; by then the instance can no longer
-// take it (topology/handoff.h says why). A client that comes back is passed on once the instance
-// has been told that it is the proxy's. Everything on the loop's thread.
+// A client passed to Offer() is pending until the instance replies. `done` then runs once, with the
+// client and the verdict. A refusal, a broken connection and a confirmation timeout all return the
+// client to the proxy, and by then the instance can no longer accept it.
+//
+// An instance that is shutting down hands its clients back over the same connection. The proxy
+// confirms each one before it routes it again. Everything runs on the loop's thread.
 #pragma once
 
 #include <functional>
@@ -19,21 +20,25 @@
 
 namespace sixfold::proxy {
 
+/// Owns the handoff connection to one instance and the clients that await its confirmation.
 class HandoffChannel {
  public:
   using Done = std::function<void(Client client, topology::HandoffVerdict verdict)>;
-  /// Null: there is none of that name.
+  /// Returns the endpoint with this name, or null if there is none.
   using FindEndpoint = std::function<Endpoint*(std::string_view name)>;
+  /// Receives a client that the instance handed back.
   using TakeBack = std::function<void(Client client)>;
 
   HandoffChannel(EventLoop& loop, const Clock& clock, std::string path, uint64_t confirm_ms,
                  FindEndpoint find_endpoint, TakeBack take_back);
   ~HandoffChannel();
 
-  /// Connects where needed and sends. An error leaves the client with the caller, and `done` will
-  /// not run. Never runs `done` before it returns.
+  /// Offers the client to the instance, connecting first if necessary. On success the channel takes
+  /// the client and calls `done` later, never before this function returns. On an error the client
+  /// stays with the caller and `done` is not called.
   Status Offer(Client* client, bool expects_writer, Done done);
-  /// Clients can come back only over a connection, so there had better be one before they do.
+  /// Connects if there is no connection. The instance can hand clients back only over an existing
+  /// one.
   void KeepConnected();
   size_t pending() const { return pending_.size(); }
 
@@ -46,17 +51,19 @@ class HandoffChannel {
 
   Status Connect();
   void OnReadable();
-  /// What came over the connection at once.
+  /// Holds the messages that were read in one pass.
   struct Received {
     std::vector<std::pair<Pending, topology::HandoffVerdict>> settled;
     std::vector<topology::Handoff> returned;
   };
-  /// Takes the messages that are there. An error: the connection is of no more use.
+  /// Reads all waiting messages. An error means that the connection is no longer usable.
   Status Receive(Received* received);
-  /// Confirms first: whoever was not told so keeps its client.
+  /// Confirms a returned client and then passes it on. If the confirmation cannot be sent, the
+  /// instance keeps the client.
   Status AcceptReturned(topology::Handoff handoff);
   void CheckDeadlines();
-  /// Shuts the connection down, settles what was answered before that, gives the rest back.
+  /// Shuts the connection down, completes the handoffs that were already answered, and fails the
+  /// others with kNotReady.
   void Break(std::string_view why);
 
   EventLoop& loop_;
@@ -68,9 +75,9 @@ class HandoffChannel {
   UniqueFd socket_;
   EventLoop::Watch readable_;
   EventLoop::Watch deadlines_;
-  EventLoop::Watch reconnect_;  // after the connection broke
+  EventLoop::Watch reconnect_;  // Reconnects after the connection breaks.
   uint64_t next_id_ = 1;
-  std::map<uint64_t, Pending> pending_;  // by id; ids grow, so the first has waited longest
+  std::map<uint64_t, Pending> pending_;  // By ID. IDs increase, so the first is the oldest.
 };
 
 }  // namespace sixfold::proxy

@@ -26,7 +26,8 @@ std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& en
     if (!known.page)
       known.page = std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
     const auto status = known.page->Read();
-    // Of another host's instance sixfoldd tells; while it does not, the record alone counts.
+    // sixfoldd maintains the page of an instance on another host. While that page is missing or
+    // stale, only the topology record counts.
     if (!member.local && (!status.ok() || !status->RemoteAndFresh(clock_.MonotonicNanos()))) {
       health[i].ready = known.rests_until_ms <= now_ms;
       continue;

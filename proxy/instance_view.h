@@ -1,6 +1,5 @@
-// What the proxy knows of the instances: the newest topology record, and each local instance's
-// status page, read afresh at each question. Nothing here is remembered longer than the page says
-// it, except that an instance which failed to take a client rests for a moment.
+// Provides the proxy's view of the instances, which combines the latest topology record with each
+// instance's status page. The pages are read on every call and their values are not cached.
 #pragma once
 
 #include <map>
@@ -15,6 +14,7 @@
 
 namespace sixfold::proxy {
 
+/// Determines the eligible instances of an endpoint and their load. Not thread-safe.
 class InstanceView {
  public:
   InstanceView(const ClusterConfig& config, const Clock& clock) : config_(config), clock_(clock) {}
@@ -22,16 +22,18 @@ class InstanceView {
   void SetTopology(const topology::Topology& topology) { topology_ = topology; }
   const topology::Topology& topology() const { return topology_; }
 
+  /// Describes an eligible instance. `member` is valid until the next SetTopology().
   struct Target {
     const topology::Member* member = nullptr;
-    uint64_t sessions = 0;  // as the instance counts them, and those on their way from here
+    uint64_t sessions = 0;  // The instance's session count, plus this proxy's clients in flight.
   };
-  /// Where a new connection of the endpoint may go now.
+  /// Returns the instances to which the endpoint may route a new connection now.
   std::vector<Target> Targets(const EndpointConfig& endpoint);
 
-  /// Sessions on their way to an instance that it does not count yet.
+  /// Adjusts the number of clients that were sent to an instance but may not be in its session
+  /// count yet.
   void AddInFlight(const std::string& instance, int delta) { known_[instance].in_flight += delta; }
-  /// It did not take a client: leave it alone for a moment.
+  /// Excludes an instance from Targets() for 100 ms, after it has failed to accept a client.
   void Rest(const std::string& instance);
 
  private:

@@ -73,7 +73,8 @@ std::unique_ptr<Endpoint> ProxyServer::Serve(const EndpointConfig& config, int l
 }
 
 Status ProxyServer::Reload() {
-  if (!load_) return FailedPrecondition("this proxy was started without a YAML");
+  if (!load_)
+    return FailedPrecondition("cannot reload: the proxy was started without a configuration file");
   ASSIGN_OR_RETURN(const ClusterConfig wanted, load_());
   ASSIGN_OR_RETURN(
       topology::Listeners sockets,
@@ -90,7 +91,8 @@ Status ProxyServer::Reconfigure(const ClusterConfig& wanted, topology::Listeners
   };
   for (const EndpointConfig& config : wanted.endpoints)
     if (serving(config) == endpoints_.end() && !sockets.contains(config.name))
-      return NotFound("there is no socket for endpoint {}", config.name);
+      return NotFound("cannot reconfigure: no listening socket was received for endpoint {}",
+                      config.name);
   std::vector<std::unique_ptr<Endpoint>> endpoints;
   topology::Listeners listeners;
   for (const EndpointConfig& config : wanted.endpoints) {
@@ -110,7 +112,7 @@ Status ProxyServer::Reconfigure(const ClusterConfig& wanted, topology::Listeners
     retired_.push_back(std::move(endpoint));
   }
   endpoints_ = std::move(endpoints);
-  listeners_ = std::move(listeners);  // closes what nobody wants any more
+  listeners_ = std::move(listeners);  // This closes the sockets that are no longer used.
   config_ = wanted;
   log::Info("serving {} endpoints", endpoints_.size());
   return OkStatus();
@@ -149,7 +151,7 @@ void ProxyServer::OnControl(const std::string& request, const topology::ControlR
   Status status =
       command == "reload"
           ? Reload()
-          : InvalidArgument("unknown command \"{}\"; there are status and reload", command);
+          : InvalidArgument("unknown command \"{}\"; expected status or reload", command);
   if (status.ok()) return reply(Json{{"ok", true}}.dump());
   reply(Json{{"ok", false}, {"error", MessageOf(status)}}.dump());
 }

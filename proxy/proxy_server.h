@@ -1,8 +1,7 @@
-// The proxy of one host: the endpoints' listeners, the dispatcher behind them, the topology record
-// it follows and its control socket.
+// Provides the proxy of one host.
 //
-// Its endpoints change while it runs (Reconfigure): clients that wait or are relayed stay with the
-// endpoint they came by, which is kept for them.
+// Endpoints can be reconfigured while the proxy runs. Waiting and relayed clients stay with the
+// endpoint through which they connected, so a removed endpoint's state is retained for them.
 #pragma once
 
 #include <functional>
@@ -21,22 +20,26 @@
 
 namespace sixfold::proxy {
 
+/// Owns the endpoints' listeners, the dispatcher, the topology watcher and the control socket. It
+/// runs on one event loop.
 class ProxyServer {
  public:
-  /// Opens the listeners that were not inherited.
+  /// Starts the proxy. It uses the `inherited` listeners and opens those that are missing.
   static StatusOr<std::unique_ptr<ProxyServer>> Open(EventLoop& loop, const Clock& clock,
                                                      const ClusterConfig& config,
                                                      topology::Listeners inherited);
   ~ProxyServer();
 
-  /// Reads the YAML anew, for the control socket's `reload`.
+  /// Reloads the configuration file, for the control socket's `reload` command.
   using LoadCluster = std::function<StatusOr<ClusterConfig>()>;
   void SetLoader(LoadCluster load) { load_ = std::move(load); }
-  /// Goes by the endpoints and settings of `wanted` from now on. `sockets` has those of new and
-  /// moved endpoints (others are left alone); where one is missing nothing changes.
+  /// Switches to the endpoints and settings of `wanted`. `sockets` must contain a listener for each
+  /// new endpoint and each one whose address has changed; the other endpoints keep theirs. Returns
+  /// NotFound, and changes nothing, if one is missing.
   Status Reconfigure(const ClusterConfig& wanted, topology::Listeners sockets);
 
   const topology::Listeners& listeners() const { return listeners_; }
+  /// Returns the reply to the `status` command: each endpoint's address, targets and counters.
   std::string StatusJson();
 
  private:
@@ -54,7 +57,8 @@ class ProxyServer {
   topology::Listeners listeners_;
   Dispatcher dispatcher_;
   std::vector<std::unique_ptr<Endpoint>> endpoints_;
-  std::vector<std::unique_ptr<Endpoint>> retired_;  // their last clients may still point there
+  /// Removed endpoints, which remaining clients may still refer to.
+  std::vector<std::unique_ptr<Endpoint>> retired_;
   topology::TopologyWatcher watcher_;
   std::unique_ptr<topology::ControlServer> control_;
   std::unique_ptr<topology::ListenerServer> listener_server_;

@@ -1,5 +1,5 @@
-// The proxy with fake instances: each listens for hand-offs and relays, greets every client with
-// its own name and closes it.
+// Tests the proxy with fake instances. Each one accepts handoffs and relays, greets every client
+// with its own name, and closes the connection.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <poll.h>
@@ -25,7 +25,7 @@ using topology::InstanceState;
 using topology::Member;
 using topology::MemberState;
 
-/// On the proxy's loop.
+/// Simulates an instance on the proxy's loop.
 class FakeInstance {
  public:
   FakeInstance(EventLoop& loop, const ClusterConfig& config, std::string id)
@@ -42,16 +42,16 @@ class FakeInstance {
 
   topology::InstanceStatusWriter& status() { return *status_; }
   HandoffVerdict verdict = HandoffVerdict::kAccepted;
-  bool silent = false;  // receives clients and confirms nothing
+  bool silent = false;  // If true, it receives clients but confirms none.
   bool keep_sessions = false;
-  std::string last_header;  // of a relayed client
+  std::string last_header;  // The PROXY header of a relayed client.
   std::vector<topology::Handoff> unconfirmed;
-  std::vector<topology::HandoffVerdict> returns;  // what the proxy said to clients given back
+  std::vector<topology::HandoffVerdict> returns;  // The proxy's verdicts on clients handed back.
   int confirm_failures = 0;
-  UniqueFd proxy;  // the proxy's connection
+  UniqueFd proxy;  // The proxy's handoff connection.
   std::vector<UniqueFd> sessions;
 
-  /// As a process that ends: the newest session's client, with this as its state.
+  /// Hands the newest session's client back with the given state, as an instance does at shutdown.
   void GiveBack(std::string_view endpoint, std::string_view state) {
     topology::Handoff handoff;
     handoff.endpoint = endpoint;
@@ -161,7 +161,7 @@ class ProxyTest : public testing::Test {
     ASSERT_TRUE(topology::WriteTopology(config_.TopologyFile(), topology_).ok());
   }
 
-  /// Runs the proxy while `client` runs on a thread of its own.
+  /// Runs the proxy while `client` runs on another thread.
   void Serve(const std::function<void()>& client) {
     Publish();
     auto server = ProxyServer::Open(loop_, clock_, config_, {});
@@ -174,7 +174,7 @@ class ProxyTest : public testing::Test {
     loop_.Run();
     thread.join();
   }
-  /// Does it on the loop's thread and waits for it.
+  /// Runs `function` on the loop's thread and waits for it.
   void OnLoop(const std::function<void()>& function) {
     std::atomic<bool> done = false;
     loop_.Post([&] {
@@ -244,7 +244,7 @@ TEST_F(ProxyTest, AClientOfAFullWriterIsToldSoAtOnce) {
 
 TEST_F(ProxyTest, AnInstanceThatConfirmsTooLateGetsNoClient) {
   instances_["db-2"]->silent = true;
-  instances_["db-3"]->status().page().sessions = 100;  // db-2 is preferred
+  instances_["db-3"]->status().page().sessions = 100;  // Makes db-2 the preferred target.
   Serve([&] {
     EXPECT_EQ(Ask("demo-ro"), "db-3");
     OnLoop([&] {
@@ -288,7 +288,7 @@ TEST_F(ProxyTest, WhoWaitsTooLongIsToldSo) {
     const std::string packet = Ask("demo");
     ASSERT_GT(packet.size(), 7u);
     EXPECT_EQ(static_cast<unsigned char>(packet[4]), 0xff);
-    EXPECT_EQ(packet.substr(5, 2), "\x10\x04");  // 1040
+    EXPECT_EQ(packet.substr(5, 2), "\x10\x04");  // ER_CON_COUNT_ERROR (1040)
     EXPECT_THAT(packet, testing::HasSubstr("endpoint 'demo'"));
     EXPECT_EQ(static_cast<size_t>(packet[0]), packet.size() - 4);
   });
@@ -305,7 +305,7 @@ TEST_F(ProxyTest, RelaysNameTheClientAndPassBytesBothWays) {
     ASSERT_EQ(::write(client.get(), "hello", 5), 5);
     const int server_side = instances_["db-2"]->sessions[0].get();
     EXPECT_EQ(ReadSome(server_side), "hello");
-    // More than pipes and socket buffers hold, one way.
+    // Send more than the pipes and socket buffers can hold in one direction.
     const std::string big(4 << 20, 'x');
     std::thread sending([&] {
       size_t sent = 0;

@@ -17,12 +17,13 @@
 namespace sixfold::proxy {
 namespace {
 
-constexpr size_t kSpliceBytes = 64 << 10;  // the default capacity of a pipe
+constexpr size_t kSpliceBytes = 64 << 10;  // The default capacity of a pipe.
 constexpr uint64_t kGreetLimitUs = 2'000'000;
 
 StatusOr<UniqueFd> ConnectTcp(const std::string& address) {
   const size_t colon = address.rfind(':');
-  if (colon == std::string::npos) return InvalidArgument("relay: \"{}\" is no host:port", address);
+  if (colon == std::string::npos)
+    return InvalidArgument("relay: address \"{}\" is not of the form host:port", address);
   std::string host = address.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   addrinfo hints{};
@@ -68,7 +69,7 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   relay->events_ = std::move(events);
   relay->client_ = std::move(*client);
   relay->Watch();
-  // A host that is cut off answers nothing; the client may have another target.
+  // An unreachable host sends no error, so time out and let the client try another instance.
   if (!address.starts_with("unix:"))
     relay->greet_limit_ = loop.After(kGreetLimitUs, [raw = relay.get()] {
       raw->Finish(DeadlineExceeded("relay: no greeting within {} s", kGreetLimitUs / 1'000'000));
@@ -106,7 +107,8 @@ void Relay::OnReady() {
     greet_limit_.Cancel();
     events_.greeted();
   }
-  // An instance that ends before it said a word has refused the client: another may take it.
+  // An instance that closes before sending anything has refused the client, so another one may be
+  // tried.
   if (down_.ended && down_.passed + down_.waiting == 0 && up_.passed + up_.waiting == 0)
     return Finish(Unavailable("relay: the instance closed the connection"));
   if (up_.shut && down_.shut) return Finish(OkStatus());
@@ -125,8 +127,8 @@ Status Relay::SendHeader() {
 
 Status Relay::Pump(Direction* direction) {
   while (true) {
-    // In only when the pipe is empty: a pipe full of small packets and a quiet socket both say
-    // EAGAIN.
+    // Read only when the pipe is empty. Otherwise EAGAIN could mean either an idle socket or a pipe
+    // that is full of small packets.
     if (direction->waiting == 0 && !direction->ended) {
       const ssize_t count = ::splice(direction->from, nullptr, direction->pipe_write.get(), nullptr,
                                      kSpliceBytes, SPLICE_F_MOVE | SPLICE_F_NONBLOCK);
@@ -183,7 +185,7 @@ void Relay::Finish(const Status& status) {
   greet_limit_.Cancel();
   backend_.Reset();
   const bool untouched = up_.passed + up_.waiting + down_.passed + down_.waiting == 0;
-  // The handlers may destroy this.
+  // The handlers may destroy this object.
   const auto lost = std::move(events_.lost);
   const auto closed = std::move(events_.closed);
   if (!status.ok() && untouched) return lost(std::move(client_), status);

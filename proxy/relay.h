@@ -1,11 +1,13 @@
-// Relays one client to an instance that cannot be handed its socket: bytes go from socket to socket
-// through a pipe each way by splice(), never through user memory. A PROXY v2 header before the
-// client's bytes names the client.
+// Relays a client's connection to an instance when its socket is not handed off.
 //
-// States: connecting -> sending the header -> relaying -> closed. Until the first byte has passed
-// in either direction a failure gives the client back (it saw nothing); after that it closes both
-// sides. The end of one direction is passed on (shutdown) and the other one goes on. One loop's
-// thread.
+// Bytes move between the sockets with splice(), through one pipe for each direction, and never
+// enter user memory. A PROXY v2 header precedes the client's bytes and gives the client's address.
+//
+//   connecting -> sending the header -> relaying -> closed
+//
+// If the relay fails before any byte has moved in either direction, the client is returned
+// unaffected. A later failure closes both sockets. End of stream in one direction is forwarded with
+// shutdown(), and the other direction continues.
 #pragma once
 
 #include <functional>
@@ -19,23 +21,27 @@
 
 namespace sixfold::proxy {
 
+/// Forwards the bytes of one client connection. It runs on the thread of its event loop.
 class Relay {
  public:
   struct Events {
-    std::function<void()> greeted;                           // the instance's first bytes came
-    std::function<void(Client client, const Status&)> lost;  // nothing passed: try another target
-    std::function<void()> closed;                            // over
+    /// Called when the instance's first bytes have reached the client.
+    std::function<void()> greeted;
+    /// Called with the client if the relay fails before any byte has moved.
+    std::function<void(Client client, const Status&)> lost;
+    std::function<void()> closed;  // Called when the relay has ended.
   };
 
-  /// Connects to "unix:/path" or "host:port". The client stays the caller's on an error. Events
-  /// never run before this returns; `lost` or `closed` is the last, and may destroy the relay.
+  /// Starts connecting to `address` ("unix:/path" or "host:port") and takes the client. On an error
+  /// the client stays with the caller. No event is called before this function returns. The last
+  /// event is `lost` or `closed`, and it may destroy the relay.
   static StatusOr<std::unique_ptr<Relay>> Start(EventLoop& loop, Client* client,
                                                 const std::string& address, Events events);
   ~Relay();
   Relay(const Relay&) = delete;
 
  private:
-  /// One direction: what was spliced in and not out yet waits in the pipe.
+  /// Holds the state of one direction. Bytes that were read but not yet written wait in the pipe.
   struct Direction {
     UniqueFd pipe_read;
     UniqueFd pipe_write;
@@ -43,8 +49,8 @@ class Relay {
     int to = -1;
     size_t waiting = 0;
     uint64_t passed = 0;
-    bool ended = false;  // `from` said its end
-    bool shut = false;   // … and `to` was told
+    bool ended = false;  // True once `from` has reached end of stream.
+    bool shut = false;   // True once `to` has been shut down for writing.
   };
 
   explicit Relay(EventLoop& loop) : loop_(loop) {}
@@ -62,8 +68,8 @@ class Relay {
   std::string header_;
   bool connected_ = false;
   bool greeted_ = false;
-  Direction up_;    // client to instance
-  Direction down_;  // instance to client
+  Direction up_;    // From the client to the instance.
+  Direction down_;  // From the instance to the client.
   Events events_;
   unsigned client_interest_ = 0;
   unsigned backend_interest_ = 0;

@@ -1,5 +1,5 @@
-// sixfold-proxy: the endpoints of one host. Started by sixfoldd with the listening sockets
-// inherited; on its own it opens them itself.
+// sixfold-proxy serves the cluster's endpoints on one host. When sixfoldd starts it, it inherits
+// the listening sockets. When it is run on its own, it opens them itself.
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdlib>
@@ -60,12 +60,13 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
-  CLI::App app("Sixfold's endpoints");
+  CLI::App app(
+      "Sixfold proxy: routes client connections from the cluster's endpoints to its instances");
   app.set_version_flag("--version", kVersion);
   std::string config_path, cluster_id, host;
-  app.add_option("--config", config_path, "the cluster's YAML")->required();
-  app.add_option("--cluster", cluster_id, "which cluster of it, where there are several");
-  app.add_option("--host", host, "which of several hosts this is");
+  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  app.add_option("--cluster", cluster_id, "ID of the cluster, if the file defines several");
+  app.add_option("--host", host, "Name of this host, if the cluster has several");
   CLI11_PARSE(app, argc, argv);
   return Run(config_path, cluster_id, host);
 }

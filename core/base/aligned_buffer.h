@@ -1,5 +1,5 @@
-// A growing byte buffer whose address is a multiple of 4 KiB, as O_DIRECT wants it. The space past
-// size() up to capacity() belongs to the owner; capacity is always a multiple of 4 KiB.
+// Provides a growable byte buffer whose address and capacity are multiples of 4 KiB, as O_DIRECT
+// requires.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +18,8 @@ inline constexpr uint64_t RoundUpToBlock(uint64_t bytes) {
   return (bytes + kBlockBytes - 1) & ~uint64_t{kBlockBytes - 1};
 }
 
+/// Owns a block-aligned buffer. The caller may also use the space between size() and capacity(),
+/// but only the first size() bytes are preserved when the buffer grows.
 class AlignedBuffer {
  public:
   AlignedBuffer() = default;
@@ -41,6 +43,7 @@ class AlignedBuffer {
   std::string_view view() const { return {data_, size_}; }
   void Clear() { size_ = 0; }
 
+  /// Makes the capacity at least `bytes`, which may move the data. Aborts if memory is exhausted.
   void Reserve(size_t bytes) {
     if (bytes <= capacity_) return;
     const size_t wanted = RoundUpToBlock(bytes > 2 * capacity_ ? bytes : 2 * capacity_);
@@ -51,7 +54,7 @@ class AlignedBuffer {
     data_ = grown;
     capacity_ = wanted;
   }
-  /// New bytes are uninitialized.
+  /// Sets the size to `bytes`. Any added bytes are uninitialized.
   void Resize(size_t bytes) {
     Reserve(bytes);
     size_ = bytes;
@@ -61,7 +64,7 @@ class AlignedBuffer {
     Resize(old + bytes.size());
     if (!bytes.empty()) std::memcpy(data_ + old, bytes.data(), bytes.size());
   }
-  /// Fills with zeros up to the next multiple of 4 KiB.
+  /// Appends zeros up to the next multiple of 4 KiB.
   void PadToBlock() {
     const size_t old = size_;
     Resize(RoundUpToBlock(old));

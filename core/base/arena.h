@@ -1,4 +1,4 @@
-// Memory that lives as long as a statement: allocate, never free one by one. Not thread-safe.
+// Provides an arena allocator for memory that lives as long as a statement.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +12,8 @@
 
 namespace sixfold {
 
+/// Allocates memory in blocks and frees all of it at once, in Reset() or the destructor. Not
+/// thread-safe.
 class Arena {
  public:
   Arena() = default;
@@ -19,6 +21,8 @@ class Arena {
   Arena& operator=(const Arena&) = delete;
   ~Arena() { RunDestructors(); }
 
+  /// Returns `size` uninitialized bytes. `alignment` must be a power of two and at most that of
+  /// std::max_align_t.
   void* Allocate(size_t size, size_t alignment = alignof(std::max_align_t)) {
     const size_t start = (used_ + alignment - 1) & ~(alignment - 1);
     if (start + size > block_size_) return AllocateBlock(size);
@@ -26,7 +30,8 @@ class Arena {
     return block_ + start;
   }
 
-  /// Constructs a T here; its destructor runs with the arena's where it is not trivial.
+  /// Constructs a T in the arena. Its destructor runs when the arena is reset or destroyed, in
+  /// reverse order of construction.
   template <typename T, typename... Args>
   T* New(Args&&... args) {
     T* object = new (Allocate(sizeof(T), alignof(T))) T(std::forward<Args>(args)...);
@@ -36,6 +41,7 @@ class Arena {
     return object;
   }
 
+  /// Copies `bytes` into the arena and returns a view of the copy.
   std::string_view Copy(std::string_view bytes) {
     if (bytes.empty()) return {};
     char* to = static_cast<char*>(Allocate(bytes.size(), 1));
@@ -43,8 +49,9 @@ class Arena {
     return {to, bytes.size()};
   }
 
-  /// Forgets everything, keeping the first block for reuse.
+  /// Destroys all objects and frees all memory, except for the current block, which is reused.
   void Reset();
+  /// Returns the total size of the arena's blocks, including their unused space.
   size_t bytes_allocated() const { return bytes_allocated_; }
 
  private:

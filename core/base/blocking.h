@@ -1,10 +1,12 @@
-// Marks a stretch in which a thread waits (a lock, SLEEP, LOAD DATA). The worker pool installs a
-// hook per thread and starts a spare worker meanwhile; without a hook this does nothing. Work that
-// may take longer than a short statement says so with NoteLongWork().
+// Lets code tell the worker pool that the calling thread is about to block or to do long work.
+//
+// The worker pool installs a hook on each of its threads and starts a spare worker while a thread
+// is blocked. On a thread without a hook, these calls have no effect.
 #pragma once
 
 namespace sixfold {
 
+/// Receives the notifications of BlockingScope and ReportLongWork() for one thread.
 class BlockingHook {
  public:
   virtual ~BlockingHook() = default;
@@ -13,12 +15,15 @@ class BlockingHook {
   virtual void NoteLongWork() {}
 };
 
-/// The hook of the calling thread; null to remove.
+/// Installs the hook of the calling thread. Null removes it.
 void SetThreadBlockingHook(BlockingHook* hook);
 
-/// Between two steps of long work: lets go of what others wait for.
+/// Reports that the current task may take longer than a short statement. The worker pool then
+/// completes the earlier tasks of this thread, so that their replies do not wait for this one.
 void NoteLongWork();
 
+/// Marks a scope in which the calling thread waits, for example for a lock, SLEEP() or LOAD DATA
+/// input.
 class BlockingScope {
  public:
   BlockingScope();

@@ -1,5 +1,6 @@
-// Fixed and variable width integers in byte strings, and a bounds-checked reader. On-disk and
-// wire integers are little-endian; keys that must sort are big-endian.
+// Encodes and decodes fixed-width and variable-width integers in byte strings. Integers on disk and
+// on the wire are little-endian. Integers in keys are big-endian, so that the keys sort
+// numerically.
 #pragma once
 
 #include <bit>
@@ -13,11 +14,13 @@ namespace sixfold {
 static_assert(std::endian::native == std::endian::little,
               "formats are written for little-endian hosts");
 
+/// Appends `value` to `out` in little-endian byte order.
 template <typename T>
 inline void PutFixed(std::string* out, T value) {
   out->append(reinterpret_cast<const char*>(&value), sizeof(value));
 }
 
+/// Reads a little-endian T from `from`, which need not be aligned.
 template <typename T>
 inline T LoadFixed(const void* from) {
   T value;
@@ -25,6 +28,7 @@ inline T LoadFixed(const void* from) {
   return value;
 }
 
+/// Writes `value` in little-endian byte order to `to`, which need not be aligned.
 template <typename T>
 inline void StoreFixed(void* to, T value) {
   std::memcpy(to, &value, sizeof(value));
@@ -43,13 +47,13 @@ inline uint64_t LoadBigEndian64(const void* from) {
   return __builtin_bswap64(LoadFixed<uint64_t>(from));
 }
 
-/// LEB128, at most 10 bytes.
+/// Appends `value` as an unsigned LEB128 varint of at most 10 bytes.
 void PutVarint(std::string* out, uint64_t value);
-/// A varint length, then the bytes.
+/// Appends the length of `bytes` as a varint, followed by the bytes.
 void PutLengthPrefixed(std::string* out, std::string_view bytes);
 
-/// Reads from a byte string that may be hostile: past its end every read gives zero or "" and ok()
-/// turns false for good. Views returned point into the input.
+/// Reads from an untrusted byte string with bounds checks. A read past the end returns zero or an
+/// empty view, and ok() is false from then on. Returned views point into the input.
 class ByteReader {
  public:
   explicit ByteReader(std::string_view input) : rest_(input) {}
@@ -59,6 +63,7 @@ class ByteReader {
   size_t remaining() const { return rest_.size(); }
   std::string_view rest() const { return rest_; }
 
+  /// Reads a little-endian T.
   template <typename T>
   T Fixed() {
     if (rest_.size() < sizeof(T)) {
@@ -69,8 +74,11 @@ class ByteReader {
     rest_.remove_prefix(sizeof(T));
     return value;
   }
+  /// Reads a varint written by PutVarint().
   uint64_t Varint();
+  /// Reads the next `count` bytes.
   std::string_view Bytes(size_t count);
+  /// Reads a byte string written by PutLengthPrefixed().
   std::string_view LengthPrefixed();
 
  private:
@@ -83,9 +91,9 @@ class ByteReader {
   bool ok_ = true;
 };
 
-/// Lower-case hex of the bytes, for messages and tools.
+/// Returns the bytes in lowercase hexadecimal, for messages and tools.
 std::string ToHex(std::string_view bytes);
-/// Upper-case hex, as SQL writes it.
+/// Returns the bytes in uppercase hexadecimal, as SQL displays them.
 std::string ToUpperHex(std::string_view bytes);
 
 }  // namespace sixfold

@@ -1,5 +1,9 @@
-// CHECK stays on in release builds, prints the values it compared, and aborts. It states what the
-// program itself guarantees; bytes from disk or network are input and get a Status instead.
+// Defines the assertion macros.
+//
+// CHECK and its variants are active in release builds. On failure they print the condition, with
+// the compared values or a formatted message, and abort. DCHECK is active only in debug builds. Use
+// them for conditions that the program itself guarantees. Bytes from disk or the network are input,
+// and invalid input must produce a Status instead.
 #pragma once
 
 #include <fmt/format.h>
@@ -8,6 +12,7 @@
 
 namespace sixfold::internal {
 
+/// Prints the failed condition to standard error and aborts the process.
 [[noreturn]] void CheckFailed(const char* file, int line, const char* condition,
                               const std::string& detail);
 

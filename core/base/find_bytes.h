@@ -1,4 +1,5 @@
-// Substring search in linear time. std::string_view::find() is quadratic in the worst case.
+// Provides substring search in linear time. std::string_view::find() is quadratic in the worst
+// case.
 #pragma once
 
 #include <cstring>

@@ -1,5 +1,7 @@
-// The numbers everything is named by. An Lsn is a byte position in the volume's one logical log
-// (docs/glossary.md); ids of tables, indexes and transactions are never reused.
+// Defines the strongly typed identifiers of the system.
+//
+// An Lsn is a byte position in the volume's logical log (see docs/concepts/glossary.md). The IDs of
+// tables, indexes and transactions are never reused.
 #pragma once
 
 #include <fmt/format.h>
@@ -14,9 +16,10 @@ using TxnId = StrongInt<struct TxnIdTag>;
 using SchemaId = StrongInt<struct SchemaIdTag>;
 using TableId = StrongInt<struct TableIdTag>;
 using IndexId = StrongInt<struct IndexIdTag>;
-using CopyId = StrongInt<struct CopyIdTag>;              // a copy of the volume; new after amnesia
-using ConnectionId = StrongInt<struct ConnectionIdTag>;  // a client connection of one instance
-using GroupId = StrongInt<struct GroupIdTag>;            // a protection group
+/// A copy of the volume. A copy that has lost its data gets a new ID.
+using CopyId = StrongInt<struct CopyIdTag>;
+using ConnectionId = StrongInt<struct ConnectionIdTag>;  // A client connection of one instance.
+using GroupId = StrongInt<struct GroupIdTag>;            // A protection group.
 
 inline constexpr Lsn kMaxLsn{UINT64_MAX};
 

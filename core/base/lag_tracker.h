@@ -13,6 +13,7 @@
 
 namespace sixfold {
 
+/// Tracks the durable LSN and the position of one follower, and derives the follower's lag.
 class LagTracker {
  public:
   /// Records that the log was durable up to `lsn` at `at_ns` (monotonic).
@@ -32,6 +33,7 @@ class LagTracker {
     if (pending_.empty() && lsn < durable_) pending_.push_back({durable_, now_ns});
   }
 
+  /// Returns true if the follower lacks part of the durable log.
   bool behind() const { return !pending_.empty(); }
 
   /// Returns the lag in nanoseconds, or 0 if the follower has everything.
@@ -50,7 +52,7 @@ class LagTracker {
   }
 
   Lsn durable_;
-  std::deque<Entry> pending_;  // ascending in both fields
+  std::deque<Entry> pending_;  // Ascending in both fields.
 };
 
 }  // namespace sixfold

@@ -49,7 +49,8 @@ class Redirection final : public spdlog::sinks::base_sink<spdlog::details::null_
   Sink sink_;
 };
 
-/// "<4>" before a line: how systemd's journal is told its priority, sd-daemon(3).
+/// Formats the prefix, such as "<4>", that gives a line its priority in systemd's journal. See
+/// sd-daemon(3).
 class JournalPriority final : public spdlog::custom_flag_formatter {
  public:
   void format(const spdlog::details::log_msg& line, const std::tm&,
@@ -63,8 +64,9 @@ class JournalPriority final : public spdlog::custom_flag_formatter {
   }
 };
 
-/// What a person must know of processes whose standard error is a file goes to the journal, too: in
-/// a service all their troubles are in one place. Whatever does not get there is still in the file.
+/// Copies warnings and errors to the journal when standard error is a file, so that the problems of
+/// all processes of a service appear in one place. An entry that cannot be sent is dropped; it is
+/// still in the file.
 class JournalEntries final : public spdlog::sinks::base_sink<std::mutex> {
  private:
   void sink_it_(const spdlog::details::log_msg& line) override {
@@ -75,11 +77,12 @@ class JournalEntries final : public spdlog::sinks::base_sink<std::mutex> {
   }
   void flush_() override {}
 
-  const Journal journal_{/*patience_ms=*/0};
+  const Journal journal_{/*timeout_ms=*/0};
 };
 
-/// JOURNAL_STREAM names device and inode of the journal's socket, systemd.exec(5); a child whose
-/// standard error was led elsewhere inherits the variable all the same.
+/// Returns true if standard error is connected to the journal. JOURNAL_STREAM holds the device and
+/// inode of the journal's socket (see systemd.exec(5)). They must be compared, because a child
+/// process inherits the variable even if its standard error is redirected.
 bool StderrIsTheJournal() {
   const char* stream = std::getenv("JOURNAL_STREAM");
   struct stat info {};
@@ -91,7 +94,7 @@ bool StderrIsTheJournal() {
 
 void Init(std::string_view program, Level least) {
   auto logger = spdlog::stderr_logger_mt(std::string(program));
-  if (StderrIsTheJournal()) {  // which keeps the time itself
+  if (StderrIsTheJournal()) {  // The journal adds its own timestamps.
     auto formatter = std::make_unique<spdlog::pattern_formatter>();
     formatter->add_flag<JournalPriority>('*').set_pattern("%*[%n] %v");
     logger->set_formatter(std::move(formatter));

@@ -1,5 +1,6 @@
-// Process-wide logging to standard error: "time level area: text". ERROR means a person must
-// look. Log once, where a thing is handled.
+// Provides process-wide logging to standard error, in the format "time level [program] text".
+//
+// Use the error level only when an operator has to act. Log an event once, where it is handled.
 #pragma once
 
 #include <fmt/format.h>
@@ -13,22 +14,31 @@ namespace sixfold::log {
 
 enum class Level { kDebug, kInfo, kWarning, kError };
 
-/// Names the program in every line ("compute db-1"). Call once, before other threads start.
+/// Sets the minimum level to log and the program name that appears in every line, such as "compute
+/// db-1". Call it once, before other threads start.
 void Init(std::string_view program, Level least);
-/// "debug", "info", "warning", "error"; anything else is info.
+/// Returns the level called "debug", "info", "warning" or "error". Returns kInfo for any other
+/// name.
 Level LevelOf(std::string_view name);
+/// Returns true if messages of this level are logged.
 bool Enabled(Level level);
-/// From now on the last lines from "info" up are kept, for Recent(). Call it after Init().
+/// Starts retaining the last `lines` messages of level info or higher for Recent(). Call it after
+/// Init().
 void KeepRecent(size_t lines);
+/// Holds one retained log message.
 struct Line {
-  int64_t at_ms;  // since 1970
+  int64_t at_ms;  // Milliseconds since 1970-01-01 UTC.
   Level level;
   std::string text;
 };
+/// Returns the messages retained since KeepRecent() was called, oldest first.
 std::vector<Line> Recent();
-/// Lines from "info" up go there from now on, not to standard error. For programs of one thread.
+/// Receives log messages in place of standard error.
 using Sink = void (*)(Level level, std::string_view text);
+/// Sends all later messages of level info or higher to `sink` instead of standard error. Use it
+/// only in single-threaded programs.
 void Redirect(Sink sink);
+/// Logs a message that is already formatted.
 void Write(Level level, std::string_view text);
 
 template <typename... Args>

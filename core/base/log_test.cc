@@ -10,7 +10,7 @@ namespace {
 
 TEST(Log, TroublesOfAServicesProcessesGoToTheJournalToo) {
   const TestJournal journal;
-  if (!journal.there()) GTEST_SKIP() << "mounting takes root";
+  if (!journal.there()) GTEST_SKIP() << "mounting the test journal requires root";
   ::setenv("JOURNAL_STREAM", "0:0", 1);
   log::Init("compute db-1", log::Level::kInfo);
   ::unsetenv("JOURNAL_STREAM");

@@ -13,14 +13,14 @@ constexpr size_t kMinRefusableBytes = 1 << 20;
 constexpr size_t kMaxAllocationBytes = size_t{1} << 56;
 
 struct alignas(std::max_align_t) AllocationHeader {
-  MemoryAccount* account;  // null if no account was charged
-  int64_t bytes;           // including this header
+  MemoryAccount* account;  // Null if no account was charged.
+  int64_t bytes;           // The size including this header.
 };
 
 struct ThreadAccount {
   MemoryAccount* account = nullptr;
-  int64_t batched_bytes = 0;  // not yet added to `account`
-  bool suspended = false;     // by a SharedWorkScope
+  int64_t batched_bytes = 0;  // The change not yet added to `account`.
+  bool suspended = false;     // True inside a SharedWorkScope.
 };
 constinit thread_local ThreadAccount thread_account;
 

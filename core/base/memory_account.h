@@ -44,6 +44,7 @@ class MemoryAccount {
   /// Closes the account when it is destroyed. No MemoryAccountScope may use the account then.
   using Handle = std::unique_ptr<MemoryAccount, Closer>;
 
+  /// Creates an empty account whose balance counts in `pool`.
   static Handle Open(std::shared_ptr<MemoryPool> pool);
 
   /// Returns the bytes in use, including block headers and the calling thread's batched changes.
@@ -52,7 +53,7 @@ class MemoryAccount {
   void Add(int64_t bytes);
 
  private:
-  /// Is part of the balance while the account is open, so that the balance cannot reach zero.
+  /// The amount added to the balance while the account is open, so that it cannot reach zero.
   static constexpr int64_t kOpenBias = int64_t{1} << 62;
 
   explicit MemoryAccount(std::shared_ptr<MemoryPool> pool) : pool_(std::move(pool)) {}

@@ -50,7 +50,7 @@ TEST_F(MemoryAccountTest, BlocksOutliveTheirAccountAndStayInThePool) {
   EXPECT_EQ(pool_->bytes(), kMiB);
   FreeCounted(block);
   EXPECT_EQ(pool_->bytes(), 0);
-  EXPECT_EQ(pool_.use_count(), 1);  // the account is gone
+  EXPECT_EQ(pool_.use_count(), 1);  // The account has been deleted.
 }
 
 TEST_F(MemoryAccountTest, RefusesLargeBlocksAndReportsSmallOnesLater) {

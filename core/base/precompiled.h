@@ -1,5 +1,5 @@
-// Precompiled for every module: standard and library headers that nearly every file needs. A file
-// still includes what it uses; this only makes that cheap.
+// Lists the standard and third-party headers that are precompiled for every module. Each file must
+// still include what it uses; precompiling only makes that cheap.
 #pragma once
 
 #include <absl/container/flat_hash_map.h>

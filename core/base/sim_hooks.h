@@ -1,12 +1,16 @@
-// What only the simulator's build (-DSIXFOLD_SIM) has; in every other one these are nothing.
+// Defines the hooks through which the simulator observes and disturbs production code. They have an
+// effect only in the simulator's build (-DSIXFOLD_SIM).
 //
-// SIM_MARK("name")  at a rare branch of a function that is not inline: over its standard seeds the
-//                   simulator must have been there.
-// commit_watch      told before and after each commit of a base: what LMDB writes can be lost there
-// SIM_BROKEN(name)  true while the canary of this name is switched on: the rule beside it is left
-//                   out, and the simulator must notice.
-// SIM_DISK_FULL(path) true while the simulated disk of a base refuses LMDB's writes for lack of
-// space kSimulated        simulated disks lie in memory: no room there is taken ahead of need
+// - SIM_MARK("name") marks a rare branch that the simulator must reach with its standard seeds. Do
+//   not use it in an inline function.
+// - SIM_BROKEN(name) is true while the named canary is enabled. A canary is a deliberate bug: the
+//   code skips a safety rule, and the simulator must detect the resulting failure.
+// - SIM_DISK_FULL(path) is true while the simulated disk of a base store is full and rejects LMDB's
+//   writes.
+// - commit_watch is called before and after each commit of a base store, so that the simulator can
+//   lose LMDB's writes in a power failure.
+// - kSimulated is true in the simulator's build. Simulated disks are in memory, so space on them is
+//   not preallocated.
 #pragma once
 
 #if defined(SIXFOLD_SIM)
@@ -18,42 +22,45 @@ namespace sixfold::sim {
 
 inline constexpr bool kSimulated = true;
 
+/// Names the deliberate bugs that the simulator can enable.
 enum class Canary {
   kNone,
-  kSmallWriteQuorum,    // durable at three copies of six
-  kFencingSkipped,      // a copy takes appends of epochs older than it promised
-  kAckBeforeDisk,       // a copy acknowledges what is not on its disk yet
-  kEpochForTwo,         // a copy promises one epoch to two writers
-  kShortestTailKept,    // recovery keeps the oldest tail instead of the newest
-  kOpenedEarly,         // an epoch is opened before a write quorum holds the kept tail
-  kPositionsUsedTwice,  // an epoch opens right behind the kept tail
-  kAnnulmentLost,       // parts of a large transaction outlive the epoch that began it
-  kAppliedAhead,        // a copy applies what it does not know to be durable
-  kHistoryLost,         // a drain keeps no old versions for registered snapshots
-  kRowLost,             // a drain leaves a row out
-  kTrimmedEarly,        // the recent layer loses what one of two bases lacks
-  kAnnouncedEarly,      // an epoch is open before its opening is at a write quorum
-  kPeersGiveAll,        // copies give peers what is not known to be durable
-  kOldMembership,       // a candidate counts by the oldest membership that it hears of
-  kRotTakenForTorn,     // a copy whose last batch is damaged vouches for the end of the log
-  kVacanciesCount,      // the place of a copy declared lost counts towards a write quorum
+  kSmallWriteQuorum,    // A write counts as durable on three of six copies.
+  kFencingSkipped,      // A copy accepts appends of an epoch older than it promised.
+  kAckBeforeDisk,       // A copy acknowledges data that is not on its disk yet.
+  kEpochForTwo,         // A copy promises the same epoch to two writers.
+  kShortestTailKept,    // Recovery keeps the shortest log tail instead of the newest.
+  kOpenedEarly,         // An epoch opens before a write quorum holds the recovered tail.
+  kPositionsUsedTwice,  // An epoch starts at the end of the recovered tail, reusing LSNs.
+  kAnnulmentLost,       // Parts of a large transaction outlive the epoch that began it.
+  kAppliedAhead,        // A copy applies records that it does not know to be durable.
+  kHistoryLost,         // A checkpoint drops row versions that registered snapshots need.
+  kRowLost,             // A checkpoint omits a row.
+  kTrimmedEarly,        // The recent layer drops data that one of two base stores lacks.
+  kAnnouncedEarly,      // An epoch is in use before its opening reaches a write quorum.
+  kPeersGiveAll,        // A copy serves its peers records that may not be durable.
+  kOldMembership,       // A candidate writer uses the oldest membership that it learns of.
+  kRotTakenForTorn,     // A copy treats a corrupt last batch as a torn write.
+  kVacanciesCount,      // The slot of a copy declared lost counts toward a write quorum.
   kCount,
 };
 
-/// The one that is switched on.
+/// The canary that is currently enabled.
 inline Canary canary = Canary::kNone;
 
-/// All marks of the program lie in one section of it, so that those never reached are known too.
+/// Counts how often one SIM_MARK was reached. All marks are placed in one linker section, so that
+/// the simulator can also list those that were never reached.
 struct Mark {
   const char* name;
   unsigned long reached;
 };
 
+/// Observes the LMDB commits of base stores. `directory` is that of the LMDB environment.
 class CommitWatch {
  public:
   virtual ~CommitWatch() = default;
   virtual void Before(const std::string& directory) = 0;
-  /// False: the power went amid this commit, its process has ended.
+  /// Returns false if a simulated power failure during the commit has ended the process.
   virtual bool After(const std::string& directory) = 0;
 };
 inline CommitWatch* commit_watch = nullptr;

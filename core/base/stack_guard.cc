@@ -9,7 +9,8 @@
 namespace sixfold {
 namespace {
 
-constexpr size_t kStatementStackBytes = 32 << 20;  // address space; pages are allocated on use
+// Address space only; pages are allocated on use.
+constexpr size_t kStatementStackBytes = 32 << 20;
 constexpr size_t kMaxCheckedStackBytes = 8 << 20;
 
 const char* FindStackLimit() {

@@ -1,5 +1,4 @@
-// StrongInt: a 64-bit number that does not mix with other numbers. Lsn, Epoch, TableId … are such
-// types, so that no call ever takes two bare integers side by side.
+// Provides StrongInt, the basis of Lsn, Epoch, TableId and the other identifier types.
 #pragma once
 
 #include <compare>
@@ -9,6 +8,8 @@
 
 namespace sixfold {
 
+/// Wraps an unsigned 64-bit integer in a distinct type for each `Tag`, so that the compiler rejects
+/// arguments that are passed in the wrong order.
 template <typename Tag>
 class StrongInt {
  public:

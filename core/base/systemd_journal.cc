@@ -16,7 +16,7 @@ JournalEntry& JournalEntry::Add(std::string_view field, std::string_view value) 
   bytes_ += field;
   if (value.find('\n') == value.npos) {
     bytes_ += '=';
-  } else {  // several lines: their length tells where they end
+  } else {  // A multi-line value is preceded by its length.
     bytes_ += '\n';
     PutFixed<uint64_t>(&bytes_, value.size());
   }

@@ -1,5 +1,5 @@
-// systemd's journal by its native protocol: an entry is one datagram of named fields, whose values
-// may be any bytes.
+// Writes to systemd's journal with its native protocol. Each entry is one datagram of named fields,
+// whose values may contain any bytes.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +10,13 @@
 
 namespace sixfold {
 
+/// Builds the datagram of one journal entry.
 class JournalEntry {
  public:
-  /// As syslog's: 3 an error, 4 a warning, 6 information.
+  /// Starts an entry with a syslog priority: 3 for an error, 4 for a warning, 6 for information.
   explicit JournalEntry(int priority);
-  /// Capitals, digits and underscores; MESSAGE is what journalctl shows.
+  /// Appends a field. Its name may contain uppercase letters, digits and underscores. journalctl
+  /// displays the field MESSAGE.
   JournalEntry& Add(std::string_view field, std::string_view value);
   const std::string& bytes() const { return bytes_; }
 
@@ -22,11 +24,12 @@ class JournalEntry {
   std::string bytes_;
 };
 
+/// Sends entries to the journal's socket.
 class Journal {
  public:
-  /// An entry waits so long for a journal that is busy; 0: not at all.
+  /// Sets how long Send() may block while the journal is busy. With 0 it never blocks.
   explicit Journal(uint32_t patience_ms);
-  /// Thread-safe. False: it did not get there, errno says why.
+  /// Sends the bytes of a JournalEntry. Returns false and sets errno on failure. Thread-safe.
   bool Send(std::string_view entry) const;
 
  private:

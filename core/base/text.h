@@ -1,4 +1,4 @@
-// UTF-8 text that has to fit somewhere.
+// Truncates UTF-8 text to a byte limit.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +6,8 @@
 
 namespace sixfold {
 
-/// At most `most_bytes` of the text, never half a character.
+/// Returns the longest prefix of `text` that has at most `max_bytes` bytes and does not split a
+/// character.
 inline std::string_view BeginningOf(std::string_view text, size_t most_bytes) {
   if (text.size() <= most_bytes) return text;
   size_t size = most_bytes;

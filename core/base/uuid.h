@@ -1,4 +1,4 @@
-// A random 128-bit id (RFC 4122 version 4) of a volume or a writer.
+// Provides the UUIDs that identify volumes and writers.
 #pragma once
 
 #include <array>
@@ -12,12 +12,17 @@ namespace sixfold {
 
 class Random;
 
+/// Holds a 128-bit UUID. The default value is the nil UUID, which is all zeros.
 struct Uuid {
   std::array<uint8_t, 16> bytes{};
 
+  /// Returns a new random UUID (RFC 4122 version 4).
   static Uuid Generate(Random& random);
+  /// Parses the 36-character form with hyphens, in either case. Returns nullopt if it is malformed.
   static std::optional<Uuid> Parse(std::string_view text);
+  /// Returns the 36-character form with hyphens, in lowercase.
   std::string ToString() const;
+  /// Returns the 16 raw bytes.
   std::string_view view() const {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
   }

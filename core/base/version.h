@@ -1,4 +1,5 @@
-// The release of everything built from this tree; CMakeLists.txt and `make deb` read it here.
+// Defines the version numbers of this source tree. CMakeLists.txt and `make deb` read the release
+// number from this file.
 #pragma once
 
 #include <string_view>
@@ -6,13 +7,14 @@
 namespace sixfold {
 
 inline constexpr char kVersion[] = "0.1.0";
-/// What clients are told: the MySQL whose behaviour is followed, then the release.
+/// The version reported to clients: the MySQL version that Sixfold is compatible with, followed by
+/// the Sixfold release.
 inline constexpr char kServerVersion[] = "8.0.36-sixfold-0.1.0";
 static_assert(std::string_view(kServerVersion).ends_with(kVersion));
 
-/// All that a cluster keeps on disk, under one number. It goes up with a change of any format that
-/// the releases before would refuse or misread: sixfoldd and the packages refuse data of a higher
-/// one.
+/// The version of all of a cluster's on-disk formats. Increase it with any format change that
+/// earlier releases would reject or misread. sixfoldd and the packages refuse data with a higher
+/// version.
 inline constexpr int kDataFormat = 2;
 
 }  // namespace sixfold

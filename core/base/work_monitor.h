@@ -11,12 +11,13 @@
 
 namespace sixfold {
 
+/// Decides whether the work of a thread may continue.
 class WorkMonitor {
  public:
   virtual ~WorkMonitor() = default;
   /// Throws if the work must stop.
   virtual void Check() = 0;
-  /// Returns whether a large allocation may proceed. It must not allocate.
+  /// Returns true if a large allocation may proceed. It must not allocate.
   virtual bool AllowsAllocation(size_t bytes) const = 0;
 };
 

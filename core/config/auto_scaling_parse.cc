@@ -1,4 +1,4 @@
-// `auto_scaling` of a cluster's YAML, and the size classes it shares with `instances`.
+// Parses a cluster's `auto_scaling` section, and the `class` key that it shares with `instances`.
 #include "core/config/cluster_settings_parse.h"
 #include "core/config/size_class.h"
 
@@ -59,7 +59,7 @@ StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
     ASSIGN_OR_RETURN(scaling.*number.member, yaml.Number(at, number.least, number.most));
   }
   if (scaling.max < scaling.min)
-    return yaml.Error(yaml.Key(place, "max"), "expected at least min, which is {}, found {}",
+    return yaml.Error(yaml.Key(place, "max"), "expected at least the value of min ({}), found {}",
                       scaling.min, scaling.max);
   return scaling;
 }

@@ -9,7 +9,7 @@ namespace sixfold {
 
 namespace {
 
-/// An IPv6 address stands in brackets before a port.
+/// Returns "host:port", with an IPv6 address enclosed in brackets.
 std::string HostAndPort(const std::string& host, uint16_t port) {
   return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
                                              : fmt::format("[{}]:{}", host, port);
@@ -91,7 +91,7 @@ std::vector<std::string> ClusterConfig::HostNames() const {
 Status ClusterConfig::SelectHost(const std::string& name) {
   if (hosts.empty()) {
     if (name.empty()) return OkStatus();
-    return InvalidArgument("--host {}: cluster {} is on one machine, it has no hosts", name, id);
+    return InvalidArgument("--host {}: cluster {} is a single-host cluster; omit --host", name, id);
   }
   std::string wanted = name;
   if (wanted.empty()) {
@@ -100,9 +100,9 @@ Status ClusterConfig::SelectHost(const std::string& name) {
     wanted = own;
   }
   if (FindHost(wanted) == nullptr)
-    return InvalidArgument("{}: cluster {} has the hosts {}: name this one with --host",
-                           name.empty() ? "host name " + wanted : "--host " + name, id,
-                           fmt::join(HostNames(), ", "));
+    return InvalidArgument(
+        "{}: cluster {} has no such host; its hosts are {}. Use --host to select one",
+        name.empty() ? "host name " + wanted : "--host " + name, id, fmt::join(HostNames(), ", "));
   this_host = wanted;
   return OkStatus();
 }
@@ -178,8 +178,9 @@ StatusOr<ClusterConfig> Config::Cluster(std::string_view id) const {
     known += (known.empty() ? "" : ", ") + cluster.id;
   }
   if (id.empty())
-    return InvalidArgument("{}: several clusters ({}): name one with --cluster", path, known);
-  return NotFound("{}: no cluster \"{}\" (there is {})", path, id, known);
+    return InvalidArgument("{} defines several clusters ({}); use --cluster to select one", path,
+                           known);
+  return NotFound("{}: no cluster \"{}\"; the file defines: {}", path, id, known);
 }
 
 }  // namespace sixfold

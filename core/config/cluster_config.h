@@ -1,13 +1,15 @@
-// The YAML every program reads: clusters with their AZs, instances, endpoints and settings.
+// Loads the configuration file, which every Sixfold program reads. The file is in YAML and
+// describes clusters with their AZs, instances, endpoints and settings.
 //
-// LoadConfig reads and checks the whole file. An error names the file, the line, the key and what
-// was expected; a key nobody knows is an error too, so that a misspelt setting is never ignored.
-// What is allowed but worth saying (an AZ with one mount) comes back as warnings.
-// Paths in the result are absolute: relative ones count from the directory the program started in,
-// which for everything sixfoldd starts is the directory sixfoldd was started in.
+// LoadConfig() validates the whole file. An error names the file, the line, the key and the
+// expected value. An unknown key is an error, so that a misspelled setting is never ignored. Valid
+// but noteworthy choices, such as an AZ with one mount, are returned as warnings.
 //
-// ClusterConfig also knows where the files and sockets of a cluster are (RunDir(), StorageSocket()
-// and so on), so that no two programs spell a path differently.
+// All paths in the result are absolute. Relative paths are resolved against the working directory
+// of the program. Processes started by sixfoldd inherit its working directory.
+//
+// ClusterConfig also derives the paths of a cluster's files and sockets (RunDir(), StorageSocket()
+// and so on), so that all programs agree on them.
 #pragma once
 
 #include <cstdint>
@@ -23,63 +25,67 @@
 
 namespace sixfold {
 
-/// Names and what they are given: system variables, tags.
+/// Maps names to values, for system variables and tags.
 using TextMap = std::map<std::string, std::string>;
 
-/// One of several hosts; a cluster on one machine has none.
+/// Describes one host of a multi-host cluster.
 struct HostConfig {
   std::string name;
-  std::string address;   // as the other hosts reach it: an IP address or a name
-  uint16_t port = 7400;  // its sixfoldd, for the others'
+  std::string address;   // The IP address or DNS name at which the other hosts reach it.
+  uint16_t port = 7400;  // The port on which its sixfoldd listens for the other hosts.
 
   bool operator==(const HostConfig&) const = default;
 };
-/// "address:port" of its sixfoldd.
+/// Returns the "address:port" of the host's sixfoldd.
 std::string HostAddress(const HostConfig& host);
 
+/// Describes one availability zone (AZ), which holds two copies of the volume.
 struct AzConfig {
   std::string name;
-  std::vector<std::string> mounts;  // one or two; copy n of the AZ lives on mounts[n % size]
-  std::string host;                 // of several hosts: where it is …
-  uint16_t port = 0;                // … and its storage daemon, for the other hosts
+  std::vector<std::string> mounts;  // One or two directories. Copy n is on mounts[n % size].
+  std::string host;                 // The AZ's host; empty in a single-host cluster.
+  uint16_t port = 0;                // The storage daemon's port; 0 in a single-host cluster.
 
   bool operator==(const AzConfig&) const = default;
 };
 
+/// Describes one database instance.
 struct InstanceConfig {
   std::string id;
   std::string az;
-  uint32_t tier = 1;       // 0 is promoted first, 15 last
-  uint16_t port = 0;       // of several hosts: for the relays of the other hosts' proxies
-  std::string size_class;  // core/config/size_class.h; "": as the settings say
-  TextMap parameters;      // system variables; they beat the cluster's
+  uint32_t tier = 1;       // The failover priority: 0 is promoted first, 15 last.
+  uint16_t port = 0;       // The port for relays from other hosts; 0 in a single-host cluster.
+  std::string size_class;  // A name from size_class.h, or empty to use the cluster's settings.
+  TextMap parameters;      // System variables, which override those of the cluster.
   TextMap tags;
 
   bool operator==(const InstanceConfig&) const = default;
 };
 
-inline constexpr size_t kMaxInstances = 16;  // a writer and up to 15 readers
+inline constexpr size_t kMaxInstances = 16;  // One writer and up to 15 readers.
 
 enum class ScalingMetric { kCpu, kConnections };
 std::string_view ToString(ScalingMetric metric);
 
-/// Readers that come and go with the load (core/control/scaling/scaling_policy.h).
+/// Describes how readers are added and removed as the load changes. See
+/// core/control/scaling/scaling_policy.h.
 struct AutoScalingConfig {
-  uint64_t min = 1;  // readers in all, those of `instances` included
+  uint64_t min = 1;  // The minimum number of readers, including those listed in `instances`.
+  /// The maximum number of readers, including those listed in `instances`.
   uint64_t max = 0;
   ScalingMetric metric = ScalingMetric::kCpu;
-  uint64_t target = 0;  // a reader's, on average: percent of its processors, or connections
+  uint64_t target = 0;  // The target average per reader: CPU percentage or connections.
   uint64_t scale_out_cooldown_s = 300;
   uint64_t scale_in_cooldown_s = 300;
-  std::string size_class;  // of those it makes
+  std::string size_class;  // The size class of added readers.
 
   bool operator==(const AutoScalingConfig&) const = default;
 };
 
-/// etcd, by which several hosts agree on who leads.
+/// Describes the etcd cluster through which the hosts elect their leader.
 struct EtcdConfig {
-  std::vector<std::string> endpoints;  // "host:port", tried in turn
-  uint64_t lease_s = 5;                // a leader that is silent for so long is replaced
+  std::vector<std::string> endpoints;  // Addresses as "host:port", tried in order.
+  uint64_t lease_s = 5;                // A leader that is unreachable this long is replaced.
 
   bool operator==(const EtcdConfig&) const = default;
 };
@@ -87,147 +93,175 @@ struct EtcdConfig {
 enum class EndpointType { kCluster, kReader, kCustom, kInstance };
 std::string_view ToString(EndpointType type);
 
-/// Which of its instances a custom endpoint leads to: Aurora's CustomEndpointType.
+/// Selects whether a custom endpoint routes to any of its instances or only to readers. It
+/// corresponds to Aurora's CustomEndpointType.
 enum class EndpointRole { kAny, kReader };
 std::string_view ToString(EndpointRole role);
 
+/// Selects how an endpoint distributes new connections among its instances.
 enum class Balancing { kLeastConnections, kRoundRobin, kWeighted };
 std::string_view ToString(Balancing balancing);
 
-/// "host:port" or "unix:/path". Port 0: the system picks one, shown by sixfoldctl status.
+/// Holds an address of the form "host:port" or "unix:/path". With port 0 the system picks a free
+/// port, which `sixfoldctl status` shows.
 struct ListenAddress {
   std::string host;
   uint16_t port = 0;
-  std::string unix_path;  // set: a Unix socket, host and port unused
+  std::string unix_path;  // If set, the address is a Unix socket and `host` and `port` are unused.
 
   std::string ToString() const;
   bool operator==(const ListenAddress&) const = default;
 };
 
+/// Describes an address that clients connect to, and the instances that it routes them to.
 struct EndpointConfig {
   std::string name;
   EndpointType type = EndpointType::kCluster;
   ListenAddress listen;
-  std::vector<std::string> members;        // custom: only these …
-  std::vector<std::string> exclude;        // … or all but these
-  EndpointRole role = EndpointRole::kAny;  // custom: any of those, or who is a reader now
-  std::string instance;                    // instance endpoints
+  std::vector<std::string> members;        // For a custom endpoint, the only instances to use.
+  std::vector<std::string> exclude;        // For a custom endpoint, the instances not to use.
+  EndpointRole role = EndpointRole::kAny;  // For a custom endpoint, the role to route to.
+  std::string instance;                    // For an instance endpoint, the instance's ID.
   Balancing balancing = Balancing::kLeastConnections;
   std::vector<std::pair<std::string, uint32_t>>
-      weights;              // weighted: instance id, weight (default 1)
-  uint64_t max_lag_ms = 0;  // readers lagging more are left out; 0: the cluster's setting
-  bool handoff = true;      // false: relay even to local instances
+      weights;  // Instance IDs and their weights, for weighted balancing. The default weight is 1.
+  uint64_t max_lag_ms = 0;  // Readers that lag more are skipped. 0 means max_replica_lag_ms.
+  bool handoff = true;      // If false, connections are relayed even to local instances.
   TextMap tags;
 
   bool operator==(const EndpointConfig&) const = default;
 };
-inline constexpr size_t kMaxEndpoints = 128;  // their sockets travel in one message
+/// The maximum number of endpoints. All their sockets must fit in one SCM_RIGHTS message.
+inline constexpr size_t kMaxEndpoints = 128;
 
-/// Optional knobs under `settings:`; the defaults are what a production cluster wants.
+/// Holds the optional values under `settings:`. The defaults are suitable for production.
 struct ClusterSettings {
   // Storage.
-  uint64_t segment_bytes = 64ull << 20;  // of one log segment file
-  uint64_t recent_bytes = 1ull << 30;    // limit of an AZ's recent layer in shared memory
-  uint64_t group_bytes = 10ull << 30;    // limit of a protection group
+  uint64_t segment_bytes = 64ull << 20;  // The size of one log segment file.
+  uint64_t recent_bytes = 1ull << 30;    // The size limit of an AZ's recent layer.
+  uint64_t group_bytes = 10ull << 30;    // The size at which a protection group is split.
   uint64_t checkpoint_interval_ms = 300'000;
-  uint64_t checkpoint_bytes = 512ull << 20;  // drain earlier when this much log waits
-  uint64_t keep_log_bytes = 256ull << 20;    // Of checkpointed log, always kept.
+  uint64_t checkpoint_bytes = 512ull << 20;  // The log size that triggers an early checkpoint.
+  uint64_t keep_log_bytes = 256ull << 20;    // Checkpointed log that is always retained.
   uint64_t retain_log_bytes = 4ull << 30;    // The limit of log retained for absent copies.
-  uint64_t history_seconds = 0;              // how far back the rows can be read
+  uint64_t history_seconds = 0;              // How far back in time rows can be read.
+  /// The longest time for which old row versions are retained for a snapshot.
   uint64_t snapshot_age_max_s = 86'400;
-  uint64_t read_hold_max_s = 3'600;         // an LMDB read transaction
-  uint64_t scrub_interval_ms = 86'400'000;  // between passes over all logs and rows; 0: none
-  uint64_t replace_after_s = 3'600;         // a copy that is out so long is built anew; 0: never
+  /// A process that holds an LMDB read transaction for longer is killed.
+  uint64_t read_hold_max_s = 3'600;
+  uint64_t scrub_interval_ms = 86'400'000;  // The time between scrubs; 0 disables them.
+  /// A copy that is offline for this long is rebuilt; 0 disables replacement.
+  uint64_t replace_after_s = 3'600;
   uint64_t scrub_bytes_per_s = 16 << 20;
-  std::string archive_dir;  // where sealed log segments are copied; "": nowhere
-  bool direct_io = true;    // O_DIRECT|O_DSYNC through io_uring; false: pwrite + fdatasync
+  /// The directory to which sealed log segments are copied; empty disables archiving.
+  std::string archive_dir;
+  /// If false, the log is written with pwrite() and fdatasync(), not io_uring.
+  bool direct_io = true;
   // Commits.
-  uint64_t quorum_loss_timeout_ms = 10'000;  // VolumeOptions::quorum_loss_timeout_ms
+  /// A commit is refused after waiting this long for a write quorum to become available.
+  uint64_t quorum_loss_timeout_ms = 10'000;
+  /// The outcome of a commit is reported as unknown if it is still undecided after this long.
   uint64_t commit_timeout_ms = 30'000;
   // Compute.
-  uint64_t workers = 0;              // 0: as many as cores
-  uint64_t max_connections = 2'000;  // of one instance
-  uint64_t memory_bytes = 0;         // of one instance; 0: the machine's, at most 16 GiB
-  std::string secure_file_priv;      // where files of LOAD DATA and OUTFILE are; "": data_dir/files
+  uint64_t workers = 0;              // Worker threads per instance; 0 means one per CPU.
+  uint64_t max_connections = 2'000;  // The connection limit of each instance.
+  /// The memory limit of each instance; 0 means physical RAM, capped at 16 GiB.
+  uint64_t memory_bytes = 0;
+  /// The directory for LOAD DATA and SELECT ... INTO OUTFILE; empty means <data_dir>/files.
+  std::string secure_file_priv;
   // Proxy.
-  uint64_t max_replica_lag_ms = 10'000;  // readers lagging more leave the endpoints
-  uint64_t wait_for_writer_ms = 30'000;  // a new connection waits this long for a target
-  uint64_t confirm_handoff_ms = 1'000;   // then the next target is tried
-  uint64_t max_custom_endpoints = 5;     // Aurora's number
+  uint64_t max_replica_lag_ms = 10'000;  // Endpoints skip readers that lag more.
+  uint64_t wait_for_writer_ms = 30'000;  // How long a new connection waits for an instance.
+  uint64_t confirm_handoff_ms = 1'000;   // The time for an instance to confirm a handoff.
+  uint64_t max_custom_endpoints = 5;     // The default is Aurora's limit.
   // Control.
-  bool api_writes_config = true;     // false: people change the YAML, and nobody else
-  bool supervise = true;             // false: sixfoldd decides no failover by itself
-  bool kill_old_writer = true;       // false (tests): fencing by epoch alone
-  uint64_t hang_after_ms = 1'000;    // busy without progress this long is a hang
-  uint64_t host_timeout_ms = 3'000;  // a host that answers nothing this long is given up
+  bool api_writes_config = true;  // If false, only manual edits change the configuration file.
+  bool supervise = true;          // If false, sixfoldd never fails over automatically.
+  bool kill_old_writer = true;    // If false, only the epoch fences an old writer (for tests).
+  /// An instance that is busy without progress for this long is considered hung.
+  uint64_t hang_after_ms = 1'000;
+  /// A host that does not respond for this long is considered unreachable.
+  uint64_t host_timeout_ms = 3'000;
   uint64_t promote_timeout_ms = 20'000;
-  uint64_t stop_timeout_ms = 10'000;   // SIGTERM to SIGKILL
-  uint64_t restart_delay_ms_min = 50;  // back-off of restarts, doubling
+  uint64_t stop_timeout_ms = 10'000;   // The time between SIGTERM and SIGKILL.
+  uint64_t restart_delay_ms_min = 50;  // The first restart delay, which then doubles.
   uint64_t restart_delay_ms_max = 5'000;
-  uint64_t os_metrics_interval_s = 60;        // between two looks at the host's figures; 0: none
-  uint64_t http_request_timeout_ms = 10'000;  // then a request has to be there whole
-  bool allow_network_filesystem = false;      // tests only
-  std::string log_level = "info";             // debug, info, warning, error
+  uint64_t os_metrics_interval_s = 60;        // The OS metrics sampling interval; 0 disables it.
+  uint64_t http_request_timeout_ms = 10'000;  // The time to receive a complete HTTP request.
+  bool allow_network_filesystem = false;      // For tests only.
+  std::string log_level = "info";             // One of debug, info, warning and error.
 };
 
-/// A setting that differs. `at_once`: sixfoldd and the proxy alone go by it, and both are told;
-/// everything else reads its settings when it starts.
+/// Describes a setting whose value has changed, and when the change takes effect.
 struct SettingChange {
   std::string name;
+  /// True if sixfoldd and the proxy, its only users, apply it without a restart. Otherwise each
+  /// process reads it at its next start.
   bool at_once = false;
-  bool instances = false;  // they are among those that read it when they start
+  bool instances = false;  // True if instances must restart to apply it.
 };
+/// Returns the settings that differ between `from` and `to`.
 std::vector<SettingChange> ChangedSettings(const ClusterSettings& from, const ClusterSettings& to);
 
+/// Holds the validated configuration of one cluster.
 struct ClusterConfig {
   std::string id;
   std::string master_user;
   std::string master_password;
-  // Aurora's: every client knows it. Or caching_sha2_password.
+  /// The master user's authentication plugin: mysql_native_password, which Aurora uses and every
+  /// client supports, or caching_sha2_password.
   std::string master_auth_plugin = "mysql_native_password";
   std::string data_dir;
-  std::string log_dir;            // empty: data_dir/log
-  std::vector<HostConfig> hosts;  // empty: everything is on this machine
-  std::string this_host;          // SelectHost(): one of them
-  TlsFiles tls;                   // of several hosts
-  EtcdConfig etcd;                // of several hosts
-  ListenAddress metrics;          // for Prometheus; without a host or path: nowhere
-  ListenAddress console;          // page and API for people; without a host or path: nowhere
-  std::vector<AzConfig> azs;      // exactly three
+  std::string log_dir;            // Empty means <data_dir>/log.
+  std::vector<HostConfig> hosts;  // Empty for a single-host cluster.
+  std::string this_host;          // The local host's name, set by SelectHost().
+  TlsFiles tls;                   // Only for a multi-host cluster.
+  EtcdConfig etcd;                // Only for a multi-host cluster.
+  ListenAddress metrics;          // The Prometheus address; disabled if it has no host or path.
+  /// The address of the web console and its API; disabled if it has no host or path.
+  ListenAddress console;
+  std::vector<AzConfig> azs;  // Exactly three.
   std::vector<InstanceConfig> instances;
   std::vector<EndpointConfig> endpoints;
-  TextMap parameters;  // system variables of all instances
+  TextMap parameters;  // System variables for all instances.
   TextMap tags;
   std::optional<AutoScalingConfig> auto_scaling;
   std::optional<MaintenanceWindow> maintenance_window;
   ClusterSettings settings;
 
+  /// The Find functions return null if there is no entry with that name.
   const AzConfig* FindAz(std::string_view name) const;
   const InstanceConfig* FindInstance(std::string_view instance_id) const;
   const HostConfig* FindHost(std::string_view name) const;
   const EndpointConfig* FindEndpoint(std::string_view name) const;
 
-  /// Says which of the hosts this one is; empty: the one with the system's host name. For a cluster
-  /// on one machine there is nothing to say.
+  /// Sets `this_host` to `name`, or to the system's host name if `name` is empty. Returns
+  /// InvalidArgument if the cluster has no such host. For a single-host cluster, `name` must be
+  /// empty.
   Status SelectHost(const std::string& name);
   bool several_hosts() const { return !hosts.empty(); }
+  /// Returns the name of the instance's host, or an empty string in a single-host cluster.
   std::string HostOf(const InstanceConfig& instance) const;
-  /// With what its size class says.
+  /// Returns the cluster's settings with the limits of the instance's size class applied.
   ClusterSettings SettingsOf(const InstanceConfig& instance) const;
   bool IsLocal(const AzConfig& az) const { return az.host == this_host; }
   bool IsLocal(const InstanceConfig& instance) const { return HostOf(instance) == this_host; }
   std::vector<std::string> HostNames() const;
-  /// Where its storage daemon is reached from this host: a Unix socket, or TLS to another host.
+  /// Returns the address at which this host reaches the AZ's storage daemon: a Unix socket if it is
+  /// local, and a TLS address otherwise.
   std::string StorageAddress(const AzConfig& az) const;
-  /// Where a daemon of this host listens for the other hosts; empty on one machine.
+  /// Returns the address at which the AZ's storage daemon listens for other hosts, or an empty
+  /// string in a single-host cluster.
   std::string StorageTlsAddress(const AzConfig& az) const;
-  /// Where the other hosts' proxies reach an instance: "host:port".
+  /// Returns the "host:port" at which the proxies of other hosts reach the instance. Requires a
+  /// multi-host cluster.
   std::string RelayAddress(const InstanceConfig& instance) const;
 
   std::string RunDir() const { return data_dir + "/run"; }
   std::string LogDir() const { return log_dir.empty() ? data_dir + "/log" : log_dir; }
   std::string ControlDir() const { return data_dir + "/control"; }
-  /// The YAML as it was applied last: what sixfoldd's children read, whatever is being edited.
+  /// Returns the path of the last applied version of the configuration file. The processes that
+  /// sixfoldd starts read this file, so edits that are not yet applied do not affect them.
   std::string AppliedConfigFile() const { return ControlDir() + "/sixfold.yaml"; }
   std::string TmpDir() const { return data_dir + "/tmp"; }
   std::string StorageSocket(std::string_view az) const;         // run/storage-<az>.sock
@@ -239,34 +273,44 @@ struct ClusterConfig {
   std::string ProxyControlSocket() const { return RunDir() + "/proxy.control.sock"; }
   std::string ApiSocket() const { return RunDir() + "/api.sock"; }
   std::string TopologyFile() const { return RunDir() + "/topology"; }
+  /// Returns <LogDir()>/<program>-<name>.log, or <LogDir()>/<program>.log if `name` is empty.
   std::string LogFile(std::string_view program, std::string_view name) const;
-  /// Where copy 0 or 1 of the AZ lives: <mount>/sixfold-<cluster>/copy-<n>
+  /// Returns the directory of copy `n` (0 or 1) of the AZ: <mount>/sixfold-<cluster>/copy-<n>.
   std::string CopyDir(const AzConfig& az, uint32_t n) const;
 };
 
-/// What this host shows to the others; null for a cluster on one machine.
+/// Loads and verifies this host's TLS certificate, after SelectHost() has been called. Returns null
+/// for a single-host cluster.
 StatusOr<std::unique_ptr<TlsIdentity>> LoadTlsIdentity(const ClusterConfig& cluster);
 
+/// Holds a parsed configuration file.
 struct Config {
-  std::string path;  // absolute
+  std::string path;  // Absolute if the file was read by LoadConfig().
   std::string text;
   std::vector<ClusterConfig> clusters;
   std::vector<std::string> warnings;
 
-  /// The cluster of that id; "" means the only one.
+  /// Returns the cluster with this ID, or NotFound. An empty ID selects the only cluster, and
+  /// returns InvalidArgument if there are several.
   StatusOr<ClusterConfig> Cluster(std::string_view id) const;
 };
 
-/// The YAML of an installed package, for programs that are told no other.
+/// The configuration file of an installed package, which programs use if no other is specified.
 inline constexpr char kInstalledConfig[] = "/etc/sixfold/sixfold.yaml";
 
-/// What happens where a master_password_file is named and not there yet. The first start makes one
-/// up; whoever has no use for the password ignores it, also where it must not be read.
+/// Selects what happens if `master_password_file` names a file that does not exist.
+/// - kRefuse returns an error.
+/// - kCreate generates a password and writes the file. The first start of a cluster uses it.
+/// - kIgnore leaves the password empty, also if the file is unreadable. Programs that do not need
+///   the password use it.
 enum class MissingPassword { kRefuse, kCreate, kIgnore };
 
+/// Reads and validates a configuration file. Returns NotFound if it cannot be read, and
+/// InvalidArgument for the first error in it.
 StatusOr<Config> LoadConfig(const std::string& path,
                             MissingPassword missing = MissingPassword::kRefuse);
-/// The same from text; `path` is for messages and relative paths count from `base_dir`.
+/// Parses and validates the text of a configuration file. `path` is used in messages, and relative
+/// paths are resolved against `base_dir`. Returns InvalidArgument for the first error.
 StatusOr<Config> ParseConfig(std::string_view text, const std::string& path,
                              const std::string& base_dir,
                              MissingPassword missing = MissingPassword::kRefuse);

@@ -1,4 +1,5 @@
-// Reads and checks the YAML (see cluster_config.h). Every Error() carries file, line and key.
+// Parses and validates the configuration file (see cluster_config.h). Every error names the file,
+// the line and the key.
 #include <yaml-cpp/yaml.h>
 
 #include <charconv>
@@ -16,12 +17,13 @@ namespace sixfold {
 namespace {
 
 constexpr size_t kMaxUnixPath = 107;
-// Of several hosts, where no `port` is given; one more for each AZ and instance.
+// The default ports in a multi-host cluster. Each further AZ or instance gets the next port.
 constexpr size_t kFirstStoragePort = 7401;
 constexpr size_t kFirstRelayPort = 7411;
 constexpr size_t kMaxParameterBytes = 4096;
 constexpr size_t kMaxTagBytes = 256;
 
+/// Converts a parsed document into a Config, with one method for each section.
 class ConfigParser : private YamlReader {
  public:
   ConfigParser(std::string file, std::string base_dir, MissingPassword missing)
@@ -91,9 +93,9 @@ StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
   for (const Place& entry : entries) {
     ASSIGN_OR_RETURN(ClusterConfig cluster, Cluster(entry));
     for (const ClusterConfig& other : config.clusters) {
-      if (other.id == cluster.id) return Expected(Key(entry, "id"), "an id no other cluster has");
+      if (other.id == cluster.id) return Expected(Key(entry, "id"), "a unique cluster id");
       if (other.data_dir == cluster.data_dir)
-        return Expected(Key(entry, "data_dir"), "a directory no other cluster has");
+        return Expected(Key(entry, "data_dir"), "a directory that no other cluster uses");
     }
     config.clusters.push_back(std::move(cluster));
   }
@@ -106,7 +108,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Place& place) {
       place, {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
               "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "azs",
               "instances", "endpoints", "parameters", "tags", "settings",
-              // What it does by itself.
+              // Changes that sixfoldd makes automatically.
               "auto_scaling", "maintenance_window"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(place, "id", "the cluster's id"));
@@ -160,7 +162,7 @@ Status ConfigParser::MasterPassword(const Place& place, ClusterConfig* cluster) 
     SystemRandom random;
     password = CreatePasswordFile(name, random);
     if (password.ok())
-      warnings_.push_back(fmt::format("cluster {}: made up a password for {} and wrote it to {}",
+      warnings_.push_back(fmt::format("cluster {}: generated a password for {} and wrote it to {}",
                                       cluster->id, cluster->master_user, name));
   }
   if (missing_password_ == MissingPassword::kIgnore && !password.ok()) return OkStatus();
@@ -186,12 +188,13 @@ Status ConfigParser::Hosts(const Place& place, ClusterConfig* cluster) {
   if (!Key(place, "hosts").node.IsDefined()) {
     for (const char* key : {"tls", "etcd"})
       if (const Place at = Key(place, key); at.node.IsDefined())
-        return Error(at, "expected only where there are hosts");
+        return Error(at, "allowed only in a multi-host cluster; remove it, or add a hosts list");
     return OkStatus();
   }
   ASSIGN_OR_RETURN(const auto entries, List(place, "hosts", "a list of hosts"));
   if (entries.size() < 2)
-    return Error(Key(place, "hosts"), "expected two hosts or more (or none: one machine), found {}",
+    return Error(Key(place, "hosts"),
+                 "expected at least two hosts, found {}; omit hosts for a single-host cluster",
                  entries.size());
   for (const Place& entry : entries) {
     ASSIGN_OR_RETURN(HostConfig host, Host(entry, *cluster));
@@ -204,21 +207,23 @@ Status ConfigParser::Hosts(const Place& place, ClusterConfig* cluster) {
 StatusOr<HostConfig> ConfigParser::Host(const Place& place, const ClusterConfig& cluster) {
   RETURN_IF_ERROR(CheckMap(place, {"name", "address", "port"}));
   HostConfig host;
-  ASSIGN_OR_RETURN(host.name, Id(place, "name", "the host's name, as in its certificate"));
-  ASSIGN_OR_RETURN(host.address, Text(place, "address", "an address the other hosts reach"));
+  ASSIGN_OR_RETURN(host.name, Id(place, "name", "the host name used in its certificate"));
+  ASSIGN_OR_RETURN(host.address, Text(place, "address",
+                                      "an IP address or DNS name that the other hosts can reach"));
   if (const Place port = Key(place, "port"); port.node.IsDefined()) {
     ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
     host.port = static_cast<uint16_t>(value);
   }
   if (cluster.FindHost(host.name) != nullptr)
-    return Expected(Key(place, "name"), "a name no other host has");
+    return Expected(Key(place, "name"), "a unique host name");
   return host;
 }
 
 Status ConfigParser::Tls(const Place& place, ClusterConfig* cluster) {
   const Place tls = Key(place, "tls");
   if (!tls.node.IsDefined())
-    return Missing(place, "tls", "ca, cert and key: what hosts talk is protected by TLS");
+    return Missing(place, "tls",
+                   "a mapping with ca, cert and key, because hosts communicate over TLS");
   RETURN_IF_ERROR(CheckMap(tls, {"ca", "cert", "key"}));
   const std::pair<const char*, std::string*> files[] = {
       {"ca", &cluster->tls.ca}, {"cert", &cluster->tls.cert}, {"key", &cluster->tls.key}};
@@ -231,10 +236,12 @@ Status ConfigParser::Tls(const Place& place, ClusterConfig* cluster) {
 
 Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
   const Place etcd = Key(place, "etcd");
-  if (!etcd.node.IsDefined()) return Missing(place, "etcd", "endpoints: several hosts agree by it");
+  if (!etcd.node.IsDefined())
+    return Missing(place, "etcd",
+                   "a mapping with endpoints, because hosts elect their leader through etcd");
   RETURN_IF_ERROR(CheckMap(etcd, {"endpoints", "lease_s"}));
-  ASSIGN_OR_RETURN(const auto entries, List(etcd, "endpoints", "a list of http://host:port"));
-  if (entries.empty()) return Expected(Key(etcd, "endpoints"), "at least one http://host:port");
+  ASSIGN_OR_RETURN(const auto entries, List(etcd, "endpoints", "a list of http://host:port URLs"));
+  if (entries.empty()) return Expected(Key(etcd, "endpoints"), "at least one http://host:port URL");
   for (const Place& entry : entries) {
     const std::string text = entry.node.IsScalar() ? entry.node.Scalar() : "";
     const size_t colon = text.rfind(':');
@@ -242,7 +249,9 @@ Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
     if (text.starts_with("http://") && colon > 7)
       std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
     if (port == 0)
-      return Expected(entry, "http://host:port (etcd on this host or in a network of trust)");
+      return Expected(entry,
+                      "http://host:port (HTTPS is not supported; run etcd on this host or on a "
+                      "trusted network)");
     cluster->etcd.endpoints.push_back(text.substr(7));
   }
   if (const Place lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
@@ -251,7 +260,8 @@ Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
   return OkStatus();
 }
 
-/// Each of a host's daemons needs a port of its own; endpoints are seen to when they are opened.
+/// Verifies that the daemons of each host use distinct ports. Conflicts with the ports of endpoints
+/// are detected when those are opened.
 Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
   std::map<std::pair<std::string, uint16_t>, std::string> taken;
   const auto take = [&](const char* list, size_t at, const std::string& host, uint16_t port,
@@ -259,7 +269,7 @@ Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
     const auto [entry, fresh] = taken.try_emplace({host, port}, who);
     if (fresh) return OkStatus();
     return Error(Place{place.node[list][at], fmt::format("{}.{}[{}]", place.path, list, at)},
-                 "expected a port of its own, found {}, which {} has on host {}", port,
+                 "port {} is already used by {} on host {}; choose another port", port,
                  entry->second, host);
   };
   if (!cluster.several_hosts()) return OkStatus();
@@ -273,12 +283,14 @@ Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
   return OkStatus();
 }
 
-/// `port` of an AZ or an instance, which only several hosts need.
+/// Parses the `port` of an AZ or an instance, which only a multi-host cluster may set. If it is
+/// absent, returns `default_port` in a multi-host cluster and 0 otherwise.
 StatusOr<uint16_t> ConfigParser::Port(const Place& place, const ClusterConfig& cluster,
                                       size_t otherwise) {
   const Place port = Key(place, "port");
   if (!port.node.IsDefined()) return static_cast<uint16_t>(cluster.several_hosts() ? otherwise : 0);
-  if (!cluster.several_hosts()) return Error(port, "expected only where there are hosts");
+  if (!cluster.several_hosts())
+    return Error(port, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
   return static_cast<uint16_t>(value);
 }
@@ -291,10 +303,10 @@ Status ConfigParser::Azs(const Place& place, ClusterConfig* cluster) {
   for (const Place& entry : entries) {
     ASSIGN_OR_RETURN(AzConfig az, Az(entry, *cluster));
     if (az.mounts.size() == 1)
-      warnings_.push_back(
-          fmt::format("{}:{}: {}: AZ {} has one mount: both of its copies live on {}, and one disk "
-                      "lost takes both",
-                      file(), entry.node.Mark().line + 1, entry.path, az.name, az.mounts[0]));
+      warnings_.push_back(fmt::format(
+          "{}:{}: {}: AZ {} has only one mount, so both of its copies are stored in {} and "
+          "one disk failure loses both; add a second mount on another disk",
+          file(), entry.node.Mark().line + 1, entry.path, az.name, az.mounts[0]));
     cluster->azs.push_back(std::move(az));
   }
   return OkStatus();
@@ -304,14 +316,13 @@ StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& clu
   RETURN_IF_ERROR(CheckMap(place, {"name", "mounts", "host", "port"}));
   AzConfig az;
   ASSIGN_OR_RETURN(az.name, Id(place, "name", "the AZ's name"));
-  if (cluster.FindAz(az.name) != nullptr)
-    return Expected(Key(place, "name"), "a name no other AZ has");
+  if (cluster.FindAz(az.name) != nullptr) return Expected(Key(place, "name"), "a unique AZ name");
   if (cluster.several_hosts()) {
-    ASSIGN_OR_RETURN(az.host, Text(place, "host", "the name of one of the hosts"));
+    ASSIGN_OR_RETURN(az.host, Text(place, "host", "the name of a host listed under hosts"));
     if (cluster.FindHost(az.host) == nullptr)
-      return Expected(Key(place, "host"), "the name of one of the hosts");
+      return Expected(Key(place, "host"), "the name of a host listed under hosts");
   } else if (const Place host = Key(place, "host"); host.node.IsDefined()) {
-    return Error(host, "expected only where there are hosts");
+    return Error(host, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   }
   ASSIGN_OR_RETURN(az.port, Port(place, cluster, kFirstStoragePort + cluster.azs.size()));
   ASSIGN_OR_RETURN(const auto entries, List(place, "mounts", "a list of one or two directories"));
@@ -325,12 +336,13 @@ StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& clu
     for (const AzConfig& other : cluster.azs)
       taken |= other.host == az.host &&
                std::find(other.mounts.begin(), other.mounts.end(), mount) != other.mounts.end();
-    if (taken) return Expected(entry, "a directory no other mount names");
+    if (taken) return Expected(entry, "a directory that is not already used as a mount");
     az.mounts.push_back(mount);
   }
   return az;
 }
 
+/// Parses an optional mapping of names to scalar values, each at most `max_bytes` long.
 StatusOr<TextMap> ConfigParser::Texts(const Place& parent, const char* key, size_t most_bytes) {
   TextMap texts;
   const Place map = Key(parent, key);
@@ -340,16 +352,18 @@ StatusOr<TextMap> ConfigParser::Texts(const Place& parent, const char* key, size
     const std::string name = entry.first.Scalar();
     const Place at{entry.second, map.path + "." + name};
     if (name.empty() || name.size() > most_bytes)
-      return Error(map, "expected names of 1 to {} characters, found {}", most_bytes, name.size());
+      return Error(map, "expected names of 1 to {} characters, found one of {}", most_bytes,
+                   name.size());
     if (!entry.second.IsScalar() || entry.second.Scalar().size() > most_bytes)
       return Expected(at, fmt::format("a value of at most {} characters", most_bytes));
     if (!texts.emplace(name, entry.second.Scalar()).second)
-      return Error(at, "given twice; expected once");
+      return Error(at, "duplicate key; specify it only once");
   }
   return texts;
 }
 
-/// Which system variables there are, and what they may be, is known to the instances alone.
+/// Parses `parameters` and checks only the syntax of the names. The instances alone know which
+/// system variables exist and which values they accept.
 StatusOr<TextMap> ConfigParser::Parameters(const Place& parent) {
   ASSIGN_OR_RETURN(TextMap parameters, Texts(parent, "parameters", kMaxParameterBytes));
   const auto belongs = [](char c) {
@@ -358,7 +372,8 @@ StatusOr<TextMap> ConfigParser::Parameters(const Place& parent) {
   for (const auto& [name, value] : parameters)
     if (!std::all_of(name.begin(), name.end(), belongs))
       return Error(Key(parent, "parameters"),
-                   "expected names of system variables (small letters, digits, _), found \"{}\"",
+                   "expected system variable names (lowercase letters, digits and underscores), "
+                   "found \"{}\"",
                    name);
   return parameters;
 }
@@ -381,7 +396,7 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Place& place, const Cluste
   InstanceConfig instance;
   ASSIGN_OR_RETURN(instance.id, Id(place, "id", "the instance's id"));
   if (cluster.FindInstance(instance.id) != nullptr || instance.id == "proxy")
-    return Expected(Key(place, "id"), "an id no other instance has (and not \"proxy\")");
+    return Expected(Key(place, "id"), "a unique instance id (\"proxy\" is reserved)");
   ASSIGN_OR_RETURN(instance.az, Text(place, "az", "the name of an AZ of this cluster"));
   if (cluster.FindAz(instance.az) == nullptr)
     return Expected(Key(place, "az"), "the name of an AZ of this cluster");
@@ -405,11 +420,11 @@ Status ConfigParser::Endpoints(const Place& place, ClusterConfig* cluster) {
     ASSIGN_OR_RETURN(EndpointConfig endpoint, Endpoint(entry, *cluster));
     for (const EndpointConfig& other : cluster->endpoints) {
       if (other.name == endpoint.name)
-        return Expected(Key(entry, "name"), "a name no other endpoint has");
+        return Expected(Key(entry, "name"), "a unique endpoint name");
       const bool picked = other.listen.unix_path.empty() && other.listen.port == 0;
       if (other.listen == endpoint.listen && !picked)
         return Error(Key(entry, "listen"),
-                     "expected an address of its own, found {}, which endpoint {} has",
+                     "address {} is already used by endpoint {}; choose another address",
                      other.listen.ToString(), other.name);
     }
     cluster->endpoints.push_back(std::move(endpoint));
@@ -454,7 +469,7 @@ StatusOr<EndpointRole> ConfigParser::Role(const Place& place) {
 }
 
 StatusOr<ListenAddress> ConfigParser::Listen(const Place& parent, const char* key) {
-  const std::string_view what = "\"host:port\" (port 0: any free one) or \"unix:/path\"";
+  const std::string_view what = "\"host:port\" (port 0 picks a free port) or \"unix:/path\"";
   ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
   ListenAddress address;
   if (text.starts_with("unix:")) {
@@ -475,15 +490,18 @@ StatusOr<ListenAddress> ConfigParser::Listen(const Place& parent, const char* ke
   return address;
 }
 
+/// Parses the keys that select an endpoint's instances: `members`, `exclude`, `role` and
+/// `instance`.
 Status ConfigParser::Rule(const Place& place, const ClusterConfig& cluster,
                           EndpointConfig* endpoint) {
   const Place members = Key(place, "members"), exclude = Key(place, "exclude"),
               role = Key(place, "role"), instance = Key(place, "instance");
   const bool custom = endpoint->type == EndpointType::kCustom;
   for (const Place& key : {members, exclude, role})
-    if (key.node.IsDefined() && !custom) return Error(key, "expected only where type is custom");
+    if (key.node.IsDefined() && !custom)
+      return Error(key, "allowed only for an endpoint of type custom");
   if (instance.node.IsDefined() && endpoint->type != EndpointType::kInstance)
-    return Error(instance, "expected only where type is instance");
+    return Error(instance, "allowed only for an endpoint of type instance");
   if (endpoint->type == EndpointType::kInstance) {
     ASSIGN_OR_RETURN(endpoint->instance,
                      Text(place, "instance", "the id of an instance of this cluster"));
@@ -518,7 +536,7 @@ Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& clus
   const Place weights = Key(place, "weights");
   if (!weights.node.IsDefined()) return OkStatus();
   if (endpoint->balancing != Balancing::kWeighted)
-    return Error(weights, "expected only where balancing is weighted");
+    return Error(weights, "allowed only with balancing: weighted");
   if (!weights.node.IsMap()) return Expected(weights, "a mapping of instance id to weight");
   for (const auto& entry : weights.node) {
     const Place at{entry.second, weights.path + "." + entry.first.Scalar()};
@@ -530,7 +548,7 @@ Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& clus
   return OkStatus();
 }
 
-/// What sixfoldd changes by itself.
+/// Parses `auto_scaling` and `maintenance_window`.
 Status ConfigParser::Upkeep(const Place& place, ClusterConfig* cluster) {
   const Place scaling = Key(place, "auto_scaling"), window = Key(place, "maintenance_window");
   if (scaling.node.IsDefined()) {
@@ -540,10 +558,11 @@ Status ConfigParser::Upkeep(const Place& place, ClusterConfig* cluster) {
   if (window.node.IsScalar())
     cluster->maintenance_window = ParseMaintenanceWindow(window.node.Scalar());
   if (cluster->maintenance_window) return OkStatus();
-  return Expected(window,
-                  "a weekly time of at least 30 minutes, in UTC, like \"sun:03:00-sun:04:00\"");
+  return Expected(
+      window, "a weekly UTC time range of at least 30 minutes, such as \"sun:03:00-sun:04:00\"");
 }
 
+/// Verifies that `data_dir` is short enough for the paths of the Unix sockets in it.
 Status ConfigParser::SocketPaths(const Place& place, const ClusterConfig& cluster) {
   std::string longest = cluster.ProxyControlSocket();
   for (const AzConfig& az : cluster.azs) {
@@ -556,7 +575,8 @@ Status ConfigParser::SocketPaths(const Place& place, const ClusterConfig& cluste
   }
   if (longest.size() <= kMaxUnixPath) return OkStatus();
   return Error(Key(place, "data_dir"),
-               "expected a shorter path: the socket {} has {} characters and the system allows {}",
+               "expected a shorter path: the socket path {} would have {} characters, but the "
+               "system limit is {}",
                longest, longest.size(), kMaxUnixPath);
 }
 
@@ -569,7 +589,7 @@ StatusOr<Config> ParseConfig(std::string_view text, const std::string& path,
     if (config.ok()) config->text = text;
     return config;
   } catch (const YAML::Exception& error) {
-    return InvalidArgument("{}:{}: expected YAML: {}", path, error.mark.line + 1, error.msg);
+    return InvalidArgument("{}:{}: invalid YAML: {}", path, error.mark.line + 1, error.msg);
   }
 }
 
@@ -580,7 +600,7 @@ StatusOr<Config> LoadConfig(const std::string& path, MissingPassword missing) {
   std::ifstream stream(absolute);
   std::ostringstream text;
   if (stream) text << stream.rdbuf();
-  if (!stream) return NotFound("{}: cannot be read: {}", path, std::strerror(errno));
+  if (!stream) return NotFound("cannot read configuration file {}: {}", path, std::strerror(errno));
   auto config = ParseConfig(text.view(), path, base_dir, missing);
   if (!config.ok()) return config;
   config->path = absolute;

@@ -35,7 +35,7 @@ constexpr std::string_view kSample = R"(clusters:
     settings: {segment_bytes: 1048576, kill_old_writer: false}
 )";
 
-/// The sample with one stretch of text replaced.
+/// Returns the sample with the first occurrence of `from` replaced by `to`.
 std::string With(std::string_view from, std::string_view to) {
   std::string text(kSample);
   const size_t at = text.find(from);
@@ -80,7 +80,7 @@ TEST(ClusterConfig, NamesFileLineKeyAndExpectation) {
   EXPECT_THAT(ErrorOf(With("127.0.0.1:3307", "127.0.0.1:70000")),
               HasSubstr("c.yaml:16: clusters[0].endpoints[1].listen"));
   EXPECT_THAT(ErrorOf(With("127.0.0.1:3307", "127.0.0.1:3306")),
-              HasSubstr("which endpoint demo has"));
+              HasSubstr("already used by endpoint demo"));
   EXPECT_THAT(ErrorOf(With("    master_user: admin\n", "")),
               HasSubstr("clusters[0].master_user: missing"));
   EXPECT_THAT(ErrorOf(With("    master_user: admin\n",
@@ -96,10 +96,10 @@ TEST(ClusterConfig, RefusesUnknownAndRepeatedKeys) {
           "c.yaml:11: clusters[0].instances[0].teir: unknown key; expected one of id, az, tier"));
   EXPECT_THAT(ErrorOf(With("segment_bytes", "segmnt_bytes")),
               HasSubstr("settings.segmnt_bytes: unknown key"));
-  EXPECT_THAT(ErrorOf(With("tier: 0", "tier: 0, tier: 1")), HasSubstr("given twice"));
+  EXPECT_THAT(ErrorOf(With("tier: 0", "tier: 0, tier: 1")), HasSubstr("duplicate key"));
   EXPECT_THAT(
       ErrorOf(With("kill_old_writer: false", "kill_old_writer: false, segment_bytes: 1048576")),
-      HasSubstr("settings.segment_bytes: given twice"));
+      HasSubstr("settings.segment_bytes: duplicate key"));
 }
 
 TEST(ClusterConfig, OsMetricsComeInAurorasIntervals) {
@@ -127,7 +127,7 @@ TEST(ClusterConfig, ChecksEndpointRules) {
               HasSubstr("c.yaml:17: clusters[0].endpoints[2].role: expected reader or any, found "
                         "\"writer\""));
   EXPECT_THAT(ErrorOf(With("type: reader", "type: reader, role: reader")),
-              HasSubstr("endpoints[1].role: expected only where type is custom"));
+              HasSubstr("endpoints[1].role: allowed only for an endpoint of type custom"));
   const auto config =
       ParseConfig(With("members: [db-3]", "members: [db-3], role: reader"), "c.yaml", "/base");
   ASSERT_TRUE(config.ok()) << ToString(config.status());
@@ -135,15 +135,15 @@ TEST(ClusterConfig, ChecksEndpointRules) {
 }
 
 TEST(ClusterConfig, AllowsSoManyCustomEndpoints) {
-  std::string more;  // beside the one of the sample
+  std::string more;  // In addition to the one in the sample.
   for (int i = 2; i <= 6; ++i)
     more += fmt::format(
         "      - {{name: custom-{}, type: custom, listen: \"127.0.0.1:0\", exclude: []}}\n", i);
   const std::string place = "    settings: {";
   EXPECT_THAT(ErrorOf(With(place, more + place)),
               HasSubstr("c.yaml:23: clusters[0].endpoints[8]: expected at most 5 endpoints of type "
-                        "custom, and custom-6 is one more; max_custom_endpoints under settings "
-                        "raises the limit"));
+                        "custom, but custom-6 exceeds that limit; to allow more, raise "
+                        "settings.max_custom_endpoints"));
   const auto raised =
       ParseConfig(With(place, more + place + "max_custom_endpoints: 6, "), "c.yaml", "/base");
   EXPECT_TRUE(raised.ok()) << ToString(raised.status());
@@ -179,7 +179,7 @@ TEST(ClusterConfig, RefusesParametersAndClassesOfAWrongForm) {
       error("parameters: {back_log: [1]}"),
       HasSubstr("c.yaml:11: clusters[0].instances[0].parameters.back_log: expected a value"));
   EXPECT_THAT(error("parameters: {back_log: }"), HasSubstr("found nothing"));
-  EXPECT_THAT(error("parameters: {back_log: 1, back_log: 2}"), HasSubstr("given twice"));
+  EXPECT_THAT(error("parameters: {back_log: 1, back_log: 2}"), HasSubstr("duplicate key"));
   EXPECT_THAT(error("parameters: {Back-Log: 1}"), HasSubstr("found \"Back-Log\""));
   EXPECT_THAT(error("class: db.huge"), HasSubstr("expected one of db.t.small, db.t.medium"));
   EXPECT_THAT(error("class: [db.t.small]"), HasSubstr("found a list"));
@@ -215,13 +215,14 @@ TEST(ClusterConfig, SaysWhatIsWrongWithAutoScalingAndTheWindow) {
               HasSubstr("metric: expected cpu or connections, found \"load\""));
   EXPECT_THAT(error("auto_scaling: {max: 5, metric: cpu}"), HasSubstr("target: missing"));
   EXPECT_THAT(error("auto_scaling: {min: 3, max: 2, metric: cpu, target: 60}"),
-              HasSubstr("max: expected at least min, which is 3, found 2"));
+              HasSubstr("max: expected at least the value of min (3), found 2"));
   EXPECT_THAT(error("auto_scaling: {max: 2, metric: cpu, target: 60, class: db.huge}"),
               HasSubstr("class: expected one of db.t.small"));
   EXPECT_THAT(error("auto_scaling: on"), HasSubstr("expected a mapping, found \"on\""));
-  EXPECT_THAT(error("maintenance_window: sun:03:00-sun:03:10"),
-              HasSubstr("c.yaml:20: clusters[0].maintenance_window: expected a weekly time of at "
-                        "least 30 minutes, in UTC, like \"sun:03:00-sun:04:00\", found"));
+  EXPECT_THAT(
+      error("maintenance_window: sun:03:00-sun:03:10"),
+      HasSubstr("c.yaml:20: clusters[0].maintenance_window: expected a weekly UTC time range of "
+                "at least 30 minutes, such as \"sun:03:00-sun:04:00\", found"));
   EXPECT_THAT(error("maintenance_window: [sun]"), HasSubstr("found a list"));
 }
 
@@ -230,14 +231,14 @@ TEST(ClusterConfig, WarnsOfOneMountAndWantsThreeAzs) {
       With("[./var/az-b/disk1, ./var/az-b/disk2]", "[./var/az-b/disk1]"), "c.yaml", "/base");
   ASSERT_TRUE(config.ok());
   ASSERT_THAT(config->warnings, SizeIs(1));
-  EXPECT_THAT(config->warnings[0], HasSubstr("az-b has one mount"));
+  EXPECT_THAT(config->warnings[0], HasSubstr("az-b has only one mount"));
   EXPECT_EQ(config->clusters[0].CopyDir(config->clusters[0].azs[1], 1),
             "/base/var/az-b/disk1/sixfold-demo/copy-1");
   EXPECT_THAT(
       ErrorOf(With("      - {name: az-b, mounts: [./var/az-b/disk1, ./var/az-b/disk2]}\n", "")),
       HasSubstr("expected exactly 3 AZs"));
   EXPECT_THAT(ErrorOf(With("az-b/disk2", "az-b/disk1")),
-              HasSubstr("a directory no other mount names"));
+              HasSubstr("a directory that is not already used as a mount"));
 }
 
 TEST(ClusterConfig, MakesUpAPasswordOnceWhereItMay) {
@@ -296,7 +297,7 @@ constexpr std::string_view kThreeHosts = R"(clusters:
       - {name: demo, type: cluster, listen: "0.0.0.0:3306"}
 )";
 
-/// The same with one stretch of text replaced.
+/// Returns the three-host sample with the first occurrence of `from` replaced by `to`.
 std::string Hosts(std::string_view from, std::string_view to) {
   std::string text(kThreeHosts);
   const size_t at = text.find(from);
@@ -325,7 +326,7 @@ TEST(ClusterConfig, ReadsSeveralHosts) {
   EXPECT_EQ(cluster.RelayAddress(cluster.instances[0]), "10.77.0.1:7411");
   EXPECT_EQ(cluster.RelayAddress(cluster.instances[1]), "10.77.0.2:9001");
   EXPECT_THAT(std::string(MessageOf(cluster.SelectHost("host-x"))),
-              HasSubstr("has the hosts host-a, host-b, host-c"));
+              HasSubstr("its hosts are host-a, host-b, host-c"));
   ClusterConfig one_machine = ParseConfig(kSample, "c.yaml", "/base")->clusters[0];
   EXPECT_TRUE(one_machine.SelectHost("").ok());
   EXPECT_FALSE(one_machine.SelectHost("host-a").ok());
@@ -336,7 +337,8 @@ TEST(ClusterConfig, ReadsSeveralHosts) {
 TEST(ClusterConfig, SeveralHostsNeedAllOfIt) {
   EXPECT_THAT(
       ErrorOf(Hosts("host: host-b", "host: host-x")),
-      HasSubstr("c.yaml:14: clusters[0].azs[1].host: expected the name of one of the hosts"));
+      HasSubstr(
+          "c.yaml:14: clusters[0].azs[1].host: expected the name of a host listed under hosts"));
   EXPECT_THAT(ErrorOf(Hosts("host: host-b, ", "")),
               HasSubstr("c.yaml:14: clusters[0].azs[1].host: missing"));
   EXPECT_THAT(ErrorOf(Hosts(", key: tls/host.key", "")),
@@ -344,19 +346,18 @@ TEST(ClusterConfig, SeveralHostsNeedAllOfIt) {
   EXPECT_THAT(ErrorOf(Hosts("http://127.0.0.1:2379", "https://127.0.0.1:2379")),
               HasSubstr("c.yaml:11: clusters[0].etcd.endpoints[0]: expected http://host:port"));
   EXPECT_THAT(ErrorOf(Hosts("port: 9000", "port: 7400")),
-              HasSubstr("c.yaml:15: clusters[0].azs[2]: expected a port of its own, found 7400, "
-                        "which sixfoldd has on host host-c"));
+              HasSubstr("c.yaml:15: clusters[0].azs[2]: port 7400 is already used by sixfoldd on "
+                        "host host-c"));
   EXPECT_THAT(ErrorOf(Hosts("10.77.0.2, port: 7500", "10.77.0.2, port: 0")),
               HasSubstr("c.yaml:8: clusters[0].hosts[1].port"));
-  EXPECT_THAT(ErrorOf(Hosts("name: host-b", "name: host-a")),
-              HasSubstr("a name no other host has"));
+  EXPECT_THAT(ErrorOf(Hosts("name: host-b", "name: host-a")), HasSubstr("a unique host name"));
   EXPECT_THAT(
       ErrorOf(Hosts("    tls: {ca: tls/ca.pem, cert: tls/host.pem, key: tls/host.key}\n", "")),
       HasSubstr("clusters[0].tls: missing"));
   EXPECT_THAT(ErrorOf(With("    azs:\n", "    tls: {ca: a, cert: b, key: c}\n    azs:\n")),
-              HasSubstr("clusters[0].tls: expected only where there are hosts"));
+              HasSubstr("clusters[0].tls: allowed only in a multi-host cluster"));
   EXPECT_THAT(ErrorOf(With("tier: 0", "tier: 0, port: 1")),
-              HasSubstr("expected only where there are hosts"));
+              HasSubstr("allowed only in a multi-host cluster"));
 }
 
 TEST(ClusterConfig, SaysWhereTheYamlItselfIsBroken) {

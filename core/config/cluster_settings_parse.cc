@@ -12,7 +12,7 @@ struct NumberSetting {
   uint64_t ClusterSettings::*member;
   uint64_t least;
   uint64_t most = UINT64_MAX;
-  bool at_once = false;  // as in SettingChange …
+  bool at_once = false;  // See SettingChange for this field and the next.
   bool instances = false;
 };
 constexpr NumberSetting kNumberSettings[] = {
@@ -90,7 +90,7 @@ Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Place& place, std
   return yaml.Expected(place, "debug, info, warning or error");
 }
 
-/// What Aurora's Enhanced Monitoring offers.
+/// Returns true for the intervals that Aurora's Enhanced Monitoring offers.
 bool IsOsMetricsInterval(uint64_t seconds) {
   constexpr uint64_t kIntervals[] = {0, 1, 5, 10, 15, 30, 60};
   return std::find(std::begin(kIntervals), std::end(kIntervals), seconds) != std::end(kIntervals);
@@ -123,7 +123,7 @@ Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
     settings->*setting.member = at.node.Scalar();
   }
   if (settings->restart_delay_ms_max < settings->restart_delay_ms_min)
-    return yaml.Error(place, "expected restart_delay_ms_max of at least restart_delay_ms_min");
+    return yaml.Error(place, "restart_delay_ms_max must not be less than restart_delay_ms_min");
   return OkStatus();
 }
 
@@ -136,8 +136,8 @@ Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Place& pla
     const EndpointConfig& endpoint = cluster.endpoints[i];
     if (endpoint.type != EndpointType::kCustom || ++count <= most) continue;
     return yaml.Error({list.node[i], fmt::format("{}[{}]", list.path, i)},
-                      "expected at most {} endpoints of type custom, and {} is one more; "
-                      "max_custom_endpoints under settings raises the limit",
+                      "expected at most {} endpoints of type custom, but {} exceeds that limit; "
+                      "to allow more, raise settings.max_custom_endpoints",
                       most, endpoint.name);
   }
   return OkStatus();

@@ -1,5 +1,6 @@
-// Parts of a cluster's YAML that are read by a source of their own: `settings` and what they bound
-// (cluster_settings_parse.cc), `auto_scaling` and size classes (auto_scaling_parse.cc).
+// Declares the parsers of the configuration sections that have their own source files: `settings`
+// (cluster_settings_parse.cc), and `auto_scaling` and size classes (auto_scaling_parse.cc). All of
+// them return InvalidArgument with the file, line and key of the first error.
 #pragma once
 
 #include <string>
@@ -9,16 +10,19 @@
 
 namespace sixfold {
 
+/// Parses the `settings` mapping at `place`. Settings that it omits keep their values.
 Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
                      ClusterSettings* settings);
 
-/// As many of type custom as the settings allow? `place` is the cluster's.
+/// Verifies that the cluster at `place` has at most `max_custom_endpoints` custom endpoints.
 Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Place& place,
                             const ClusterConfig& cluster);
 
-/// `class` of a mapping; none is "".
+/// Returns the size class named by the `class` key of `parent`, or an empty string if the key is
+/// absent.
 StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Place& parent);
 
+/// Parses the `auto_scaling` mapping at `place`.
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
                                              const YamlReader::Place& place);
 

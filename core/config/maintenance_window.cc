@@ -14,14 +14,14 @@ constexpr uint32_t kDayMinutes = 24 * 60;
 constexpr uint32_t kWeekMinutes = 7 * kDayMinutes;
 constexpr uint32_t kMinWindowMinutes = 30;
 
-/// Two digits below `end`.
+/// Parses two decimal digits. Returns nullopt unless their value is below `end`.
 std::optional<uint32_t> TwoDigits(std::string_view text, uint32_t end) {
   if (text[0] < '0' || text[0] > '9' || text[1] < '0' || text[1] > '9') return std::nullopt;
   const auto value = static_cast<uint32_t>((text[0] - '0') * 10 + (text[1] - '0'));
   return value < end ? std::optional(value) : std::nullopt;
 }
 
-/// "sun:03:00" as minutes since Monday, 00:00.
+/// Converts a time such as "sun:03:00" to minutes since Monday 00:00.
 std::optional<uint32_t> MinuteOfWeek(std::string_view text) {
   if (text.size() != 9 || text[3] != ':' || text[6] != ':') return std::nullopt;
   std::string name(text.substr(0, 3));
@@ -44,7 +44,7 @@ std::string MaintenanceWindow::ToString() const {
 }
 
 std::optional<int64_t> MaintenanceWindow::BeganAt(int64_t now_s) const {
-  constexpr int64_t kFirstDay = 3 * kDayMinutes;  // 1970-01-01 was a Thursday
+  constexpr int64_t kFirstDay = 3 * kDayMinutes;  // 1970-01-01 was a Thursday.
   const int64_t now = now_s / 60;
   const int64_t since = (now + kFirstDay + kWeekMinutes - begin) % kWeekMinutes;
   if (since >= minutes) return std::nullopt;

@@ -26,11 +26,11 @@ std::string MakePassword(Random& random) {
 
 StatusOr<std::string> ReadPasswordFile(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0 && errno == ENOENT)
-    return NotFound("{} is not there", path);
+    return NotFound("{} does not exist", path);
   std::ifstream stream(path);
   std::string password;
   if (!stream || !std::getline(stream, password) || password.empty())
-    return InvalidArgument("{} cannot be read or has nothing on its first line", path);
+    return InvalidArgument("{} cannot be read, or its first line is empty", path);
   return password;
 }
 

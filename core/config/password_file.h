@@ -1,4 +1,4 @@
-// Files that hold one secret on their first line, such as master_password_file.
+// Reads and creates files that hold one secret on their first line, such as `master_password_file`.
 #pragma once
 
 #include <string>
@@ -8,12 +8,13 @@
 
 namespace sixfold {
 
-/// The first line of the file. NotFound where there is no such file; any other trouble, an empty
-/// first line included, is another error that names the file.
+/// Returns the first line of the file. Returns NotFound if the file does not exist, and
+/// InvalidArgument if it is unreadable or its first line is empty.
 StatusOr<std::string> ReadPasswordFile(const std::string& path);
 
-/// Makes up a password of 24 letters and digits (142 bits) and writes it to a new file that only
-/// its owner may read, durable when the call returns. Never touches a file that is there.
+/// Generates a password of 24 letters and digits (142 bits), writes it to a new file with mode
+/// 0600, syncs the file and returns the password. Returns AlreadyExists, and changes nothing, if
+/// the file exists.
 StatusOr<std::string> CreatePasswordFile(const std::string& path, Random& random);
 
 }  // namespace sixfold

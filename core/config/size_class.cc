@@ -4,7 +4,7 @@ namespace sixfold {
 namespace {
 
 constexpr uint64_t kGiB = 1ull << 30;
-/// vCPUs, memory and connections of Aurora's db.t3 and db.r6g.
+/// The values are the vCPUs, memory and connection limits of Aurora's db.t3 and db.r6g classes.
 constexpr SizeClass kSizeClasses[] = {
     {"db.t.small", 2, 2 * kGiB, 45},         {"db.t.medium", 2, 4 * kGiB, 90},
     {"db.t.large", 2, 8 * kGiB, 135},        {"db.r.large", 2, 16 * kGiB, 1'000},

@@ -1,4 +1,5 @@
-// Size classes of instances, as RDS has them: what one may use, by one name.
+// Defines the size classes of instances. Like an RDS instance class, each one gives a name to a set
+// of resource limits.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +8,7 @@
 
 namespace sixfold {
 
+/// Holds the limits that replace the cluster's settings of the same names for one instance.
 struct SizeClass {
   std::string_view name;
   uint64_t workers;
@@ -14,8 +16,9 @@ struct SizeClass {
   uint64_t max_connections;
 };
 
+/// Returns all size classes.
 std::span<const SizeClass> SizeClasses();
-/// Null: there is none of that name.
+/// Returns the size class with this name, or null if there is none.
 const SizeClass* FindSizeClass(std::string_view name);
 
 }  // namespace sixfold

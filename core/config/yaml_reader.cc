@@ -28,7 +28,7 @@ Status YamlReader::CheckMap(const Place& place, std::span<const std::string_view
     const Place at{entry.first, PathOf(place, key)};
     if (std::find(known.begin(), known.end(), key) == known.end())
       return Error(at, "unknown key; expected one of {}", fmt::join(known, ", "));
-    if (!seen.insert(key).second) return Error(at, "given twice; expected once");
+    if (!seen.insert(key).second) return Error(at, "duplicate key; specify it only once");
   }
   return OkStatus();
 }
@@ -47,9 +47,9 @@ StatusOr<std::string> YamlReader::Id(const Place& parent, const char* key,
   bool good = text.size() <= kMaxIdLength && std::isalpha(static_cast<unsigned char>(text[0]));
   for (const unsigned char c : text) good = good && (std::isalnum(c) || c == '-' || c == '_');
   if (good) return text;
-  return Expected(Key(parent, key),
-                  fmt::format("{}: a letter, then letters, digits, - or _, at most {} characters",
-                              what, kMaxIdLength));
+  return Expected(Key(parent, key), fmt::format("{} (a letter followed by letters, digits, hyphens "
+                                                "or underscores; at most {} characters)",
+                                                what, kMaxIdLength));
 }
 
 StatusOr<uint64_t> YamlReader::Number(const Place& place, uint64_t least, uint64_t most) const {

@@ -23,7 +23,8 @@ namespace {
 
 using Step = ServerAuth::Step;
 
-// Encrypts as a client does: XOR with the challenge, OAEP to the server's key.
+// Encrypts a password as a client does: XOR with the challenge, then RSA-OAEP with the server's
+// key.
 std::string EncryptPassword(std::string password, std::string_view challenge,
                             const std::string& pem) {
   password.push_back('\0');
@@ -108,7 +109,7 @@ TEST_F(Auth, Sha2FullThenFastPath) {
   auto wrong = Make(account);
   EXPECT_EQ(wrong.Start(kCachingSha2Plugin, Sha2Scramble("other", challenge_), &out_),
             Step::kDenied);
-  // A new password does not meet the old one's cache entry.
+  // The cache entry of the old password does not apply to a new password.
   auto changed = Make(Account(kCachingSha2Plugin, "new"));
   EXPECT_EQ(changed.Start(kCachingSha2Plugin, Sha2Scramble("secret", challenge_), &out_),
             Step::kWrotePacket);
@@ -149,7 +150,8 @@ TEST_F(Auth, KeysSurviveARestart) {
   EXPECT_EQ((*again)->public_key_pem(), keys_->public_key_pem());
 }
 
-/// Whether a client that trusts an authority alone gets a certificate by it.
+/// Returns true if a client that trusts only the CA in `ca_file` can verify the server's
+/// certificate.
 bool ShowsCertificateOf(const std::string& authority, const KeyPair& keys) {
   SSL_CTX* const trusting = SSL_CTX_new(TLS_client_method());
   EXPECT_EQ(SSL_CTX_load_verify_locations(trusting, authority.c_str(), nullptr), 1) << authority;
@@ -179,7 +181,7 @@ TEST_F(Auth, ACertificateThatIsReplacedIsShownAtOnce) {
     std::filesystem::copy_file(other / name, here / name,
                                std::filesystem::copy_options::overwrite_existing);
   };
-  take("server-cert.pem");  // … whose key is not there yet
+  take("server-cert.pem");  // The matching key is not installed yet.
   EXPECT_TRUE(ShowsCertificateOf(here / "ca.pem", **keys));
   take("server-key.pem");
   EXPECT_TRUE(ShowsCertificateOf(other / "ca.pem", **keys));

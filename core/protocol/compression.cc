@@ -13,11 +13,11 @@ namespace {
 
 constexpr size_t kFrameHeaderBytes = 7;
 constexpr size_t kMaxFrameBody = 0xffffff;
-/// Shorter bodies are not worth deflating; MySQL's own bound.
+/// Shorter bodies are not worth compressing. MySQL uses the same threshold.
 constexpr size_t kMinDeflatedBytes = 50;
-/// MySQL's default. A level that a client names concerns what it sends itself.
+/// MySQL's default level. The level that a client requests applies only to what that client sends.
 constexpr int kZstdLevel = 3;
-/// Bodies are cut here, so that a long result is deflated while it is being sent.
+/// The size at which bodies are split, so that a long result is compressed while it is being sent.
 constexpr size_t kFrameBytes = 1 << 20;
 
 size_t Length24(const char* at) {
@@ -32,7 +32,7 @@ void PutLength24(std::string* out, size_t length) {
 
 }  // namespace
 
-// A client that offers both gets zlib: that is what MySQL's own library then speaks.
+// A client that offers both algorithms gets zlib, which MySQL's client library uses in that case.
 Compression::Compression(Capabilities agreed) : zstd_((agreed & capability::kCompress) == 0) {
   CHECK(Agreed(agreed));
 }
@@ -59,12 +59,14 @@ Status Compression::TakeFrame(std::string_view body, size_t inflated_bytes, Pack
   }
   std::string inflated(inflated_bytes, '\0');
   if (!Inflate(body, &inflated))
-    return InvalidArgument("inflate a frame: {} bytes do not give {}", body.size(), inflated_bytes);
+    return InvalidArgument("cannot decompress a frame of {} bytes to its declared size of {} bytes",
+                           body.size(), inflated_bytes);
   packets->Append(inflated);
   return OkStatus();
 }
 
-/// Fills `*inflated`, whose size is what the frame says; false: that is not what `body` holds.
+/// Decompresses `body` into `*inflated`, which already has the declared size. Returns false if the
+/// body is corrupt or has a different size.
 bool Compression::Inflate(std::string_view body, std::string* inflated) const {
   if (zstd_) {
     return ::ZSTD_decompress(inflated->data(), inflated->size(), body.data(), body.size()) ==
@@ -76,7 +78,7 @@ bool Compression::Inflate(std::string_view body, std::string* inflated) const {
          size == inflated->size();
 }
 
-/// False: it would not get shorter.
+/// Compresses `body`. Returns false if compression fails or does not make it shorter.
 bool Compression::Deflate(std::string_view body, std::string* deflated) const {
   if (body.size() < kMinDeflatedBytes) return false;
   deflated->resize(zstd_ ? ::ZSTD_compressBound(body.size()) : ::compressBound(body.size()));

@@ -78,8 +78,9 @@ TEST_P(CompressionTest, BrokenFramesAreRefused) {
     broken[byte] = static_cast<char>(broken[byte] ^ 0x55);
     Compression receiver(GetParam());
     PacketStream stream(1 << 20);
-    // Refused, or (a bit that zlib does not look at) still the old bytes; never a crash. zstd has
-    // no checksum here: what it makes of a broken frame may be anything of the right length.
+    // With zlib, the frame is rejected, or the changed bits are unused and the data is intact. zstd
+    // frames have no checksum here, so they may yield any data of the right length. Neither may
+    // crash.
     const Status status = receiver.Receive(broken, &stream);
     std::string_view payload;
     if (GetParam() == capability::kCompress && status.ok() &&

@@ -1,6 +1,6 @@
-// Numbers of the MySQL client/server protocol: capabilities, commands, column types and flags,
-// server status. Names follow MySQL's manual ("MySQL Source Code Documentation, Client/Server
-// Protocol") without the prefix the enum's name already gives.
+// Defines the constants of the MySQL client/server protocol: capabilities, commands, column types,
+// column flags and server status flags. The names follow "MySQL Source Code Documentation,
+// Client/Server Protocol", without the prefix that the enum or namespace already provides.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,8 @@
 
 namespace sixfold::protocol {
 
-inline constexpr size_t kMaxPacketPayload = 0xffffff;  // longer payloads continue in a next packet
+/// Longer payloads continue in the next packet.
+inline constexpr size_t kMaxPacketPayload = 0xffffff;
 inline constexpr size_t kPacketHeaderBytes = 4;
 inline constexpr uint8_t kProtocolVersion = 10;
 inline constexpr size_t kScrambleBytes = 20;
@@ -46,7 +47,7 @@ inline constexpr Capabilities kZstdCompression = 1u << 26;
 inline constexpr Capabilities kQueryAttributes = 1u << 27;
 }  // namespace capability
 
-/// What this server offers; TLS is added where a certificate is loaded.
+/// The capabilities that this server offers. kSsl is added if a certificate is loaded.
 inline constexpr Capabilities kServerCapabilities =
     capability::kLongPassword | capability::kFoundRows | capability::kLongFlag |
     capability::kConnectWithDb | capability::kNoSchema | capability::kCompress | capability::kOdbc |
@@ -159,7 +160,7 @@ inline constexpr uint16_t kInTransactionReadOnly = 0x2000;
 inline constexpr uint16_t kSessionStateChanged = 0x4000;
 }  // namespace server_status
 
-/// Collation ids that the protocol itself needs.
+/// The collation IDs that the protocol itself needs.
 inline constexpr uint16_t kCollationBinary = 63;
 inline constexpr uint16_t kCollationUtf8mb4 = 255;  // utf8mb4_0900_ai_ci
 

@@ -22,7 +22,7 @@ void ReadClock(WireReader* in, BinaryTemporal* t) {
 Status ReadDatetime(WireReader* in, Parameter* p) {
   const uint8_t length = in->U8();
   if (length != 0 && length != 4 && length != 7 && length != 11) {
-    return InvalidArgument("a date of {} bytes", length);
+    return InvalidArgument("invalid length {} of a date parameter", length);
   }
   if (length >= 4) ReadDate(in, &p->temporal);
   if (length >= 7) ReadClock(in, &p->temporal);
@@ -34,7 +34,7 @@ Status ReadDatetime(WireReader* in, Parameter* p) {
 Status ReadTime(WireReader* in, Parameter* p) {
   const uint8_t length = in->U8();
   if (length != 0 && length != 8 && length != 12) {
-    return InvalidArgument("a time of {} bytes", length);
+    return InvalidArgument("invalid length {} of a time parameter", length);
   }
   if (length >= 8) {
     p->temporal.negative = in->U8() != 0;
@@ -116,7 +116,7 @@ Status ReadValue(WireReader* in, const ParameterType& type, Parameter* p) {
     case FieldType::kNewDate:
       break;
   }
-  return InvalidArgument("parameter type {}", static_cast<int>(type.type));
+  return InvalidArgument("unsupported parameter type {}", static_cast<int>(type.type));
 }
 
 bool IsNullBit(std::string_view bitmap, size_t index) {
@@ -133,7 +133,7 @@ Status ReadTypes(WireReader* in, size_t count, bool with_names, std::vector<Para
     types->push_back({static_cast<FieldType>(type), (flags & 0x80) != 0});
     if (with_names) names->push_back(in->LenencString());
   }
-  if (!in->ok()) return InvalidArgument("the parameter types end early");
+  if (!in->ok()) return InvalidArgument("the parameter types are truncated");
   return OkStatus();
 }
 
@@ -147,7 +147,7 @@ Status ParseExecute(std::string_view body, size_t parameter_count, Capabilities 
   WireReader in(body);
   request->statement_id = in.U32();
   request->flags = in.U8();
-  in.U32();  // iteration count, always 1
+  in.U32();  // The iteration count, which is always 1.
   request->parameters.clear();
   const bool attributes = (capabilities & capability::kQueryAttributes) != 0;
   size_t total = parameter_count;
@@ -157,13 +157,13 @@ Status ParseExecute(std::string_view body, size_t parameter_count, Capabilities 
       return InvalidArgument("{} parameters sent, {} expected", total, parameter_count);
     }
   }
-  if (!in.ok()) return InvalidArgument("the execute request ends early");
+  if (!in.ok()) return InvalidArgument("the execute request is truncated");
   if (total == 0) return OkStatus();
   const std::string_view nulls = in.Bytes((total + 7) / 8);
   std::vector<std::string_view> names;
   if (in.U8() != 0) RETURN_IF_ERROR(ReadTypes(&in, total, attributes, types, &names));
   if (!in.ok() || types->size() < total) {
-    return InvalidArgument("{} of {} parameters have types", types->size(), total);
+    return InvalidArgument("only {} of {} parameters have types", types->size(), total);
   }
   request->parameters.resize(total);
   for (size_t i = 0; i < total; ++i) {
@@ -175,9 +175,9 @@ Status ParseExecute(std::string_view body, size_t parameter_count, Capabilities 
     } else if (!IsNullBit(nulls, i)) {
       RETURN_IF_ERROR(ReadValue(&in, (*types)[i], &p));
     }
-    if (!in.ok()) return InvalidArgument("parameter {} ends early", i + 1);
+    if (!in.ok()) return InvalidArgument("parameter {} is truncated", i + 1);
   }
-  // Query attributes follow the statement's own parameters; nobody reads them here.
+  // Query attributes follow the statement's own parameters and are discarded.
   request->parameters.resize(parameter_count);
   return OkStatus();
 }
@@ -187,8 +187,8 @@ Status ParseQueryBody(std::string_view body, Capabilities capabilities, std::str
   if (!(capabilities & capability::kQueryAttributes)) return OkStatus();
   WireReader in(body);
   const uint64_t count = in.LenencInt();
-  in.LenencInt();  // sets of parameters, always 1
-  if (!in.ok() || count > kMaxParameters) return InvalidArgument("broken query attributes");
+  in.LenencInt();  // The number of parameter sets, which is always 1.
+  if (!in.ok() || count > kMaxParameters) return InvalidArgument("malformed query attributes");
   if (count > 0) {
     const std::string_view nulls = in.Bytes((count + 7) / 8);
     if (in.U8() != 1) return InvalidArgument("query attributes without types");
@@ -200,7 +200,7 @@ Status ParseQueryBody(std::string_view body, Capabilities capabilities, std::str
       if (!IsNullBit(nulls, i)) RETURN_IF_ERROR(ReadValue(&in, types[i], &ignored));
     }
   }
-  if (!in.ok()) return InvalidArgument("the query attributes end early");
+  if (!in.ok()) return InvalidArgument("the query attributes are truncated");
   *text = in.rest();
   return OkStatus();
 }

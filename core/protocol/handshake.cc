@@ -10,7 +10,8 @@ namespace {
 constexpr size_t kSslRequestBytes = 32;
 constexpr size_t kMaxAttributes = 128;
 
-// A malformed list is not worth refusing a client for: what was read before the damage is kept.
+// Parses the connection attributes. A malformed list does not fail the login: the attributes before
+// the error are returned.
 ConnectAttributes ParseAttributes(WireReader* in) {
   ConnectAttributes attributes;
   WireReader pairs(in->LenencString());
@@ -54,12 +55,12 @@ StatusOr<HandshakeResponse> ParseHandshakeResponse(std::string_view payload) {
   HandshakeResponse response;
   response.capabilities = in.U32();
   if (!(response.capabilities & capability::kProtocol41)) {
-    return InvalidArgument("the client does not speak protocol 4.1");
+    return InvalidArgument("the client does not support protocol 4.1");
   }
   response.max_packet_bytes = in.U32();
   response.collation = in.U8();
   in.Bytes(23);
-  if (!in.ok()) return InvalidArgument("the handshake response ends early");
+  if (!in.ok()) return InvalidArgument("the handshake response is truncated");
   if (payload.size() == kSslRequestBytes && (response.capabilities & capability::kSsl)) {
     response.ssl_request = true;
     return response;
@@ -72,7 +73,7 @@ StatusOr<HandshakeResponse> ParseHandshakeResponse(std::string_view payload) {
   if (in.ok() && !in.empty() && (response.capabilities & capability::kPluginAuth)) {
     response.auth_plugin = in.NulStringOrRest();
   }
-  if (!in.ok()) return InvalidArgument("the handshake response ends early");
+  if (!in.ok()) return InvalidArgument("the handshake response is truncated");
   if (!in.empty() && (response.capabilities & capability::kConnectAttrs)) {
     response.attributes = ParseAttributes(&in);
   }
@@ -86,7 +87,7 @@ StatusOr<ChangeUserRequest> ParseChangeUser(std::string_view body, Capabilities 
   request.auth_response =
       (capabilities & capability::kSecureConnection) ? in.Bytes(in.U8()) : in.NulString();
   request.database = in.NulStringOrRest();
-  if (!in.ok()) return InvalidArgument("the change-user request ends early");
+  if (!in.ok()) return InvalidArgument("the change-user request is truncated");
   if (in.remaining() >= 2) request.collation = in.U16();
   if (!in.empty() && (capabilities & capability::kPluginAuth)) {
     request.auth_plugin = in.NulStringOrRest();

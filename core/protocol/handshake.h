@@ -1,7 +1,7 @@
-// The packets of a connection's start: the server's greeting (handshake v10), the client's
-// response, SSL request, COM_CHANGE_USER, and the authentication exchange. Reading and writing
-// only; who may enter is decided in server_auth.h. All input is hostile: a parser gives a Status,
-// never a crash.
+// Reads and writes the packets of the connection phase: the server's greeting (handshake v10), the
+// client's response or SSL request, COM_CHANGE_USER, and the authentication exchange. server_auth.h
+// decides whether a client is authenticated. All input is untrusted, and the parsers return
+// InvalidArgument if it is malformed.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,11 @@ namespace sixfold::protocol {
 
 class OutputBuffer;
 
+/// Holds the fields of the server's initial handshake packet.
 struct Greeting {
   std::string_view server_version;
   uint32_t connection_id = 0;
-  std::string_view scramble;  // kScrambleBytes bytes, none of them 0
+  std::string_view scramble;  // kScrambleBytes bytes, none of them zero.
   Capabilities capabilities = 0;
   uint8_t collation = 255;
   uint16_t status = 0;
@@ -29,11 +30,12 @@ struct Greeting {
 
 using ConnectAttributes = std::vector<std::pair<std::string, std::string>>;
 
+/// Holds the client's reply to the greeting.
 struct HandshakeResponse {
   Capabilities capabilities = 0;
   uint32_t max_packet_bytes = 0;
   uint16_t collation = 0;
-  bool ssl_request = false;  // a 32-byte SSL request: only the four fields above are set
+  bool ssl_request = false;  // True for an SSL request, which sets only the fields above.
   std::string user;
   std::string auth_response;
   std::string database;
@@ -41,6 +43,7 @@ struct HandshakeResponse {
   ConnectAttributes attributes;
 };
 
+/// Holds the fields of COM_CHANGE_USER.
 struct ChangeUserRequest {
   std::string user;
   std::string auth_response;
@@ -51,11 +54,15 @@ struct ChangeUserRequest {
 };
 
 void WriteGreeting(OutputBuffer* out, const Greeting& greeting);
+/// Parses a handshake response or an SSL request. Rejects clients without protocol 4.1.
 StatusOr<HandshakeResponse> ParseHandshakeResponse(std::string_view payload);
-/// Without the command byte. `capabilities` are those agreed at the connection's start.
+/// Parses the body of COM_CHANGE_USER, without the command byte. `capabilities` are those
+/// negotiated in the handshake.
 StatusOr<ChangeUserRequest> ParseChangeUser(std::string_view body, Capabilities capabilities);
 
+/// Writes an AuthSwitchRequest packet, which asks the client to authenticate with `plugin`.
 void WriteAuthSwitch(OutputBuffer* out, std::string_view plugin, std::string_view scramble);
+/// Writes an AuthMoreData packet with data for the client's authentication plugin.
 void WriteAuthMoreData(OutputBuffer* out, std::string_view data);
 
 }  // namespace sixfold::protocol

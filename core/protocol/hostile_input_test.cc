@@ -1,5 +1,5 @@
-// Every parser meets truncated and mutated packets: it may refuse, never crash or read past the end
-// (run under AddressSanitizer by `make sanitize`).
+// Feeds truncated and mutated packets to every parser. A parser may reject them, but must not crash
+// or read past the end. `make sanitize` runs these tests under AddressSanitizer.
 #include <gtest/gtest.h>
 
 #include "core/base/random.h"
@@ -13,7 +13,8 @@
 namespace sixfold::protocol {
 namespace {
 
-// Exactly sized heap copies, so that a read past the end is seen.
+// Calls `parse` with variants of `packet`. Each is an exactly sized heap copy, so that a read past
+// the end is detected.
 template <typename Parse>
 void Mutate(const std::string& packet, Parse parse) {
   for (size_t length = 0; length <= packet.size(); ++length) {
@@ -93,7 +94,7 @@ std::string ExecutePacket(Capabilities capabilities) {
   out.PutU8((capabilities & capability::kQueryAttributes) ? kExecuteParameterCountAvailable : 0);
   out.PutU32(1);
   if (capabilities & capability::kQueryAttributes) out.PutLenencInt(7);
-  out.PutU8(0x02);  // the second is NULL
+  out.PutU8(0x02);  // The second parameter is NULL.
   out.PutU8(1);
   const std::pair<FieldType, uint8_t> types[] = {
       {FieldType::kLongLong, 0x80}, {FieldType::kNull, 0},     {FieldType::kVarString, 0},

@@ -55,17 +55,17 @@ Status OpenSslError(std::string_view attempted) {
 
 struct Extension {
   int id;
-  std::string value;  // as openssl's configuration files have it, x509v3_config(5)
+  std::string value;  // In the syntax of x509v3_config(5).
 };
 
-/// Signed by the issuer; without one by itself.
+/// Creates a certificate for `key`, signed by `issuer`, or self-signed if there is no issuer.
 StatusOr<UniqueCertificate> Certify(const char* name, EVP_PKEY* key,
                                     const std::vector<Extension>& extensions,
                                     X509* issuer = nullptr, EVP_PKEY* issuer_key = nullptr) {
-  // Browsers refuse two certificates of one name and number.
+  // Browsers reject two certificates with the same issuer name and serial number.
   uint64_t serial = 0;
   if (RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof(serial)) != 1)
-    return OpenSslError("draw a serial number");
+    return OpenSslError("generate a serial number");
   UniqueCertificate certificate(X509_new());
   if (issuer == nullptr) issuer = certificate.get();
   X509_set_version(certificate.get(), 2);
@@ -91,7 +91,7 @@ StatusOr<UniqueCertificate> Certify(const char* name, EVP_PKEY* key,
   return certificate;
 }
 
-/// What clients of this machine may call it.
+/// Returns the subject alternative names under which clients may reach this machine.
 std::string OwnNames() {
   char host[256] = "";
   ::gethostname(host, sizeof(host) - 1);
@@ -117,8 +117,9 @@ Status WriteKey(const std::string& path, EVP_PKEY* key) {
   });
 }
 
-/// A key and a certificate for it by an authority that is made, too. A ca.pem without its key is a
-/// person's, for the clients' certificates: then this one signs itself.
+/// Generates the server's key and certificate, and a CA to sign it. A ca.pem without its key was
+/// supplied by the administrator to verify client certificates. It is left alone, and the server's
+/// certificate is then self-signed.
 Status CreateFiles(const std::string& directory) {
   const UniqueKey key(EVP_RSA_gen(kKeyBits));
   if (key == nullptr) return OpenSslError("generate an RSA key");
@@ -143,7 +144,7 @@ Status CreateFiles(const std::string& directory) {
     RETURN_IF_ERROR(WriteKey(directory + kAuthorityKeyFile, authority_key.get()));
     RETURN_IF_ERROR(WriteCertificate(directory + kAuthorityFile, authority.get()));
   }
-  // The key goes last: its presence says that all are there.
+  // The key is written last, so its presence shows that all the files exist.
   RETURN_IF_ERROR(WriteCertificate(directory + kCertificateFile, certificate.get()));
   return WriteKey(directory + kKeyFile, key.get());
 }
@@ -156,23 +157,23 @@ StatusOr<std::string> PublicPem(EVP_PKEY* key) {
   return std::string(bytes, static_cast<size_t>(size));
 }
 
-/// The certificate and its key, with the certificates between it and its authority.
+/// Loads the server's certificate, its intermediate certificates and its key into a new context.
 StatusOr<TlsRenewal::Context> ReadCertificate(const std::string& directory) {
   TlsRenewal::Context read(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
-  if (read == nullptr) return OpenSslError("make a TLS context");
+  if (read == nullptr) return OpenSslError("create a TLS context");
   if (SSL_CTX_use_certificate_chain_file(read.get(), (directory + kCertificateFile).c_str()) != 1 ||
       SSL_CTX_use_PrivateKey_file(read.get(), (directory + kKeyFile).c_str(), SSL_FILETYPE_PEM) !=
           1 ||
       SSL_CTX_check_private_key(read.get()) != 1)
-    return OpenSslError("use server-cert.pem and server-key.pem");
+    return OpenSslError("load server-cert.pem and server-key.pem");
   return read;
 }
 
-/// Shows the newest certificate that could be used. SSL_CTX_set_cert_cb(3): 1 goes on with the
-/// handshake, 0 ends it.
+/// Makes a handshake use the newest valid certificate. As SSL_CTX_set_cert_cb(3) specifies, it
+/// returns 1 to continue the handshake and 0 to abort it.
 int ShowNewest(SSL* session, void* renewal) {
   const TlsRenewal::Context newest = static_cast<TlsRenewal*>(renewal)->Newest();
-  if (newest == nullptr) return 1;  // the context's own is it
+  if (newest == nullptr) return 1;  // The context's own certificate is current.
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(newest.get(), &chain);
   SSL_certs_clear(session);
@@ -181,7 +182,8 @@ int ShowNewest(SSL* session, void* renewal) {
          (chain == nullptr || SSL_set1_chain(session, chain) == 1);
 }
 
-/// The context, which may live longer than its KeyPair, owns the renewal.
+/// Makes `context` reload the certificate when it is replaced. The context owns the TlsRenewal,
+/// because it may outlive its KeyPair.
 void Renew(SSL_CTX* context, const std::string& directory) {
   static const int kPlace = SSL_CTX_get_ex_new_index(
       0, nullptr, nullptr, nullptr, [](void*, void* owned, CRYPTO_EX_DATA*, int, long, void*) {
@@ -194,14 +196,15 @@ void Renew(SSL_CTX* context, const std::string& directory) {
   SSL_CTX_set_cert_cb(context, ShowNewest, renewal);
 }
 
-/// What a bad certificate means is for the account to say (REQUIRE X509): the handshake goes on.
+/// Requests a certificate from clients if the CA file is readable. An invalid certificate does not
+/// abort the handshake, because the account's REQUIRE clause decides whether one is needed.
 Status AskForCertificates(SSL_CTX* context, const std::string& authority_path) {
   if (access(authority_path.c_str(), R_OK) != 0) return OkStatus();
   if (SSL_CTX_load_verify_locations(context, authority_path.c_str(), nullptr) != 1)
-    return OpenSslError("use " + authority_path);
+    return OpenSslError("load " + authority_path);
   SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(authority_path.c_str()));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
-  constexpr unsigned char kSessions[] = "sixfold";  // resumed ones keep their certificate
+  constexpr unsigned char kSessions[] = "sixfold";  // Resumed sessions keep their certificate.
   SSL_CTX_set_session_id_context(context, kSessions, sizeof(kSessions) - 1);
   return OkStatus();
 }
@@ -227,13 +230,14 @@ StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& dire
   if (pair->key_ == nullptr) return OpenSslError("read " + key_path);
   ASSIGN_OR_RETURN(pair->public_key_pem_, PublicPem(pair->key_));
   pair->tls_context_ = SSL_CTX_new(TLS_server_method());
-  if (pair->tls_context_ == nullptr) return OpenSslError("make a TLS context");
+  if (pair->tls_context_ == nullptr) return OpenSslError("create a TLS context");
   SSL_CTX_set_min_proto_version(pair->tls_context_, TLS1_2_VERSION);
   SSL_CTX_set_mode(pair->tls_context_, SSL_MODE_RELEASE_BUFFERS);
-  Renew(pair->tls_context_, directory);  // before the files are read: it misses no change
+  // Do this before reading the files, so that no change is missed.
+  Renew(pair->tls_context_, directory);
   if (SSL_CTX_use_certificate_chain_file(pair->tls_context_, certificate_path.c_str()) != 1 ||
       SSL_CTX_use_PrivateKey(pair->tls_context_, pair->key_) != 1) {
-    return OpenSslError("use " + certificate_path);
+    return OpenSslError("load " + certificate_path);
   }
   RETURN_IF_ERROR(AskForCertificates(pair->tls_context_, directory + kAuthorityFile));
   return pair;
@@ -262,7 +266,8 @@ StatusOr<std::string> KeyPair::DecryptPassword(std::string_view encrypted,
   for (size_t i = 0; i < plain.size(); ++i) {
     plain[i] = static_cast<char>(plain[i] ^ challenge[i % challenge.size()]);
   }
-  if (plain.empty() || plain.back() != '\0') return InvalidArgument("the password has no end");
+  if (plain.empty() || plain.back() != '\0')
+    return InvalidArgument("the password is not NUL-terminated");
   plain.pop_back();
   return plain;
 }

@@ -1,8 +1,11 @@
-// KeyPair: the server's RSA key, and its certificate by an authority (ca.pem) that is made with it
-// at the first start. The key serves TLS and caching_sha2_password's exchange without it (the
-// client sends its password XORed with the challenge, OAEP-encrypted to this key). Clients may show
-// a certificate, too; one that ca.pem did not sign counts for nothing. A certificate that is
-// replaced in the directory is shown to who connects from then on, without a restart.
+// Manages the server's RSA key and TLS certificate for client connections.
+//
+// The first start generates the key, the certificate and a CA (ca.pem) that signs it. The key is
+// used for TLS and, on unencrypted connections, for caching_sha2_password: the client XORs its
+// password with the challenge and encrypts it to this key with RSA-OAEP.
+//
+// Clients may present a certificate too. It is ignored unless ca.pem signed it. If the server's
+// certificate is replaced in the directory, new connections get the new one without a restart.
 #pragma once
 
 #include <memory>
@@ -16,20 +19,23 @@ struct evp_pkey_st;
 
 namespace sixfold::protocol {
 
+/// Holds the server's private key and the OpenSSL context for client connections.
 class KeyPair {
  public:
-  /// Loads server-key.pem and server-cert.pem of the directory, making them (mode 0600, renamed
-  /// into place) when absent. Several processes may race here: the first one's files win.
+  /// Loads server-key.pem and server-cert.pem from `directory`. If the key is absent, creates the
+  /// files atomically with mode 0600. Several processes may call it concurrently: the first one
+  /// creates the files, and the others load them.
   static StatusOr<std::unique_ptr<KeyPair>> LoadOrCreate(const std::string& directory);
   ~KeyPair();
   KeyPair(const KeyPair&) = delete;
   KeyPair& operator=(const KeyPair&) = delete;
 
   const std::string& public_key_pem() const { return public_key_pem_; }
-  /// The password of an RSA exchange; an error for anything this key did not encrypt. Thread-safe.
+  /// Returns the password that a client sent in the RSA exchange, or an error if the data was not
+  /// encrypted to this key. Thread-safe.
   StatusOr<std::string> DecryptPassword(std::string_view encrypted,
                                         std::string_view challenge) const;
-  /// A server context for TLS 1.2 and 1.3.
+  /// Returns the server context for TLS 1.2 and 1.3.
   ssl_ctx_st* tls_context() const { return tls_context_; }
 
  private:

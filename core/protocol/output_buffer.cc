@@ -17,10 +17,11 @@ void OutputBuffer::Grow(size_t more) {
 void OutputBuffer::SplitPacket() {
   const size_t start = packet_start_;
   const size_t payload = size_ - start - kPacketHeaderBytes;
-  // A payload of an exact multiple is closed by an empty packet.
+  // A payload that is an exact multiple of the maximum ends with an empty packet.
   const size_t full = payload / kMaxPacketPayload;
   Extend(full * kPacketHeaderBytes);
-  // From the last piece to the first, each moves behind the headers inserted before it.
+  // Working from the last piece to the first, shift each one to make room for the headers before
+  // it.
   for (size_t piece = full; piece >= 1; --piece) {
     const size_t from = start + kPacketHeaderBytes + piece * kMaxPacketPayload;
     const size_t length = piece == full ? payload - full * kMaxPacketPayload : kMaxPacketPayload;

@@ -1,9 +1,9 @@
-// OutputBuffer: bytes on their way to a client, in packets, back to back.
+// Assembles the packets that are sent to a client.
 //
-// A packet is begun, filled and ended; its 4-byte header (length, sequence number) is written at
-// the end. A payload of 16 MiB - 1 or more is cut into several packets at its end, as the protocol
-// asks. The buffer grows by doubling and is reused from statement to statement: no allocation per
-// row. Nothing here knows sockets. One thread at a time.
+// Call BeginPacket(), append the payload, and call EndPacket(), which fills in the 4-byte header
+// (length and sequence number). A payload of 16 MiB - 1 bytes or more is then split into several
+// packets, as the protocol requires. The buffer grows by doubling and is reused between statements,
+// so rows need no allocation.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,8 @@
 
 namespace sixfold::protocol {
 
+/// Holds consecutive packets until the caller sends them. It does no I/O and is not thread-safe.
+/// Functions that append throw std::bad_alloc if memory is exhausted.
 class OutputBuffer {
  public:
   OutputBuffer() = default;
@@ -23,7 +25,8 @@ class OutputBuffer {
   OutputBuffer(const OutputBuffer&) = delete;
   OutputBuffer& operator=(const OutputBuffer&) = delete;
 
-  /// The sequence number of the next packet: 0 starts a command, a reply to a packet n is n + 1.
+  /// Sets the sequence number of the next packet. A command starts at 0, and the reply to packet n
+  /// starts at n + 1.
   void set_sequence(uint8_t sequence) { sequence_ = sequence; }
   uint8_t sequence() const { return sequence_; }
 
@@ -42,7 +45,7 @@ class OutputBuffer {
     }
     packet_start_ = kNoPacket;
   }
-  /// Forgets the packet begun and not ended.
+  /// Discards the unfinished packet, if there is one.
   void AbandonPacket() {
     if (packet_start_ == kNoPacket) return;
     size_ = packet_start_;
@@ -63,6 +66,7 @@ class OutputBuffer {
     PutBytes(text);
     PutU8(0);
   }
+  /// Appends a length-encoded integer.
   void PutLenencInt(uint64_t v) {
     if (v < 251) [[likely]] {
       PutU8(static_cast<uint8_t>(v));
@@ -82,34 +86,37 @@ class OutputBuffer {
     PutBytes(bytes);
   }
 
-  /// Room for `most` bytes at the end, to be filled and then claimed with Advance(actual).
+  /// Returns space for `max_bytes` bytes at the end of the buffer. Fill it, then call Advance().
   char* Reserve(size_t most) {
     if (capacity_ - size_ < most) Grow(most);
     return data_ + size_;
   }
+  /// Adds `actual` bytes of the space returned by Reserve() to the contents.
   void Advance(size_t actual) {
     DCHECK(actual <= capacity_ - size_);
     size_ += actual;
   }
-  /// `count` more bytes, uninitialised.
+  /// Appends `count` uninitialized bytes and returns their address.
   char* Extend(size_t count) {
     char* at = Reserve(count);
     size_ += count;
     return at;
   }
 
-  /// Position of the next byte; at(position) stays valid until the buffer grows.
+  /// Returns the offset of the next byte to be appended.
   size_t position() const { return size_; }
+  /// Returns the address of an offset. The pointer is valid until the buffer grows.
   char* at(size_t position) { return data_ + position; }
 
   std::string_view view() const { return {data_, size_}; }
   size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  /// Drops whole sent bytes from the front; must not be called inside a packet.
+  /// Removes `count` sent bytes from the front. It must not be called inside a packet.
   void Consume(size_t count);
-  /// Empties it; a buffer grown beyond kKeepBytes is given back.
+  /// Empties the buffer, and frees its memory if it has grown beyond kKeepBytes.
   void Clear();
-  /// Takes back everything after `position` (a result that failed half way), with its sequence.
+  /// Discards everything after `position`, such as a result that failed halfway, and restores the
+  /// sequence number.
   void Truncate(size_t position, uint8_t sequence) {
     CHECK_LE(position, size_);
     size_ = position;

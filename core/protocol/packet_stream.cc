@@ -11,7 +11,8 @@ namespace {
 
 constexpr size_t kFirstStreamBytes = 8 * 1024;
 constexpr size_t kKeepStreamBytes = 256 * 1024;
-// Twice what any client may send: who sends more does not deserve an answer.
+// Skipping stops at twice the largest payload that any client may send. A client that sends more
+// may not see the error.
 constexpr uint64_t kMaxSkippedBytes = uint64_t{2} << 30;
 
 size_t PayloadLength(const char* header) { return LoadFixed<uint32_t>(header) & 0xffffff; }
@@ -28,7 +29,7 @@ char* PacketStream::Room(size_t least, size_t* room) {
     end_ -= begin_;
     begin_ = 0;
   }
-  // A known long packet gets its whole room at once instead of growing by doublings.
+  // Once the length of a packet is known, allocate its whole size instead of doubling repeatedly.
   if (end_ - begin_ >= kPacketHeaderBytes) {
     const size_t whole = kPacketHeaderBytes + PayloadLength(buffer_.data() + begin_);
     if (whole <= max_payload_ + kPacketHeaderBytes && begin_ + whole > buffer_.size()) {

@@ -73,7 +73,8 @@ TEST(PacketStream, ReadsWhatIsTooLargeToItsEnd) {
   EXPECT_TRUE(stream.HasPacket());
   EXPECT_EQ(stream.Next(&payload), PacketStream::Result::kTooLarge);
 
-  // Of several pieces the last one's number counts, whether they come at once or in bits.
+  // For a payload of several packets, the last packet's sequence number is reported, however the
+  // input is fragmented.
   for (size_t step : {size_t{4096}, size_t{1} << 20, size_t{64} << 20}) {
     OutputBuffer out;
     out.set_sequence(0);

@@ -50,7 +50,7 @@ bool SameBytes(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
-// The bytes of `digest` repeated up to `length`.
+// Returns the bytes of `digest` repeated up to `length`.
 std::string Repeat(std::string_view digest, size_t length) {
   std::string result;
   result.reserve(length + digest.size());
@@ -66,7 +66,7 @@ void AppendBase64(std::string* out, uint8_t high, uint8_t middle, uint8_t low, i
 
 std::string EncodeDigest(const Sha256Digest& d) {
   std::string out;
-  // The byte order is the specification's: each triple rotates by one.
+  // The specification prescribes this byte order, in which each triple rotates by one.
   AppendBase64(&out, d[0], d[10], d[20], 4);
   AppendBase64(&out, d[21], d[1], d[11], 4);
   AppendBase64(&out, d[12], d[22], d[2], 4);
@@ -81,7 +81,8 @@ std::string EncodeDigest(const Sha256Digest& d) {
   return out;
 }
 
-// Ulrich Drepper, "Unix crypt using SHA-256 and SHA-512", steps 1 to 22, with MySQL's 20-byte salt.
+// Implements steps 1 to 22 of Ulrich Drepper's "Unix crypt using SHA-256 and SHA-512", with MySQL's
+// 20-byte salt.
 std::string ShaCrypt(std::string_view password, std::string_view salt) {
   std::string b(password);
   b.append(salt).append(password);
@@ -169,7 +170,7 @@ bool ValidAuthenticationString(std::string_view plugin, std::string_view stored)
 
 bool PasswordMatches(std::string_view plugin, std::string_view password, std::string_view stored) {
   if (plugin == kCachingSha2Plugin) return CheckSha2Password(password, stored);
-  return HashPassword(plugin, password, nullptr) == stored;  // without a salt
+  return HashPassword(plugin, password, nullptr) == stored;  // The native hash has no salt.
 }
 
 bool CheckNativeScramble(std::string_view response, std::string_view challenge,

@@ -42,10 +42,10 @@ StatusOr<ProxyHeader> ParseProxyHeader(std::string_view bytes) {
   const auto family = static_cast<uint8_t>(bytes[13]);
   const size_t length = LoadBig16(bytes.substr(14, 2));
   if (version != kVersionLocal && version != kVersionProxy) {
-    return InvalidArgument("PROXY header version {:#x}", version);
+    return InvalidArgument("unsupported PROXY header version {:#x}", version);
   }
   if (kFixedBytes + length > kMaxProxyHeaderBytes) {
-    return InvalidArgument("PROXY header of {} bytes", length);
+    return InvalidArgument("PROXY header is too long ({} bytes)", length);
   }
   if (bytes.size() < kFixedBytes + length) return Unavailable("PROXY header incomplete");
   const std::string_view body = bytes.substr(kFixedBytes, length);
@@ -82,7 +82,7 @@ std::string EncodeProxyHeader(std::string_view address, uint16_t port) {
   out.push_back(static_cast<char>(v4 ? kTcp4 : kTcp6));
   PutBig16(&out, static_cast<uint16_t>(2 * size + 4));
   out.append(raw, size);
-  out.append(size, '\0');  // the address dialled is of no interest
+  out.append(size, '\0');  // The destination address is not used.
   PutBig16(&out, port);
   PutBig16(&out, 0);
   return out;

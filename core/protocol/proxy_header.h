@@ -1,5 +1,5 @@
-// The PROXY protocol v2 header a relay puts before the client's bytes, to name the client.
-// Reference: haproxy, doc/proxy-protocol.txt, 2.2.
+// Encodes and parses the PROXY protocol v2 header. A relay sends it before the client's bytes to
+// tell the instance the client's address. See section 2.2 of HAProxy's doc/proxy-protocol.txt.
 #pragma once
 
 #include <cstdint>
@@ -10,21 +10,25 @@
 
 namespace sixfold::protocol {
 
+/// Holds the contents of a parsed header.
 struct ProxyHeader {
-  bool local = false;   // sent by the relay itself (health check): no client named
-  std::string address;  // "10.0.0.1"; empty for Unix sockets and unknown families
+  bool local = false;   // True for a LOCAL header, which names no client.
+  std::string address;  // The client's IP address; empty for other address families.
   uint16_t port = 0;
-  size_t header_bytes = 0;  // the client's bytes start here
+  size_t header_bytes = 0;  // The header's length. The client's bytes follow it.
 };
 
-/// The most bytes a header accepted here may have.
+/// The size of the largest header that is accepted.
 inline constexpr size_t kMaxProxyHeaderBytes = 536;
 
-/// True when the bytes are (a beginning of) a header; a client's own first packet never is.
+/// Returns true if `bytes` start with the header's signature or are a non-empty prefix of it. A
+/// MySQL client's first packet never does.
 bool StartsLikeProxyHeader(std::string_view bytes);
-/// Unavailable: more bytes are needed. InvalidArgument: broken.
+/// Parses the header at the start of `bytes`. Returns Unavailable if more bytes are needed, and
+/// InvalidArgument if the header is malformed.
 StatusOr<ProxyHeader> ParseProxyHeader(std::string_view bytes);
-/// For a relay: `address` in text, IPv4 or IPv6; anything else gives a LOCAL header.
+/// Returns the header for a client with an IPv4 or IPv6 `address` in text form. Returns a LOCAL
+/// header for any other address.
 std::string EncodeProxyHeader(std::string_view address, uint16_t port);
 
 }  // namespace sixfold::protocol

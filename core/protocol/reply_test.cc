@@ -15,7 +15,7 @@ std::string OkBytes(Capabilities capabilities, const OkPacket& ok) {
   return std::string(out.view()).substr(kPacketHeaderBytes);
 }
 
-const std::string kCounts("\x00\x02\x00\x02\x00\x00\x00", 7);  // two rows, autocommit
+const std::string kCounts("\x00\x02\x00\x02\x00\x00\x00", 7);  // Two rows, autocommit.
 
 TEST(ReplyTest, InfoHasItsLengthWithAndWithoutSessionTracking) {
   const OkPacket ok{.affected_rows = 2, .status = server_status::kAutocommit, .info = "Records: 2"};
@@ -34,7 +34,7 @@ TEST(ReplyTest, ChangesFollowOnlyWhereTheyAreTracked) {
   const OkPacket ok{.affected_rows = 2, .status = server_status::kAutocommit, .changes = &changes};
   EXPECT_EQ(OkBytes(0, ok), kCounts);
   const std::string with = OkBytes(capability::kSessionTrack, ok);
-  EXPECT_EQ(with[4], '\x40');  // session state changed
+  EXPECT_EQ(with[4], '\x40');  // SERVER_SESSION_STATE_CHANGED
   EXPECT_EQ(with.substr(7), std::string("\0\x07\x01\x05\x04shop", 9));
 }
 

@@ -1,6 +1,7 @@
-// Rows as bytes. TextRow: every value a length-encoded string. BinaryRow: a NULL bitmap and values
-// in their own width. Both append to an OutputBuffer and allocate nothing; values come formatted
-// (text) or as plain integers (binary), so no SQL type is known here.
+// Writes result rows in the text and binary protocols.
+//
+// Both writers append to an OutputBuffer and allocate nothing themselves. Values arrive already
+// formatted or as plain numbers, so this file does not depend on SQL types.
 #pragma once
 
 #include <charconv>
@@ -11,7 +12,8 @@
 
 namespace sixfold::protocol {
 
-/// Text row: Begin(), one call a column, End().
+/// Writes text protocol rows, in which every value is a length-encoded string. Call Begin(), then
+/// one value function for each column, then End().
 class TextRow {
  public:
   explicit TextRow(OutputBuffer* out) : out_(*out) {}
@@ -21,7 +23,8 @@ class TextRow {
   void Bytes(std::string_view text) { out_.PutLenencString(text); }
   void Int(int64_t value) { Integer(value); }
   void Uint(uint64_t value) { Integer(value); }
-  /// A value of at most 250 characters written by `format(char* to, char* end) -> char* stop`.
+  /// Writes a value of at most 250 bytes in place. `format(char* to, char* end)` must write it and
+  /// return the address after its last byte.
   template <typename Format>
   void Formatted(Format&& format) {
     constexpr size_t kMax = 250;
@@ -43,14 +46,16 @@ class TextRow {
   OutputBuffer& out_;
 };
 
+/// Holds a date, datetime or time value of the binary protocol.
 struct BinaryTemporal {
-  bool negative = false;  // TIME
-  uint32_t year = 0;      // TIME: days
+  bool negative = false;  // Only for TIME.
+  uint32_t year = 0;      // For TIME, the number of days.
   uint8_t month = 0, day = 0, hour = 0, minute = 0, second = 0;
   uint32_t microsecond = 0;
 };
 
-/// Binary row (COM_STMT_EXECUTE): Begin(columns), one call a column in order, End().
+/// Writes binary protocol rows, which have a NULL bitmap followed by the values in their native
+/// widths. Call Begin(), then one value function for each column in order, then End().
 class BinaryRow {
  public:
   explicit BinaryRow(OutputBuffer* out) : out_(*out) {}
@@ -99,7 +104,8 @@ class BinaryRow {
     PutClock(t);
   }
   void End() { out_.EndPacket(); }
-  /// For values formatted by hand: counts the column and gives the buffer.
+  /// Advances to the next column and returns the buffer, for callers that encode the value
+  /// themselves.
   OutputBuffer& Next() {
     ++column_;
     return out_;

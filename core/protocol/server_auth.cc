@@ -8,7 +8,7 @@
 namespace sixfold::protocol {
 namespace {
 
-// caching_sha2_password's one-byte messages.
+// The one-byte messages of caching_sha2_password.
 constexpr char kRequestPublicKey = 0x02;
 constexpr std::string_view kFastAuthSuccess = "\x03";
 constexpr std::string_view kPerformFullAuth = "\x04";
@@ -45,7 +45,7 @@ ServerAuth::ServerAuth(AuthAccount account, std::string challenge, bool secure, 
   if (!account_.exists || !KnownAuthPlugin(account_.plugin)) {
     account_.exists = false;
     account_.plugin = kCachingSha2Plugin;
-    // Never the hash of anything: a full exchange runs and fails.
+    // No password has this hash, so a full exchange runs and then fails.
     account_.stored = "$A$005$";
   }
 }
@@ -67,7 +67,7 @@ ServerAuth::Step ServerAuth::Continue(std::string_view payload, OutputBuffer* ou
     case State::kFull:
       if (secure_) return CheckClearPassword(WithoutNul(payload));
       if (payload.size() != 1 || payload[0] != kRequestPublicKey || keys_ == nullptr) {
-        // A client that has the key already sends the encrypted password at once.
+        // A client that already has the public key sends the encrypted password immediately.
         state_ = State::kEncrypted;
         return Continue(payload, out);
       }
@@ -88,7 +88,7 @@ ServerAuth::Step ServerAuth::Continue(std::string_view payload, OutputBuffer* ou
 }
 
 ServerAuth::Step ServerAuth::CheckScramble(std::string_view response, OutputBuffer* out) {
-  // A lone NUL is how clients of the sha2 plugin say "no password".
+  // caching_sha2_password clients send a single NUL for an empty password.
   if (account_.plugin == kCachingSha2Plugin && response.size() == 1)
     response = WithoutNul(response);
   used_password_ = !response.empty();

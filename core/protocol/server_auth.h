@@ -1,14 +1,16 @@
-// ServerAuth: who a client is, as a state machine without I/O. Used at the connection's start and
-// for COM_CHANGE_USER.
+// Authenticates a client, in the initial handshake and for COM_CHANGE_USER.
 //
-//   Start(response) --> kDone (ok or denied), or a packet was written and Continue(reply) follows
+// ServerAuth is a state machine without I/O. Start() and Continue() return kAllowed, kDenied or
+// kWrotePacket. After kWrotePacket, the caller sends the packet and passes the client's reply to
+// Continue(). The states in between are:
 //
-// States: native reply awaited; sha2 reply awaited; full exchange: password in clear (TLS, Unix
-// socket) or public-key request, then the encrypted password. An unknown user goes through the same
-// packets and fails at the end, so that names cannot be told apart by the exchange.
+//   kScramble   Waiting for the scramble, after a switch to the account's plugin.
+//   kFull       Full caching_sha2_password exchange. Waiting for the cleartext password (TLS or
+//               Unix socket), a request for the public key, or the encrypted password.
+//   kEncrypted  Waiting for the RSA-encrypted password.
 //
-// Sha2Cache keeps SHA256(SHA256(password)) of accounts that passed a full exchange, keyed by the
-// account and its authentication_string: a changed password misses by itself. Thread-safe.
+// An unknown user goes through a caching_sha2_password exchange and fails only at its end, so that
+// the exchange does not reveal that the user is unknown.
 #pragma once
 
 #include <memory>
@@ -25,8 +27,13 @@ namespace sixfold::protocol {
 class KeyPair;
 class OutputBuffer;
 
+/// Caches SHA256(SHA256(password)) for accounts that have passed a full exchange. An entry matches
+/// only the authentication_string that it was stored with, so a password change invalidates it.
+/// Thread-safe.
 class Sha2Cache {
  public:
+  /// Returns the cached digest, or nullopt if there is none for this account and
+  /// authentication_string.
   std::optional<Sha256Digest> Find(std::string_view account, std::string_view stored) const;
   void Insert(std::string_view account, std::string_view stored, const Sha256Digest& digest);
 
@@ -39,27 +46,31 @@ class Sha2Cache {
   std::unordered_map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);
 };
 
-/// What the catalog says about an account; `exists` false for an unknown user.
+/// Holds an account's credentials from the catalog. `exists` is false for an unknown user.
 struct AuthAccount {
   bool exists = false;
-  std::string name;  // "user@host" as defined, the cache key
+  std::string name;  // The account as "user@host", which is the cache key.
   std::string plugin;
-  std::string stored;  // authentication_string
-  std::string second;  // a retained password's; empty: none
+  std::string stored;  // The authentication_string.
+  std::string second;  // The hash of the retained secondary password, or empty.
 };
 
+/// Runs one authentication exchange.
 class ServerAuth {
  public:
   enum class Step { kWrotePacket, kAllowed, kDenied };
 
-  /// `secure`: TLS or a Unix socket, where a password may travel in clear.
+  /// Prepares the exchange. `secure` is true for TLS and Unix sockets, over which a password may be
+  /// sent in cleartext. If `keys` is null, the RSA exchange fails.
   ServerAuth(AuthAccount account, std::string challenge, bool secure, const KeyPair* keys,
              Sha2Cache* cache);
 
-  /// The first answer, made for `client_plugin` with the challenge.
+  /// Processes the client's first response, which it computed with `client_plugin`. If the account
+  /// uses another plugin, asks the client to switch.
   Step Start(std::string_view client_plugin, std::string_view response, OutputBuffer* out);
-  /// A later packet of the client.
+  /// Processes a later packet from the client.
   Step Continue(std::string_view payload, OutputBuffer* out);
+  /// Returns true if the client supplied a non-empty password.
   bool used_password() const { return used_password_; }
 
  private:

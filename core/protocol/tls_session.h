@@ -1,5 +1,4 @@
-// TlsSession: TLS of one connection as a pure byte transformer: cipher text in, plain text out, and
-// back. Its owner moves the bytes. One thread at a time.
+// Provides TLS for MySQL client connections.
 #pragma once
 
 #include <memory>
@@ -15,13 +14,13 @@ namespace sixfold::protocol {
 
 class PacketStream;
 
-/// The client's certificate; names as "/C=SE/O=Example/CN=ann".
+/// Describes a client's certificate. Names have the form "/C=SE/O=Example/CN=ann".
 struct PeerCertificate {
-  bool verified = false;  // there is one, signed by the directory's ca.pem
+  bool verified = false;  // True if the client presented a certificate signed by ca.pem.
   std::string subject, issuer;
 };
 
-/// OpenSSL's statistics of a server context, since it was created.
+/// Holds OpenSSL's statistics for a server context since its creation.
 struct TlsStatistics {
   int64_t accepts = 0, finished_accepts = 0;
   int64_t cache_hits = 0, cache_misses = 0, cache_overflows = 0, cache_timeouts = 0;
@@ -29,24 +28,30 @@ struct TlsStatistics {
 };
 TlsStatistics StatisticsOf(ssl_ctx_st* context);
 
+/// Encrypts and decrypts the bytes of one connection. It does no I/O: the owner moves ciphertext
+/// between the session and the socket. Not thread-safe.
 class TlsSession {
  public:
+  /// Creates the server side of a connection.
   static std::unique_ptr<TlsSession> Accept(ssl_ctx_st* context);
-  /// The client's side, for probes and tests; verifies nothing.
+  /// Creates the client side of a connection, for probes and tests. It does not enable certificate
+  /// verification.
   static std::unique_ptr<TlsSession> Connect(ssl_ctx_st* context);
   ~TlsSession();
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
 
-  /// Takes cipher text, appends the plain text it yields to `plain` and whatever must be sent
-  /// (handshake, alerts) to `*cipher_out`. An error ends the connection.
+  /// Consumes received ciphertext. Appends the decrypted bytes to `plain`, and any bytes that must
+  /// be sent (handshake messages, alerts) to `*cipher_out`. After an error the connection must be
+  /// closed.
   Status Receive(std::string_view cipher_in, PacketStream* plain, std::string* cipher_out);
-  /// Encrypts; appends to `*cipher_out`. Only once established.
+  /// Encrypts `plain` and appends the result to `*cipher_out`. The handshake must be complete.
   Status Send(std::string_view plain, std::string* cipher_out);
 
   bool established() const { return established_; }
   std::string_view version() const;
   std::string_view cipher() const;
+  /// Returns the peer's certificate, or an empty value if it has none or it failed verification.
   PeerCertificate peer() const;
   /// Returns true if the handshake resumed an earlier TLS session.
   bool resumed() const;

@@ -1,11 +1,12 @@
-// WireReader: reads the fields of a packet that may be hostile. Past the end every read gives zero
-// or "" and ok() turns false for good, so a parser reads on and asks once at its end.
+// Reads the field types of the MySQL protocol from an untrusted packet.
 #pragma once
 
 #include "core/base/bytes.h"
 
 namespace sixfold::protocol {
 
+/// Extends ByteReader with the protocol's encodings. A read past the end returns zero or an empty
+/// view, and ok() is false from then on, so a parser needs to check ok() only once, at its end.
 class WireReader : public ByteReader {
  public:
   using ByteReader::ByteReader;
@@ -20,7 +21,7 @@ class WireReader : public ByteReader {
   }
   uint32_t U32() { return Fixed<uint32_t>(); }
   uint64_t U64() { return Fixed<uint64_t>(); }
-  /// A length-encoded integer; 0xfb (NULL) and 0xff are no integers and fail the reader.
+  /// Reads a length-encoded integer. A first byte of 0xfb (NULL) or 0xff makes the reader fail.
   uint64_t LenencInt() {
     const uint8_t first = U8();
     if (first < 0xfb) return first;
@@ -34,7 +35,8 @@ class WireReader : public ByteReader {
     const uint64_t length = LenencInt();
     return Bytes(length);
   }
-  /// Up to and without the next NUL; without one the reader fails.
+  /// Reads a NUL-terminated string and returns it without the NUL. The reader fails if there is no
+  /// NUL.
   std::string_view NulString() {
     const size_t end = rest().find('\0');
     if (end == std::string_view::npos) {
@@ -45,7 +47,7 @@ class WireReader : public ByteReader {
     Bytes(1);
     return text;
   }
-  /// As NulString, but the end of the packet closes the string too (old clients).
+  /// Reads a string that ends at a NUL or, as old clients send it, at the end of the packet.
   std::string_view NulStringOrRest() {
     return rest().find('\0') == std::string_view::npos ? Bytes(remaining()) : NulString();
   }

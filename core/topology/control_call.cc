@@ -13,25 +13,26 @@
 namespace sixfold::topology {
 namespace {
 
-/// Reads what is there. True once a whole line is in `input`; an error when the peer is gone.
+/// Reads the available bytes. Returns true once `input` holds a whole line, and an error if the
+/// peer has closed the connection or the line is too long.
 StatusOr<bool> ReceiveLine(int fd, const std::string& path, std::string* input) {
   char buffer[16384];
   while (true) {
     const ssize_t count = ::recv(fd, buffer, sizeof(buffer), 0);
     if (count < 0 && errno == EINTR) continue;
     if (count < 0 && errno == EAGAIN) return false;
-    if (count <= 0) return Unavailable("control socket {}: closed without an answer", path);
+    if (count <= 0) return Unavailable("control socket {}: closed without a reply", path);
     input->append(buffer, static_cast<size_t>(count));
     if (const size_t end = input->find('\n'); end != std::string::npos) {
       input->resize(end);
       return true;
     }
     if (input->size() > kMaxControlLine)
-      return Unavailable("control socket {}: answer too long", path);
+      return Unavailable("control socket {}: the reply is too long", path);
   }
 }
 
-/// Sends what fits; what was sent is removed from `output`.
+/// Sends as much of `output` as the socket accepts, and removes it from `output`.
 Status SendSome(int fd, const std::string& path, std::string* output) {
   while (!output->empty()) {
     const ssize_t count = ::send(fd, output->data(), output->size(), MSG_NOSIGNAL);
@@ -43,7 +44,8 @@ Status SendSome(int fd, const std::string& path, std::string* output) {
   return OkStatus();
 }
 
-/// Refuses a request with a line break, which the server would take for several requests.
+/// Connects to the socket. Rejects a request that contains a line break, which the server would
+/// treat as several requests.
 StatusOr<UniqueFd> ConnectFor(const std::string& path, std::string_view request) {
   if (request.find('\n') != std::string_view::npos)
     return InvalidArgument("control socket {}: a request must be a single line", path);
@@ -81,7 +83,7 @@ struct PendingCall::State : std::enable_shared_from_this<State> {
     if (*complete) Finish(input);
   }
   void Finish(StatusOr<std::string> reply) {
-    // `done` may destroy the handle, and with it the last reference to this.
+    // `done` may destroy the handle, which holds the last reference to this object.
     const auto alive = shared_from_this();
     readable.Cancel();
     writable.Cancel();
@@ -97,7 +99,7 @@ struct PendingCall::State : std::enable_shared_from_this<State> {
   EventLoop::Watch readable;
   EventLoop::Watch writable;
   EventLoop::Watch timeout;
-  std::function<void(StatusOr<std::string>)> done;  // empty once called or abandoned
+  std::function<void(StatusOr<std::string>)> done;  // Empty once called or canceled.
 };
 
 PendingCall::PendingCall() = default;

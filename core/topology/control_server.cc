@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t kMaxUnanswered = 64;
 
-/// One request's place in its connection's queue of replies.
+/// Holds one request's position in its connection's queue of replies.
 struct ReplySlot {
   bool answered = false;
   std::string line;
@@ -41,7 +41,7 @@ struct ControlServer::State : std::enable_shared_from_this<State> {
 
   void Accept();
   void Read(uint64_t id);
-  /// False when the connection was closed.
+  /// Handles the complete lines in the input. Returns false if the connection was closed.
   bool TakeLines(uint64_t id, Connection* connection);
   void Handle(uint64_t id, Connection* connection, std::string line);
   void Flush(uint64_t id);
@@ -82,7 +82,7 @@ void ControlServer::State::Read(uint64_t id) {
       continue;
     }
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    // The other side has said all it wants to say; what it asked is still answered.
+    // The peer has finished sending. Its outstanding requests are still answered.
     connection.input_ended = true;
     connection.readable.Cancel();
     if (connection.slots.empty() && connection.output.empty()) connections.erase(found);
@@ -98,7 +98,10 @@ bool ControlServer::State::TakeLines(uint64_t id, Connection* connection) {
   connection->input.erase(0, from);
   if (connection->input.size() > kMaxControlLine ||
       connection->slots.size() + lines.size() > kMaxUnanswered) {
-    log::Warning("control socket {}: a line or a queue of requests too long, closing", path);
+    log::Warning(
+        "control socket {}: closing a connection whose request is too long or that has too many "
+        "pending requests",
+        path);
     connections.erase(id);
     return false;
   }
@@ -115,7 +118,8 @@ void ControlServer::State::Handle(uint64_t id, Connection* connection, std::stri
   std::weak_ptr<State> weak = weak_from_this();
   EventLoop* const home = &loop;
   handler(std::move(line), [weak, home, id, slot](std::string reply) {
-    // The server may be gone by now, and with it possibly the loop: only a live one is posted to.
+    // The server and its loop may have been destroyed by now, so post only if the server still
+    // exists.
     const auto self = weak.lock();
     if (!self) return;
     home->Post([weak, id, slot, reply = std::move(reply)]() mutable {

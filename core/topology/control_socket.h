@@ -1,10 +1,11 @@
-// The control sockets of the run directory: newline-delimited JSON over a Unix stream socket. A
-// request is one line, its reply is one line; replies come in the order of the requests of a
-// connection. This file moves the lines; what they say is docs/formats/control-api.md.
+// Provides the server and the clients of the control sockets in the run directory.
 //
-// A line is at most kMaxControlLine bytes; a longer one, or more than 64 unanswered requests,
-// closes the connection. The server lives on one loop; a reply may be given later and from any
-// thread.
+// The protocol is newline-delimited JSON over a Unix stream socket. Each request and each reply is
+// one line, and replies are sent in the order of the connection's requests. This file only
+// transports the lines; docs/internals/formats/control-api.md describes their contents.
+//
+// The server closes a connection that sends a line longer than kMaxControlLine bytes or has more
+// than 64 unanswered requests.
 #pragma once
 
 #include <cstdint>
@@ -23,18 +24,23 @@ namespace sixfold::topology {
 
 inline constexpr size_t kMaxControlLine = 1 << 20;
 
-/// Answers one request; call it once, from any thread, with one line of JSON (no newline). Dropping
-/// it unanswered closes the connection once the requests before it are answered.
+/// The error with which an instance answers `promote` while an earlier request is still running.
+/// sixfoldd recognizes this text and keeps waiting for the same candidate.
+inline constexpr char kPromotionInProgress[] = "a promotion is already in progress";
+
+/// Sends the reply to one request. Call it once, from any thread, with one line of JSON without the
+/// newline. Until it is called, later replies on the same connection are held back.
 using ControlReply = std::function<void(std::string reply)>;
-/// Runs on the server's loop and must not block.
+/// Handles one request. It runs on the server's loop and must not block, but it may reply later.
 using ControlHandler = std::function<void(std::string request, ControlReply reply)>;
 
+/// Serves a control socket on an event loop.
 class ControlServer {
  public:
-  /// Starts listening; a stale socket file is replaced.
+  /// Starts listening at `path`, replacing an existing socket file.
   static StatusOr<std::unique_ptr<ControlServer>> Open(EventLoop& loop, const std::string& path,
                                                        ControlHandler handler);
-  /// On the loop's thread. Replies given after this are dropped.
+  /// Closes all connections and drops any later replies. It must run on the loop's thread.
   ~ControlServer();
 
  private:
@@ -44,12 +50,13 @@ class ControlServer {
   std::shared_ptr<State> state_;
 };
 
-/// One request on a fresh connection, from a thread that may block.
+/// Sends one request on a new connection and blocks until the reply arrives. Returns Unavailable if
+/// no process listens or the connection closes, DeadlineExceeded after `timeout_ms`, and
+/// InvalidArgument if the request contains a line break.
 StatusOr<std::string> ControlCall(const std::string& path, std::string_view request,
                                   uint64_t timeout_ms);
 
-/// The same from a loop's thread: `done` runs there, exactly once, unless the returned handle dies
-/// first. Never runs `done` before it returns.
+/// Represents a call started by ControlCallAsync(). Destroying it cancels the callback.
 class PendingCall {
  public:
   struct State;
@@ -58,11 +65,15 @@ class PendingCall {
   PendingCall(PendingCall&&) noexcept;
   PendingCall& operator=(PendingCall&&) noexcept;
   ~PendingCall();
+  /// Returns true until the callback has been called.
   bool active() const;
 
  private:
   std::shared_ptr<State> state_;
 };
+/// Sends one request as ControlCall() does, but without blocking. `done` runs exactly once on the
+/// loop's thread, unless the returned handle is destroyed first. It never runs before this function
+/// returns.
 [[nodiscard]] PendingCall ControlCallAsync(EventLoop& loop, const std::string& path,
                                            std::string_view request, uint64_t timeout_ms,
                                            std::function<void(StatusOr<std::string> reply)> done);

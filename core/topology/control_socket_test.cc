@@ -14,7 +14,7 @@ class ControlSocket : public testing::Test {
  protected:
   ControlSocket() { path_ = directory_ / "c.sock"; }
 
-  /// Serves until the test's client thread is done with `client`.
+  /// Runs the server until `client`, which runs on another thread, returns.
   void Serve(ControlHandler handler, const std::function<void()>& client) {
     auto server = ControlServer::Open(loop_, path_, std::move(handler));
     ASSERT_TRUE(server.ok()) << ToString(server.status());
@@ -69,7 +69,7 @@ TEST_F(ControlSocket, ASilentServerIsATimeoutAndAnAbsentOneUnavailable) {
         [&] {
           EXPECT_EQ(ControlCall(path_, "x", 20).status().code(), StatusCode::kDeadlineExceeded);
         });
-  kept("too late");  // must not touch the dead server
+  kept("too late");  // This must not access the destroyed server.
 }
 
 TEST_F(ControlSocket, AnEndlessLineClosesTheConnection) {

@@ -1,11 +1,11 @@
-// Which instances a new connection of an endpoint may go to now. Pure: the proxy balances among the
-// result, sixfoldctl shows it.
+// Determines the instances to which an endpoint may route a new connection. The functions have no
+// side effects. The proxy balances among the resulting instances, and sixfoldctl displays them.
 //
-//   cluster    the writer
-//   reader     every healthy reader within the lag limit; the writer where there is none
-//   custom     its members (or all but the excluded ones) that are healthy, readers within the lag
-//              limit; of role reader: never the writer, even where there is no other
-//   instance   the one, if healthy
+//   cluster    The writer.
+//   reader     Every healthy reader within the lag limit, or the writer if there is none.
+//   custom     Its healthy members (or all but the excluded instances), with readers subject to
+//              the lag limit. With role `reader`, never the writer, even if no reader is left.
+//   instance   The named instance, if it is healthy.
 #pragma once
 
 #include <string>
@@ -16,20 +16,21 @@
 
 namespace sixfold::topology {
 
-/// What is known of an instance beyond the topology record.
+/// Holds the state of an instance that the topology record does not contain.
 struct InstanceHealth {
-  bool ready = false;  // its process lives and its page says ready
+  bool ready = false;  // True if its process is running and its status page says ready.
   uint64_t lag_ms = 0;
 };
 
-/// `health[i]` belongs to `topology.members[i]`. Order is that of the members.
+/// Returns the eligible instances in the order of `topology.members`, into which the pointers
+/// point. `health[i]` describes `topology.members[i]`.
 std::vector<const Member*> EligibleTargets(const EndpointConfig& endpoint,
                                            const ClusterSettings& settings,
                                            const Topology& topology,
                                            const std::vector<InstanceHealth>& health);
 
-/// A custom endpoint of role reader leads nowhere while the writer is the only one of its
-/// instances. That is its rule, and nothing is wrong.
+/// Returns true for a custom endpoint with role `reader` whose only instance is currently the
+/// writer. Such an endpoint has no target by design, so this is not a failure.
 bool WaitsForReader(const EndpointConfig& endpoint, const Topology& topology);
 
 }  // namespace sixfold::topology

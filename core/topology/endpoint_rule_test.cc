@@ -69,7 +69,7 @@ TEST_F(EndpointRule, CustomOfRoleReaderNeverLeadsToTheWriter) {
   EXPECT_EQ(Targets(EndpointType::kCustom), "db-1 ");
   health_[0].ready = false;
   EXPECT_EQ(Targets(EndpointType::kCustom), "");
-  EXPECT_FALSE(WaitsForReader(endpoint_, topology_));  // for db-1, which ought to be there
+  EXPECT_FALSE(WaitsForReader(endpoint_, topology_));  // db-1 is a reader that is down.
   endpoint_.members = {"db-2"};
   EXPECT_TRUE(WaitsForReader(endpoint_, topology_));
   endpoint_.role = EndpointRole::kAny;

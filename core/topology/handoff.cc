@@ -11,7 +11,7 @@
 namespace sixfold::topology {
 namespace {
 
-/// On the wire as in memory; little-endian.
+/// Defines the wire format of a handoff, which is its little-endian memory layout.
 struct HandoffMessage {
   uint32_t magic;
   uint16_t version;
@@ -37,13 +37,14 @@ void PutText(char* to, size_t size, std::string_view from) {
 }
 
 Status SendFailed(std::string_view what) {
-  // ETOOMANYREFS: more descriptors are on their way than this process may have open.
+  // ETOOMANYREFS means that more descriptors are in flight than this process may have open.
   if (errno == EAGAIN || errno == ENOBUFS || errno == ETOOMANYREFS)
     return ResourceExhausted("{}: the socket is full", what);
   return Aborted("{}: {}", what, std::strerror(errno));
 }
 
-/// Owns every descriptor that came, before anything is judged, so that none can leak.
+/// Takes ownership of all received descriptors. Call it before validating the message, so that none
+/// can leak.
 std::vector<UniqueFd> DescriptorsOf(msghdr& header) {
   std::vector<UniqueFd> received;
   for (cmsghdr* rights = CMSG_FIRSTHDR(&header); rights != nullptr;
@@ -61,7 +62,7 @@ std::vector<UniqueFd> DescriptorsOf(msghdr& header) {
 StatusOr<Handoff> ToHandoff(const HandoffMessage& message, std::vector<UniqueFd> received) {
   const size_t expected = (message.flags & kHasSession) != 0 ? 2 : 1;
   if (received.size() != expected)
-    return InvalidArgument("receive a client: {} descriptors instead of {}", received.size(),
+    return InvalidArgument("receive a client: got {} descriptors, expected {}", received.size(),
                            expected);
   Handoff handoff;
   handoff.id = message.id;
@@ -117,7 +118,7 @@ Status SendClient(int socket, const Handoff& handoff, int client, int session) {
   rights->cmsg_len = CMSG_LEN(bytes);
   std::memcpy(CMSG_DATA(rights), descriptors, bytes);
   while (::sendmsg(socket, &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
-    if (errno != EINTR) return SendFailed("hand a client over");
+    if (errno != EINTR) return SendFailed("hand off a client");
   return OkStatus();
 }
 
@@ -125,7 +126,7 @@ Status SendReply(int socket, const HandoffReply& reply) {
   const HandoffReplyMessage message{kHandoffMagic, kHandoffVersion,
                                     static_cast<uint16_t>(reply.verdict), reply.id};
   while (::send(socket, &message, sizeof(message), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
-    if (errno != EINTR) return SendFailed("confirm a hand-off");
+    if (errno != EINTR) return SendFailed("confirm a handoff");
   return OkStatus();
 }
 
@@ -141,14 +142,14 @@ StatusOr<std::optional<HandoffEvent>> ReceiveHandoff(int socket) {
   ssize_t count;
   while ((count = ::recvmsg(socket, &header, MSG_CMSG_CLOEXEC | MSG_DONTWAIT)) < 0) {
     if (errno == EAGAIN) return std::nullopt;
-    if (errno != EINTR) return Aborted("receive a hand-off: {}", std::strerror(errno));
+    if (errno != EINTR) return Aborted("receive a handoff: {}", std::strerror(errno));
   }
   std::vector<UniqueFd> received = DescriptorsOf(header);
-  if (count == 0) return Aborted("receive a hand-off: the other side closed the connection");
-  // Both begin with magic and version.
+  if (count == 0) return Aborted("receive a handoff: connection closed by the peer");
+  // Both message types begin with the magic number and the version.
   if ((count != sizeof(message) && count != sizeof(HandoffReplyMessage)) ||
       message.magic != kHandoffMagic || message.version != kHandoffVersion)
-    return InvalidArgument("receive a hand-off: not a message of version {}", kHandoffVersion);
+    return InvalidArgument("receive a handoff: not a valid message of version {}", kHandoffVersion);
   if (count == sizeof(message)) {
     ASSIGN_OR_RETURN(Handoff handoff, ToHandoff(message, std::move(received)));
     return std::optional<HandoffEvent>(std::move(handoff));
@@ -163,31 +164,32 @@ StatusOr<std::optional<HandoffEvent>> ReceiveHandoff(int socket) {
 
 StatusOr<UniqueFd> MakeSessionFile(std::string_view state) {
   UniqueFd file(::memfd_create("session", MFD_CLOEXEC | MFD_ALLOW_SEALING));
-  if (!file.valid()) return ErrnoStatus(errno, "create a file in memory");
+  if (!file.valid()) return ErrnoStatus(errno, "create the session state file");
   while (!state.empty()) {
     const ssize_t count = ::write(file.get(), state.data(), state.size());
     if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return ErrnoStatus(errno, "write a file in memory");
+    if (count <= 0) return ErrnoStatus(errno, "write the session state file");
     state.remove_prefix(static_cast<size_t>(count));
   }
   if (::fcntl(file.get(), F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_GROW | F_SEAL_SHRINK) != 0)
-    return ErrnoStatus(errno, "seal a file in memory");
+    return ErrnoStatus(errno, "seal the session state file");
   return file;
 }
 
 StatusOr<std::string> ReadSessionFile(int file, size_t bytes_max) {
   struct stat about {};
-  if (::fstat(file, &about) != 0) return ErrnoStatus(errno, "look at the file of a session");
+  if (::fstat(file, &about) != 0) return ErrnoStatus(errno, "stat the session state file");
   if (!S_ISREG(about.st_mode) || static_cast<uint64_t>(about.st_size) > bytes_max)
-    return InvalidArgument("the file of a session: not a file of at most {} bytes", bytes_max);
+    return InvalidArgument("the session state is not a regular file of at most {} bytes",
+                           bytes_max);
   std::string state(static_cast<size_t>(about.st_size), '\0');
   size_t done = 0;
   while (done < state.size()) {
     const ssize_t count =
         ::pread(file, state.data() + done, state.size() - done, static_cast<off_t>(done));
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return ErrnoStatus(errno, "read the file of a session");
-    if (count == 0) return Corrupt("the file of a session ends after {} bytes", done);
+    if (count < 0) return ErrnoStatus(errno, "read the session state file");
+    if (count == 0) return Corrupt("the session state file is truncated after {} bytes", done);
     done += static_cast<size_t>(count);
   }
   return state;

@@ -1,19 +1,23 @@
-// Handing client sockets between the proxy and a compute on the same host, both ways:
-// D/run/<id>.handoff.sock, SOCK_SEQPACKET. The proxy connects once per instance and keeps the
-// connection; hand-offs are told apart by id, so many are in flight at once
-// (docs/formats/handoff.md).
+// Passes client sockets in both directions between the proxy and an instance on the same host. See
+// docs/internals/formats/handoff.md.
 //
-//   giver -> taker   HandoffMessage, fixed size, with the client's descriptor, and a second one
-//                    where the client goes on with a session it has: the file with its state
-//   taker -> giver   HandoffReply, once per message, in any order
+// The proxy keeps one SOCK_SEQPACKET connection to each instance, at
+// <data_dir>/run/<id>.handoff.sock. Each handoff has an ID, so many can be in flight at once. The
+// proxy sends the clients that it accepts, and an instance that is shutting down sends its clients
+// back.
 //
-// The proxy gives the clients it accepted; an instance about to end gives its own back. The giver
-// keeps its own descriptor of the client until the reply: accepted, it closes it; refused, or the
-// connection broken, or no reply in time, the client is still its own. Therefore a taker must not
-// touch the client's connection before it has replied, and a compute counts the session in its
-// status page before it replies. A giver that gives up waiting shuts the hand-off connection down
-// and reads the replies already queued; what is unanswered then is its own for good. So a taker
-// whose SendReply fails must drop that client's descriptor unused.
+//   sender -> receiver   HandoffMessage (fixed size) with the client's descriptor and, if the
+//                        client has a session, the descriptor of a file with its state.
+//   receiver -> sender   HandoffReply, once for each message, in any order.
+//
+// These rules ensure that exactly one process serves a client:
+// 1. The sender keeps its own descriptor until the reply, and closes it if the client is accepted.
+//    After a refusal, a broken connection or a timeout, the client still belongs to the sender.
+// 2. The receiver must not use the client's socket before it has replied. An instance counts the
+//    session in its status page before it replies.
+// 3. On a timeout, the sender shuts the handoff connection down and reads the replies that are
+//    already queued. It keeps every client that is then unanswered.
+// 4. If SendReply() fails, the receiver must therefore close the client's descriptor unused.
 #pragma once
 
 #include <cstdint>
@@ -27,29 +31,32 @@
 
 namespace sixfold::topology {
 
-using sixfold::ToString;  // of a Status
+using sixfold::ToString;  // The overload for Status.
 
 inline constexpr uint32_t kHandoffMagic = 0x36464f48;  // "HOF6"
 inline constexpr uint16_t kHandoffVersion = 1;
 
+/// Describes the receiver's response to a handoff.
 enum class HandoffVerdict : uint16_t {
   kAccepted = 0,
-  kNotReady = 1,     // starting, draining or fenced
-  kTooMany = 2,      // max_connections of the instance reached
-  kBadMessage = 3,   // unknown version or no descriptor
-  kNotRestored = 4,  // the client's session cannot go on here, now or later
+  kNotReady = 1,     // The instance is starting, draining connections or fenced.
+  kTooMany = 2,      // The instance has reached max_connections.
+  kBadMessage = 3,   // The message is invalid or lacks a descriptor.
+  kNotRestored = 4,  // The client's session cannot be restored here, now or later.
 };
 std::string_view ToString(HandoffVerdict verdict);
 
-/// One client on its way.
+/// Describes one client that is being handed off.
 struct Handoff {
-  uint64_t id = 0;             // chosen by the giver, distinct on its connection and direction
-  std::string endpoint;        // name of the endpoint it came by
-  std::string client_address;  // "127.0.0.1:54321"; "localhost" for a Unix socket
-  bool expects_writer =
-      false;         // came by the cluster endpoint: a reader must refuse it with kNotReady
-  UniqueFd client;   // received side only
-  UniqueFd session;  // the same; not valid: a new client, which has not been greeted
+  uint64_t id = 0;             // Chosen by the sender; unique for its connection and direction.
+  std::string endpoint;        // The name of the endpoint that the client connected to.
+  std::string client_address;  // "127.0.0.1:54321", or "localhost" for a Unix socket.
+  /// True if the client came through the cluster endpoint. A reader must refuse it with kNotReady.
+  bool expects_writer = false;
+  UniqueFd client;  // The client's socket. Set only on the receiving side.
+  /// The file with the session's state. It is set only on the receiving side, and is invalid for a
+  /// new client that has not been greeted yet.
+  UniqueFd session;
 };
 
 struct HandoffReply {
@@ -57,20 +64,24 @@ struct HandoffReply {
   HandoffVerdict verdict = HandoffVerdict::kAccepted;
 };
 
-/// Sends a client, and where it has one the file of its session (else -1). ResourceExhausted when
-/// the socket is full right now (try another target or later), other errors mean the connection is
-/// broken. The descriptors in `handoff` are not used: what is sent stays the caller's, too.
+/// Sends the descriptor `client` and, unless it is -1, the session file `session`. The caller keeps
+/// its own descriptors, and those in `handoff` are ignored. Returns ResourceExhausted if the socket
+/// is full, in which case the caller may retry or choose another instance. Any other error means
+/// that the connection is broken.
 Status SendClient(int socket, const Handoff& handoff, int client, int session = -1);
+/// Sends the reply to a handoff without blocking. If it fails, the client must not be used.
 Status SendReply(int socket, const HandoffReply& reply);
 
 using HandoffEvent = std::variant<Handoff, HandoffReply>;
-/// The next message, nothing when none waits now; an error means the connection ended or speaks
-/// nonsense: close it. Descriptors are close-on-exec; their flags (O_NONBLOCK) are the sender's.
+/// Returns the next message, or nullopt if none is waiting. An error means that the connection has
+/// ended or sent an invalid message, and must be closed. Received descriptors are close-on-exec and
+/// share their status flags, such as O_NONBLOCK, with the sender's.
 StatusOr<std::optional<HandoffEvent>> ReceiveHandoff(int socket);
 
-/// A file in memory, without a name, that holds the state of a session and changes no more.
+/// Returns an anonymous in-memory file that contains `state` and is sealed against changes.
 StatusOr<UniqueFd> MakeSessionFile(std::string_view state);
-/// What such a file holds; an error beyond `bytes_max`.
+/// Returns the contents of a session file. Returns InvalidArgument if it is not a regular file or
+/// is larger than `max_bytes`.
 StatusOr<std::string> ReadSessionFile(int file, size_t bytes_max);
 
 }  // namespace sixfold::topology

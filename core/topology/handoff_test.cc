@@ -72,7 +72,7 @@ TEST_F(HandoffTest, PassesASessionAlongBothWays) {
     EXPECT_EQ(*read, state);
     EXPECT_EQ(ReadSessionFile(received->session.get(), state.size() - 1).status().code(),
               StatusCode::kInvalidArgument);
-    EXPECT_EQ(::write(received->session.get(), "x", 1), -1);  // sealed
+    EXPECT_EQ(::write(received->session.get(), "x", 1), -1);  // The file is sealed.
   }
   EXPECT_FALSE(ReadSessionFile(accepted_.get(), 100).ok());
 }

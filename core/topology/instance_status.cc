@@ -48,7 +48,8 @@ uint64_t ProcessStartTime(uint64_t pid) {
   const ssize_t count = fd.valid() ? ::read(fd.get(), text, sizeof(text) - 1) : 0;
   if (count <= 0) return 0;
   text[count] = 0;
-  // The command name (field 2) may hold anything, so count fields after its closing parenthesis.
+  // The command name (field 2) may contain any character, so count the fields after its closing
+  // parenthesis.
   const char* at = std::strrchr(text, ')');
   if (at == nullptr) return 0;
   char state = 0;
@@ -68,7 +69,7 @@ StatusOr<std::unique_ptr<InstanceStatusWriter>> InstanceStatusWriter::Create(
   const std::string temporary = fmt::format("{}.{}", path, ::getpid());
   const UniqueFd fd(::open(temporary.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!fd.valid()) return ErrnoStatus(errno, "create status page " + temporary);
-  // Allocated, not only sized: a full disk must be an error here and not SIGBUS later.
+  // Allocate the blocks, so that a full disk causes an error here instead of SIGBUS later.
   if (const int error = ::posix_fallocate(fd.get(), 0, sizeof(InstanceStatusPage)); error != 0)
     return ErrnoStatus(error, "allocate status page " + temporary);
   void* memory =
@@ -83,7 +84,7 @@ StatusOr<std::unique_ptr<InstanceStatusWriter>> InstanceStatusWriter::Create(
   page->start_time.store(ProcessStartTime(static_cast<uint64_t>(::getpid())));
   std::unique_ptr<InstanceStatusWriter> writer(new InstanceStatusWriter(page));
   if (::rename(temporary.c_str(), path.c_str()) != 0)
-    return ErrnoStatus(errno, "put status page " + path);
+    return ErrnoStatus(errno, "install status page " + path);
   return writer;
 }
 
@@ -159,7 +160,8 @@ Status InstanceStatusReader::Remap() {
   if (page_->magic == kInstanceStatusMagic && page_->version == kInstanceStatusVersion)
     return OkStatus();
   Unmap();
-  return Corrupt("status page {}: not of version {}", path_, kInstanceStatusVersion);
+  return Corrupt("status page {}: invalid header, expected version {}", path_,
+                 kInstanceStatusVersion);
 }
 
 StatusOr<InstanceStatus> InstanceStatusReader::Read() {

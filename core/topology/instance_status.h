@@ -1,14 +1,18 @@
-// The page of shared memory in which a compute tells how it is: D/run/<instance>.status, a file
-// both sides map. The proxy balances by it, sixfoldd judges hangs by it. Reading costs no message,
-// so a stopped or hung instance can be judged as well.
+// Provides the status page, a shared memory file in which an instance publishes its state:
+// <data_dir>/run/<instance>.status.
 //
-// Layout (docs/formats/instance-status.md): InstanceStatusPage, little-endian, fixed size. Every
-// field is its own atomic; a reader may see fields of neighbouring moments. The file of a new
-// process replaces the old one by rename; readers notice by inode.
+// The proxy uses the page for load balancing, and sixfoldd uses it to detect hangs. Reading it
+// needs no cooperation from the instance, so it works even if the instance is stopped or hung.
 //
-// A hang is: busy != 0 and worker_progress unchanged for longer than the limit. So a compute counts
-// worker_progress up at every statement and every yield of one, and keeps `busy` at the number of
-// sessions that wait for a worker or hold one (known waits such as lock waits not counted).
+// The layout is InstanceStatusPage, which is little-endian and of fixed size (see
+// docs/internals/formats/instance-status.md). Each changing field is a separate atomic, so a reader
+// may see values from slightly different times. A new process replaces the file by renaming, and
+// readers detect that from the inode.
+//
+// An instance is hung if `busy` is nonzero and `worker_progress` has not changed for longer than
+// the limit. An instance therefore increments `worker_progress` for every statement and whenever a
+// statement yields. It sets `busy` to the number of sessions that hold or wait for a worker,
+// excluding known waits such as lock waits.
 #pragma once
 
 #include <atomic>
@@ -23,10 +27,11 @@
 
 namespace sixfold::topology {
 
-using sixfold::ToString;  // of a Status
+using sixfold::ToString;  // The overload for Status.
 
 enum class InstanceRole : uint32_t { kReader = 0, kWriter = 1 };
-/// A stopped process has no state of its own: its page stays as it was, its pid is gone.
+/// Describes the state of a running instance. There is no state for a stopped instance: its page
+/// keeps its last contents, and its process no longer exists.
 enum class InstanceState : uint32_t { kStarting = 0, kReady = 1, kDraining = 2, kFenced = 3 };
 std::string_view ToString(InstanceRole role);
 std::string_view ToString(InstanceState state);
@@ -34,26 +39,29 @@ std::string_view ToString(InstanceState state);
 inline constexpr uint64_t kInstanceStatusMagic = 0x31535441'54533653;  // "S6STATS1"
 inline constexpr uint32_t kInstanceStatusVersion = 1;
 inline constexpr size_t kMaxStatusEndpoints = 64;
+/// The time for which the page of an instance on another host stays valid after an update.
 inline constexpr uint64_t kRemoteFreshNs = 3'000'000'000;
 
+/// Counts an instance's sessions for one endpoint.
 struct EndpointSessions {
-  char name[64];                   // written once, before `used`
-  std::atomic<uint32_t> used;      // 1: the entry is valid
-  std::atomic<uint32_t> sessions;  // open sessions that came by this endpoint
+  char name[64];                   // Written once, before `used` is set.
+  std::atomic<uint32_t> used;      // 1 if the entry is valid.
+  std::atomic<uint32_t> sessions;  // The open sessions that came through this endpoint.
 };
 static_assert(sizeof(EndpointSessions) == 72);
 
+/// Defines the layout of the status page.
 struct InstanceStatusPage {
   uint64_t magic;
   uint32_t version;
-  uint32_t flags;  // reserved, 0
+  uint32_t flags;  // Reserved; always 0.
   char instance[64];
-  char address[128];  // where it listens itself, "unix:/…/db-1.mysql.sock" or "host:port"
+  char address[128];  // The instance's own listening address: "unix:/path" or "host:port".
   std::atomic<uint64_t> pid;
-  std::atomic<uint64_t> start_time;  // /proc/<pid>/stat field 22: tells a reused pid
+  std::atomic<uint64_t> start_time;  // Field 22 of /proc/<pid>/stat, to detect PID reuse.
   std::atomic<uint32_t> role;
   std::atomic<uint32_t> state;
-  std::atomic<uint64_t> epoch;  // the volume epoch it knows; as a writer, its own
+  std::atomic<uint64_t> epoch;  // The latest volume epoch that it knows; a writer's own.
   std::atomic<uint32_t> sessions;
   std::atomic<uint32_t> busy;
   std::atomic<uint64_t> worker_progress;
@@ -61,36 +69,40 @@ struct InstanceStatusPage {
   std::atomic<uint64_t> replica_lag_us;
   std::atomic<uint64_t> durable_lsn;
   std::atomic<uint64_t> applied_lsn;
-  std::atomic<uint64_t> updated_ns;  // CLOCK_MONOTONIC of the last refresh of lag and LSNs
+  std::atomic<uint64_t> updated_ns;  // CLOCK_MONOTONIC at the last update of lag and LSNs.
   uint64_t reserved[16];
   EndpointSessions endpoints[kMaxStatusEndpoints];
 };
 static_assert(sizeof(InstanceStatusPage) == 16 + 64 + 128 + 88 + 128 + kMaxStatusEndpoints * 72);
 
-/// Start time of a process in clock ticks after boot; 0 when there is no such process (or a
-/// zombie).
+/// Returns the start time of a process in clock ticks since boot, or 0 if it does not exist or is a
+/// zombie.
 uint64_t ProcessStartTime(uint64_t pid);
-/// Is this very process alive (not a zombie, not another one with a reused pid)?
+/// Returns true if the process with this PID and start time is running. Returns false for a zombie
+/// and for another process that has reused the PID.
 bool ProcessAlive(uint64_t pid, uint64_t start_time);
 
-/// The compute's side. Creates the page with role reader, state starting, this process's pid.
+/// Creates and updates an instance's status page. Thread-safe.
 class InstanceStatusWriter {
  public:
+  /// Creates the page with role reader, state starting and this process's PID, and atomically
+  /// replaces any existing file at `path`.
   static StatusOr<std::unique_ptr<InstanceStatusWriter>> Create(const std::string& path,
                                                                 std::string_view instance,
                                                                 std::string_view address);
   ~InstanceStatusWriter();
   InstanceStatusWriter(const InstanceStatusWriter&) = delete;
 
-  /// Every field may be stored to directly.
+  /// Returns the page, whose atomic fields may be written directly.
   InstanceStatusPage& page() { return *page_; }
   void SetRole(InstanceRole role) { page_->role.store(static_cast<uint32_t>(role)); }
   void SetState(InstanceState state) { page_->state.store(static_cast<uint32_t>(state)); }
 
-  /// Counts a session in: total and its endpoint's. Call before confirming its hand-off; returns
-  /// the index to give back to EndSession (-1: no room for another endpoint name, only the total
-  /// counts).
+  /// Counts a new session, in the total and for its endpoint. Call it before confirming the
+  /// handoff. Returns the index to pass to EndSession(). It is -1, and only the total is counted,
+  /// if `endpoint` is empty or the page has no room for another endpoint.
   int BeginSession(std::string_view endpoint);
+  /// Reverses the BeginSession() call that returned `endpoint_index`.
   void EndSession(int endpoint_index);
 
  private:
@@ -103,7 +115,7 @@ class InstanceStatusWriter {
   Mutex adding_;
 };
 
-/// A copy of the page at one moment.
+/// Holds a copy of the page's fields.
 struct InstanceStatus {
   std::string instance;
   std::string address;
@@ -122,14 +134,16 @@ struct InstanceStatus {
   uint64_t updated_ns = 0;
   std::vector<std::pair<std::string, uint32_t>> endpoints;
 
+  /// Returns the number of open sessions that came through `endpoint`.
   uint32_t SessionsOf(std::string_view endpoint) const;
-  /// Of another host's instance, whose page sixfoldd keeps from reports (process 0): told lately?
+  /// Returns true if the page describes an instance on another host and was updated within
+  /// kRemoteFreshNs. sixfoldd maintains such pages, with PID 0, from that host's reports.
   bool RemoteAndFresh(uint64_t now_ns) const {
     return pid == 0 && now_ns < updated_ns + kRemoteFreshNs;
   }
 };
 
-/// Everybody else's side. One thread at a time.
+/// Reads an instance's status page from another process. Not thread-safe.
 class InstanceStatusReader {
  public:
   explicit InstanceStatusReader(std::string path) : path_(std::move(path)) {}
@@ -137,8 +151,9 @@ class InstanceStatusReader {
   InstanceStatusReader(InstanceStatusReader&& other) noexcept;
   InstanceStatusReader& operator=(InstanceStatusReader&&) = delete;
 
-  /// Maps the file anew when it was replaced. NotFound when there is none, DataLoss when it is not
-  /// a status page of this version. Says nothing about the process being alive: ProcessAlive does.
+  /// Returns the page's current values, mapping the file again if it was replaced. Returns NotFound
+  /// if there is no file, and DataLoss if it is not a status page of this version. Use
+  /// ProcessAlive() to learn whether the process is still running.
   StatusOr<InstanceStatus> Read();
 
  private:

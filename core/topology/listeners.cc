@@ -22,7 +22,8 @@ namespace {
 static_assert(kMaxEndpoints <= 253);  // SCM_MAX_FD
 constexpr size_t kMaxListenerNames = 16 << 10;
 constexpr int kBacklog = 4096;
-// Like MySQL's socket and like a loopback port, it is open to local users, who must authenticate.
+// Like MySQL's socket or a loopback port, an endpoint's Unix socket is open to all local users, who
+// must still authenticate.
 constexpr mode_t kClientSocketMode = 0666;
 
 struct ResolvedAddress {
@@ -52,9 +53,8 @@ Status ListenFailed(const EndpointConfig& endpoint, int error) {
   const std::string address = endpoint.listen.ToString();
   if (error == EADDRINUSE)
     return AlreadyExists(
-        "endpoint {}: address {} is taken by another program (ss -ltnp shows it). Stop that "
-        "program, "
-        "or give the endpoint another `listen` address; port 0 picks a free one",
+        "endpoint {}: address {} is in use by another program (see ss -ltnp). Stop that program, "
+        "or give the endpoint another `listen` address; port 0 picks a free port",
         endpoint.name, address);
   if (error == EACCES)
     return FailedPrecondition(
@@ -63,12 +63,14 @@ Status ListenFailed(const EndpointConfig& endpoint, int error) {
         endpoint.name, address);
   if (error == EADDRNOTAVAIL)
     return InvalidArgument(
-        "endpoint {}: {} is no address of this host. Use one that `ip address` shows, or 0.0.0.0",
+        "endpoint {}: {} is not an address of this host. Use one that `ip address` shows, or "
+        "0.0.0.0",
         endpoint.name, address);
   return ErrnoStatus(error, fmt::format("endpoint {}: listen on {}", endpoint.name, address));
 }
 
-/// With SO_REUSEPORT on both sides a new socket gets a port that another one still has.
+/// Sets or clears SO_REUSEPORT. A new socket can bind to the port of an old one while both have it
+/// set.
 void SharePort(const std::vector<int>& sockets, int on) {
   for (const int socket : sockets) ::setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on));
 }
@@ -92,7 +94,7 @@ StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vecto
   if (!fd.valid()) return ListenFailed(endpoint, errno);
   const int on = 1;
   ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  // Accepted sockets inherit these.
+  // Accepted sockets inherit these options.
   ::setsockopt(fd.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
   ::setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
   std::vector<int> sharing = leaving;
@@ -204,7 +206,7 @@ StatusOr<Listeners> FetchListeners(const std::string& path, uint64_t timeout_ms)
       fds.emplace_back(received);
     }
   }
-  if (count <= 0) return Unavailable("{}: closed without an answer", path);
+  if (count <= 0) return Unavailable("{}: closed without a reply", path);
   names.resize(static_cast<size_t>(count));
   Listeners listeners;
   size_t next = 0;

@@ -1,7 +1,11 @@
-// The listening sockets of the endpoints. sixfoldd opens them and keeps them for its whole life;
-// the proxy inherits them, so a proxy that dies loses no connection that was not accepted yet. A
-// new sixfoldd gets them back from the running proxy: D/run/proxy.listeners.sock (SOCK_SEQPACKET),
-// where each connection is sent one message: the names, newline-joined, with one descriptor each.
+// Opens the listening sockets of the endpoints and passes them between sixfoldd and the proxy.
+//
+// sixfoldd opens the sockets and keeps them open while it runs. The proxy inherits them, so
+// connections that are not yet accepted survive a proxy crash.
+//
+// A restarted sixfoldd fetches the sockets from the running proxy through
+// <data_dir>/run/proxy.listeners.sock (SOCK_SEQPACKET). Each connection to it receives one message
+// with the endpoint names, each followed by a newline, and one descriptor for each name.
 #pragma once
 
 #include <map>
@@ -16,29 +20,34 @@
 
 namespace sixfold::topology {
 
-/// Endpoint name to listening socket.
+/// Maps endpoint names to listening sockets.
 using Listeners = std::map<std::string, UniqueFd>;
 
-/// Opens, binds and listens (non-blocking, close-on-exec). An address that is taken is an error
-/// that names the endpoint, the address and the way out. `leaving`: sockets that are closed once
-/// this one serves; one of them may have its port until then. A Unix socket gets mode 0666 and
-/// replaces nothing but a socket file on which no process listens.
+/// Returns a non-blocking, close-on-exec socket that listens on the endpoint's address. Returns
+/// AlreadyExists if the address is in use. `replaced` lists sockets that will be closed once the
+/// new one is in service; the new socket may share a port with them until then. A Unix socket gets
+/// mode 0666, and replaces only a socket file on which no process listens.
 StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint,
                                 const std::vector<int>& leaving = {});
-/// The address it really listens on: "127.0.0.1:3306", port 0 resolved.
+/// Returns the address on which `fd` listens, such as "127.0.0.1:3306", with port 0 replaced by the
+/// assigned port.
 std::string ListenerAddress(const EndpointConfig& endpoint, int fd);
 
-/// "name=fd,name=fd": how the proxy is told, in this environment variable, what it inherited.
+/// The environment variable that lists the proxy's inherited sockets as "name=fd,name=fd".
 inline constexpr char kListenFdsVariable[] = "SIXFOLD_LISTEN_FDS";
+/// Parses the value of kListenFdsVariable and takes ownership of the descriptors. Returns
+/// InvalidArgument if an entry is malformed or its descriptor is not open.
 StatusOr<Listeners> ParseInheritedListeners(std::string_view text);
 
-/// Where the proxy gives its sockets to a new sixfoldd, and where sixfoldd gives the proxy those of
-/// changed endpoints.
+/// Returns the path of the socket on which the proxy offers its listeners to a restarted sixfoldd.
 std::string ListenersSocket(const ClusterConfig& config);
+/// Returns the path of the socket on which sixfoldd offers the listeners of changed endpoints to
+/// the proxy.
 std::string NewListenersSocket(const ClusterConfig& config);
-/// Gives copies of the sockets to whoever connects; lives on the proxy's loop.
+/// Sends duplicates of the listening sockets to each process that connects.
 class ListenerServer {
  public:
+  /// Starts serving at `path` on `loop`. `listeners` must outlive the server.
   static StatusOr<std::unique_ptr<ListenerServer>> Open(EventLoop& loop, const std::string& path,
                                                         const Listeners& listeners);
 
@@ -50,7 +59,8 @@ class ListenerServer {
   UniqueFd socket_;
   EventLoop::Watch accepting_;
 };
-/// Asks a running proxy for its sockets. Unavailable when there is none.
+/// Fetches the sockets from the ListenerServer at `path`, blocking for at most `timeout_ms`.
+/// Returns Unavailable if there is no server or it does not reply.
 StatusOr<Listeners> FetchListeners(const std::string& path, uint64_t timeout_ms);
 
 }  // namespace sixfold::topology

@@ -92,11 +92,12 @@ StatusOr<Topology> ParseTopology(std::string_view text) {
         return InvalidArgument("topology record: instance {} and the writer field disagree",
                                member.id);
       if (topology.Find(member.id) != nullptr)
-        return InvalidArgument("topology record: instance {} is there twice", member.id);
+        return InvalidArgument("topology record: instance {} is listed twice", member.id);
       topology.members.push_back(std::move(member));
     }
     if (!topology.writer.empty() && topology.Find(topology.writer) == nullptr)
-      return InvalidArgument("topology record: writer {} is no instance", topology.writer);
+      return InvalidArgument("topology record: writer {} is not a listed instance",
+                             topology.writer);
     return topology;
   } catch (const Json::exception& error) {
     return InvalidArgument("topology record: {}", error.what());
@@ -117,7 +118,8 @@ Status WriteTopology(const std::string& path, const Topology& topology) {
   const std::string temporary = path + ".new";
   {
     std::ofstream stream(temporary, std::ios::trunc);
-    SecureFile(temporary);  // a stream cannot be given a mode, and a default ACL beats the umask
+    // A stream cannot set the file's mode, and a default ACL overrides the umask.
+    SecureFile(temporary);
     stream << EncodeTopology(topology) << "\n";
     stream.flush();
     if (!stream) return ErrnoStatus(errno, "write " + temporary);

@@ -1,15 +1,16 @@
-// The topology record: who is the writer, who reads, and in which state each instance is. sixfoldd
-// writes it to D/run/topology (JSON, one object, docs/formats/topology.md); proxy, computes and
-// sixfoldctl read it there and are told of changes by inotify.
+// Defines the topology record, which names the cluster's writer and gives the state of each
+// instance. sixfoldd writes it as one JSON object to <data_dir>/run/topology (see
+// docs/internals/formats/topology.md). The proxy, the instances and sixfoldctl read that file, and
+// can watch it with inotify.
 //
-// Invariants
-// 1. A record has at most one writer: there is one field for it, and a record whose instances say
-//    otherwise is not parsed.
-// 2. Records are ordered by (epoch, revision). A lower one never replaces a higher one, in the file
-//    or in any process's view: Supersedes() is the only merge rule.
-// 3. A writer is named only with the epoch it opened the volume with; before a new one is promoted
-// a
-//    record without writer (same epoch, next revision) is published: demote before promote.
+// Invariants:
+// 1. A record has at most one writer. A single field names it, and a record whose instance roles
+//    contradict that field is rejected.
+// 2. Records are ordered by (epoch, revision). A lower record never replaces a higher one, either
+//    in the file or in the memory of a process. Supersedes() is the only merge rule.
+// 3. A writer is named only together with the epoch in which it opened the volume. Before a new
+//    writer is promoted, a record without a writer is published with the same epoch and the next
+//    revision.
 #pragma once
 
 #include <cstdint>
@@ -26,55 +27,64 @@
 
 namespace sixfold::topology {
 
-using sixfold::ToString;  // of a Status
+using sixfold::ToString;  // The overload for Status.
 
 enum class MemberState : uint8_t {
-  kDown = 0,      // no process, or one that does not answer yet
-  kUp = 1,        // ready for clients
-  kDraining = 2,  // takes no new clients
+  kDown = 0,      // It has no process, or the process does not respond yet.
+  kUp = 1,        // It is ready for clients.
+  kDraining = 2,  // It is draining connections and accepts no new clients.
 };
 std::string_view ToString(MemberState state);
 
+/// Describes one instance in the topology record.
 struct Member {
   std::string id;
   std::string az;
   uint32_t tier = 0;
   MemberState state = MemberState::kDown;
-  bool local = true;          // on this host: hand-off is possible
-  std::string mysql_address;  // "unix:/path" or "host:port", for relays
-  uint64_t pid = 0;           // of a local one
+  bool local = true;          // True if it is on this host, so that handoff is possible.
+  std::string mysql_address;  // "unix:/path" or "host:port", for relays.
+  uint64_t pid = 0;           // The process ID of a local instance.
   uint64_t start_time = 0;
 
   bool operator==(const Member&) const = default;
 };
 
+/// Holds one version of the topology record.
 struct Topology {
   std::string cluster;
-  Epoch epoch;            // of the volume, as opened by the writer named last
-  uint64_t revision = 0;  // counts changes within an epoch
-  std::string writer;     // id of the writer; empty while there is none
+  Epoch epoch;            // The volume epoch of the most recently named writer.
+  uint64_t revision = 0;  // The number of changes within the epoch.
+  std::string writer;     // The writer's ID, or empty while there is none.
   std::vector<Member> members;
 
+  /// Returns the member with this ID, or null.
   const Member* Find(std::string_view id) const;
+  /// Returns true if this record is strictly newer than `older` (invariant 2).
   bool Supersedes(const Topology& older) const {
     return epoch != older.epoch ? epoch > older.epoch : revision > older.revision;
   }
   bool operator==(const Topology&) const = default;
 };
 
+/// Returns the record as one line of JSON.
 std::string EncodeTopology(const Topology& topology);
+/// Parses a record. Returns FailedPrecondition for another format version, and InvalidArgument if
+/// the record is malformed or inconsistent.
 StatusOr<Topology> ParseTopology(std::string_view text);
 
-/// Replaces the file atomically, unless it holds a record at least as new (FailedPrecondition).
+/// Replaces the file atomically, without syncing it. Returns FailedPrecondition if the file holds a
+/// record that is at least as new.
 Status WriteTopology(const std::string& path, const Topology& topology);
-/// NotFound when there is no file yet.
+/// Reads and parses the file. Returns NotFound if it cannot be opened.
 StatusOr<Topology> ReadTopology(const std::string& path);
 
-/// Follows the file on a loop: `changed` runs with each superseding record, the first one included,
-/// possibly before Start() returns. What cannot be read leaves the last known record alone.
+/// Watches the topology file from an event loop. `changed` is called with the first record and with
+/// each newer one. An unreadable or invalid file is ignored, and the last record stays current.
 class TopologyWatcher {
  public:
   TopologyWatcher(EventLoop& loop, std::string path, std::function<void(const Topology&)> changed);
+  /// Starts watching. It may call `changed` before it returns.
   Status Start();
   const Topology& current() const { return current_; }
 
@@ -86,7 +96,7 @@ class TopologyWatcher {
   std::function<void(const Topology&)> changed_;
   UniqueFd inotify_;
   EventLoop::Watch readable_;
-  EventLoop::Watch periodic_;  // a second look, should an event ever be missed
+  EventLoop::Watch periodic_;  // Polls the file in case an inotify event is missed.
   Topology current_;
 };
 

@@ -67,7 +67,7 @@ TEST_F(TopologyTest, AWatcherSeesOnlyRecordsThatSupersede) {
   ASSERT_TRUE(WriteTopology(path_, Sample(2, 0)).ok());
   ASSERT_TRUE(watcher.Start().ok());
   loop.Post([&] {
-    std::filesystem::remove(path_);  // as if an older one came back
+    std::filesystem::remove(path_);  // Simulate the reappearance of an older record.
     EXPECT_TRUE(WriteTopology(path_, Sample(1, 0)).ok());
     loop.Post([&] {
       std::filesystem::remove(path_);

@@ -1,6 +1,5 @@
-// Unix sockets of the run directory: listening ones are created under a temporary name's protection
-// of an unlink, so a stale file of a dead process is replaced, and connecting never blocks for
-// long.
+// Opens the Unix sockets of the run directory. Listening replaces the stale socket file of a dead
+// process, and connecting does not block.
 #pragma once
 
 #include <string>
@@ -10,14 +9,16 @@
 
 namespace sixfold::topology {
 
-/// A listening, non-blocking, close-on-exec socket. `type` is SOCK_STREAM or SOCK_SEQPACKET. Its
-/// file has mode 0600. An existing socket file is replaced; any other file yields AlreadyExists.
+/// Returns a listening, non-blocking, close-on-exec socket. `type` is SOCK_STREAM or
+/// SOCK_SEQPACKET. Its file has mode 0600. An existing socket file is replaced; any other file
+/// yields AlreadyExists.
 StatusOr<UniqueFd> ListenUnix(const std::string& path, int type);
 
 /// Returns true unless it is certain that no process listens at the path.
 bool IsSocketInUse(const std::string& path);
 
-/// A connected, non-blocking, close-on-exec socket. Unavailable when nobody listens there.
+/// Returns a connected, non-blocking, close-on-exec socket. Returns Unavailable if the connection
+/// fails, for example because no process listens at `path`.
 StatusOr<UniqueFd> ConnectUnix(const std::string& path, int type);
 
 }  // namespace sixfold::topology

@@ -1,11 +1,11 @@
-// Exclusive use of a copy's directory by one storage daemon of one cluster.
+// Gives one storage daemon of one cluster exclusive use of a copy's directory.
 //
 // Two mechanisms work together:
-//  1. The daemon holds flock() on the directory itself. The kernel releases it when the daemon
-//     ends, and copying the directory does not copy it.
-//  2. The file `owner` in the directory names the data directory of the cluster that used it last.
-//     While that cluster's sixfoldd runs, no other cluster may lock the directory. This covers the
-//     time in which the daemon restarts or the copy is detached, without keeping the disk busy.
+// 1. The daemon holds flock() on the directory itself. The kernel releases it when the daemon ends,
+//    and copying the directory does not copy it.
+// 2. The file `owner` in the directory names the data directory of the cluster that used it last.
+//    While that cluster's sixfoldd runs, no other cluster may lock the directory. This covers the
+//    time in which the daemon restarts or the copy is detached, without keeping the disk busy.
 //
 // `owner` has two lines: the device and inode numbers of the directory and of the data directory,
 // then the path of the data directory. It is ignored if the numbers no longer match, so a copy of

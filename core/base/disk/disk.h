@@ -1,5 +1,5 @@
-// The seam to disks: what storage needs of a file system, so that a simulation can put its own
-// under the same code. One Disk belongs to one home thread; callbacks run on it.
+// Defines the file system operations that storage needs, as interfaces that the simulator can
+// replace. A Disk and its files are used by one thread, and all callbacks run on that thread.
 #pragma once
 
 #include <cstdint>
@@ -14,25 +14,28 @@
 
 namespace sixfold {
 
-/// A file of whole 4 KiB blocks. Destroying it with writes under way is allowed: they finish, and
-/// their callbacks are not called.
+/// Represents an open file that is read and written in whole 4 KiB blocks. It may be destroyed
+/// while writes are in flight: the writes complete, but their callbacks are not called.
 class File {
  public:
   using Done = std::function<void(Status)>;
 
   virtual ~File() = default;
-  /// Queues a write; offset, size and address are multiples of 4 KiB and `bytes` stays until
-  /// `done`. Durable once done(Ok) is called, which is never inside this call. Writes of different
-  /// ranges may finish in any order.
+  /// Queues a write, which starts at the next Disk::Flush(). The offset, size and address must be
+  /// multiples of 4 KiB, and `bytes` must remain valid until `done` is called. The data is durable
+  /// once `done` reports OK. `done` is never called from within this call. Writes to different
+  /// ranges may complete in any order.
   virtual void SubmitWrite(uint64_t offset, std::string_view bytes, Done done) = 0;
-  /// Writes a multiple of 4 KiB durably and blocks meanwhile; `bytes` need not be aligned.
+  /// Writes `bytes` and blocks until they are durable. The offset and size must be multiples of 4
+  /// KiB, but the address need not be aligned.
   virtual Status WriteNow(uint64_t offset, std::string_view bytes) = 0;
-  /// Blocks. `bytes` and `out` are aligned. OutOfRange past the end.
+  /// Reads `bytes` bytes into `out` and blocks until done. The offset, size and address must be
+  /// multiples of 4 KiB. Returns OutOfRange if the range extends past the end of the file.
   virtual Status Read(uint64_t offset, size_t bytes, char* out) = 0;
   virtual uint64_t size() const = 0;
 };
 
-/// The size of a file system, and the part of it that an unprivileged process can still fill.
+/// Holds the size of a file system and the space that an unprivileged process can still use.
 struct DiskSpace {
   uint64_t total_bytes = 0;
   uint64_t available_bytes = 0;
@@ -44,38 +47,47 @@ class DirectoryLock {
   virtual ~DirectoryLock() = default;
 };
 
+/// Opens, creates and removes files and directories, and submits the queued writes of its files.
 class Disk {
  public:
   using OpenDone = std::function<void(StatusOr<std::unique_ptr<File>>)>;
 
   virtual ~Disk() = default;
+  /// Opens an existing file for reading and writing. Returns NotFound if it does not exist.
   virtual StatusOr<std::unique_ptr<File>> Open(const std::string& path) = 0;
-  /// A new file written full of zeros, durable with its directory entry. Blocks.
+  /// Creates a file of `bytes` zeros and opens it. Blocks until the file and its directory entry
+  /// are durable. Returns ResourceExhausted if the disk is full.
   virtual StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) = 0;
-  /// The same in the background.
+  /// Creates a file as CreateZeroed() does, but in the background, and passes the result to `done`.
   virtual void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) = 0;
-  /// Somebody waits for the files that are being made there, whatever that costs other writes.
+  /// Stops throttling the file that is being created in the background, because a caller is waiting
+  /// for it. This may slow down other writes.
   virtual void Hurry() {}
-  /// Hands the queued writes to the kernel, all in one call.
+  /// Submits all queued writes to the kernel in one system call.
   virtual void Flush() = 0;
-  /// Called after each round of callbacks: whoever answers several finished writes with one message
-  /// does it here.
+  /// Sets a function that runs after each round of completion callbacks. It lets the caller
+  /// acknowledge several completed writes with one message.
   virtual void SetAfterCompletions(std::function<void()> after) = 0;
 
-  /// Names in the directory, sorted.
+  /// Returns the sorted names of the entries in a directory.
   virtual StatusOr<std::vector<std::string>> List(const std::string& directory) = 0;
-  /// Returns false only if the path is known not to exist; a failure to look is an error.
+  /// Returns true if `path` exists and false if it is known not to exist. Any other failure is
+  /// returned as an error.
   virtual StatusOr<bool> Exists(const std::string& path) = 0;
-  /// Returns the space of the file system that holds `path`.
+  /// Returns the total and available space of the file system that holds `path`.
   virtual StatusOr<DiskSpace> Space(const std::string& path) = 0;
+  /// Creates a directory and its missing parents.
   virtual Status MakeDirectories(const std::string& path) = 0;
-  /// Rename and Remove are durable when they return.
+  /// Renames a file. The change is durable when the call returns.
   virtual Status Rename(const std::string& from, const std::string& to) = 0;
+  /// Removes a file. The change is durable when the call returns.
   virtual Status Remove(const std::string& path) = 0;
-  /// Gives the file's blocks back some time later, which may take seconds; what is removed first is
-  /// durably gone first. A crash may leave it, a failure is logged.
+  /// Removes a file in the background, because freeing its blocks may take seconds. Removals become
+  /// durable in the order in which they were requested. A crash may leave the file in place. A
+  /// failure is logged.
   virtual void RemoveInBackground(const std::string& path) = 0;
-  /// That is still to come, though the file may be found yet: nobody may write to it any more.
+  /// Returns true if a background removal of `path` is pending. The file may still exist, but it
+  /// must not be written to.
   virtual bool IsBeingRemoved(const std::string& path) = 0;
 
   /// Locks an existing directory for the cluster in `data_dir` (directory_lock.h). Returns
@@ -87,8 +99,8 @@ class Disk {
   virtual StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) = 0;
 };
 
-/// OK when the directory exists, is writable and lies on a local file system; else a message that
-/// names the directory and what to do. Changes nothing.
+/// Verifies that a directory exists, is writable and is on a local file system. Otherwise returns
+/// an error that names the directory and the remedy. Changes nothing.
 Status CheckLocalWritableDirectory(const std::string& directory);
 
 }  // namespace sixfold

@@ -26,7 +26,7 @@ StatusOr<bool> PathExists(const std::string& path) {
 StatusOr<uint64_t> AvailableBytesAt(const std::string& path) {
   struct statvfs info;
   if (::statvfs(path.c_str(), &info) != 0) return ErrnoStatus(errno, "statvfs " + path);
-  if (info.f_blocks == 0) return UINT64_MAX;  // ramfs, or tmpfs without a limit
+  if (info.f_blocks == 0) return UINT64_MAX;  // ramfs and tmpfs may have no limit.
   return uint64_t{info.f_bavail} * info.f_frsize;
 }
 

@@ -1,4 +1,4 @@
-// Questions about files and free space whose answers must not hide an error.
+// Provides queries about files and free space that report errors instead of hiding them.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace sixfold {
 
-/// Returns whether `path` exists. Only ENOENT means that it does not; any other failure (EIO,
+/// Returns true if `path` exists. Only ENOENT means that it does not; any other failure (EIO,
 /// EACCES, ENOTDIR) is returned as an error.
 StatusOr<bool> PathExists(const std::string& path);
 

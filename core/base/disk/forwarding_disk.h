@@ -1,5 +1,4 @@
-// A Disk over another one that passes everything on: what changes only some of it derives from
-// this.
+// Provides a base class for decorators of a Disk.
 #pragma once
 
 #include <utility>
@@ -8,9 +7,10 @@
 
 namespace sixfold {
 
+/// Forwards every call to an underlying Disk. Subclasses override the calls that they change.
 class ForwardingDisk : public Disk {
  public:
-  /// `below` outlives it.
+  /// Wraps `below`, which must outlive this object.
   explicit ForwardingDisk(Disk& below) : below_(below) {}
 
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override {

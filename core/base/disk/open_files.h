@@ -1,12 +1,12 @@
-// How many files a process may have open.
+// Reads and raises the limit on the number of files that the process may have open.
 #pragma once
 
 #include <cstdint>
 
 namespace sixfold {
 
-/// As many as the hard limit allows, from now on: each protection group of a base takes three, and
-/// services start with a soft limit of 1024.
+/// Raises the soft limit to the hard limit, ignoring failure. Services start with a soft limit of
+/// 1024, and each protection group of a base store needs three descriptors.
 void AllowManyOpenFiles();
 
 /// Returns the number of descriptors that this process may have open now.

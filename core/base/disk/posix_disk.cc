@@ -24,8 +24,9 @@ namespace {
 
 constexpr size_t kZeroChunkBytes = 1 << 20;
 constexpr size_t kRestingChunkBytes = 128 << 10;
-constexpr uint64_t kZerosAhead = 3;  // so many times what others write meanwhile
-constexpr uint64_t kRests = 3;       // so many times as long as a piece took
+// Zero filling stays this many times ahead of foreground writes.
+constexpr uint64_t kZerosAhead = 3;
+constexpr uint64_t kRests = 3;  // A pause lasts this many times as long as the preceding write.
 
 struct NetworkFileSystem {
   unsigned long magic;
@@ -47,8 +48,9 @@ std::string ParentOf(const std::string& path) {
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-/// `others` share the disk (null: there are none), so this writes small pieces and rests after
-/// each, unless they come so fast that the file is wanted soon, or wait for it.
+/// Fills a file with zeros. If `foreground` is not null, the disk is shared, so this writes small
+/// chunks and pauses after each. It runs at full speed if a caller waits for the file, or if
+/// foreground writes are so fast that the file will be needed soon.
 Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::Others* others) {
   AlignedBuffer zeros(std::min<uint64_t>(kZeroChunkBytes, bytes));
   std::memset(zeros.data(), 0, zeros.capacity());
@@ -67,7 +69,8 @@ Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::Others* others) {
   return OkStatus();
 }
 
-/// Writes beside the final name first: a crash leaves no half-zeroed file under it.
+/// Creates the file under a temporary name and renames it, so that a crash cannot leave a partly
+/// zeroed file at `path`.
 Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::Others* others) {
   const std::string partial = path + ".partial";
   {
@@ -92,21 +95,22 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::O
 Status CheckLocalWritableDirectory(const std::string& directory) {
   struct stat info;
   if (stat(directory.c_str(), &info) != 0) {
-    return ErrnoStatus(
-        errno,
-        fmt::format("mount {}: create the directory or correct the path in the YAML", directory));
+    return ErrnoStatus(errno,
+                       fmt::format("cannot access mount {} (create the directory or correct the "
+                                   "path in the configuration file)",
+                                   directory));
   }
   if (!S_ISDIR(info.st_mode))
-    return FailedPrecondition("mount {} is not a directory; correct the path in the YAML",
-                              directory);
+    return FailedPrecondition(
+        "mount {} is not a directory; correct the path in the configuration file", directory);
   struct statfs fs;
   if (statfs(directory.c_str(), &fs) != 0)
     return ErrnoStatus(errno, fmt::format("statfs {}", directory));
   for (const auto& refused : kNetworkFileSystems) {
     if (static_cast<unsigned long>(fs.f_type & 0xffffffff) != refused.magic) continue;
     return FailedPrecondition(
-        "mount {} is on {}, a network file system; copies need a local one (ext4, xfs): mount a "
-        "local disk there",
+        "mount {} is on {}, a network file system; copies require a local file system such as "
+        "ext4 or XFS, so mount a local disk there",
         directory, refused.name);
   }
   if (access(directory.c_str(), W_OK | X_OK) != 0) {
@@ -192,9 +196,9 @@ void PosixDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes
   background_->Run(
       [this, path, bytes, status] {
         *status = WriteZeroFile(path, bytes, &others_);
-        others_.waited_for = false;  // whoever still waits says so again
+        others_.waited_for = false;  // A caller that still waits calls Expedite() again.
       },
-      // Posted to the loop, this may come after the disk is gone.
+      // This callback is posted to the loop, so it may run after the disk is destroyed.
       [this, alive = std::weak_ptr<bool>(alive_), path, status, done = std::move(done)] {
         if (alive.expired()) return;
         done(status->ok() ? Open(path) : StatusOr<std::unique_ptr<File>>(std::move(*status)));
@@ -261,13 +265,13 @@ void PosixDisk::RemoveInBackground(const std::string& path) {
   background_->Run(
       [path] {
         if (unlink(path.c_str()) != 0) {
-          if (errno != ENOENT) log::Warning("remove {}: {}", path, strerror(errno));
+          if (errno != ENOENT) log::Warning("cannot remove {}: {}", path, strerror(errno));
           return;
         }
         if (const Status status = SyncDirectory(ParentOf(path)); !status.ok())
           log::Warning("{}", ToString(status));
       },
-      // Posted to the loop, this may come after the disk is gone.
+      // This callback is posted to the loop, so it may run after the disk is destroyed.
       [this, alive = std::weak_ptr<bool>(alive_), path] {
         if (!alive.expired()) removing_.erase(removing_.find(path));
       });

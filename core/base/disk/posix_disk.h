@@ -1,8 +1,10 @@
-// Disk over Linux: O_DIRECT|O_DSYNC through io_uring. Where the file system refuses O_DIRECT the
-// page cache is used; where io_uring is missing or refuses, writes become pwrite + fdatasync.
+// Implements Disk for Linux, with O_DIRECT | O_DSYNC writes submitted through io_uring.
 //
-// One background thread writes new files full of zeros and removes what is not needed any more;
-// nothing else leaves the home thread.
+// If the file system does not support O_DIRECT, the page cache is used. If io_uring is unavailable
+// or rejects a write, writes fall back to pwrite() and fdatasync().
+//
+// One background thread fills new files with zeros and removes files that are no longer needed.
+// Everything else runs on the thread of the event loop.
 #pragma once
 
 #include <atomic>
@@ -16,9 +18,11 @@ namespace sixfold {
 
 class WriteRing;
 
+/// Accesses real files on behalf of one event loop.
 class PosixDisk final : public Disk {
  public:
-  /// `use_io_uring` false takes the fallback from the start (tests).
+  /// Creates a disk whose callbacks run on `loop`. Tests pass false for `use_io_uring` to force the
+  /// fallback.
   explicit PosixDisk(EventLoop& loop, bool use_io_uring = true);
   ~PosixDisk() override;
 
@@ -40,13 +44,13 @@ class PosixDisk final : public Disk {
                                                 const std::string& data_dir) override;
   StatusOr<uint64_t> ResizeReserve(const std::string& path, uint64_t bytes) override;
 
-  /// Writes queued or under way.
+  /// Returns the number of writes that are queued or in flight.
   size_t pending_writes() const;
 
-  /// What the background thread heeds as it writes zeros.
+  /// Describes the foreground activity by which the background thread throttles its zero filling.
   struct Others {
     std::atomic<uint64_t> written_bytes = 0;
-    std::atomic<bool> waited_for = false;  // the file that is being made
+    std::atomic<bool> waited_for = false;  // True if a caller waits for the new file.
   };
 
  private:
@@ -54,7 +58,8 @@ class PosixDisk final : public Disk {
 
   std::unique_ptr<WriteRing> ring_;
   Others others_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // expires with the disk
+  /// Expires when the disk is destroyed.
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::multiset<std::string> removing_;
   std::unique_ptr<BackgroundWorker> background_;
 };

@@ -39,9 +39,9 @@ TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
   EXPECT_FALSE((*file)->Read(64 << 10, 4096, back.data()).ok());
 }
 
-/// Neighbours go to the disk as one write, and each is told of its own.
+/// Adjacent writes are coalesced into one, but each still gets its own callback.
 TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
-  constexpr size_t kWrites = 700;  // more than the ring holds, and than one write does
+  constexpr size_t kWrites = 700;  // More than fit in the ring or in one coalesced write.
   PosixDisk disk(loop_, GetParam());
   auto first = disk.CreateZeroed(directory_ / "a", kWrites * kBlockBytes);
   auto second = disk.CreateZeroed(directory_ / "b", kWrites * kBlockBytes);
@@ -70,7 +70,7 @@ TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
   }
 }
 
-/// Nothing but the writes themselves wakes the loop, and they finish while it looks at others.
+/// Only completions wake the loop here, and some arrive while it is processing earlier ones.
 TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
   PosixDisk disk(loop_, GetParam());
   const auto file = *disk.CreateZeroed(directory_ / "a", 128 * kBlockBytes);
@@ -111,7 +111,7 @@ TEST_P(PosixDiskTest, RemovesInBackground) {
   disk.RemoveInBackground(directory_ / "a");
   EXPECT_TRUE(disk.IsBeingRemoved(directory_ / "a"));
   EXPECT_FALSE(disk.IsBeingRemoved(directory_ / "b"));
-  // In order, so that a file made after is the sign.
+  // Background jobs run in order, so once this file exists the removals are complete.
   disk.CreateZeroedInBackground(directory_ / "c", 4096, [&](auto) { loop_.Stop(); });
   loop_.Run();
   EXPECT_EQ(*disk.List(directory_.path()), (std::vector<std::string>{"b", "c"}));

@@ -1,10 +1,11 @@
-// Permissions of the files, directories and sockets that Sixfold creates (docs/security.md).
+// Sets the permissions of the files, directories and sockets that Sixfold creates (see
+// docs/concepts/security.md).
 //
 // 1. Files are created with mode 0600 and directories with mode 0700.
 // 2. Every program sets its umask to 077 first, so an inherited umask can neither widen these modes
 //    nor remove the owner's permissions. Calls name the mode as well, because a directory with a
 //    default ACL ignores the umask.
-// 3. Data is never kept in a directory that belongs to another user.
+// 3. Data is never stored in a directory that belongs to another user.
 #pragma once
 
 #include <string>

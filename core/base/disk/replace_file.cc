@@ -29,7 +29,7 @@ std::string ReadAll(const std::string& path) {
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 
-/// `expected` null: whatever is there.
+/// Replaces the file. If `expected` is not null, the file must still have those contents.
 Status Replace(const std::string& path, const std::string_view* expected, std::string_view bytes,
                unsigned new_mode) {
   std::error_code error;
@@ -42,7 +42,7 @@ Status Replace(const std::string& path, const std::string_view* expected, std::s
   {
     const UniqueFd fd(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     if (!fd.valid()) return ErrnoStatus(errno, "write " + partial);
-    // Who may not give a file away writes his own.
+    // If the process may not change the owner, the new file belongs to its own user.
     if (exists) (void)!::fchown(fd.get(), before.st_uid, before.st_gid);
     if (::fchmod(fd.get(), mode) != 0 || !WriteAll(fd.get(), bytes) || ::fsync(fd.get()) != 0) {
       const int failure = errno;
@@ -52,7 +52,7 @@ Status Replace(const std::string& path, const std::string_view* expected, std::s
   }
   if (expected != nullptr && ReadAll(file) != *expected) {
     ::unlink(partial.c_str());
-    return Aborted("somebody has changed {} in this very moment: try again", path);
+    return Aborted("{} was modified concurrently by another process; try again", path);
   }
   if (::rename(partial.c_str(), file.c_str()) != 0) return ErrnoStatus(errno, "rename to " + file);
   const std::string parent = std::filesystem::path(file).parent_path().string();

@@ -1,5 +1,5 @@
-// Files that a crash leaves whole: ReplaceFile gives the old one or the new one, SyncDirectory
-// keeps the names of those that were made otherwise.
+// Replaces files atomically and durably. After a crash, a file has either its old or its new
+// contents.
 #pragma once
 
 #include <string>
@@ -9,12 +9,14 @@
 
 namespace sixfold {
 
-/// Writes a file beside it and renames that. A link stays one; owner and permissions stay those of
-/// the file that is there, a new one has `new_mode`. Durable when it returns; blocks.
+/// Replaces the contents of `path` by writing a temporary file in the same directory and renaming
+/// it. If `path` is a symbolic link, its target is replaced. An existing file keeps its mode and,
+/// if permitted, its owner; a new file gets `new_mode`. Blocks until the change is durable.
 Status ReplaceFile(const std::string& path, std::string_view bytes, unsigned new_mode = 0600);
-/// Only where the file still holds `expected`; Aborted where somebody else has changed it.
+/// Replaces the file as ReplaceFile() does, but only if it still contains `expected`. Returns
+/// Aborted otherwise. The comparison and the rename are not one atomic step.
 Status ReplaceFileIf(const std::string& path, std::string_view expected, std::string_view bytes);
-/// Makes durable which files the directory has. Blocks.
+/// Blocks until the creation, renaming and removal of entries in `directory` are durable.
 Status SyncDirectory(const std::string& directory);
 
 }  // namespace sixfold

@@ -15,7 +15,7 @@
 namespace sixfold {
 namespace {
 
-constexpr size_t kNamePartBytes = 17;  // 16 hexadecimal digits and a hyphen
+constexpr size_t kNamePartBytes = 17;  // 16 hexadecimal digits and a hyphen.
 
 /// Returns the sorted names in a directory; none if it cannot be read.
 std::vector<std::string> EntryNames(const std::string& parent) {
@@ -94,7 +94,7 @@ Status SharedMemoryDirectories::Remove(std::string_view name_to_keep) const {
 
 Status SharedMemoryDirectories::Create(const std::string& path) {
   if (::mkdir(path.c_str(), 0700) == 0 && ::chmod(path.c_str(), 0700) == 0) return OkStatus();
-  if (errno == EEXIST) return AlreadyExists("create {}: it exists already", path);
+  if (errno == EEXIST) return AlreadyExists("cannot create {}: it already exists", path);
   return ErrnoStatus(errno, "create " + path);
 }
 

@@ -4,8 +4,8 @@
 // part that does not fit there is in a directory of the same name in <data_dir>/run.
 //
 // Every local user can create files in /dev/shm, so two rules apply:
-//  1. The random part is new each time, so that nobody can occupy the name in advance.
-//  2. A directory counts only if it belongs to this user and nobody else has access to it.
+// 1. The random part is new each time, so that no other user can occupy the name in advance.
+// 2. A directory is used only if it belongs to this user and no other user has access to it.
 #pragma once
 
 #include <string>
@@ -19,6 +19,7 @@ namespace sixfold {
 
 class Random;
 
+/// Manages the shared memory directories of one AZ of one cluster.
 class SharedMemoryDirectories {
  public:
   static constexpr const char* kMemoryParent = "/dev/shm";
@@ -29,7 +30,7 @@ class SharedMemoryDirectories {
   const std::string& az() const { return az_; }
   /// Returns the part of the names that comes before the random part.
   const std::string& name_prefix() const { return prefix_; }
-  /// Returns the directory in data_dir that takes what does not fit into /dev/shm.
+  /// Returns the directory in data_dir that holds the data that does not fit into /dev/shm.
   const std::string& disk_parent() const { return disk_parent_; }
 
   /// Returns the paths of this AZ's private directories: those in /dev/shm, then those on disk.

@@ -27,7 +27,7 @@ TemporaryDirectory::TemporaryDirectory(std::string_view what, const std::string&
 }
 
 TemporaryDirectory::~TemporaryDirectory() {
-  std::error_code ignored;  // what cannot be removed harms nobody
+  std::error_code ignored;  // A leftover directory is harmless.
   if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
 }
 

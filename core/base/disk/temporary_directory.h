@@ -1,4 +1,4 @@
-// A directory of one's own that is gone, with all in it, at the end of its scope.
+// Provides temporary directories that are removed automatically.
 #pragma once
 
 #include <string>
@@ -8,18 +8,19 @@
 
 namespace sixfold {
 
+/// Owns a uniquely named directory and removes it, with its contents, on destruction.
 class TemporaryDirectory {
  public:
-  /// `parent`/sixfold-`what`-XXXXXX. mkdtemp(3).
+  /// Creates the directory <parent>/sixfold-<purpose>-XXXXXX with mkdtemp(3).
   static StatusOr<TemporaryDirectory> Create(std::string_view what, const std::string& parent);
-  /// For tests: failing is a bug.
+  /// Creates the directory as Create() does, but aborts on failure. It is meant for tests.
   explicit TemporaryDirectory(std::string_view what, const std::string& parent = "/tmp");
   ~TemporaryDirectory();
   TemporaryDirectory(TemporaryDirectory&& other) noexcept;
   TemporaryDirectory& operator=(TemporaryDirectory&& other) noexcept;
 
   const std::string& path() const { return path_; }
-  /// The path of something in it.
+  /// Returns the path of the entry `name` in the directory.
   std::string operator/(std::string_view name) const;
 
  private:

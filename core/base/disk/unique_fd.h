@@ -1,4 +1,4 @@
-// Owns a file descriptor.
+// Provides ownership of a file descriptor.
 #pragma once
 
 #include <unistd.h>
@@ -7,6 +7,7 @@
 
 namespace sixfold {
 
+/// Owns a file descriptor and closes it on destruction. The value -1 means that it owns none.
 class UniqueFd {
  public:
   UniqueFd() = default;
@@ -20,7 +21,9 @@ class UniqueFd {
 
   int get() const { return fd_; }
   bool valid() const { return fd_ >= 0; }
+  /// Returns the descriptor and gives up ownership without closing it.
   int Release() { return std::exchange(fd_, -1); }
+  /// Closes the current descriptor, if any, and takes ownership of `fd`.
   void Reset(int fd = -1) {
     if (fd_ >= 0) ::close(fd_);
     fd_ = fd;

@@ -37,12 +37,12 @@ void WriteRing::Joined::Add(WritePtr write) {
   writes.push_back(std::move(write));
 }
 
-/// The loop watches the ring itself, which is readable for as long as it has completions. Not
-/// IORING_SETUP_DEFER_TASKRUN with an eventfd: that is told once, and some kernels then keep
-/// finished writes without telling it again, for ever.
+/// Sets up the ring. The loop watches the ring's descriptor, which is readable as long as there are
+/// completions. IORING_SETUP_DEFER_TASKRUN with an eventfd is not used: the eventfd is signaled
+/// once, and some kernels then hold completed writes indefinitely without signaling it again.
 bool WriteRing::Start(io_uring* ring) {
   return io_uring_queue_init(kRingEntries, ring, IORING_SETUP_COOP_TASKRUN) == 0 ||
-         io_uring_queue_init(kRingEntries, ring, 0) == 0;  // before Linux 5.19
+         io_uring_queue_init(kRingEntries, ring, 0) == 0;  // For kernels before Linux 5.19.
 }
 
 WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
@@ -86,10 +86,10 @@ void WriteRing::Flush() {
     if (!has_ring_ || queued_.front()->target->synchronous) {
       WriteNow(TakeQueued());
     } else if (!GiveToKernel()) {
-      break;  // the rest goes when completions make room
+      break;  // The rest is submitted when completions make room.
     }
   }
-  // Also what the kernel had no memory for the last time.
+  // This also resubmits entries that the kernel lacked memory for last time.
   if (has_ring_ && io_uring_sq_ready(&ring_) > 0) io_uring_submit(&ring_);
 }
 
@@ -99,7 +99,8 @@ WriteRing::WritePtr WriteRing::TakeQueued() {
   return write;
 }
 
-/// The next write, with its neighbours that follow it.
+/// Adds the next queued write, coalesced with the adjacent writes that follow it, to the submission
+/// queue. Returns false if the ring is full.
 bool WriteRing::GiveToKernel() {
   io_uring_sqe* sqe = under_way_ < kRingEntries ? io_uring_get_sqe(&ring_) : nullptr;
   if (sqe == nullptr) return false;
@@ -135,7 +136,8 @@ void WriteRing::TellFinished() {
 void WriteRing::OnCompletion(Joined& joined, int result, std::vector<Finished>* finished) {
   const bool refused = result == -EINVAL || result == -EOPNOTSUPP;
   if (refused) joined.writes.front()->target->synchronous = true;
-  // Short: once more, whole; the same bytes at the same place.
+  // A short write is repeated in full, which is safe because it writes the same bytes at the same
+  // offset.
   const bool again = refused || result == -EINTR || result == -EAGAIN ||
                      (result >= 0 && result < static_cast<int>(joined.bytes));
   for (WritePtr& write : joined.writes) {

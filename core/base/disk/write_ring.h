@@ -1,5 +1,7 @@
-// The io_uring through which one home thread writes; where there is none, or the kernel refuses it
-// for a file, writes become pwrite + fdatasync in Flush(). io_uring_setup(2).
+// Submits the durable writes of one thread through io_uring (see io_uring_setup(2)).
+//
+// If io_uring is unavailable, or the kernel rejects it for a file, Flush() performs the writes with
+// pwrite() and fdatasync() instead.
 #pragma once
 
 #include <liburing.h>
@@ -18,36 +20,39 @@
 
 namespace sixfold {
 
-/// Writes all of `bytes` at `offset` and blocks meanwhile.
+/// Writes all of `bytes` at `offset`, retrying short writes. Blocks, but does not sync.
 Status WriteFully(int fd, uint64_t offset, std::string_view bytes);
 
+/// Queues, coalesces and submits writes, and runs their callbacks on an event loop. Not
+/// thread-safe.
 class WriteRing {
  public:
   using Done = std::function<void(Status)>;
 
-  /// A file to write to. It stays open until its last write is done.
+  /// Describes a file to write to. The file stays open until its last write has completed.
   struct Target {
     std::string path;
     UniqueFd fd;
-    bool synchronous = false;  ///< the kernel refused direct writes here: pwrite + fdatasync
-    bool wanted = true;        ///< false: nobody is left to hear of its writes
+    bool synchronous = false;  // True if writes use pwrite() and fdatasync().
+    bool wanted = true;        // If false, the callbacks of its writes are skipped.
   };
 
-  /// `use_io_uring` false takes the fallback from the start.
+  /// Creates the ring. If `use_io_uring` is false, all writes use the fallback.
   WriteRing(EventLoop& loop, bool use_io_uring);
-  /// Waits for the writes under way; nobody hears of them.
+  /// Waits for the writes in flight without calling their callbacks.
   ~WriteRing();
   WriteRing(const WriteRing&) = delete;
   WriteRing& operator=(const WriteRing&) = delete;
 
-  /// `bytes` stay until `done`, which the loop calls. Writes may finish in any order.
+  /// Queues a write for the next Flush(). `bytes` must remain valid until the loop calls `done`.
+  /// Writes may complete in any order.
   void Submit(std::shared_ptr<Target> target, uint64_t offset, std::string_view bytes, Done done);
-  /// Hands what is queued to the kernel in one call. Neighbours in a file go as one write, of 1 MiB
-  /// at most: the disk is waited for once for each write, whatever is in it.
+  /// Submits the queued writes to the kernel in one system call. Adjacent writes to a file are
+  /// coalesced, up to 1 MiB, because each write waits for the disk once regardless of its size.
   void Flush();
-  /// Called after each round of `done`s.
+  /// Sets a function that runs after each round of completion callbacks.
   void set_after(std::function<void()> after) { after_ = std::move(after); }
-  /// Writes queued or under way.
+  /// Returns the number of writes that are queued, in flight or waiting for their callback.
   size_t pending() const { return queued_.size() + under_way_ + finished_.size(); }
 
  private:
@@ -58,6 +63,7 @@ class WriteRing {
     Done done;
   };
   using WritePtr = std::unique_ptr<Write>;
+  /// Holds adjacent writes to one file that are submitted as a single vectored write.
   struct Joined {
     std::vector<WritePtr> writes;
     std::vector<iovec> pieces;
@@ -81,11 +87,11 @@ class WriteRing {
   EventLoop& loop_;
   io_uring ring_{};
   const bool has_ring_;
-  UniqueFd wakeup_;  // for finished_
+  UniqueFd wakeup_;  // An eventfd that signals new entries in `finished_`.
   EventLoop::Watch wakeup_watch_;
   EventLoop::Watch ring_watch_;
   std::deque<WritePtr> queued_;
-  std::vector<Finished> finished_;  // by WriteNow
+  std::vector<Finished> finished_;  // Writes completed by WriteNow().
   size_t under_way_ = 0;
   std::function<void()> after_;
 };

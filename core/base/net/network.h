@@ -1,5 +1,5 @@
-// The seam to the network: connections that carry whole messages, so that a simulation can put its
-// own under the same code. One home thread; callbacks run on it.
+// Defines message-oriented network interfaces that the simulator can replace. A Network and its
+// connections are used by one thread, and all callbacks run on that thread.
 #pragma once
 
 #include <cstdint>
@@ -12,40 +12,47 @@
 
 namespace sixfold {
 
+/// Carries whole, typed messages in both directions, in order.
 class Connection {
  public:
-  /// `body` lives until the callback returns. The callback may destroy the connection.
+  /// Receives one message. `body` is valid until the callback returns. The callback may destroy the
+  /// connection.
   using OnMessage = std::function<void(uint16_t type, std::string_view body)>;
   using OnClose = std::function<void(const Status& why)>;
 
-  /// Closes without calling back.
+  /// Closes the connection without calling any callback.
   virtual ~Connection() = default;
-  /// Messages are delivered from here on. `on_close` is called once, when the other side is gone
-  /// or broke the framing; never inside Send.
+  /// Starts delivering messages. `on_close` is called once, when the peer disconnects or violates
+  /// the framing. It is never called from within Send().
   virtual void Start(OnMessage on_message, OnClose on_close) = 0;
-  /// Sends one message whose body is `head` and `rest` in a row; never blocks, keeps what the
-  /// kernel does not take (queued_bytes()). Silently dropped once the connection is broken.
+  /// Sends one message whose body is `head` followed by `rest`. Never blocks: bytes that the kernel
+  /// does not accept are queued. The message is silently dropped if the connection is broken.
   virtual void Send(uint16_t type, std::string_view head, std::string_view rest = {}) = 0;
+  /// Returns the number of bytes that are queued and not yet accepted by the kernel.
   virtual size_t queued_bytes() const = 0;
 };
 
+/// Accepts connections until it is destroyed.
 class Listener {
  public:
   virtual ~Listener() = default;
-  /// As bound: the port chosen for port 0.
+  /// Returns the bound address. If port 0 was requested, it contains the port that was assigned.
   virtual std::string address() const = 0;
 };
 
+/// Creates listeners and outgoing connections.
 class Network {
  public:
   using OnAccept = std::function<void(std::unique_ptr<Connection>)>;
   using OnConnect = std::function<void(StatusOr<std::unique_ptr<Connection>>)>;
 
   virtual ~Network() = default;
-  /// "unix:/path" or "tcp:host:port".
+  /// Listens on `address`, such as "unix:/path" or "tcp:host:port", and calls `on_accept` for each
+  /// new connection.
   virtual StatusOr<std::unique_ptr<Listener>> Listen(const std::string& address,
                                                      OnAccept on_accept) = 0;
-  /// Calls back once, never inside this call.
+  /// Connects to `address` and calls `on_connect` once with the result, never from within this
+  /// call.
   virtual void Connect(const std::string& address, OnConnect on_connect) = 0;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t kFrameHeaderBytes = 8;
 constexpr size_t kReadChunkBytes = 64 << 10;
-constexpr size_t kReadBudgetBytes = 4 << 20;  // then other sockets get their turn
+constexpr size_t kReadBudgetBytes = 4 << 20;  // After this much, other sockets get their turn.
 constexpr size_t kSealTogetherBytes = 16 << 10;
 
 class PosixConnection final : public Connection {
@@ -33,7 +33,8 @@ class PosixConnection final : public Connection {
     on_message_ = std::move(on_message);
     on_close_ = std::move(on_close);
     Watch();
-    // What came together with the end of the handshake makes the socket readable no more.
+    // Data that arrived with the end of the handshake has already been received, so the socket will
+    // not become readable for it.
     if (tls_ != nullptr) first_read_ = loop_.After(0, [this] { OnReady(EventLoop::kRead); });
   }
 
@@ -67,7 +68,7 @@ class PosixConnection final : public Connection {
     watch_ = loop_.WatchFd(fd_.get(), interest, [this](unsigned ready) { OnReady(ready); });
   }
 
-  /// Takes what the kernel accepts off the front of the parts.
+  /// Sends as much as the kernel accepts and removes it from the front of `parts`.
   void WriteParts(std::string_view (&parts)[3]) {
     iovec vectors[3];
     for (int i = 0; i < 3; ++i) vectors[i] = {const_cast<char*>(parts[i].data()), parts[i].size()};
@@ -86,7 +87,7 @@ class PosixConnection final : public Connection {
     }
   }
 
-  /// Small messages become one record of TLS.
+  /// Encrypts a message into `out_`. A small message becomes a single TLS record.
   void Seal(const std::string_view (&parts)[3]) {
     const std::string front = std::string(parts[0]).append(parts[1]);
     const bool together = front.size() + parts[2].size() <= kSealTogetherBytes;
@@ -96,7 +97,8 @@ class PosixConnection final : public Connection {
     if (!sealed.ok()) Break(std::move(sealed));
   }
 
-  /// Sends what the kernel takes now. What was sent does not stay for as long as there is more.
+  /// Sends as much of `out_` as the kernel accepts. Sent bytes are discarded once they fill half of
+  /// the buffer, even if more are waiting.
   void WriteOut() {
     while (unsent() > 0 && !broken_) {
       const ssize_t n =
@@ -133,7 +135,7 @@ class PosixConnection final : public Connection {
       const bool nothing = n < 0 && (errno == EAGAIN || errno == EINTR);
       if (nothing && (tls_ == nullptr || opened_)) return;
       if (!nothing && n <= 0)
-        return Break(n == 0 ? Unavailable("closed by the other side")
+        return Break(n == 0 ? Unavailable("connection closed by the peer")
                             : ErrnoStatus(errno, "receive"));
       const size_t count = nothing ? 0 : static_cast<size_t>(n);
       if (tls_ == nullptr) {
@@ -143,7 +145,7 @@ class PosixConnection final : public Connection {
       }
       budget -= std::min(budget, count);
       Deliver(alive);
-      if (count < room) return;  // drained
+      if (count < room) return;  // The socket has no more data.
     }
   }
 
@@ -152,7 +154,7 @@ class PosixConnection final : public Connection {
       in_.resize(std::max(2 * in_.size(), in_filled_ + kReadChunkBytes));
   }
 
-  /// Takes cipher text, adds its plain text to what came in.
+  /// Decrypts received ciphertext and appends the plaintext to `in_`.
   Status Open(std::string_view sealed) {
     opened_ = true;
     tls_->Received(sealed);
@@ -162,7 +164,7 @@ class PosixConnection final : public Connection {
       in_filled_ += count;
     }
     const bool was_empty = unsent() == 0;
-    tls_->TakeCipher(&out_);  // a new key of the other side wants an answer
+    tls_->TakeCipher(&out_);  // A key update from the peer requires a reply.
     if (unsent() > 0 && was_empty) Watch();
     return OkStatus();
   }
@@ -173,7 +175,7 @@ class PosixConnection final : public Connection {
       const auto length = LoadFixed<uint32_t>(in_.data() + at);
       const auto type = LoadFixed<uint16_t>(in_.data() + at + 4);
       if (length > PosixNetwork::kMaxBodyBytes)
-        return Break(Corrupt("message of {} bytes", length));
+        return Break(Corrupt("received a message of {} bytes, which exceeds the limit", length));
       if (in_filled_ - at - kFrameHeaderBytes < length) break;
       const std::string_view body(in_.data() + at + kFrameHeaderBytes, length);
       at += kFrameHeaderBytes + length;
@@ -185,7 +187,8 @@ class PosixConnection final : public Connection {
     if (in_filled_ == 0 && in_.size() > (8 << 20)) std::vector<char>().swap(in_);
   }
 
-  /// Tells on_close from the loop, never from inside Send.
+  /// Marks the connection as broken. `on_close_` is called later from the loop, never from within
+  /// Send().
   void Break(Status why) {
     if (broken_) return;
     broken_ = true;
@@ -193,16 +196,16 @@ class PosixConnection final : public Connection {
     watch_ = loop_.After(0, [this, why = std::move(why)] {
       watch_.Cancel();
       fd_.Reset();
-      const OnClose on_close = std::move(on_close_);  // it may destroy this connection
+      const OnClose on_close = std::move(on_close_);  // The callback may destroy this connection.
       if (on_close) on_close(why);
     });
   }
 
   EventLoop& loop_;
   UniqueFd fd_;
-  const std::unique_ptr<TlsStream> tls_;  // null: plain bytes
-  std::vector<char> sealed_;              // cipher text as it comes
-  bool opened_ = false;                   // what the handshake's end brought along was looked at
+  const std::unique_ptr<TlsStream> tls_;  // Null if the connection is not encrypted.
+  std::vector<char> sealed_;              // The receive buffer for ciphertext.
+  bool opened_ = false;  // True once data left over from the handshake has been decrypted.
   OnMessage on_message_;
   OnClose on_close_;
   bool broken_ = false;

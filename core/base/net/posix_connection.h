@@ -1,5 +1,5 @@
-// A connected socket as a Connection: frames (posix_network.h) over a Unix or TCP socket, or over
-// TLS on a TCP socket. One loop's thread.
+// Implements Connection on a Unix socket, a TCP socket, or TLS over TCP. See posix_network.h for
+// the frame format. A connection is used only on the thread of its event loop.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,8 @@
 
 namespace sixfold {
 
-/// `tls`: established, or null for plain bytes.
+/// Wraps a connected socket. `tls` must have completed its handshake, or be null for an unencrypted
+/// connection.
 std::unique_ptr<Connection> MakePosixConnection(EventLoop& loop, UniqueFd fd,
                                                 std::unique_ptr<TlsStream> tls);
 

@@ -19,16 +19,16 @@ namespace sixfold {
 
 namespace {
 
-constexpr size_t kMaxHandshakes = 256;  // of peers not believed yet, on one listener
+constexpr size_t kMaxHandshakes = 256;  // Concurrent TLS handshakes on one listener.
 constexpr uint64_t kConnectLimitUs = 2'000'000;
 constexpr uint64_t kRefusalEveryMs = 1'000;
 
 struct SocketAddress {
   sockaddr_storage storage{};
   socklen_t length = 0;
-  UniqueFd directory;  // a Unix path is reached through it, so that its length does not matter
+  UniqueFd directory;  // Used to reach a Unix socket whose path is too long for sun_path.
   bool tls = false;
-  std::string peer;  // TLS: the host it must be; empty where none is named
+  std::string peer;  // The host name that a TLS peer must have; empty if not specified.
   sockaddr* get() { return reinterpret_cast<sockaddr*>(&storage); }
   int family() const { return storage.ss_family; }
 };
@@ -55,14 +55,14 @@ Status ParseUnix(const std::string& path, SocketAddress* out) {
 
 Status ParseTcp(const std::string& rest, SocketAddress* out) {
   const size_t colon = rest.rfind(':');
-  if (colon == std::string::npos) return InvalidArgument("address {} lacks a port", rest);
+  if (colon == std::string::npos) return InvalidArgument("address {} has no port", rest);
   std::string host = rest.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   const int error = getaddrinfo(host.c_str(), rest.substr(colon + 1).c_str(), &hints, &found);
-  if (error != 0) return Unavailable("resolve {}: {}", rest, gai_strerror(error));
+  if (error != 0) return Unavailable("cannot resolve {}: {}", rest, gai_strerror(error));
   std::memcpy(&out->storage, found->ai_addr, found->ai_addrlen);
   out->length = found->ai_addrlen;
   freeaddrinfo(found);
@@ -82,7 +82,7 @@ StatusOr<SocketAddress> ParseSocketAddress(const std::string& text) {
     if (at != std::string::npos) address.peer = text.substr(4, at - 4);
     RETURN_IF_ERROR(ParseTcp(text.substr(from), &address));
   } else {
-    return InvalidArgument("address {} is none of unix:…, tcp:… and tls:…", text);
+    return InvalidArgument("address {} must start with unix:, tcp: or tls:", text);
   }
   return address;
 }
@@ -111,7 +111,7 @@ std::string BoundAddress(int fd) {
 
 class PosixListener final : public Listener {
  public:
-  /// `tls` is null where plain bytes are accepted.
+  /// `tls` is null if the listener accepts unencrypted connections.
   PosixListener(EventLoop& loop, UniqueFd fd, std::string address, const TlsIdentity* tls,
                 Network::OnAccept on_accept)
       : loop_(loop),
@@ -135,7 +135,7 @@ class PosixListener final : public Listener {
       if (tls_ == nullptr) {
         on_accept_(MakePosixConnection(loop_, std::move(client), nullptr));
       } else {
-        // The oldest one makes room: who never says a word keeps no host out.
+        // Drop the oldest handshake, so that idle peers cannot lock out the cluster's hosts.
         if (handshakes_.size() >= kMaxHandshakes) handshakes_.erase(handshakes_.begin());
         Greet(std::move(client), NumericAddress(peer, length));
       }
@@ -183,11 +183,12 @@ void RefusalLog::Note(const std::string& peer, const Status& why) {
   }
   logged_ms_ = now_ms;
   const uint64_t left_out = std::exchange(left_out_, 0);
-  log::Warning("refused {}: {}{}", peer, MessageOf(why),
-               left_out == 0 ? "" : fmt::format(" ({} more refused before)", left_out));
+  log::Warning(
+      "refused {}: {}{}", peer, MessageOf(why),
+      left_out == 0 ? "" : fmt::format(" ({} earlier refusals were not logged)", left_out));
 }
 
-/// One connection on its way: connecting, then (TLS) the handshake.
+/// Establishes one outgoing connection: the socket connect and, for TLS, the handshake.
 class PosixNetwork::Attempt {
  public:
   using Finished = std::function<void(StatusOr<std::unique_ptr<Connection>>)>;
@@ -201,7 +202,7 @@ class PosixNetwork::Attempt {
     watch_ =
         network_.loop_.WatchFd(fd_.get(), EventLoop::kWrite, [this](unsigned) { Connected(); });
     limit_ = network_.loop_.After(kConnectLimitUs, [this] {
-      Finish(DeadlineExceeded("connect to {}: no answer within {} s", text_,
+      Finish(DeadlineExceeded("connect to {}: timed out after {} s", text_,
                               kConnectLimitUs / 1'000'000));
     });
   }
@@ -210,9 +211,9 @@ class PosixNetwork::Attempt {
   Status Begin() {
     ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text_));
     if (address.tls && network_.tls_ == nullptr)
-      return FailedPrecondition("connect to {}: there is no certificate", text_);
+      return FailedPrecondition("cannot connect to {}: no TLS certificate is configured", text_);
     if (address.tls && address.peer.empty())
-      return InvalidArgument("address {} does not say which host it is", text_);
+      return InvalidArgument("address {} has no peer name; use tls:name@host:port", text_);
     tls_ = address.tls;
     peer_ = address.peer;
     ASSIGN_OR_RETURN(fd_, BeginConnect(address, text_));
@@ -242,7 +243,7 @@ class PosixNetwork::Attempt {
   }
 
   void Finish(StatusOr<std::unique_ptr<Connection>> made) {
-    const Finished finished = std::move(finished_);  // it destroys this attempt
+    const Finished finished = std::move(finished_);  // The callback destroys this attempt.
     finished(std::move(made));
   }
 
@@ -264,7 +265,7 @@ StatusOr<std::unique_ptr<Listener>> PosixNetwork::Listen(const std::string& text
                                                          OnAccept on_accept) {
   ASSIGN_OR_RETURN(SocketAddress address, ParseSocketAddress(text));
   if (address.tls && tls_ == nullptr)
-    return FailedPrecondition("listen on {}: there is no certificate", text);
+    return FailedPrecondition("cannot listen on {}: no TLS certificate is configured", text);
   UniqueFd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return ErrnoStatus(errno, "create a socket");
   const int on = 1;

@@ -1,15 +1,18 @@
-// Network over Unix sockets, TCP, and TLS over TCP, on an EventLoop. One loop's thread.
+// Implements Network over Unix sockets, TCP and TLS. It is used only on the thread of its event
+// loop. Addresses have these forms:
 //
-//   unix:/path             Unix socket
-//   tcp:host:port          plain TCP
-//   tls:host:port          to listen: TLS, the peer must be one of the identity's hosts
-//   tls:name@host:port     to connect: TLS, the peer must be the host of that name
+//   unix:/path             A Unix socket.
+//   tcp:host:port          Unencrypted TCP.
+//   tls:host:port          For Listen(): TLS. The peer must be one of the cluster's hosts.
+//   tls:name@host:port     For Connect(): TLS. The peer must be the host called `name`.
 //
-// Frame: u32 body length, u16 type, u16 zero, body. A length over kMaxBodyBytes closes.
+// Each message is sent as one frame. A body longer than kMaxBodyBytes closes the connection.
 //
-// Over TLS, neither OnAccept nor OnConnect hears of a connection before its peer is believed
-// (tls_identity.h); one that is not is closed, and a line in the log says who and why (at most one
-// a second). A TCP peer that is gone without a word is noticed within seconds.
+//   | body length (u32) | type (u16) | zero (u16) | body |
+//
+// A TLS connection is passed to OnAccept or OnConnect only after the peer has been authenticated
+// (see tls_identity.h). Otherwise it is closed, and the peer and the reason are logged. A TCP peer
+// that disappears without closing the connection is detected within seconds.
 #pragma once
 
 #include <map>
@@ -22,9 +25,10 @@ namespace sixfold {
 
 class TlsIdentity;
 
-/// Log lines about peers that are not believed, however often they try.
+/// Logs failed TLS handshakes, at most one per second.
 class RefusalLog {
  public:
+  /// Logs a warning, or only counts the failure if the last warning was less than a second ago.
   void Note(const std::string& peer, const Status& why);
 
  private:
@@ -33,11 +37,13 @@ class RefusalLog {
   uint64_t left_out_ = 0;
 };
 
+/// Creates listeners and connections on real sockets.
 class PosixNetwork final : public Network {
  public:
   static constexpr uint32_t kMaxBodyBytes = 1u << 31;
 
-  /// `tls` may be null: then addresses of TLS are refused. It outlives the network.
+  /// Creates a network on `loop`. `tls` must outlive it. If `tls` is null, "tls:" addresses fail
+  /// with FailedPrecondition.
   explicit PosixNetwork(EventLoop& loop, const TlsIdentity* tls = nullptr);
   ~PosixNetwork() override;
   StatusOr<std::unique_ptr<Listener>> Listen(const std::string& address,
@@ -50,7 +56,8 @@ class PosixNetwork final : public Network {
   EventLoop& loop_;
   const TlsIdentity* const tls_;
   RefusalLog refusals_;
-  std::map<uint64_t, std::unique_ptr<Attempt>> attempts_;  // connections under way
+  /// Connections that are being established.
+  std::map<uint64_t, std::unique_ptr<Attempt>> attempts_;
   uint64_t next_attempt_ = 1;
 };
 

@@ -34,7 +34,7 @@ void RunEcho(const std::string& address) {
           ++answers;
           EXPECT_EQ(type, answers + 1);
           EXPECT_EQ(body.size(), answers == 1 ? 5u : answers == 2 ? big.size() + 2 : 0u);
-          if (answers == 3) echo.client.reset();  // from inside its own callback
+          if (answers == 3) echo.client.reset();  // Destroys the connection in its own callback.
         },
         [&](const Status&) { FAIL(); });
     echo.client->Send(1, "hello");
@@ -59,7 +59,7 @@ TEST(PosixNetwork, RefusedConnectionIsReported) {
   EventLoop loop;
   PosixNetwork network(loop);
   Status status;
-  network.Connect("unix:/tmp/sixfold-nobody-listens.sock",
+  network.Connect("unix:/tmp/sixfold-no-listener.sock",
                   [&](StatusOr<std::unique_ptr<Connection>> made) {
                     status = made.status();
                     loop.Stop();

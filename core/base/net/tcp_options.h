@@ -1,10 +1,11 @@
-// Options of a TCP connection to another host of the cluster.
+// Sets the socket options of TCP connections between the hosts of a cluster.
 #pragma once
 
 namespace sixfold {
 
-/// Small messages leave at once, and a peer that vanished without a word ends the connection
-/// within seconds: bytes unanswered for 5 s, or silence and three unanswered probes.
+/// Disables Nagle's algorithm and enables keepalive, so that a dead peer is detected within
+/// seconds. The connection fails if sent data is unacknowledged for 5 s, or if it has been idle for
+/// 2 s and three keepalive probes go unanswered.
 void SetTcpPeerOptions(int fd);
 
 }  // namespace sixfold

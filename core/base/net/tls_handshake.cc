@@ -17,15 +17,15 @@ TlsHandshake::TlsHandshake(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStre
                            Done done)
     : loop_(loop), fd_(std::move(fd)), stream_(std::move(stream)), done_(std::move(done)) {
   limit_ = loop_.After(kHandshakeLimitUs, [this] {
-    Finish(DeadlineExceeded("TLS handshake: no end within {} s", kHandshakeLimitUs / 1'000'000));
+    Finish(DeadlineExceeded("TLS handshake: timed out after {} s", kHandshakeLimitUs / 1'000'000));
   });
-  // The connecting side speaks first; the other one finds nothing to read and waits.
+  // The connecting side sends first. The accepting side finds nothing to read and waits.
   watch_ = loop_.After(0, [this] { OnReady(); });
 }
 
 void TlsHandshake::OnReady() {
   const auto over = Advance();
-  // Also after a failure: the alert tells the other side why.
+  // Send even after a failure, because the TLS alert gives the peer the reason.
   const Status sent = SendOut();
   if (!over.ok()) return Finish(over.status());
   if (!sent.ok()) return Finish(sent);
@@ -36,7 +36,7 @@ void TlsHandshake::OnReady() {
 StatusOr<bool> TlsHandshake::Advance() {
   char bytes[kHandshakeReadBytes];
   const ssize_t count = recv(fd_.get(), bytes, sizeof(bytes), MSG_DONTWAIT);
-  if (count == 0) return Unavailable("TLS handshake: closed by the other side");
+  if (count == 0) return Unavailable("TLS handshake: connection closed by the peer");
   if (count < 0 && errno != EAGAIN && errno != EINTR)
     return ErrnoStatus(errno, "TLS handshake: receive");
   if (count > 0) stream_->Received({bytes, static_cast<size_t>(count)});
@@ -63,7 +63,7 @@ void TlsHandshake::Watch() {
 void TlsHandshake::Finish(const Status& status) {
   watch_.Cancel();
   limit_.Cancel();
-  const Done done = std::move(done_);  // it may destroy this handshake
+  const Done done = std::move(done_);  // The callback may destroy this handshake.
   done(status);
 }
 

@@ -1,5 +1,4 @@
-// The way from a connected TCP socket to one whose peer has shown a certificate that is believed.
-// Bounded in time: a peer that says nothing is given up.
+// Runs the TLS handshake on a connected TCP socket without blocking.
 #pragma once
 
 #include <functional>
@@ -12,10 +11,12 @@
 
 namespace sixfold {
 
+/// Performs one handshake on an event loop and authenticates the peer. It fails with
+/// DeadlineExceeded after 5 seconds.
 class TlsHandshake {
  public:
-  /// Runs once, from the loop; may destroy the handshake. OK: TakeFd() and TakeStream() have the
-  /// connection.
+  /// Receives the result. It is called once, from the loop, and may destroy the handshake. On
+  /// success, the caller takes over the connection with TakeFd() and TakeStream().
   using Done = std::function<void(const Status&)>;
 
   TlsHandshake(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStream> stream, Done done);
@@ -25,6 +26,7 @@ class TlsHandshake {
 
  private:
   void OnReady();
+  /// Feeds received bytes to the stream. Returns true once the handshake is complete.
   StatusOr<bool> Advance();
   Status SendOut();
   void Watch();

@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kWritePieceBytes = 1 << 20;
 
-/// What OpenSSL noted last, and forgets it.
+/// Returns the description of OpenSSL's last error and clears the error queue.
 std::string LastTlsError() {
   const unsigned long code = ERR_peek_last_error();
   const char* reason = code == 0 ? nullptr : ERR_reason_error_string(code);
@@ -24,7 +24,7 @@ std::string LastTlsError() {
 }
 
 Status FileProblem(std::string_view what, const std::string& path) {
-  return FailedPrecondition("tls.{} {}: {}", what, path, LastTlsError());
+  return FailedPrecondition("cannot load tls.{} {}: {}", what, path, LastTlsError());
 }
 
 bool NamesHost(X509* certificate, const std::string& host) {
@@ -39,17 +39,19 @@ StatusOr<TlsRenewal::Context> ReadIdentity(const TlsFiles& files) {
   CHECK(context != nullptr);
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-  // Connections last; there is nothing to resume, and a ticket would outlive a certificate.
+  // Connections are long-lived, so session resumption is not needed, and a ticket could outlive its
+  // certificate.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context, 0);
-  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);  // the peer has the authority's itself
+  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);  // The peer already has the CA certificate.
   if (SSL_CTX_load_verify_file(context, files.ca.c_str()) != 1) return FileProblem("ca", files.ca);
   if (SSL_CTX_use_certificate_chain_file(context, files.cert.c_str()) != 1)
     return FileProblem("cert", files.cert);
   if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1)
     return FileProblem("key", files.key);
   if (SSL_CTX_check_private_key(context) != 1)
-    return FailedPrecondition("tls.key {}: is not the key of {}", files.key, files.cert);
+    return FailedPrecondition("tls.key {}: does not match the certificate {}", files.key,
+                              files.cert);
   return read;
 }
 
@@ -149,14 +151,15 @@ StatusOr<bool> TlsStream::Handshake() {
 Status TlsStream::CheckPeer() const {
   const std::unique_ptr<X509, decltype(&X509_free)> peer(SSL_get1_peer_certificate(ssl_),
                                                          X509_free);
-  CHECK(peer != nullptr);  // no handshake ends without one (SSL_VERIFY_FAIL_IF_NO_PEER_CERT)
+  CHECK(peer != nullptr);  // Guaranteed by SSL_VERIFY_FAIL_IF_NO_PEER_CERT.
   if (!host_.empty()) {
     if (NamesHost(peer.get(), host_)) return OkStatus();
     return FailedPrecondition("TLS: the peer's certificate is refused: it does not name {}", host_);
   }
   for (const std::string& name : identity_.peers())
     if (NamesHost(peer.get(), name)) return OkStatus();
-  return FailedPrecondition("TLS: the peer's certificate is refused: it names no host of ours");
+  return FailedPrecondition(
+      "TLS: the peer's certificate is refused: it names no host of this cluster");
 }
 
 StatusOr<size_t> TlsStream::Read(char* to, size_t room) {

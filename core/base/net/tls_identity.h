@@ -1,9 +1,10 @@
-// Who this host is to the other hosts of its cluster, and whom it believes: a certificate and key
-// of its own, the cluster's certificate authority, and the names of the hosts. TLS 1.3 only; both
-// sides show a certificate that the authority signed and that names one of the hosts.
+// Provides mutual TLS between the hosts of a cluster.
 //
-// Files that are replaced count from the next connection on. One whose certificate ran out
-// meanwhile goes on; new ones are refused by the other side.
+// Only TLS 1.3 is accepted. Each side must present a certificate that is signed by the cluster's CA
+// and names one of the cluster's hosts.
+//
+// Replaced certificate files take effect for the next connection. An established connection
+// continues after its certificate expires, but the peer refuses new connections.
 #pragma once
 
 #include <memory>
@@ -20,7 +21,7 @@ namespace sixfold {
 
 class TlsRenewal;
 
-/// PEM files.
+/// Holds the paths of the PEM files with the CA certificate, this host's certificate and its key.
 struct TlsFiles {
   std::string ca;
   std::string cert;
@@ -29,21 +30,26 @@ struct TlsFiles {
   bool operator==(const TlsFiles&) const = default;
 };
 
+/// Holds this host's certificate and key, the cluster's CA, and the names of the trusted hosts.
 class TlsIdentity {
  public:
-  /// `peers`: the names a certificate may have, one of them this host's.
+  /// Loads the files. `peers` lists the host names that a certificate may have, including this
+  /// host's. Returns FailedPrecondition if a file cannot be loaded or the key does not match the
+  /// certificate.
   static StatusOr<std::unique_ptr<TlsIdentity>> Load(const TlsFiles& files,
                                                      std::vector<std::string> peers);
   ~TlsIdentity();
   TlsIdentity(const TlsIdentity&) = delete;
   TlsIdentity& operator=(const TlsIdentity&) = delete;
 
-  /// Would the others believe it? Signed by the authority, valid now, names this host. From then on
-  /// files that are replaced have to stand it, too. Before other threads have the identity.
+  /// Verifies that other hosts will accept this host's certificate: it is signed by the CA, is
+  /// currently valid and names `host`. Returns FailedPrecondition otherwise. Replacement files must
+  /// pass the same check from then on. Call it before sharing the identity with other threads.
   Status CheckOwn(const std::string& host);
 
   const std::vector<std::string>& peers() const { return peers_; }
-  /// For one new connection. Any thread.
+  /// Returns the OpenSSL context for a new connection, reloading files that have changed.
+  /// Thread-safe.
   std::shared_ptr<ssl_ctx_st> context() const;
 
  private:
@@ -52,33 +58,35 @@ class TlsIdentity {
 
   const TlsFiles files_;
   const std::vector<std::string> peers_;
-  std::string own_name_;                 // empty: not checked
-  std::shared_ptr<ssl_ctx_st> context_;  // of the files as they were at first
+  std::string own_name_;                 // Empty until CheckOwn() is called.
+  std::shared_ptr<ssl_ctx_st> context_;  // The context of the initially loaded files.
   std::unique_ptr<TlsRenewal> renewal_;
 };
 
-/// TLS of one connection as a transformer of bytes: cipher text in, plain text out, and back. Its
-/// owner moves the bytes. One thread.
+/// Encrypts and decrypts the bytes of one connection. It does no I/O: the owner moves ciphertext
+/// between the stream and the socket. Not thread-safe.
 class TlsStream {
  public:
-  /// The listening side: the peer may be any of the hosts.
+  /// Creates the accepting side of a connection. The peer may be any of the cluster's hosts.
   static std::unique_ptr<TlsStream> Accept(const TlsIdentity& identity);
-  /// The connecting side: the peer must be `host`.
+  /// Creates the connecting side of a connection. The peer's certificate must name `host`.
   static std::unique_ptr<TlsStream> Connect(const TlsIdentity& identity, const std::string& host);
   ~TlsStream();
   TlsStream(const TlsStream&) = delete;
   TlsStream& operator=(const TlsStream&) = delete;
 
-  /// Cipher text that came.
+  /// Supplies ciphertext that was received from the peer.
   void Received(std::string_view cipher);
-  /// Goes on with the handshake. True once the peer is known to be who it should be; an error says
-  /// why it is refused.
+  /// Advances the handshake. Returns true once the peer is authenticated, false if more input is
+  /// needed, and FailedPrecondition with the reason if the handshake fails.
   StatusOr<bool> Handshake();
-  /// Plain text that came, at most `room` bytes; 0: none now. Once the handshake is over.
+  /// Decrypts at most `room` bytes into `to` and returns their number, or 0 if none are available.
+  /// The handshake must be complete.
   StatusOr<size_t> Read(char* to, size_t room);
-  /// Once the handshake is over.
+  /// Encrypts `plain` for TakeCiphertext(). The handshake must be complete.
   Status Write(std::string_view plain);
-  /// Appends to `out` what must be sent; after every call above, also a failed one.
+  /// Appends the ciphertext that must be sent to `out`. Call it after each Handshake(), Read() and
+  /// Write(), even a failed one.
   void TakeCipher(std::string* out);
 
  private:
@@ -87,7 +95,7 @@ class TlsStream {
   Status Failure(std::string_view attempted);
 
   const TlsIdentity& identity_;
-  const std::string host_;  // empty: any
+  const std::string host_;  // The required peer name; empty to accept any of the cluster's hosts.
   ssl_st* ssl_;
   bool established_ = false;
 };

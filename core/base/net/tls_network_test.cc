@@ -1,4 +1,5 @@
-// Storage's transport over TLS: hosts of one cluster talk, everybody else is refused.
+// Tests the network over TLS: hosts of the same cluster can connect, and all other peers are
+// refused.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -36,7 +37,8 @@ class TlsNetworkTest : public testing::Test {
     return std::move(*identity);
   }
 
-  /// Connects as `client` to a server that is host-a; false when no message came back.
+  /// Connects a client to a server that it expects to be called `name`. Returns true if a message
+  /// is echoed back.
   bool Echoes(const TlsFiles& server_files, const TlsFiles& client_files, std::string_view name) {
     return Echoes(*Load(server_files), *Load(client_files), name);
   }
@@ -73,11 +75,11 @@ class TlsNetworkTest : public testing::Test {
                      connection->Send(7, "hel", "lo");
                    });
     loop_.Run();
-    // What the other side has to say of it.
+    // Give the other side time to log its refusal.
     for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i) Turn();
     return echoed;
   }
-  /// As programs do that renew certificates: each file is there whole.
+  /// Replaces each file atomically, as certificate renewal tools do.
   static void Replace(const TlsFiles& files, const TlsFiles& by) {
     for (const auto file : {&TlsFiles::ca, &TlsFiles::cert, &TlsFiles::key}) {
       std::filesystem::copy_file(by.*file, files.*file + ".new");
@@ -126,7 +128,7 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
                           bytes += body.size();
                           if (++answers < 1002) return;
                           loop_.Stop();
-                          client.reset();  // and with it this function
+                          client.reset();  // This also destroys the running lambda.
                         },
                         [&](const Status& why) { FAIL() << ToString(why); });
                     client->Send(1, "ab", big);
@@ -167,7 +169,7 @@ TEST_F(TlsNetworkTest, AnotherHostsCertificateIsNotEnoughToConnectTo) {
 TEST_F(TlsNetworkTest, AHostThatIsNotOfTheClusterIsRefused) {
   EXPECT_FALSE(Echoes(ours_.Issue("host-a"), ours_.Issue("host-x"), "host-a"));
   EXPECT_EQ(accepted_, 0);
-  EXPECT_THAT(log_, HasSubstr("it names no host of ours"));
+  EXPECT_THAT(log_, HasSubstr("it names no host of this cluster"));
 }
 
 TEST_F(TlsNetworkTest, FilesThatAreReplacedCountFromTheNextConnection) {
@@ -180,10 +182,10 @@ TEST_F(TlsNetworkTest, FilesThatAreReplacedCountFromTheNextConnection) {
   EXPECT_TRUE(Echoes(*renewed, *of_ours, "host-a"));
   EXPECT_FALSE(Echoes(*renewed, *of_theirs, "host-a"));
 
-  Replace(files, theirs_.Issue("host-b"));  // of no use to host-a
+  Replace(files, theirs_.Issue("host-b"));  // This certificate is not valid for host-a.
   EXPECT_TRUE(Echoes(*renewed, *of_ours, "host-a"));
   EXPECT_THAT(log_, HasSubstr("does not name host host-a"));
-  EXPECT_THAT(log_, HasSubstr("other hosts get the certificate of before"));
+  EXPECT_THAT(log_, HasSubstr("still serving the previous certificate to other hosts"));
 
   Replace(files, theirs_.Issue("host-a"));
   EXPECT_TRUE(Echoes(*renewed, *of_theirs, "host-a"));
@@ -225,7 +227,7 @@ TEST_F(TlsNetworkTest, WhoNeverBeginsTheHandshakeKeepsNobodyOut) {
   ASSERT_TRUE(listener.ok());
   const std::string address = (*listener)->address().substr(4);
   std::vector<std::unique_ptr<Connection>> silent;
-  for (size_t wanted = 100; wanted <= 300; wanted += 100) {  // no more than its backlog at once
+  for (size_t wanted = 100; wanted <= 300; wanted += 100) {  // Stay within the listen backlog.
     for (int i = 0; i < 100; ++i)
       network.Connect("tcp:" + address, [&](StatusOr<std::unique_ptr<Connection>> made) {
         ASSERT_TRUE(made.ok()) << ToString(made.status());
@@ -252,7 +254,7 @@ TEST_F(TlsNetworkTest, WithoutACertificateThereIsNoTls) {
     loop_.Stop();
   });
   loop_.Run();
-  EXPECT_THAT(std::string(MessageOf(status)), HasSubstr("there is no certificate"));
+  EXPECT_THAT(std::string(MessageOf(status)), HasSubstr("no TLS certificate is configured"));
 }
 
 TEST_F(TlsNetworkTest, TheLogIsNotFlooded) {

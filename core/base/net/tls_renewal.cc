@@ -14,7 +14,7 @@ TlsRenewal::TlsRenewal(std::vector<std::string> files, std::string name, std::st
       read_(std::move(read)),
       seen_(Look()) {}
 
-/// Says which files those are.
+/// Returns a string that changes whenever one of the files is replaced or modified.
 std::string TlsRenewal::Look() const {
   std::string seen;
   for (const std::string& file : files_) {
@@ -34,10 +34,10 @@ TlsRenewal::Context TlsRenewal::Newest() {
   auto read = read_();
   if (read.ok()) {
     newest_ = *std::move(read);
-    log::Info("{}: {} get a new certificate from now on", name_, viewers_);
+    log::Info("reloaded certificate {}; serving it to {} from now on", name_, viewers_);
   } else {
-    log::Warning("{}: {}; {} get the certificate of before", name_, MessageOf(read.status()),
-                 viewers_);
+    log::Warning("cannot reload certificate {}: {}; still serving the previous certificate to {}",
+                 name_, MessageOf(read.status()), viewers_);
   }
   return newest_;
 }

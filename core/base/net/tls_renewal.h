@@ -1,6 +1,7 @@
-// Certificates end before programs do. This looks at their files whenever one is about to be shown,
-// and reads them anew once they were replaced. What cannot be used is a line in the log, and the
-// ones of before stay. Any thread.
+// Reloads TLS certificates without a restart.
+//
+// The files are checked before each handshake and are read again if they have changed. If the new
+// files are unusable, a warning is logged and the previous certificate stays in use.
 #pragma once
 
 #include <functional>
@@ -15,16 +16,20 @@ struct ssl_ctx_st;
 
 namespace sixfold {
 
+/// Watches a set of certificate files and holds the OpenSSL context that was last loaded from them.
+/// Thread-safe.
 class TlsRenewal {
  public:
   using Context = std::shared_ptr<ssl_ctx_st>;
   using Read = std::function<StatusOr<Context>()>;
 
-  /// Construct it before the files are read the first time, and it misses no change. `name` (of the
-  /// files) and `viewers` (of the certificate) are for the log.
+  /// Records the current state of `files`. Construct it before the files are first read, so that no
+  /// change is missed. `read` loads them. `name` identifies the files in log messages, and
+  /// `audience` names the peers that receive the certificate.
   TlsRenewal(std::vector<std::string> files, std::string name, std::string viewers, Read read);
 
-  /// What was read last; null while nothing was replaced.
+  /// Reloads the files if they have changed, and returns the last context that loaded successfully.
+  /// Returns null if no replacement has been loaded yet.
   Context Newest();
 
  private:

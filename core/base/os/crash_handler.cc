@@ -31,7 +31,7 @@ constexpr unsigned kCrashReportTimeoutS = 2;
 struct FatalSignal {
   int number;
   const char* name;
-  struct sigaction previous;  // all zeros is the default action
+  struct sigaction previous;  // All zeros means the default action.
 };
 
 // A signal handler can reach only global state. The first two are written once, at startup.
@@ -100,7 +100,7 @@ void HandleFatalSignal(int number, siginfo_t* info, void*) {
   if (reporting_thread.compare_exchange_strong(reporter, ::gettid())) {
     WriteCrashReport(signal, *info);
   } else if (reporter != ::gettid()) {
-    ::sleep(2 * kCrashReportTimeoutS);  // the first thread to crash ends the process
+    ::sleep(2 * kCrashReportTimeoutS);  // The first thread to crash ends the process.
   }
   ::sigaction(number, &signal.previous, nullptr);
   // A fault recurs when the handler returns. A signal that was sent has to be sent again.
@@ -110,7 +110,7 @@ void HandleFatalSignal(int number, siginfo_t* info, void*) {
 void InstallCrashHandler(std::string_view program) {
   crashing_program[program.copy(crashing_program, sizeof(crashing_program) - 1)] = '\0';
   void* frame = nullptr;
-  ::backtrace(&frame, 1);  // the first call loads the unwinder, which allocates
+  ::backtrace(&frame, 1);  // The first call loads the unwinder, which allocates.
   static const AlternateSignalStack stack;
   struct sigaction action = {};
   action.sa_sigaction = HandleFatalSignal;
@@ -125,7 +125,7 @@ AlternateSignalStack::AlternateSignalStack() {
   if (::sigaltstack(nullptr, &stack) != 0 || (stack.ss_flags & SS_DISABLE) == 0) return;
   void* const memory = ::mmap(nullptr, kSignalStackBytes, PROT_READ | PROT_WRITE,
                               MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
-  if (memory == MAP_FAILED) return;  // only the report of a stack overflow is lost
+  if (memory == MAP_FAILED) return;  // Only the report of a stack overflow is lost.
   memory_ = memory;
   stack = {.ss_sp = memory, .ss_flags = 0, .ss_size = kSignalStackBytes};
   CHECK_EQ(::sigaltstack(&stack, nullptr), 0);

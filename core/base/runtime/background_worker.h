@@ -1,5 +1,5 @@
-// The seam to a thread for what would hold up a loop: jobs run one after the other beside the home
-// thread. A simulation runs them on the only thread there is, at a later simulated time.
+// Defines the interface through which an event loop offloads work that would block it. The
+// simulator replaces it and runs each job on its only thread, at a later simulated time.
 #pragma once
 
 #include <cstddef>
@@ -7,15 +7,17 @@
 
 namespace sixfold {
 
+/// Runs jobs one at a time, in order, outside the thread of the owning event loop.
 class BackgroundWorker {
  public:
-  /// The job under way is waited for; those behind it are forgotten.
+  /// Waits for the running job and discards the queued ones.
   virtual ~BackgroundWorker() = default;
-  /// Runs `job` in turn, then `done` at home. Home thread only.
+  /// Queues `job`. After it has run, `done` is called on the loop's thread. Call it only from the
+  /// loop's thread.
   virtual void Run(std::function<void()> job, std::function<void()> done) = 0;
-  /// For jobs that wait for disks most of the time: calls part(0) to part(count - 1), once each and
-  /// in any order, on some threads where there are any. All have returned when it does. Parts may
-  /// have parts.
+  /// Calls part(0) to part(count - 1) once each, in any order and possibly in parallel, and returns
+  /// when all have finished. It is meant for jobs that mostly wait for disk I/O. Calls may be
+  /// nested.
   virtual void RunParts(size_t count, const std::function<void(size_t)>& part) {
     for (size_t i = 0; i < count; ++i) part(i);
   }

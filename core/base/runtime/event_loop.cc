@@ -23,7 +23,7 @@ struct EventLoop::Posted {
 
 namespace {
 
-/// A libevent event and what it calls.
+/// Holds a libevent event and its callback.
 struct WatchState final : TaskLoop::Timer::State {
   ~WatchState() override {
     if (handle != nullptr) event_free(handle);
@@ -42,7 +42,7 @@ void Dispatch(evutil_socket_t, short what, void* argument) {
   unsigned ready = 0;
   if (what & EV_READ) ready |= EventLoop::kRead;
   if (what & EV_WRITE) ready |= EventLoop::kWrite;
-  // A copy: the callback may destroy its own Watch.
+  // Copy the callback, because it may destroy its own Watch.
   const auto callback = state->callback;
   callback(ready);
 }
@@ -62,7 +62,7 @@ EventLoop::Watch MakeWatch(event_base* base, int fd, short what, const timeval* 
 EventLoop::EventLoop() : posted_(std::make_unique<Posted>()) {
   static std::once_flag once;
   std::call_once(once, [] { evthread_use_pthreads(); });
-  // One thread at a time has a loop, and Post() has a lock of its own.
+  // libevent needs no locking: only one thread at a time runs a loop, and Post() has its own mutex.
   const std::unique_ptr<event_config, decltype(&event_config_free)> config(event_config_new(),
                                                                            event_config_free);
   CHECK(config != nullptr);

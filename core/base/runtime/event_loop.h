@@ -1,6 +1,8 @@
-// A libevent loop with one home thread. Callbacks only move bytes and queue work; what may block
-// or run long belongs to a worker. Post() and Stop() may be called from any thread, everything
-// else from the home thread (or before Run()).
+// Provides an event loop based on libevent.
+//
+// Callbacks should only move bytes and queue work. Anything that may block or run for long belongs
+// on a worker thread. Post() and Stop() may be called from any thread. All other methods must be
+// called from the thread that runs the loop, or before Run().
 #pragma once
 
 #include <cstdint>
@@ -13,9 +15,11 @@ struct event_base;
 
 namespace sixfold {
 
+/// Dispatches callbacks for file descriptors, timers, signals and posted functions.
 class EventLoop final : public TaskLoop {
  public:
-  /// Stops watching when destroyed. Move-only handle of a watched descriptor, timer or signal.
+  /// A move-only handle of a watched descriptor, timer or signal. Destroying it cancels the
+  /// callback.
   using Watch = TaskLoop::Timer;
 
   enum Interest : unsigned { kRead = 1, kWrite = 2 };
@@ -25,21 +29,25 @@ class EventLoop final : public TaskLoop {
   EventLoop(const EventLoop&) = delete;
   EventLoop& operator=(const EventLoop&) = delete;
 
-  /// Level-triggered and persistent until the handle dies. The callback gets the ready interests.
+  /// Calls `callback` whenever `fd` is ready (level-triggered), until the handle is destroyed.
+  /// `interest` and `ready` are bit masks of Interest values.
   [[nodiscard]] Watch WatchFd(int fd, unsigned interest,
                               std::function<void(unsigned ready)> callback);
   [[nodiscard]] Watch After(uint64_t delay_us, std::function<void()> callback) override;
   [[nodiscard]] Watch Every(uint64_t period_us, std::function<void()> callback) override;
   std::unique_ptr<OneShot> MakeOneShot(std::function<void()> callback) override;
+  /// Calls `callback` from the loop whenever the process receives the signal.
   [[nodiscard]] Watch OnSignal(int signal_number, std::function<void()> callback);
 
   void Post(std::function<void()> function) override;
+  /// Runs the loop until Stop() is called.
   void Run();
-  /// Waits for events and runs their callbacks, once; for owners that do other work between turns.
+  /// Waits for events and runs one round of callbacks. It is meant for callers that do other work
+  /// between rounds.
   void RunOnce();
-  /// The same without waiting.
+  /// Runs the callbacks of the events that are ready, without waiting.
   void RunPending();
-  /// Thread-safe.
+  /// Makes Run() return after the functions that were posted earlier have run. Thread-safe.
   void Stop();
 
   event_base* base() { return base_; }

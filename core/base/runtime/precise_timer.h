@@ -1,5 +1,5 @@
-// A one-shot timer of an event loop for delays below a millisecond, which is as fine as the loop's
-// own timers get. Home thread only.
+// Provides a one-shot timer for delays below one millisecond, which is the resolution of the event
+// loop's own timers.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 
 namespace sixfold {
 
+/// Implements TaskLoop::OneShot with a timerfd. Use it only on the loop's thread.
 class PreciseTimer final : public TaskLoop::OneShot {
  public:
   PreciseTimer(EventLoop& loop, std::function<void()> callback);

@@ -14,7 +14,7 @@ TEST(PreciseTimer, FiresOncePerArming) {
   EXPECT_FALSE(timer.armed());
   for (int i = 1; i <= 3; ++i) {
     timer.Arm(50);
-    timer.Arm(10'000'000);  // stands for the first
+    timer.Arm(10'000'000);  // Ignored, because the timer is already armed.
     EXPECT_TRUE(timer.armed());
     while (fired < i) loop.RunOnce();
     EXPECT_FALSE(timer.armed());
@@ -28,7 +28,7 @@ TEST(PreciseTimer, IsFinerThanAMillisecond) {
   bool fired = false;
   PreciseTimer timer(loop, [&] { fired = true; });
   const SystemClock clock;
-  // A busy machine may be late now and then, never early.
+  // On a busy machine the timer may fire late, but never early.
   uint64_t shortest_ns = UINT64_MAX;
   for (int i = 0; i < 200; ++i) {
     fired = false;

@@ -1,8 +1,9 @@
-// The seam to timers and tasks: what storage needs of an event loop, so that a simulation can run
-// many processes on one thread and one simulated clock. EventLoop is the real one.
+// Defines the timers and tasks that storage needs from an event loop. EventLoop is the real
+// implementation. The simulator has its own, which runs many processes on one thread and one
+// simulated clock.
 //
-// Callbacks run on the loop's home thread. Post() may be called from any thread, everything else
-// from the home thread (or before the loop runs).
+// Callbacks run on the loop's thread. Post() may be called from any thread. All other methods must
+// be called from the loop's thread, or before the loop runs.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +13,13 @@
 
 namespace sixfold {
 
+/// Schedules callbacks on one thread.
 class TaskLoop {
  public:
-  /// Move-only handle of a timer, or of whatever else a loop calls back for. Stops it when
-  /// destroyed.
+  /// Owns a timer or another callback registration, and cancels it on destruction. Move-only.
   class Timer {
    public:
+    /// Holds the loop's data for one registration. Its destructor cancels the registration.
     class State {
      public:
       virtual ~State() = default;
@@ -31,23 +33,26 @@ class TaskLoop {
     std::unique_ptr<State> state_;
   };
 
-  /// A one-shot timer to be armed over and over, for delays below a millisecond.
+  /// Provides a one-shot timer that can be armed repeatedly and supports delays below one
+  /// millisecond.
   class OneShot {
    public:
     virtual ~OneShot() = default;
-    /// Calls back once, `delay_us` (not 0) from now. Armed already: the earlier delay stands.
+    /// Schedules one callback in `delay_us` microseconds, which must be positive. Has no effect if
+    /// the timer is already armed.
     virtual void Arm(uint64_t delay_us) = 0;
     virtual bool armed() const = 0;
   };
 
   virtual ~TaskLoop() = default;
-  /// Once after the delay.
+  /// Calls `callback` once after `delay_us` microseconds, unless the handle is destroyed first.
   [[nodiscard]] virtual Timer After(uint64_t delay_us, std::function<void()> callback) = 0;
-  /// Again and again.
+  /// Calls `callback` every `period_us` microseconds until the handle is destroyed.
   [[nodiscard]] virtual Timer Every(uint64_t period_us, std::function<void()> callback) = 0;
-  /// The loop outlives it.
+  /// Returns an unarmed one-shot timer, which must not outlive the loop.
   virtual std::unique_ptr<OneShot> MakeOneShot(std::function<void()> callback) = 0;
-  /// Runs the function on the home thread, in the order posted. Thread-safe.
+  /// Queues `function` to run on the loop's thread. Functions run in the order in which they were
+  /// posted. Thread-safe.
   virtual void Post(std::function<void()> function) = 0;
 };
 

@@ -17,24 +17,24 @@ namespace sixfold {
 
 namespace {
 
-constexpr size_t kThreadsForParts =
-    4;  // a disk that syncs for four does so for each nearly as fast
+// A disk completes four concurrent syncs nearly as fast as one.
+constexpr size_t kThreadsForParts = 4;
 
-constexpr int kThisThread = 0, kWhoProcess = 1;  // ioprio_set(2)
+constexpr int kThisThread = 0, kWhoProcess = 1;  // Arguments of ioprio_set(2).
 
 void SetDiskPriority(int priority) {
   (void)syscall(SYS_ioprio_set, kWhoProcess, kThisThread, priority);
 }
 
-/// Where the disk's scheduler knows priorities (mq-deadline, bfq), what the calling thread reads
-/// and writes waits for others: for up to ten seconds where they never pause.
+/// Puts the calling thread in the idle I/O class. With an I/O scheduler that supports priorities
+/// (mq-deadline, bfq), its requests then wait for all others, for up to ten seconds on a busy disk.
 void ReadAndWriteLast() {
   constexpr int kClassShift = 13, kIdleClass = 3;
   SetDiskPriority(kIdleClass << kClassShift);
 }
 
-/// A tenth of a processor is left to the calling thread where others want all of it. It may hold a
-/// lock that they wait for: it is not to stand still.
+/// Lowers the calling thread's CPU priority so that it gets about a tenth of a contended CPU. It
+/// must not be starved completely, because it may hold a lock that other threads wait for.
 void ComputeLast() {
   constexpr int kNice = 10;
   (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
@@ -99,7 +99,7 @@ void WorkerThread::Run(std::function<void()> job, std::function<void()> done) {
   queue_->changed.NotifyAll();
 }
 
-/// The threads inherit the caller's priority.
+/// The additional threads inherit the caller's priority.
 void WorkerThread::RunParts(size_t count, const std::function<void(size_t)>& part) {
   std::atomic<size_t> next = 0;
   const auto work = [&] {

@@ -1,4 +1,4 @@
-// A BackgroundWorker with a thread of its own.
+// Runs background jobs on a real thread, optionally at reduced I/O and CPU priority.
 #pragma once
 
 #include <memory>
@@ -8,14 +8,17 @@
 
 namespace sixfold {
 
+/// Implements BackgroundWorker with one dedicated thread. RunParts() uses up to four threads,
+/// including the caller's.
 class WorkerThread final : public BackgroundWorker {
  public:
   enum class Priority {
     kNormal,
-    kReadAndWriteLast,  ///< at the disk: what can wait for seconds, unlike the log's writes
-    kLast,              ///< … and at the processor
+    kReadAndWriteLast,  // Idle I/O priority, for work that can be delayed by seconds.
+    kLast,              // Idle I/O priority and reduced CPU priority.
   };
 
+  /// Starts the thread. Completion callbacks are posted to `home`.
   explicit WorkerThread(TaskLoop& home, Priority priority = Priority::kNormal);
   ~WorkerThread() override;
   void Run(std::function<void()> job, std::function<void()> done) override;
@@ -26,17 +29,19 @@ class WorkerThread final : public BackgroundWorker {
   std::unique_ptr<Queue> queue_;
 };
 
-/// While it lives the calling thread, and those it starts, get their turn at the disk as all others
-/// do, whatever their worker's priority: for a job that is waited for.
+/// Gives the calling thread normal I/O priority until the end of the scope, regardless of its
+/// worker's priority. Threads started in the scope inherit it. Use it for a job that other work is
+/// waiting for.
 class InTurnAtDisk {
  public:
+  /// Has no effect if `enabled` is false.
   explicit InTurnAtDisk(bool wanted);
   ~InTurnAtDisk();
   InTurnAtDisk(const InTurnAtDisk&) = delete;
   InTurnAtDisk& operator=(const InTurnAtDisk&) = delete;
 
  private:
-  const int before_;  // -1: nothing was changed
+  const int before_;  // The previous priority, or -1 if it was not changed.
 };
 
 }  // namespace sixfold

@@ -34,7 +34,7 @@ TEST(WorkerThread, JobsRunInTurnElsewhereAndAreToldAtHome) {
   EXPECT_EQ(told, ran);
 }
 
-/// Each waits for the others: one after the other they would never end.
+/// Each part waits for the others, so they could not finish if they ran sequentially.
 TEST(WorkerThread, PartsRunSideBySide) {
   EventLoop loop;
   WorkerThread worker(loop);
