@@ -1,5 +1,5 @@
-// Accounts as rows of the catalog: a JSON object (docs/formats/catalog.md). What a row of an older
-// program lacks has its default.
+// Encodes an account as a catalog row, which is a JSON object (docs/internals/formats/catalog.md).
+// A field that is missing from a row written by an older version gets its default value.
 #include <nlohmann/json.hpp>
 
 #include "core/catalog/accounts.h"
@@ -12,7 +12,7 @@ using Json = nlohmann::json;
 
 constexpr int kAccountFormat = 1;
 
-// Salts are any bytes: JSON takes them as an array.
+// Salts may contain arbitrary bytes, so they are stored as a JSON array of numbers.
 std::vector<uint8_t> Bytes(const std::string& text) { return {text.begin(), text.end()}; }
 std::string Text(const std::vector<uint8_t>& bytes) { return {bytes.begin(), bytes.end()}; }
 
@@ -151,7 +151,7 @@ std::optional<Account> DecodeAccount(std::string_view bytes) {
 
 namespace {
 
-/// As MySQL prints JSON.
+/// Returns the object as text, formatted the way MySQL prints JSON.
 std::string TextOf(const Json& object) {
   types::Json printed;
   std::string error;

@@ -45,7 +45,8 @@ constexpr PrivilegeSet SetOf(std::initializer_list<Privilege> list) {
   return PrivilegeSet(bits);
 }
 
-/// LIKE without escapes beyond backslash: database patterns and host patterns.
+/// Returns true if `text` matches a schema or host pattern. The syntax is that of LIKE, with
+/// backslash as the escape character.
 bool PatternMatches(std::string_view pattern, std::string_view text, bool ignore_case) {
   const auto same = [&](char a, char b) {
     const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
@@ -72,7 +73,7 @@ bool PatternMatches(std::string_view pattern, std::string_view text, bool ignore
   return p == pattern.size();
 }
 
-/// Whether `pattern` matches every name that `other` does.
+/// Returns true if `pattern` matches every name that the pattern `other` matches.
 bool PatternCovers(std::string_view pattern, std::string_view other) {
   constexpr int kOne = 256, kAny = 257;
   const auto symbols = [](std::string_view text) {
@@ -84,7 +85,8 @@ bool PatternCovers(std::string_view pattern, std::string_view other) {
     return all;
   };
   const std::vector<int> wanted = symbols(other);
-  std::vector<bool> covered(wanted.size() + 1);  // so many of them, by the symbols so far
+  // covered[n] is true if the symbols processed so far cover the first n symbols of `other`.
+  std::vector<bool> covered(wanted.size() + 1);
   covered[0] = true;
   for (const int symbol : symbols(pattern)) {
     if (symbol == kAny) {
@@ -117,7 +119,7 @@ std::optional<uint32_t> ParseIpv4(std::string_view text) {
   return text.empty() ? std::optional(address) : std::nullopt;
 }
 
-/// 192.168.1.0/255.255.255.0
+/// Returns true if `host` has the form 192.168.1.0/255.255.255.0 and `address` is in that network.
 bool NetmaskMatches(std::string_view host, std::string_view address) {
   const size_t slash = host.find('/');
   if (slash == std::string_view::npos) return false;
@@ -131,13 +133,14 @@ bool HostMatches(std::string_view pattern, std::string_view host, std::string_vi
   return PatternMatches(pattern, host, true) || PatternMatches(pattern, address, true);
 }
 
-/// Literal hosts before patterns; among patterns, the one whose first wildcard comes last.
+/// Returns the specificity of a host; higher ranks are tried first. Literal hosts rank above
+/// patterns, and a pattern ranks higher the later its first wildcard appears.
 size_t HostRank(std::string_view host) {
   const size_t wildcard = host.find_first_of("%_");
   return wildcard == std::string_view::npos ? SIZE_MAX : wildcard;
 }
 
-/// The global privileges that hold in a schema.
+/// Returns the global privileges that apply to the schema after partial revokes.
 PrivilegeSet Unrestricted(const Account& account, std::string_view schema) {
   PrivilegeSet global = account.global;
   if (account.restrictions.empty()) return global;
@@ -228,7 +231,7 @@ bool Account::PasswordHasExpired(int64_t now_s, int64_t default_lifetime_days) c
   const int64_t days =
       password_lifetime_days == kDefaultLifetime ? default_lifetime_days : password_lifetime_days;
   constexpr int64_t kDaySeconds = 86'400;
-  // The master account's password has no date: it is the configuration's.
+  // The master account's password comes from the configuration and has no change time.
   return days > 0 && password_changed_s > 0 && now_s >= password_changed_s + days * kDaySeconds;
 }
 
@@ -259,7 +262,7 @@ template <typename Test>
 bool AccountSet::AnyOf(const Account& account, const std::vector<AccountName>& roles,
                        Test test) const {
   if (test(account)) return true;
-  // Roles may be granted to roles: walk what the active ones reach, each once.
+  // Roles may be granted to roles, so visit each role reachable from the active ones once.
   std::vector<AccountName> open = roles;
   std::set<AccountName> seen;
   while (!open.empty()) {
@@ -281,7 +284,8 @@ bool AccountSet::HasGlobal(const Account& account, const std::vector<AccountName
 
 bool AccountSet::HasDynamic(const Account& account, const std::vector<AccountName>& roles,
                             std::string_view privilege) const {
-  // SUPER stands for those that were cut out of it. These came later, or out of RELOAD.
+  // SUPER implies the dynamic privileges that were split off from it. It does not imply these,
+  // which were added later, or the FLUSH privileges, which were split off from RELOAD.
   constexpr std::string_view kNeverInSuper[] = {"BACKUP_ADMIN", "SHOW_ROUTINE", "SYSTEM_USER",
                                                 "XA_RECOVER_ADMIN"};
   const bool in_super =
@@ -364,7 +368,7 @@ bool AccountSet::SeesTable(const Account& account, const std::vector<AccountName
 Account AccountSet::WithRoles(const Account& account, const std::vector<AccountName>& roles) const {
   Account merged = account;
   AnyOf(account, roles, [&](const Account& a) {
-    // A restriction holds only where no role gives the privilege without it.
+    // A partial revoke remains only if no role grants the privilege without that restriction.
     for (auto& [schema, set] : merged.restrictions) {
       PrivilegeSet given = a.global;
       if (const auto own = a.restrictions.find(schema); own != a.restrictions.end())

@@ -1,6 +1,8 @@
-// Accounts, roles and privileges. An Account is one row of the catalog; AccountSet is all of them
-// as of one LSN, immutable and shared, with MySQL's rules for matching a client to an account and
-// for checking a privilege.
+// Defines accounts, roles and privileges.
+//
+// An Account is one row of the catalog. An AccountSet holds all accounts as of one LSN; it is
+// immutable and shared between sessions. It implements MySQL's rules for matching a client to an
+// account and for checking a privilege.
 #pragma once
 
 #include <compare>
@@ -16,7 +18,7 @@
 
 namespace sixfold::catalog {
 
-/// The static privileges, in the order of SHOW GRANTS.
+/// The static privileges, in the order in which SHOW GRANTS lists them.
 enum class Privilege : uint8_t {
   kSelect,
   kInsert,
@@ -52,12 +54,14 @@ enum class Privilege : uint8_t {
 };
 inline constexpr int kPrivilegeCount = static_cast<int>(Privilege::kGrantOption) + 1;
 
-/// "CREATE TEMPORARY TABLES"
+/// Returns the SQL name of the privilege, such as "CREATE TEMPORARY TABLES".
 std::string_view PrivilegeName(Privilege privilege);
+/// Returns the static privilege with the given name, or nullopt if there is none.
 std::optional<Privilege> FindPrivilege(std::string_view upper_case_name);
-/// The dynamic privileges MySQL 8.0 defines, upper case.
+/// Returns the names of the dynamic privileges that MySQL 8.0 defines, in upper case.
 const std::set<std::string, std::less<>>& DynamicPrivileges();
 
+/// A set of static privileges, stored as a bit mask.
 class PrivilegeSet {
  public:
   constexpr PrivilegeSet() = default;
@@ -75,149 +79,182 @@ class PrivilegeSet {
   uint64_t bits_ = 0;
 };
 
-/// All privileges that can be given at a level, GRANT OPTION not among them.
+/// The privileges that can be granted at each level, excluding GRANT OPTION.
 extern const PrivilegeSet kGlobalPrivileges, kDatabasePrivileges, kTablePrivileges,
     kColumnPrivileges, kRoutinePrivileges;
 
+/// The privileges that an account has on one table and on its individual columns.
 struct TableGrant {
   PrivilegeSet privileges;
   std::map<std::string, PrivilegeSet> columns;
 };
 
-/// A stored routine that privileges are granted on. Names of routines have no letter case.
+/// Identifies a stored routine on which privileges are granted. Routine names are case-insensitive.
 struct RoutineName {
   std::string schema;
   bool is_function = false;
-  std::string name;  // lower case
+  std::string name;  // In lower case.
 
   auto operator<=>(const RoutineName&) const = default;
 };
 
-/// 0: no limit.
+/// The resource limits of an account. A value of 0 means no limit.
 struct ResourceLimits {
-  uint64_t questions = 0;  // an hour, as the next two
-  uint64_t updates = 0;
-  uint64_t connections = 0;
-  uint64_t user_connections = 0;  // at a time
+  uint64_t questions = 0;         // MAX_QUERIES_PER_HOUR.
+  uint64_t updates = 0;           // MAX_UPDATES_PER_HOUR.
+  uint64_t connections = 0;       // MAX_CONNECTIONS_PER_HOUR.
+  uint64_t user_connections = 0;  // MAX_USER_CONNECTIONS (simultaneous connections).
 
   bool any() const { return (questions | updates | connections | user_connections) != 0; }
 };
 
-/// kDefault: what the global variable of the same name says.
+/// The password management options of an account. A field that is kDefault takes its value from the
+/// corresponding global system variable.
 struct PasswordPolicy {
   static constexpr int64_t kDefault = -1;
   static constexpr int64_t kUnbounded = -1;
 
-  int64_t history = kDefault;          // so many last passwords cannot be used again
-  int64_t reuse_days = kDefault;       // nor can those younger than this
-  int64_t require_current = kDefault;  // 0 or 1: changing one's own takes the old one
-  int64_t failed_logins = 0;           // in a row, then the account is closed; 0: never
-  int64_t lock_days = 0;               // for so long, or kUnbounded
-  int64_t unlocked_us = 0;             // by ACCOUNT UNLOCK: failures before do not count
+  int64_t history = kDefault;     // The number of recent passwords that cannot be reused.
+  int64_t reuse_days = kDefault;  // Passwords newer than this cannot be reused.
+  /// 1 if changing one's own password requires the current one, 0 if it does not.
+  int64_t require_current = kDefault;
+  /// The number of consecutive failed logins that locks the account, or 0 for no limit.
+  int64_t failed_logins = 0;
+  int64_t lock_days = 0;  // The duration of that lock, or kUnbounded.
+  /// The time of the last ACCOUNT UNLOCK. Earlier failed logins do not count.
+  int64_t unlocked_us = 0;
 };
 
+/// An entry of an account's password history.
 struct OldPassword {
   int64_t set_s = 0;
   std::string authentication_string;
 };
 
-using AccountName = std::pair<std::string, std::string>;  // user, host
+using AccountName = std::pair<std::string, std::string>;  // User name and host.
 
+/// A user account or a role, with its credentials and privileges.
 struct Account {
   std::string user;
   std::string host = "%";
   std::string plugin = "caching_sha2_password";
   std::string authentication_string;
-  bool locked = false;  // roles are locked accounts
+  bool locked = false;  // Roles are locked accounts.
   bool password_expired = false;
   bool is_role = false;
-  std::string tls_requirement;  // "", "ANY", "X509", "SPECIFIED": by the next three
+  /// The REQUIRE clause: "", "ANY", "X509" or "SPECIFIED". "SPECIFIED" refers to the cipher, issuer
+  /// and subject below.
+  std::string tls_requirement;
   std::string tls_cipher, tls_issuer, tls_subject;
-  std::string attribute;  // a JSON object: COMMENT is its member "comment"
+  std::string attribute;  // A JSON object. COMMENT is stored as its member "comment".
   PrivilegeSet global;
-  std::set<std::string> dynamic;                  // upper case
-  std::set<std::string> dynamic_with_grant;       // a subset
-  std::map<std::string, PrivilegeSet> databases;  // by name pattern, as granted (\_ and wildcards)
+  std::set<std::string> dynamic;             // Dynamic privileges, in upper case.
+  std::set<std::string> dynamic_with_grant;  // The subset granted WITH GRANT OPTION.
+  /// Schema privileges, keyed by the name pattern as it was granted, with wildcards and escapes.
+  std::map<std::string, PrivilegeSet> databases;
   std::map<std::pair<std::string, std::string>, TableGrant> tables;
   std::map<RoutineName, PrivilegeSet> routines;
-  std::map<std::string, PrivilegeSet> restrictions;  // by schema: what `global` does not give there
-  std::map<AccountName, bool> roles;                 // granted ones; true: WITH ADMIN OPTION
+  /// Partial revokes: for each schema, the privileges in `global` that do not apply to it.
+  std::map<std::string, PrivilegeSet> restrictions;
+  /// The granted roles. The value is true for a role granted WITH ADMIN OPTION.
+  std::map<AccountName, bool> roles;
   std::vector<AccountName> default_roles;
   bool all_roles_default = false;
   int64_t password_changed_s = 0;
-  /// Days a password lasts: kDefaultLifetime: what default_password_lifetime says; 0: for ever.
+  /// `password_lifetime_days` is the number of days after which the password expires. The value
+  /// kDefaultLifetime selects default_password_lifetime, and 0 means that it never expires.
   static constexpr int64_t kDefaultLifetime = -1;
   int64_t password_lifetime_days = kDefaultLifetime;
   PasswordPolicy policy;
   ResourceLimits limits;
-  /// The password before this one, where it was retained: both let in.
+  /// The secondary password (RETAIN CURRENT PASSWORD), or empty. A login may use either password.
   std::string second_authentication_string;
-  std::vector<OldPassword> old_passwords;  // newest first, as long as the policy asks about them
+  /// The password history, newest first. An entry is retained while the policy needs it.
+  std::vector<OldPassword> old_passwords;
 
-  /// user@host quoted with backquotes, as SHOW GRANTS prints it.
+  /// Returns user@host quoted with backticks, as SHOW GRANTS prints it.
   std::string Quoted() const;
-  /// By PASSWORD EXPIRE, or by its age under the account's or the default lifetime.
+  /// Returns true if the password was expired with PASSWORD EXPIRE or has exceeded its lifetime.
+  /// `default_lifetime_days` applies if the account has no lifetime of its own.
   bool PasswordHasExpired(int64_t now_s, int64_t default_lifetime_days) const;
+  /// Sets the member "comment" of `attribute`.
   void SetComment(std::string_view comment);
-  /// Members of a JSON object join the attribute; null removes one. False: no JSON object.
+  /// Merges the members of a JSON object into `attribute`. A member whose value is null is removed.
+  /// Returns false if `json` is not a JSON object.
   bool MergeAttribute(std::string_view json);
 };
 
+/// Returns the value of the account's catalog row.
 std::string EncodeAccount(const Account& account);
-/// Nullopt for bytes that are none, or of a newer format.
+/// Decodes a catalog row. Returns nullopt if the bytes are malformed or have an unknown format
+/// version.
 std::optional<Account> DecodeAccount(std::string_view bytes);
 
+/// An immutable snapshot of all accounts and roles.
+///
+/// The privilege checks take the session's active roles in `roles`. They consider the account
+/// itself, those roles, and all roles granted to those roles, directly or indirectly.
 class AccountSet {
  public:
   explicit AccountSet(std::vector<Account> accounts);
 
   const std::vector<Account>& accounts() const { return accounts_; }
-  /// Exactly this account; null: none.
+  /// Returns the account with exactly this user name and host, or null if there is none. The host
+  /// is compared case-insensitively.
   const Account* Find(std::string_view user, std::string_view host) const;
-  /// The account a client logs in to: most specific host first, then named before anonymous.
+  /// Returns the account that a client logs in to, or null if none matches. The most specific host
+  /// takes precedence, and then a named user over the anonymous user.
   const Account* Match(std::string_view user, std::string_view host,
                        std::string_view address) const;
 
-  /// `roles`: the session's active ones.
+  /// Returns true if the account has the static privilege at the global level.
   bool HasGlobal(const Account& account, const std::vector<AccountName>& roles,
                  Privilege privilege) const;
+  /// Returns true if the account has the dynamic privilege, or has SUPER and SUPER implies it.
   bool HasDynamic(const Account& account, const std::vector<AccountName>& roles,
                   std::string_view privilege) const;
-  /// On the schema (table ""), the table (column "") or the column; a level includes those above
-  /// it.
+  /// Returns true if the account has the privilege on a schema (`table` is empty), a table
+  /// (`column` is empty) or a column. A privilege granted at a higher level also counts.
   bool Has(const Account& account, const std::vector<AccountName>& roles, Privilege privilege,
            std::string_view schema, std::string_view table, std::string_view column) const;
-  /// On every schema that a pattern of GRANT (`app\_%`) stands for.
+  /// Returns true if the account has the privilege on every schema that matches a GRANT pattern
+  /// such as `app\_%`.
   bool HasOnSchemas(const Account& account, const std::vector<AccountName>& roles,
                     Privilege privilege, std::string_view pattern) const;
+  /// Returns true if the account has the privilege on the routine, on its schema or globally.
   bool HasOnRoutine(const Account& account, const std::vector<AccountName>& roles,
                     Privilege privilege, const RoutineName& routine) const;
-  /// Any privilege at all on the schema or something in it: may USE it and see it listed.
+  /// Returns true if the account may USE the schema and see it listed. This requires SHOW
+  /// DATABASES, or any privilege on the schema or on an object in it.
   bool SeesSchema(const Account& account, const std::vector<AccountName>& roles,
                   std::string_view schema) const;
+  /// Returns true if the account has any privilege on the table or on one of its columns.
   bool SeesTable(const Account& account, const std::vector<AccountName>& roles,
                  std::string_view schema, std::string_view table) const;
 
-  /// The account with the privileges of these roles as its own.
+  /// Returns a copy of the account into which the privileges of the roles have been merged.
   Account WithRoles(const Account& account, const std::vector<AccountName>& roles) const;
-  /// Whether `role` is `account` or reaches it by grants: granting it would close a circle.
+  /// Returns true if `role` is `account` or has been granted `account`, directly or indirectly.
+  /// Granting `role` to `account` would then create a cycle.
   bool Reaches(const AccountName& role, const AccountName& account) const;
 
  private:
+  /// Returns true if `test` holds for the account or for any role reachable from `roles`.
   template <typename Test>
   bool AnyOf(const Account& account, const std::vector<AccountName>& roles, Test test) const;
 
-  std::vector<Account> accounts_;  // in matching order
+  std::vector<Account> accounts_;  // In the order in which Match() tries them.
 };
 
-/// The lines of SHOW GRANTS. `quote` stands around names.
+/// Returns the lines that SHOW GRANTS prints. `quote` is the identifier quote character.
 std::vector<std::string> ShowGrants(const Account& account, char quote = '`');
-/// `hex`: the authentication string as a hexadecimal literal.
+/// Returns the statement that SHOW CREATE USER prints. If `hex` is true, the authentication string
+/// is printed as a hexadecimal literal.
 std::string ShowCreateUser(const Account& account, bool hex, char quote);
 
 using AccountSetPtr = std::shared_ptr<const AccountSet>;
 
-/// The account with all privileges that a new volume begins with.
+/// Returns the initial account of a new volume, which has all privileges.
 Account MasterAccount(std::string_view user, std::string_view plugin,
                       std::string_view authentication_string);
 

@@ -18,7 +18,7 @@ TEST(Accounts, TheMostSpecificHostIsMatchedFirst) {
   EXPECT_EQ(set.Match("ann", "10.0.0.7", "10.0.0.7")->host, "10.0.0.7");
   EXPECT_EQ(set.Match("ann", "10.0.9.9", "10.0.9.9")->host, "10.0.%");
   EXPECT_EQ(set.Match("ann", "x", "192.168.0.1")->host, "%");
-  // MySQL's well-known surprise: the anonymous user of a literal host beats a named one of '%'.
+  // The anonymous user of a literal host takes precedence over a named user of '%', as in MySQL.
   EXPECT_EQ(set.Match("ann", "localhost", "127.0.0.1")->user, "");
 }
 
@@ -48,7 +48,7 @@ TEST(Accounts, ActiveRolesGiveTheirPrivilegesAndThoseOfTheirRoles) {
   inner.is_role = outer.is_role = true;
   inner.global.Add(Privilege::kReload);
   outer.roles[{"inner", "%"}] = false;
-  inner.roles[{"outer", "%"}] = false;  // a circle must not hang
+  inner.roles[{"outer", "%"}] = false;  // A cycle must not cause an infinite loop.
   const AccountSet set({inner, outer, ann});
   const Account& account = *set.Find("ann", "%");
   EXPECT_FALSE(set.HasGlobal(account, {}, Privilege::kReload));

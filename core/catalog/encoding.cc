@@ -11,7 +11,8 @@
 namespace sixfold::catalog {
 namespace {
 
-/// Writes and reads fields in one order: Visit(f, object) below serves both directions.
+/// Appends fields to an encoded definition. FieldWriter and FieldReader have matching interfaces,
+/// so each Visit function below defines the field order for both encoding and decoding.
 class FieldWriter {
  public:
   explicit FieldWriter(std::string* out) : out_(out) {}
@@ -47,7 +48,8 @@ class FieldReader {
   bool AtEnd() const { return in_.empty(); }
   uint64_t Number() { return in_.Varint(); }
   std::string_view Text() { return in_.LengthPrefixed(); }
-  /// How many elements follow; never more than bytes are left.
+  /// Reads the length of a list. Returns 0 and marks the input as malformed if the length exceeds
+  /// the number of remaining bytes.
   size_t Count() {
     const uint64_t n = Number();
     if (n > in_.remaining()) bad_ = true;
@@ -136,7 +138,7 @@ void Stopwords(FieldReader& f, types::WordLimits& words) {
   words.own_stopwords = std::make_shared<const std::vector<std::string>>(std::move(keys));
 }
 
-/// What is only kept to be shown.
+/// Visits the options that are stored only to be displayed.
 template <typename F, typename T>
 void VisitAttributes(F& f, T& table) {
   for (auto& column : table.columns) {
@@ -267,9 +269,9 @@ void VisitTable(F& f, T& table) {
   f.Field(table.create_time_s);
   f.Field(table.next_storage_id);
   f.Field(table.initial_auto_increment);
-  if (f.AtEnd()) return;  // written before there were triggers
+  if (f.AtEnd()) return;  // Rows written before triggers existed end here.
   List(f, table.triggers, [&f](auto& trigger) { VisitTrigger(f, trigger); });
-  if (f.AtEnd()) return;  // written before what follows was added
+  if (f.AtEnd()) return;  // Each of these checks marks the end of an older row format.
   for (auto& column : table.columns) f.Field(column.hidden);
   VisitPartitioning(f, table.partitioning);
   f.Field(table.merge.active);
@@ -278,9 +280,9 @@ void VisitTable(F& f, T& table) {
     f.Field(name.first);
     f.Field(name.second);
   });
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& column : table.columns) f.Field(column.collation_written);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& index : table.indexes) f.Field(index.btree_written);
   for (auto& partition : table.partitioning.partitions) {
     f.Field(partition.rows.most);
@@ -290,23 +292,23 @@ void VisitTable(F& f, T& table) {
       f.Field(store.rows.least);
     }
   }
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& index : table.indexes) {
     f.Field(index.words.chars_min);
     f.Field(index.words.chars_max);
     f.Field(index.words.stopwords);
   }
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   f.Field(table.tablespace);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& column : table.columns) Elements(f, column);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& index : table.indexes) f.Field(index.words.ngrams);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   VisitAttributes(f, table);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& index : table.indexes) Stopwords(f, index.words);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;
   for (auto& column : table.columns) f.Field(column.default_dropped);
   for (auto& index : table.indexes) f.Field(index.for_foreign_key);
 }
@@ -399,7 +401,7 @@ void VisitSchema(F& f, T& schema) {
   f.Field(schema.name);
   f.Field(schema.collation);
   f.Field(schema.encrypted);
-  if (f.AtEnd()) return;  // written before this was
+  if (f.AtEnd()) return;  // Rows written by older versions end here.
   f.Field(schema.read_only);
 }
 
@@ -420,7 +422,7 @@ std::shared_ptr<T> Decode(std::string_view bytes, Visit visit) {
   return f.ok() ? object : nullptr;
 }
 
-/// Ordinals inside a definition must name columns it has.
+/// Returns true if the table has columns and indexes, and all column ordinals in it are valid.
 bool Consistent(const TableDef& table) {
   if (table.columns.empty() || table.indexes.empty()) return false;
   for (const IndexDef& index : table.indexes) {

@@ -1,9 +1,12 @@
-// Definitions as values of catalog rows, and back (docs/formats/catalog.md).
+// Encodes definitions as the values of catalog rows and decodes them
+// (docs/internals/formats/catalog.md).
 //
-// Each value starts with a version byte. Fields follow in a fixed order, numbers as varints, texts
-// with their length in front. New fields are only ever appended: a decoder takes what is there and
-// leaves the rest at its default, so that a program reads what a newer one of the same version
-// wrote. Decoding returns null where the bytes make no sense.
+// Each value starts with a version byte. The fields follow in a fixed order, numbers as varints and
+// strings with a length prefix. New fields are only ever appended. A decoder leaves missing
+// trailing fields at their defaults and ignores unknown trailing fields, so older and newer
+// releases with the same version byte can read each other's rows.
+//
+// Every Decode function returns null if the bytes are malformed or have another version.
 #pragma once
 
 #include <memory>
@@ -30,7 +33,8 @@ std::shared_ptr<TableDef> DecodeTable(std::string_view bytes);
 std::shared_ptr<ViewDef> DecodeView(std::string_view bytes);
 std::shared_ptr<EventDef> DecodeEvent(std::string_view bytes);
 std::shared_ptr<RoutineDef> DecodeRoutine(std::string_view bytes);
-/// With what its definition says.
+/// Decodes a spatial reference system and parses its WKT definition. Returns null if either step
+/// fails.
 std::shared_ptr<geometry::ReferenceSystem> DecodeReferenceSystem(std::string_view bytes);
 std::shared_ptr<TablespaceDef> DecodeTablespace(std::string_view bytes);
 

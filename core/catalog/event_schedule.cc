@@ -11,7 +11,7 @@ namespace {
 using types::DateTime;
 using types::Interval;
 
-/// Days and less, as microseconds.
+/// Returns the day and time fields of the interval in microseconds.
 int64_t FixedStep(const Interval& interval) {
   constexpr int64_t kDaySeconds = 86'400;
   const int64_t seconds = static_cast<int64_t>(interval.day) * kDaySeconds +
@@ -21,7 +21,7 @@ int64_t FixedStep(const Interval& interval) {
   return seconds * types::kMicrosPerSecond + static_cast<int64_t>(interval.microsecond);
 }
 
-/// Microseconds as a wall clock in the zone shows them, and back.
+/// Converts a UTC time to the zone's local time. Both are in microseconds.
 int64_t ToLocal(const types::TimeZone& zone, int64_t utc_us) {
   return utc_us + zone.OffsetAt(utc_us / types::kMicrosPerSecond) * types::kMicrosPerSecond;
 }
@@ -30,7 +30,7 @@ int64_t ToUtc(const types::TimeZone& zone, int64_t local_us) {
   return zone.ToUtc(seconds) * types::kMicrosPerSecond + local_us % types::kMicrosPerSecond;
 }
 
-/// `months` after the start; 0: beyond the calendar.
+/// Returns the local time `months` months after the start, or 0 if it is out of range.
 int64_t AddMonths(int64_t start_local_us, int64_t months) {
   DateTime at = types::UnpackDatetime(types::DatetimeFromUnixMicros(start_local_us));
   Interval interval;
@@ -43,7 +43,8 @@ int64_t NextByMonths(int64_t start, int64_t after, int64_t step) {
   const DateTime first = types::UnpackDatetime(types::DatetimeFromUnixMicros(start));
   const DateTime now = types::UnpackDatetime(types::DatetimeFromUnixMicros(after));
   const int64_t passed = (now.year - first.year) * 12 + now.month - first.month;
-  // The last one that cannot be too late: days and hours of its month decide about the next.
+  // Start with the last run that is not in a later month than `after`. Its day and time determine
+  // whether it or the following run is the next one.
   for (int64_t steps = std::max<int64_t>(0, passed / step);; ++steps) {
     const int64_t next = AddMonths(start, steps * step);
     if (next == 0 || next > after) return next;
@@ -82,7 +83,7 @@ int64_t NextRun(const EventDef& event, int64_t after_us) {
     next = start + ((after - start) / step + 1) * step;
   }
   if (next == 0) return 0;
-  // Where clocks are set back the same hour comes twice.
+  // One local hour occurs twice when daylight saving time ends.
   const int64_t next_us = std::max(ToUtc(zone, next), after_us + 1);
   return event.ends_us != 0 && next_us > event.ends_us ? 0 : next_us;
 }

@@ -1,5 +1,5 @@
-// When events run. Intervals count in the event's time zone, so that what runs daily keeps its hour
-// when clocks change.
+// Computes when scheduled events run. Intervals are counted in the event's time zone, so a daily
+// event keeps its local time across daylight saving time changes.
 #pragma once
 
 #include <cstdint>
@@ -8,12 +8,12 @@
 
 namespace sixfold::catalog {
 
-/// EVERY `amount` unit: a whole number, or the text of a composite unit. False: neither, or
-/// nothing.
+/// Parses the interval of EVERY `amount` `unit`. `amount` is an integer, or a string such as '1:30'
+/// for a composite unit. Returns false if it is malformed or not positive.
 bool ReadEventInterval(std::string_view amount, types::IntervalUnit unit, types::Interval* out);
 
-/// The first time after `after_us` at which the event is due, in microseconds since 1970; 0: never
-/// again. ENABLE and DISABLE do not matter here.
+/// Returns the first time after `after_us` at which the event is due, in microseconds since the
+/// Unix epoch, or 0 if it is never due again. Ignores whether the event is enabled.
 int64_t NextRun(const EventDef& event, int64_t after_us);
 
 /// The clock may be set back this far without any event being rescheduled.

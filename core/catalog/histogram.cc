@@ -66,7 +66,8 @@ double Histogram::Below(std::string_view key, bool inclusive) const {
       before = bucket.until;
       continue;
     }
-    // Inside: values are taken to be spread evenly, and the key to be in their middle.
+    // The key is inside this bucket. Assume that all values are equally frequent, and that a key
+    // other than the bounds lies in the middle.
     const double share = bucket.until - before;
     const double one = share / static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
     if (key == bucket.low) return before + (inclusive ? one : 0);

@@ -1,8 +1,9 @@
-// Histogram: how the values of a column spread, as ANALYZE TABLE … UPDATE HISTOGRAM found them.
-// Plain data, no I/O; a row of the catalog (docs/formats/catalog.md).
+// Defines Histogram, the distribution of a column's values as computed by ANALYZE TABLE ... UPDATE
+// HISTOGRAM. It is plain data and is stored as a catalog row (docs/internals/formats/catalog.md).
 //
-// Buckets are disjoint and in key order. Keys are memcomparable parts (core/types/key_codec.h) of
-// the column's type as it was then: after a change of type the histogram says nothing any more.
+// Buckets are disjoint and sorted by key. Keys are memcomparable key parts (core/types/key_codec.h)
+// of the type that the column had when it was analyzed, so the histogram is meaningless after the
+// type changes.
 #pragma once
 
 #include <cstdint>
@@ -15,32 +16,35 @@
 
 namespace sixfold::catalog {
 
+/// One range of values in a histogram.
 struct HistogramBucket {
-  std::string low, high;            // keys of the least and the greatest value
-  std::string low_text, high_text;  // the same as JSON
-  double until = 0;                 // part of all rows up to here, NULLs left out
+  std::string low, high;            // The keys of the smallest and the largest value.
+  std::string low_text, high_text;  // Those two values as JSON text.
+  double until = 0;  // The fraction of all rows whose value is not NULL and is at most `high`.
   uint64_t distinct = 0;
 };
 
 struct Histogram {
   types::TypeId type = types::TypeId::kNull;
   uint16_t collation = 0;
-  bool singleton = false;  // a bucket for each value
+  bool singleton = false;  // True if each value has its own bucket.
   uint32_t buckets_wanted = 100;
-  double nulls = 0;  // part of all rows
+  double nulls = 0;  // The fraction of all rows that are NULL.
   int64_t made_us = 0;
   std::vector<HistogramBucket> buckets;
 
-  /// Part of all rows below the key, or up to it.
+  /// Returns the estimated fraction of all rows that are less than `key`, or less than or equal to
+  /// it if `inclusive` is true.
   double Below(std::string_view key, bool inclusive) const;
-  /// Part of all rows that are equal to the key.
+  /// Returns the estimated fraction of all rows that are equal to `key`.
   double Equal(std::string_view key) const;
-  /// As information_schema.COLUMN_STATISTICS shows it.
+  /// Returns the JSON document that information_schema.COLUMN_STATISTICS shows.
   std::string ToJson() const;
 };
 
+/// Returns the value of the histogram's catalog row.
 std::string EncodeHistogram(const Histogram& histogram);
-/// Nothing where the bytes are none.
+/// Decodes a catalog row. Returns nullopt if the bytes are malformed.
 std::optional<Histogram> DecodeHistogram(std::string_view bytes);
 
 }  // namespace sixfold::catalog

@@ -18,8 +18,8 @@ void AppendFunctionValue(const Value& value, const types::DataType& type, std::s
   PutBigEndian64(out, value.uint_value() ^ (is_unsigned ? 0 : uint64_t{1} << 63));
 }
 
-/// MySQL's hash of a key's bytes, over all key columns: KEY partitions have the rows they have
-/// there.
+/// MySQL's hash function for KEY partitioning, accumulated over all key columns. Using the same
+/// function places rows in the same partitions as MySQL does.
 struct KeyHash {
   uint64_t first = 1, second = 4;
 
@@ -31,7 +31,7 @@ struct KeyHash {
       second += 3;
     }
   }
-  /// The collations of Unicode 9 hash their two-byte weights in their own way.
+  /// Hashes the two-byte weights of a Unicode 9.0 collation, for which MySQL uses FNV-1a.
   void AddWeights(std::string_view weights) {
     first ^= 14695981039346656037ull;
     for (size_t i = 0; i + 1 < weights.size(); i += 2) {
@@ -50,8 +50,8 @@ void HashText(std::string_view text, const types::Collation& collation, KeyHash*
   unicode_9 ? hash->AddWeights(weights) : hash->Add(weights);
 }
 
-/// Whole numbers as they lie in MySQL's rows, texts by their weights; of other types the bytes of
-/// the sort key.
+/// Adds a column to the hash. Integers are hashed in MySQL's row format, strings by their collation
+/// weights, and other types by the bytes of their key part.
 void HashColumn(const Value& value, const types::DataType& type, KeyHash* hash) {
   if (value.is_null()) return hash->AddNull();
   if (value.is_string() && value.enum_index() == 0 && type.collation != nullptr)
@@ -78,7 +78,7 @@ uint32_t LinearPart(uint64_t hash, uint32_t count) {
   return static_cast<uint32_t>(part < count ? part : hash & (mask / 2 - 1));
 }
 
-/// The part of HASH and KEY.
+/// Returns which of `count` HASH or KEY partitions the row belongs to.
 uint32_t HashedPart(const TableDef& table, const PartitionFunction& function,
                     std::span<const Value> row, uint32_t count) {
   if (function.method == PartitionMethod::kHash) {

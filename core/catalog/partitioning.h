@@ -1,13 +1,15 @@
-// Where the rows of a partitioned table belong.
+// Maps the rows of a partitioned table to its partitions.
 //
-// Each partition (or subpartition) is a store: a table id of its own in the keyspace, whose keys
-// are built as any table's. So keys stay ordered within a store, dropping one drops a prefix, and
-// unique keys, which hold all partitioning columns, need no look into other stores.
+// Each partition or subpartition is a store. A store has its own table ID in the keyspace, and its
+// keys are built like those of any table. Keys are therefore ordered within a store, and dropping a
+// store removes one key prefix. Unique indexes contain all partitioning columns, so a uniqueness
+// check never has to read another store.
 //
-// PartitionValue::key and the key of a row compare byte by byte:
-//   by an expression   nothing for NULL, else 8 bytes big-endian, the sign bit inverted where
-//   signed by columns         each column's memcomparable value as a nullable key part
-//   (types/key_codec.h)
+// PartitionValue::key and the partition key of a row are compared bytewise. Their format is:
+//
+//   by expression  Empty for NULL, otherwise 8 bytes big-endian, with the sign bit inverted
+//                  for signed types.
+//   by columns     Each column as a nullable key part (core/types/key_codec.h).
 #pragma once
 
 #include <cstdint>
@@ -19,20 +21,21 @@
 
 namespace sixfold::catalog {
 
-/// The store a row belongs to; -1: no partition takes it. Only the partitioning columns of `row`
-/// are looked at.
+/// Returns the ordinal of the store that a row belongs to, or -1 if no partition accepts it. Reads
+/// only the partitioning columns of `row`.
 int StoreOf(const TableDef& table, std::span<const types::Value> row);
 
-/// The key of values of the function's columns, in their order.
+/// Returns the partition key for `values`, which are in the order of the function's columns.
 std::string PartitionKey(const TableDef& table, const PartitionFunction& function,
                          std::span<const types::Value> values);
-/// Of a RANGE table: the first partition whose bound lies above `key`; their number where there is
-/// none.
+/// Returns the first RANGE partition whose upper bound is above `key`, or the number of partitions
+/// if there is none.
 uint32_t RangePartitionOf(const Partitioning& partitioning, std::string_view key);
 
-/// Makes TableDef::stores anew. After the last change of a definition.
+/// Rebuilds TableDef::stores. Call it after the last change to a definition.
 void MakeStores(TableDef* table);
-/// Ordinals and counts fit; for definitions read from disk.
+/// Returns true if the column ordinals and the store and bound counts of the partitioning are
+/// valid. It is used to validate definitions read from disk.
 bool IsConsistentPartitioning(const TableDef& table);
 
 }  // namespace sixfold::catalog

@@ -1,5 +1,5 @@
-// Accounts as text: the statements that SHOW GRANTS and SHOW CREATE USER print. Running them makes
-// the same account again.
+// Prints an account as the statements of SHOW GRANTS and SHOW CREATE USER. Executing those
+// statements recreates the account.
 #include <fmt/format.h>
 
 #include "core/base/bytes.h"
@@ -56,7 +56,8 @@ std::string ColumnList(const TableGrant& grant, Privilege privilege, char quote)
   return columns;
 }
 
-/// A privilege on the whole table covers that on columns.
+/// Returns the privilege list of a table grant. A privilege on the whole table hides the same
+/// privilege on its columns.
 std::string TablePrivilegeList(const TableGrant& grant, char quote) {
   std::string whole = PrivilegeList(grant.privileges, kTablePrivileges);
   if (grant.columns.empty() || whole == "ALL PRIVILEGES") return whole;
@@ -101,7 +102,7 @@ void AddRoles(const Account& account, const std::string& to, char quote,
   }
 }
 
-/// MySQL has backticks here in every mode.
+/// Returns the DEFAULT ROLE clause. MySQL quotes these names with backticks in every SQL mode.
 std::string DefaultRoles(const Account& account) {
   if (account.all_roles_default) return " DEFAULT ROLE ALL";
   std::string names;
@@ -169,7 +170,7 @@ std::vector<std::string> ShowGrants(const Account& account, char quote) {
   const std::string who = QuotedAccount({account.user, account.host}, quote);
   std::vector<std::string> lines;
   const std::string to = " TO " + who;
-  // Unlike the other levels, MySQL spells out what ALL means globally.
+  // At the global level, unlike the others, MySQL lists each privilege instead of printing ALL.
   lines.push_back(fmt::format("GRANT {} ON *.*{}{}",
                               PrivilegeList(account.global, PrivilegeSet(UINT64_MAX)), to,
                               Option(account.global)));

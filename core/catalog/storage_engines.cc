@@ -7,7 +7,8 @@
 namespace sixfold::catalog {
 namespace {
 
-constexpr std::string_view kKeptInVolume = "Accepted by name; tables are kept as InnoDB's";
+constexpr std::string_view kKeptInVolume =
+    "Accepted for compatibility; tables are stored like InnoDB tables";
 
 constexpr StorageEngine kEngines[] = {
     {"InnoDB", "InnoDB", "",

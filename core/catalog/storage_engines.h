@@ -1,5 +1,6 @@
-// The storage engines that may be named. Every table is kept in the volume: another engine's name
-// is taken as a wish, so that statements and dumps that name one run unchanged.
+// Lists the storage engine names that statements may use. Every table is stored in the volume,
+// whichever engine it names. The names are accepted so that existing statements and dumps run
+// unchanged.
 #pragma once
 
 #include <span>
@@ -8,15 +9,15 @@
 namespace sixfold::catalog {
 
 struct StorageEngine {
-  std::string_view name;      // in variables and information_schema.ENGINES
-  std::string_view in_table;  // in SHOW CREATE TABLE
-  std::string_view synonym;   // "": none
-  std::string_view comment;   // "": accepted, not listed
+  std::string_view name;      // The name in system variables and information_schema.ENGINES.
+  std::string_view in_table;  // The name in SHOW CREATE TABLE.
+  std::string_view synonym;   // Empty if there is none.
+  std::string_view comment;   // Empty if the engine is accepted but not listed.
 };
 
 std::span<const StorageEngine> StorageEngines();
 
-/// By its name in any case, or by its synonym; null: there is none.
+/// Returns the engine with the given name or synonym, ignoring case, or null if there is none.
 const StorageEngine* FindStorageEngine(std::string_view name);
 
 }  // namespace sixfold::catalog

@@ -49,7 +49,7 @@ void BuildFloat(const TypeSyntax& syntax, const TypeContext& context, DataType* 
   type->zerofill = syntax.zerofill;
   type->scale = 31;
   if (syntax.decimals < 0) {
-    // FLOAT(p): p only chooses between the two types.
+    // In FLOAT(p), the precision only selects between FLOAT and DOUBLE.
     if (syntax.length > 53) throw MakeError(ErrorCode::kWrongFieldSpec, context.column);
     if (syntax.length > 24) type->id = TypeId::kDouble;
     type->length = type->id == TypeId::kDouble ? 22 : 12;
@@ -101,7 +101,7 @@ const types::Collation* StringCollation(const TypeSyntax& syntax, const TypeCont
   return collation;
 }
 
-/// CHAR … LONGTEXT with a binary collation are the BINARY … LONGBLOB types.
+/// Returns `text_id`, or its binary counterpart (BINARY to LONGBLOB) if `binary` is true.
 TypeId StringTypeId(TypeId text_id, bool binary) {
   if (!binary) return text_id;
   const auto offset = static_cast<uint8_t>(text_id) - static_cast<uint8_t>(TypeId::kChar);
@@ -127,7 +127,7 @@ void BuildText(int size_class, const TypeSyntax& syntax, const TypeContext& cont
   type->collation = StringCollation(syntax, context);
   const uint64_t mbmaxlen = type->collation->charset->mbmaxlen;
   if (size_class == 1 && syntax.length > 0) {
-    // TEXT(n) and BLOB(n): the smallest type that holds n characters.
+    // TEXT(n) and BLOB(n) select the smallest type that holds n characters.
     if (static_cast<uint64_t>(syntax.length) > kTextBytes[3])
       throw MakeError(ErrorCode::kTooBigDisplaywidth, context.column, kTextBytes[3]);
     size_class = TextSizeFor(static_cast<uint64_t>(syntax.length) * mbmaxlen);

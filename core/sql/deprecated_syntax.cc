@@ -1,5 +1,5 @@
-// What MySQL still takes but means to give up. Each use leaves a warning with the statement, in
-// the order in which MySQL's grammar comes upon them.
+// Warnings for syntax that MySQL accepts but has deprecated. Each use adds a warning to the
+// statement, in the order in which MySQL's grammar reports them.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -13,8 +13,8 @@ namespace sixfold::sql {
 namespace {
 
 constexpr std::string_view kGoes = " is deprecated and will be removed in a future release.";
-/// System variables that shall go, and what takes their place. Those that have "slave" or "master"
-/// in their names have newer ones.
+/// The deprecated system variables, each with its replacement (empty if it has none). Variables
+/// with "slave" or "master" in their names are deprecated too; see ReplacementVariableName().
 constexpr std::pair<std::string_view, std::string_view> kOldVariables[] = {
     {"avoid_temporal_upgrade", ""},
     {"binlog_max_flush_queue_time", ""},
@@ -45,6 +45,8 @@ constexpr std::pair<std::string_view, std::string_view> kOldVariables[] = {
     {"transaction_write_set_extraction", ""},
 };
 
+/// Returns `name` with "slave" changed to "replica" or "master" changed to "source". Returns an
+/// empty string if the name contains neither word.
 std::string NewVariableName(std::string name) {
   constexpr std::pair<std::string_view, std::string_view> kWords[] = {{"slave", "replica"},
                                                                       {"master", "source"}};
@@ -93,7 +95,8 @@ void Parser::WarnOfNational() {
   Warn(ErrorCode::kDeprecatedNational, FormatError(ErrorCode::kDeprecatedNational));
 }
 
-// What was written behind a number's name, after its ZEROFILL.
+// Warns about a deprecated display width, digit count or UNSIGNED attribute of a numeric type.
+// These warnings follow the one for ZEROFILL.
 void Parser::WarnOfNumber(const TypeSyntax& type, bool is_unsigned) {
   constexpr ErrorCode kCode = ErrorCode::kWarnDeprecatedSyntaxNoReplacement;
   const auto support_goes = [&](std::string_view what) {

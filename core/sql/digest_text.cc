@@ -24,13 +24,14 @@ bool IsLiteral(const Token& token) {
     case TokenType::kHex:
     case TokenType::kBit:
     case TokenType::kParameter:
-    case TokenType::kInvalid:  // may be an unterminated string
+    case TokenType::kInvalid:  // This may be an unterminated string.
       return true;
     default:
       return token.keyword == Keyword::kNull;
   }
 }
 
+/// Builds the digest text of one statement, token by token.
 class StatementText {
  public:
   StatementText(std::string_view text, uint64_t sql_mode) : lexer_(text, sql_mode) {}
@@ -57,6 +58,8 @@ class StatementText {
   }
 
  private:
+  // Removes everything after the last list of rows, so that the digest of a truncated statement
+  // does not depend on where in a row it was cut.
   void CutToRows() {
     const auto rows = std::find_if(words_.rbegin(), words_.rend(), [](const std::string& word) {
       return word == kRows || word == kWideRows;
@@ -66,7 +69,7 @@ class StatementText {
   const std::string& Last(size_t back) const { return words_[words_.size() - 1 - back]; }
   void Drop(size_t count) { words_.resize(words_.size() - count); }
 
-  // Joins a sign and the values before it in the list.
+  // Appends a value, merging it with its sign and with the preceding values of the same list.
   void AddValue() {
     const bool signed_value =
         words_.size() > 1 && (Last(0) == "-" || Last(0) == "+") &&
@@ -80,7 +83,7 @@ class StatementText {
     }
   }
 
-  // "(", values, ")" is a row; rows beside each other are one list.
+  // Collapses "(", a list of values and ")" into a row, and adjacent rows into a list of rows.
   void CloseRow() {
     if (words_.size() < 3 || Last(2) != "(" || (Last(1) != kValue && Last(1) != kValues)) return;
     const bool wide = Last(1) == kValues;

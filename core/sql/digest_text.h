@@ -1,6 +1,8 @@
-// A statement without its values: names stand in backticks, values are '?', lists of them '...',
-// and lists of rows are one row. Statements that differ in values alone have one digest text, as in
-// MySQL's performance_schema.
+// Statement digests, as in MySQL's performance_schema.
+//
+// The digest text of a statement is its text with the literal values removed: identifiers are
+// quoted with backticks, a value becomes '?', a list of values becomes '...', and a list of rows is
+// reduced to one row. Statements that differ only in their values have the same digest text.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +11,10 @@
 
 namespace sixfold::sql {
 
-/// Of a longer statement the first `most_tokens` count; a list of rows is cut behind its last whole
-/// one.
+/// Returns the digest text of the statement `text`. Reads at most `max_tokens` tokens. If the
+/// statement is longer and contains a list of rows, the result ends after the last complete list.
 std::string DigestText(std::string_view text, uint64_t sql_mode, size_t most_tokens = SIZE_MAX);
-/// The SHA-256 of a digest text in hexadecimal digits.
+/// Returns the SHA-256 hash of `digest_text` in lowercase hexadecimal.
 std::string DigestOf(std::string_view digest_text);
 
 }  // namespace sixfold::sql

@@ -69,14 +69,15 @@ bool IsHintWordByte(char c) {
   return absl::ascii_isalnum(byte) || c == '_' || c == '$' || c == '.' || byte >= 0x80;
 }
 
-/// False where it is none, or does not fit.
+/// Parses all of `digits` as an integer. Returns false if it is not an integer or is out of range.
 template <typename Number>
 bool ReadWholeNumber(std::string_view digits, Number* number) {
   const auto [end, error] = std::from_chars(digits.begin(), digits.end(), *number);
   return error == std::errc() && end == digits.end();
 }
 
-/// A number as it is, 16M in digits, any other word as a string.
+/// Converts an unquoted hint value to an SQL literal. A number is unchanged, a size such as 16M is
+/// expanded to digits, and any other word becomes a quoted string.
 std::string LiteralOfHintWord(std::string_view word) {
   if (word.find_first_not_of("0123456789.") == std::string_view::npos) return std::string(word);
   const size_t unit = std::string_view("kmg").find(static_cast<char>(word.back() | 0x20));
@@ -88,7 +89,8 @@ std::string LiteralOfHintWord(std::string_view word) {
   return fmt::format("'{}'", word);
 }
 
-/// Each Parse… is false at a mistake, which is then the current token.
+/// Parses one hint comment. Each Parse method returns false on a syntax error and leaves the
+/// offending token as the current token.
 class HintParser {
  public:
   HintParser(std::string_view text, SourceSpan hints, uint64_t sql_mode, Arena* arena,
@@ -109,7 +111,8 @@ class HintParser {
   }
 
  private:
-  /// Behind the quote that closes the one at `at`; of one that stays open, behind itself.
+  /// Returns the offset just past the quote that closes the one at `at`, or `at + 1` if the quote
+  /// is never closed.
   size_t SkipQuoted(size_t at) const {
     for (size_t i = at + 1; i < end_; ++i) {
       if (text_[i] != text_[at]) continue;
@@ -163,7 +166,7 @@ class HintParser {
     return true;
   }
 
-  /// [item, …] before the closing parenthesis.
+  /// Parses a possibly empty, comma-separated list that precedes a closing parenthesis.
   template <typename ParseItem>
   bool ParseList(ParseItem parse_item) {
     if (token_ == ")") return true;
@@ -196,7 +199,8 @@ class HintParser {
     return true;
   }
 
-  /// A number beyond 32 bits is warned about, and leaves the hint without a value.
+  /// Parses a time in milliseconds. A number that does not fit in 32 bits produces a warning and
+  /// leaves the hint without a value.
   bool ParseMilliseconds(OptimizerHint* hint) {
     const std::string_view digits = token_;
     if (digits.empty() || digits.find_first_not_of("0123456789") != std::string_view::npos)
@@ -210,7 +214,8 @@ class HintParser {
     return true;
   }
 
-  /// It may be called as a hint is: max_execution_time.
+  /// Parses the variable name of SET_VAR. Unlike other names, it may equal the name of a hint, as
+  /// max_execution_time does.
   bool ParseVariable(OptimizerHint* hint) {
     if (!IsWord()) return ParseOneName(hint);
     hint->names.Add(arena_, token_);
@@ -262,14 +267,14 @@ class HintParser {
   }
 
   const std::string_view text_;
-  const size_t end_;  // of the hints, where "*/" stands
+  const size_t end_;  // The offset of the closing "*/".
   const bool ansi_quotes_;
   Arena* const arena_;
   List<ParseWarning>* const warnings_;
   List<OptimizerHint> hints_;
-  std::string_view token_;  // empty: the end
-  size_t begin_ = 0;        // of the token
-  size_t next_;             // behind it
+  std::string_view token_;  // The current token; empty at the end of the comment.
+  size_t begin_ = 0;        // The offset of the current token.
+  size_t next_;             // The offset just past the current token.
 };
 
 }  // namespace

@@ -14,7 +14,8 @@ namespace {
 
 std::string NameByNumber(size_t number) { return fmt::format("select#{}", number); }
 
-/// Of the first SELECT of a query; null: it begins with TABLE or VALUES, or `query` is null.
+/// Returns the address of the hints of the query's first SELECT. Returns null if `query` is null or
+/// begins with TABLE or VALUES.
 const OptimizerHints* const* HintsOfFirstSelect(const QueryExpression* query) {
   const QueryBody* body = query == nullptr ? nullptr : query->body;
   for (;;) {
@@ -36,7 +37,7 @@ std::string_view AliasInFrom(const TableReference& table) {
   return As<JsonTable>(table).alias;
 }
 
-/// Hints without indexes are about all of them.
+/// Returns true if the hints have an index in common. A hint that names no index covers them all.
 bool ShareAnIndex(const OptimizerHint& a, const OptimizerHint& b) {
   if (a.names.empty() || b.names.empty()) return true;
   return std::ranges::find_first_of(a.names, b.names, EqualNames) != a.names.end();
@@ -77,7 +78,8 @@ bool HintsConflict(const OptimizerHint& earlier, const OptimizerHint& later) {
   return first == second;
 }
 
-/// A hint about several tables, or several indexes, that stands for one about each.
+/// Splits a hint that lists several tables or indexes into one hint for each, if its type treats
+/// them independently. Returns any other hint unchanged.
 std::vector<OptimizerHint> SingleHints(const OptimizerHint& hint, Arena* arena) {
   std::vector<OptimizerHint> singles;
   if (hint.type->shape == HintShape::kEachTable) {
@@ -111,7 +113,8 @@ void HintPlacer::Place(Statement* statement, Use use) {
   for (const Block* block : numbered_) DropUnresolved(*block);
 }
 
-/// That of a change of rows. INSERT … SELECT is one block with two comments.
+/// Adds the top-level block of an INSERT, REPLACE, UPDATE or DELETE statement. INSERT ... SELECT
+/// forms a single block that has two hint comments.
 void HintPlacer::AddOwnBlock() {
   Block own{change_, &statement_->hints};
   if (const auto* update = TryAs<UpdateStatement>(statement_)) {
@@ -133,7 +136,7 @@ void HintPlacer::AddOwnBlock() {
   blocks_.push_back(own);
 }
 
-/// And parses their comments.
+/// Numbers the blocks and parses their hint comments.
 void HintPlacer::NumberBlocks() {
   for (Block& block : blocks_) numbered_.push_back(&block);
   std::ranges::sort(numbered_, {}, &Block::begin);
@@ -141,7 +144,7 @@ void HintPlacer::NumberBlocks() {
     for (const OptimizerHint& hint : ParseHints(text_, block->begin, sql_mode_, arena_, warnings_))
       block->written.Add(arena_, hint);
   }
-  // WITH stands before the statement's own block.
+  // Blocks in a WITH clause precede the top-level block in the text, so move it to the front.
   const auto* select = TryAs<SelectStatement>(statement_);
   const auto* own = select != nullptr ? HintsOfFirstSelect(select->query) : &statement_->hints;
   std::stable_partition(numbered_.begin(), numbered_.end(), [own](const Block* block) {
@@ -209,7 +212,7 @@ void HintPlacer::NameBlock(const OptimizerHint& hint, Block* block) {
 
 void HintPlacer::Keep(const OptimizerHint& hint, OptimizerHints** hints) {
   if (*hints == nullptr) *hints = arena_->New<OptimizerHints>();
-  constexpr size_t kHintsMax = 512;  // of a block: each is compared with all others
+  constexpr size_t kHintsMax = 512;  // Limits the quadratic cost of the conflict check for a block.
   const auto conflicts = [&](const OptimizerHint& earlier) { return HintsConflict(earlier, hint); };
   if ((*hints)->all.size() >= kHintsMax || std::ranges::any_of((*hints)->all, conflicts)) {
     constexpr ErrorCode kCode = ErrorCode::kWarnConflictingHint;
@@ -258,7 +261,8 @@ void HintPlacer::Warn(ErrorCode code, std::string_view message) {
 }
 
 bool HintPlacer::HasTable(const Block& block, std::string_view alias) {
-  std::vector<const TableReference*> left;  // joins nest as deep as a statement is long
+  // Iterate instead of recursing, because joins can be nested very deeply.
+  std::vector<const TableReference*> left;
   if (block.from != nullptr) left.push_back(block.from);
   while (!left.empty()) {
     const TableReference* table = left.back();

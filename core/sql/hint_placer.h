@@ -1,12 +1,17 @@
-// HintPlacer: brings the optimizer hints of one statement to the query blocks they are about.
+// HintPlacer attaches the optimizer hints of one statement to the query blocks they apply to.
 //
-// The parser tells it of each block; once the statement is whole it parses their comments and warns
-// as MySQL does: of blocks that are not there (3127), of a hint against an earlier one (3126), of
-// tables that are not in the block (3128). Indexes and variables are looked up by who uses a hint.
+// The parser registers each query block. Once the statement is complete, HintPlacer parses the hint
+// comments and raises the same warnings as MySQL:
+// - ER_WARN_UNKNOWN_QB_NAME (3127) for a query block that does not exist;
+// - ER_WARN_CONFLICTING_HINT (3126) for a hint that conflicts with an earlier one;
+// - ER_UNRESOLVED_HINT_NAME (3128) for a table that is not in the block.
 //
-// Blocks are called select#1, select#2 …: the statement's own first, the others as they are
-// written. A name from QB_NAME is known from there on, and inner blocks come before the one around
-// them.
+// Index and variable names are not checked here; the code that applies a hint looks them up.
+//
+// Query blocks are named select#1, select#2, and so on. The statement's top-level block comes
+// first, and the others follow in the order in which they are written. Hints are processed for
+// inner blocks before the enclosing block, and a name assigned by QB_NAME is visible only to hints
+// that are processed after it.
 #pragma once
 
 #include <cstdint>
@@ -18,27 +23,34 @@
 
 namespace sixfold::sql {
 
+/// Collects the query blocks of one statement and resolves their hints. The text, the arena and the
+/// warning list must outlive this object.
 class HintPlacer {
  public:
-  /// A mistake in a stored program's or a view's names shows when that is used, if at all.
+  /// Specifies whether the statement runs immediately or is stored in a view or stored program. For
+  /// a stored statement, unresolved table names in hints produce no warning at this stage.
   enum class Use : uint8_t { kRunsNow, kStored };
 
   HintPlacer(std::string_view text, uint64_t sql_mode, Arena* arena, List<ParseWarning>* warnings)
       : text_(text), sql_mode_(sql_mode), arena_(arena), warnings_(warnings) {}
 
-  /// One that was parsed to its end.
+  /// Registers a SELECT block. Call this after the whole block has been parsed.
   void AddSelect(QuerySpecification* select);
-  /// Where the word INSERT, REPLACE, UPDATE or DELETE of the statement begins.
+  /// Records the byte offset of the statement's INSERT, REPLACE, UPDATE or DELETE keyword.
   void AddChange(uint32_t keyword) { change_ = keyword; }
+  /// Parses the hint comments of all registered blocks and stores each valid hint in the block or
+  /// statement that it applies to. Invalid hints are dropped. Call this once.
   void Place(Statement* statement, Use use);
 
  private:
+  /// A query block that may have hints.
   struct Block {
-    uint32_t begin = 0;  // of its first word
+    uint32_t begin = 0;  // The offset of the block's first keyword.
     OptimizerHints** hints = nullptr;
     const TableReference* from = nullptr;
-    std::string_view target;  // of an INSERT
-    std::string_view name;    // from QB_NAME
+    std::string_view target;  // The target table of an INSERT.
+    std::string_view name;    // The name assigned by QB_NAME.
+    /// The hints written in this block's comment.
     List<OptimizerHint> written;
   };
 
@@ -62,9 +74,10 @@ class HintPlacer {
   List<ParseWarning>* const warnings_;
   Statement* statement_ = nullptr;
   Use use_ = Use::kRunsNow;
+  /// The offset passed to SetDmlKeyword().
   uint32_t change_ = 0;
-  std::vector<Block> blocks_;     // as they ended
-  std::vector<Block*> numbered_;  // select#1 first
+  std::vector<Block> blocks_;     // The blocks in the order in which their parsing finished.
+  std::vector<Block*> numbered_;  // The blocks in order of their numbers, select#1 first.
 };
 
 }  // namespace sixfold::sql

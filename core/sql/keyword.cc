@@ -816,7 +816,8 @@ constexpr KeywordInfo kKeywords[] = {
 constexpr size_t kSlots = 4096;
 constexpr size_t kLongestKeyword = 29;
 
-// Folding by & 0xDF maps letters to upper case and '_' to itself.
+// Computes a case-insensitive hash. Masking with 0xDF converts letters to uppercase and leaves '_'
+// unchanged.
 constexpr uint32_t HashWord(std::string_view word) {
   uint32_t hash = 2166136261u;
   for (const char c : word) hash = (hash ^ (static_cast<unsigned char>(c) & 0xDF)) * 16777619u;

@@ -1,9 +1,12 @@
-// MySQL 8.0's keywords and their classes.
+// The keywords of MySQL 8.0 and their classes.
 //
-// An unquoted word that is listed here carries its Keyword in the token; whether it may serve as
-// an identifier depends on the class: reserved words never, function words only where no '(' stands
-// right behind them (IGNORE_SPACE: stands behind them), all others always. Words of class kContext
-// are no keywords of MySQL's; the parser knows them in one place each.
+// The token of an unquoted word that is listed here carries its Keyword value. The class determines
+// whether the word can also be used as an identifier:
+// - A kReserved word can never be an identifier.
+// - A kFunction word can be an identifier unless '(' follows it immediately. In the SQL mode
+//   IGNORE_SPACE, whitespace may come before the '('.
+// - A kOrdinary or kContext word can always be an identifier. kContext words are not keywords in
+//   MySQL; the parser recognizes each of them only in a specific position.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +15,7 @@
 
 namespace sixfold::sql {
 
+/// Identifies a keyword. The order must match the table in keyword.cc.
 enum class Keyword : uint16_t {
   kNotKeyword,
   kAccessible,
@@ -813,21 +817,24 @@ enum class Keyword : uint16_t {
   kZone,
 };
 
+/// Determines where a keyword can be used as an identifier. See the top of this file.
 enum class KeywordClass : uint8_t { kReserved, kOrdinary, kFunction, kContext };
 
+/// The spelling and class of a keyword.
 struct KeywordInfo {
-  std::string_view text;  // upper case
+  std::string_view text;  // The keyword in uppercase.
   KeywordClass keyword_class;
 };
 
-/// Index 0 is kNotKeyword; index i is Keyword i. In alphabetical order.
+/// Returns all keywords in alphabetical order, indexed by Keyword. Entry 0 is kNotKeyword.
 std::span<const KeywordInfo> Keywords();
+/// Returns the spelling and class of `keyword`.
 const KeywordInfo& InfoOf(Keyword keyword);
 
-/// Case-insensitive; kNotKeyword for other words.
+/// Returns the keyword that `word` spells, ignoring case, or kNotKeyword if there is none.
 Keyword LookUpKeyword(std::string_view word);
 
-/// Whether the word needs backticks as an identifier.
+/// Returns true if `word` is reserved and must therefore be quoted when used as an identifier.
 bool IsReservedWord(std::string_view word);
 
 }  // namespace sixfold::sql

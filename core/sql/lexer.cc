@@ -29,7 +29,7 @@ inline bool IsWordChar(char c) { return ClassOf(c) >= kWordChar; }
 inline bool IsDigitChar(char c) { return ClassOf(c) == kDigit; }
 inline bool IsHexChar(char c) { return ClassOf(c) >= kDigit; }
 
-// Character sets that make _name an introducer; any other _name is an identifier.
+// The character sets for which _name is an introducer. Any other _name is an identifier.
 constexpr std::string_view kIntroducers[] = {
     "armscii8", "ascii",   "big5",   "binary",   "cp1250",  "cp1251", "cp1256",  "cp1257", "cp850",
     "cp852",    "cp866",   "cp932",  "dec8",     "eucjpms", "euckr",  "gb18030", "gb2312", "gbk",
@@ -74,7 +74,8 @@ void Lexer::SkipLine() {
   comments_.push_back({begin, state_.position});
 }
 
-// At "/*". False: the comment never ends.
+// Skips the comment that starts at the current "/*". For a version comment that applies to this
+// server, skips only the opening marker. Returns false if the comment is unterminated.
 bool Lexer::SkipBlockComment() {
   const uint32_t begin = state_.position;
   uint32_t& position = state_.position;
@@ -84,7 +85,8 @@ bool Lexer::SkipBlockComment() {
     ++position;
     uint32_t digits = 0;
     uint32_t version = 0;
-    // /*!80036 …, or from 8.1 on /*!080100 …; MariaDB's from 10.0 on have six digits, too.
+    // The version has five digits (/*!80036), or six as written by MySQL 8.1 and later (/*!080100)
+    // and by MariaDB 10.0 and later.
     const uint32_t digits_max = At(position) <= '1' ? 6 : 5;
     while (digits < digits_max && IsDigitChar(At(position + digits))) {
       version = version * 10 + static_cast<uint32_t>(At(position + digits) - '0');
@@ -103,7 +105,7 @@ bool Lexer::SkipBlockComment() {
     skipped_version = true;
   }
   if (state_.in_version_comment) ++state_.nested_comments;
-  // Only a skipped /*!99999 … */ may hold comments of its own.
+  // Comments nest only inside a version comment that is skipped, such as /*!99999 ... */.
   int depth = 1;
   while (position < size_) {
     if (text_[position] == '*' && At(position + 1) == '/') {
@@ -143,7 +145,7 @@ bool Lexer::SkipBlanks() {
       position += 2;
       state_.in_version_comment = false;
     } else if (c == '\0' && text_.find_first_not_of('\0', position) == std::string_view::npos) {
-      position = size_;  // C clients may count the string's end
+      position = size_;  // C clients may include the terminating NUL in the length.
     } else {
       break;
     }
@@ -208,7 +210,7 @@ Token Lexer::Word() {
   const uint32_t end = SkipWord(begin);
   Token token = Make(TokenType::kIdentifier, begin, end - begin);
   const std::string_view word = TextOf(token);
-  // The first word of select.from is no keyword either.
+  // A word that precedes a dot, as in select.from, is not a keyword either.
   if (At(end) == '.' && end + 1 < size_ && IsWordChar(text_[end + 1])) return token;
   token.keyword = LookUpKeyword(word);
   if (token.keyword != Keyword::kNotKeyword &&
@@ -286,7 +288,7 @@ Token Lexer::Point() {
   return Make(TokenType::kDot, begin, 1);
 }
 
-// `quote` is where the opening quote stands.
+// Scans a quoted token. `quote` is the offset of its opening quote.
 Token Lexer::Quoted(TokenType type, uint32_t begin, uint32_t quote) {
   const char mark = text_[quote];
   const bool escapes = backslash_escapes_ && type != TokenType::kQuotedIdentifier && mark != '`';
@@ -443,7 +445,7 @@ std::string_view Lexer::Unescape(std::string_view body, char quote, Arena* arena
         out[size++] = '\032';
         break;
       case '_':
-      case '%':  // kept escaped, for LIKE
+      case '%':  // These keep their backslash, because LIKE interprets it.
         out[size++] = '\\';
         out[size++] = c;
         break;
@@ -491,7 +493,7 @@ std::string_view Lexer::Bytes(const Token& token, Arena* arena) const {
   const size_t size = (digits.size() + per_byte - 1) / per_byte;
   char* out = static_cast<char*>(arena->Allocate(size, 1));
   std::memset(out, 0, size);
-  // The first byte takes what is over, so that 0xABC is 0A BC.
+  // Pad the first byte with leading zeros, so that 0xABC becomes 0A BC.
   const size_t pad = size * per_byte - digits.size();
   for (size_t i = 0; i < digits.size(); ++i) {
     char& byte = out[(i + pad) / per_byte];

@@ -1,10 +1,13 @@
-// Tokens of MySQL's dialect.
+// The lexer for MySQL's SQL dialect.
 //
-// The lexer only finds where tokens begin and end; values are decoded on demand. Comments vanish,
-// with these exceptions: the content of /*! … */ and of /*!NNNNN … */ up to this server's MySQL
-// version is lexed as if the marks were blanks. Optimizer hints are comments here (hint_parser.h).
-// A word right behind a '.' is never a keyword. Broken tokens (an open string, an odd x'…') come
-// out as kInvalid, which no grammar rule accepts.
+// The lexer only finds the boundaries of tokens; their values are decoded on demand. Comments are
+// skipped, except for version comments. The content of /*! ... */ is tokenized as if the comment
+// markers were whitespace, and so is that of /*!NNNNN ... */ if NNNNN is at most kMysqlVersion.
+// Optimizer hints are skipped like ordinary comments and parsed separately (see hint_parser.h).
+//
+// A word that immediately follows a '.' is never a keyword. A malformed token, such as an
+// unterminated string or an x'...' literal with an odd number of digits, is returned as kInvalid,
+// which no grammar rule accepts.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +20,7 @@
 
 namespace sixfold::sql {
 
-/// What /*!NNNNN compares with.
+/// The MySQL version (8.0.36) that the number in a /*!NNNNN version comment is compared with.
 inline constexpr uint32_t kMysqlVersion = 80036;
 
 enum class TokenType : uint8_t {
@@ -70,17 +73,19 @@ enum class TokenType : uint8_t {
   kArrowText,  // ->>
 };
 
+/// A token, which covers the bytes [begin, end) of the text.
 struct Token {
   TokenType type = TokenType::kEnd;
-  bool plain = true;  // a quoted token without escapes or doubled quotes
+  bool plain = true;  // False for a quoted token that contains escapes or doubled quotes.
   Keyword keyword = Keyword::kNotKeyword;
   uint32_t begin = 0;
   uint32_t end = 0;
 };
 
+/// Splits SQL text into tokens. The text must outlive the lexer.
 class Lexer {
  public:
-  /// Where to go on; see Save().
+  /// The position of the lexer in the text. See Save() and Restore().
   struct State {
     uint32_t position = 0;
     bool in_version_comment = false;
@@ -90,22 +95,28 @@ class Lexer {
 
   Lexer(std::string_view text, uint64_t sql_mode);
 
+  /// Returns the next token, or a token of type kEnd at the end of the text.
   Token Next();
+  /// Returns the current position, to which Restore() can rewind the lexer.
   State Save() const { return state_; }
   void Restore(const State& state) { state_ = state; }
 
   std::string_view text() const { return text_; }
+  /// Returns the source text of `token`, including any quotes.
   std::string_view TextOf(const Token& token) const {
     return text_.substr(token.begin, token.end - token.begin);
   }
-  /// Comments met so far, in order; a rewind may list one twice.
+  /// Returns the comments seen so far, in order. The opening and closing markers of a version
+  /// comment whose content is tokenized are listed separately. After Restore(), a comment may be
+  /// listed twice.
   const std::vector<SourceSpan>& comments() const { return comments_; }
-  /// Comments within version comments, so far.
+  /// Returns the number of comments seen so far that were nested inside version comments.
   uint32_t nested_comments() const { return state_.nested_comments; }
 
-  /// The name of an identifier or user variable, the value of a string; copied only if it must be.
+  /// Returns the unquoted name of an identifier or user variable, or the decoded value of a string.
+  /// The result points into the text, or into `arena` if it had to be unescaped.
   std::string_view Value(const Token& token, Arena* arena) const;
-  /// The bytes of a hex or bit literal.
+  /// Returns the bytes of a hexadecimal or bit literal, allocated in `arena`.
   std::string_view Bytes(const Token& token, Arena* arena) const;
 
  private:

@@ -1,5 +1,6 @@
-// Mutated statements never crash the parser, the printer or the plan cache's scan; what parses
-// prints, and what is printed parses. The seed is fixed; a failure prints the text.
+// Checks that mutated statements never crash the parser, the printer or Parameterize(), that every
+// statement that parses can be printed, and that the printed text parses again. The random seed is
+// fixed, and a failure prints the statement.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -30,7 +31,8 @@ std::vector<std::string> TokensOf(std::string_view text) {
   return tokens;
 }
 
-// Parses, and if that works, prints and parses again. True: it parsed.
+// Parses `text` and, on success, prints the tree and parses the result. Returns true if `text`
+// parsed.
 bool Try(const std::string& text, uint64_t sql_mode) {
   Arena arena;
   ParseOptions options;

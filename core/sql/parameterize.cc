@@ -11,12 +11,15 @@ constexpr size_t kLongestText = 16 * 1024;
 constexpr size_t kMaxLiterals = 512;
 constexpr size_t kDeepestNesting = 64;
 
-// What the tokens between two parentheses are.
+// The state of one nesting level of parentheses.
 struct Level {
-  bool closed = false;      // select list, GROUP BY, ORDER BY, LIMIT, arguments of a function
-  bool value_list = false;  // IN (…) or a row of VALUES
+  // True where literals must not be replaced: in a select list, GROUP BY, ORDER BY, LIMIT or the
+  // arguments of a function.
+  bool closed = false;
+  bool value_list = false;  // True in an IN list or a row of VALUES.
 };
 
+/// Scans a statement with a window of five tokens and builds its cache key.
 class Scan {
  public:
   Scan(std::string_view text, uint64_t sql_mode, Arena* arena, ParameterizedText* result)
@@ -53,9 +56,9 @@ class Scan {
   size_t depth_ = 0;
   size_t copied_ = 0;
   bool insert_ = false;
-  bool in_values_ = false;       // behind VALUES of an INSERT
-  bool between_ = false;         // BETWEEN was seen, its AND not yet
-  bool and_of_between_ = false;  // the AND just passed belongs to BETWEEN
+  bool in_values_ = false;       // True after the VALUES keyword of an INSERT.
+  bool between_ = false;         // True between BETWEEN and its AND.
+  bool and_of_between_ = false;  // True if the preceding AND belongs to a BETWEEN.
 };
 
 void Scan::Advance() {
@@ -66,7 +69,8 @@ void Scan::Advance() {
   next_ = lexer_.Next();
 }
 
-// A name or the end of a call: what a literal may be compared with.
+// Returns true if `token` is a name or a closing parenthesis, so that a literal compared with it
+// can be replaced.
 bool Scan::IsOperand(const Token& token) const {
   return token.type == T::kQuotedIdentifier || token.type == T::kRightParen ||
          (token.type == T::kIdentifier &&
@@ -144,7 +148,7 @@ void Scan::Replace() {
       literal.type = LiteralType::kInteger;
       const auto [at, error] =
           std::from_chars(written.data(), written.data() + written.size(), literal.integer);
-      if (error != std::errc()) return;  // too large: stays as it is
+      if (error != std::errc()) return;  // The value is too large, so it stays in the key.
       *end++ = literal.integer >> 63 != 0 ? 'u' : 'i';
       break;
     }
@@ -173,7 +177,7 @@ void Scan::Replace() {
   result_->literals.push_back(literal);
 }
 
-// At '('.
+// Enters a nesting level at '('. Returns false if the nesting is too deep.
 bool Scan::Open() {
   if (depth_ + 1 >= kDeepestNesting) return false;
   Level inner;
@@ -216,7 +220,8 @@ void Scan::Word() {
       level().closed = true;
       break;
     case K::kFrom:
-      // Opens what its own SELECT closed, unless all around it is closed.
+      // FROM ends the select list, so literals can be replaced again unless the enclosing level
+      // forbids it.
       level().closed = depth_ > 0 && levels_[depth_ - 1].closed;
       break;
     case K::kGroup:

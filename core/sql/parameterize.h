@@ -1,19 +1,25 @@
-// The plan cache's view of a text statement: the same text with different literals should find
-// the same plan.
+// Computes the plan cache key of a text statement, so that statements that differ only in their
+// literals share a plan.
 //
-// A literal becomes a parameter only where it can change neither a name, a type, an ordinal nor
-// the shape of a plan:
-//   - the whole right side of a comparison with a name or a call:  a = 5, f(a) < 'x'
-//   - the bounds of BETWEEN and the items of an IN list behind a name or a call
-//   - the values of INSERT and REPLACE rows and of SET a = 5
-// and never in a select list (it names columns), GROUP BY, ORDER BY, LIMIT, or inside the
-// arguments of a function. The key is the text, blanks and all (they are part of column names),
-// with each such literal replaced by a mark that tells its type; a decimal's mark also tells its
-// precision and scale.
+// A literal becomes a parameter only where it cannot affect a column name, a type, a column
+// position or the shape of the plan. These places are:
+// - the entire right side of a comparison with a name or a function call: a = 5, f(a) < 'x';
+// - the bounds of BETWEEN and the items of an IN list that follow a name or a function call;
+// - the values in the rows of INSERT and REPLACE, and in SET a = 5.
 //
-// How to use it: Parameterize(text); if cacheable, look up (key, database, sql_mode, …). On a hit
-// bind `literals` in order. On a miss Parse() the same text with ParseOptions::literals set to the
-// result's `literals`: each comes out as a Parameter whose `literal` holds the value at hand.
+// Literals are never replaced in a select list (where they determine column names), in GROUP BY,
+// ORDER BY or LIMIT, or in the arguments of a function.
+//
+// The key is the statement text with each such literal replaced by a marker that encodes its type
+// and, for a decimal, its precision and scale. Whitespace is preserved because it is part of column
+// names.
+//
+// Usage:
+// 1. Call Parameterize(). If the result is cacheable, look up the plan by the key together with the
+//    database, sql_mode and any other settings that affect it.
+// 2. On a hit, bind `literals` to the parameters in order.
+// 3. On a miss, call Parse() on the same text with ParseOptions::parameterized pointing to the
+//    result. Each of the literals becomes a Parameter whose `literal` holds the current value.
 #pragma once
 
 #include <cstdint>
@@ -25,21 +31,27 @@
 
 namespace sixfold::sql {
 
+/// A literal that Parameterize() replaced with a marker.
 struct TextLiteral {
   SourceSpan span;
-  LiteralType type = LiteralType::kInteger;  // kInteger, kDecimal, kFloat or kString
+  LiteralType type = LiteralType::kInteger;  // One of kInteger, kDecimal, kFloat and kString.
   uint64_t integer = 0;
-  std::string_view text;  // numbers as written, strings decoded
+  std::string_view text;  // A number as written, or the decoded value of a string.
 };
 
+/// The cache key of a statement and the literals that were removed from it.
 struct ParameterizedText {
-  /// False: parse and plan the text as it is; the other members mean nothing.
+  /// If false, the statement must be parsed and planned as it is, and the other members are
+  /// meaningless.
   bool cacheable = false;
   std::string key;
   std::vector<TextLiteral> literals;
 };
 
-/// `result` may be reused from call to call. `arena` takes strings with escapes.
+/// Computes the cache key and the literals of `text` and stores them in `result`, which may be
+/// reused across calls. Strings that need unescaping are allocated in `arena`; other values point
+/// into `text`. Only a single SELECT, INSERT, REPLACE, UPDATE or DELETE without `?` placeholders is
+/// cacheable, and only within limits on its length, nesting and number of literals.
 void Parameterize(std::string_view text, uint64_t sql_mode, Arena* arena,
                   ParameterizedText* result);
 

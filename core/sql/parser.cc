@@ -1,4 +1,4 @@
-// The token window, errors, and the entry points.
+// The parser's token lookahead, syntax errors and entry points.
 #include "core/sql/parser.h"
 
 #include <algorithm>
@@ -98,8 +98,8 @@ std::string_view Parser::TextBetween(uint32_t begin, uint32_t end) const {
   return lexer_.text().substr(begin, end - begin);
 }
 
-// Clients ping with a lone comment: that is a statement which does nothing. No text at all is an
-// error.
+// Some clients send a lone comment as a ping, so a comment is a statement that does nothing. A text
+// without even a comment is an error.
 ParseResult Parser::EmptyStatement() {
   if (lexer_.comments().empty()) throw MakeError(ErrorCode::kEmptyQuery);
   ParseResult result;

@@ -106,7 +106,7 @@ TEST_F(ParserTest, SurvivesHostileNesting) {
   EXPECT_EQ(number(std::string(deep, '(')), "1436");
   EXPECT_EQ(number("select * from " + std::string(deep, '(')), "1436");
   EXPECT_EQ(number("select " + std::string(deep, '~') + "1"), "1436");
-  // A plus leaves no node behind: the optimizer may turn its recursion into a loop.
+  // A unary plus creates no node, so the compiler may turn the recursion into a loop.
   EXPECT_THAT(number("select " + std::string(deep, '+') + "1"), testing::AnyOf("1436", "no e"));
   std::string negations = "select ";
   std::string cases = "select ";
@@ -124,8 +124,10 @@ TEST_F(ParserTest, SurvivesHostileNesting) {
 TEST_F(ParserTest, RunsVersionComments) {
   EXPECT_EQ(Select("select /*!50001 1, */ 2").items.size(), 2u);
   EXPECT_EQ(Select("select /*!99999 1, */ 2").items.size(), 1u);
-  EXPECT_EQ(Select("select /*!080100 1, */ 2").items.size(), 1u);  // as 8.1 and later write them
-  EXPECT_EQ(Select("select /*!800361, */ 2").items.size(), 2u);    // 8.0.36, then a 1
+  // The format of MySQL 8.1 and later.
+  EXPECT_EQ(Select("select /*!080100 1, */ 2").items.size(), 1u);
+  // Version 8.0.36, followed by the literal 1.
+  EXPECT_EQ(Select("select /*!800361, */ 2").items.size(), 2u);
   EXPECT_EQ(Select("select /*! 1, */ 2 /*+ hint */").items.size(), 2u);
 }
 

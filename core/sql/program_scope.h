@@ -1,8 +1,9 @@
-// ProgramScope: the names in reach while the body of a stored program is parsed. Blocks nest; an
-// inner declaration hides an outer one, two of a name in one block are an error. Labels outside a
-// handler cannot be left from inside it.
+// ProgramScope tracks the names that are visible while the body of a stored program is parsed.
 //
-// Variables are numbered by slot in the Program as they are declared; slots are never reused.
+// Blocks nest. An inner declaration hides an outer one, and declaring a name twice in one block is
+// an error. Labels outside a handler are not visible inside it, so the handler cannot jump to them.
+//
+// Each variable gets the next slot in the Program when it is declared. Slots are never reused.
 #pragma once
 
 #include <optional>
@@ -14,38 +15,55 @@
 
 namespace sixfold::sql {
 
+/// The symbol table for the variables, conditions, cursors and labels of one stored program.
 class ProgramScope {
  public:
   ProgramScope(Program* program, Arena* arena) : program_(program), arena_(arena) { OpenBlock(); }
 
   Program* program() { return program_; }
 
+  /// Starts a nested block.
   void OpenBlock();
+  /// Ends the innermost block and removes its declarations from the scope.
   void CloseBlock();
 
-  /// Throws 1331 (1330 for parameters).
+  /// Declares `variable` in the innermost block and returns its slot. Throws ER_SP_DUP_VAR (1331),
+  /// or ER_SP_DUP_PARAM (1330) for a parameter, if the block already declares that name.
   uint32_t Declare(const ProgramVariable& variable);
+  /// Returns the slot of the innermost variable called `name`, or nullopt if there is none.
   std::optional<uint32_t> FindVariable(std::string_view name) const;
-  /// OLD.name or NEW.name: declared by its first use.
+  /// Returns the slot of NEW.name or OLD.name in a trigger, declaring it on first use.
   uint32_t RowColumn(bool is_new, std::string_view name);
-  /// The variable is an argument of a CALL.
+  /// Records that the variable in `slot` is passed as an argument to CALL.
   void HandOut(uint32_t slot) { program_->variables[slot].handed_out = true; }
 
-  void DeclareCondition(std::string_view name, const ConditionValue& value);  // 1332
-  const ConditionValue& Condition(std::string_view name) const;               // 1319
+  /// Declares a named condition. Throws ER_SP_DUP_COND (1332) if the innermost block already has
+  /// one with that name.
+  void DeclareCondition(std::string_view name, const ConditionValue& value);
+  /// Returns the value of the named condition. Throws ER_SP_COND_MISMATCH (1319) if it is not
+  /// declared.
+  const ConditionValue& Condition(std::string_view name) const;
 
-  void DeclareCursor(const CursorDeclaration& cursor);  // 1333
-  uint32_t Cursor(std::string_view name) const;         // 1324
+  /// Declares a cursor. Throws ER_SP_DUP_CURS (1333) if the innermost block already has one with
+  /// that name.
+  void DeclareCursor(const CursorDeclaration& cursor);
+  /// Returns the index of the named cursor in Program::cursors. Throws ER_SP_CURSOR_MISMATCH (1324)
+  /// if it is not declared.
+  uint32_t Cursor(std::string_view name) const;
 
-  /// 1413 for a condition that the block's handlers have already.
+  /// Records that a handler in the innermost block handles `value`. Throws ER_SP_DUP_HANDLER (1413)
+  /// if the block already handles that condition.
   void NoteHandled(const ConditionValue& value);
 
-  /// Throws 1309 where the label is in use around here. An empty one is none.
+  /// Enters a block or loop with the label `name`, which is empty if it has no label. Throws
+  /// ER_SP_LABEL_REDEFINE (1309) if a visible enclosing statement has the same label.
   void OpenLabel(std::string_view name, const Statement* statement);
   void CloseLabel() { labels_.pop_back(); }
-  /// The statement to jump to; throws 1308.
+  /// Returns the statement that LEAVE, or ITERATE if `iterates` is true, refers to by `label`.
+  /// Throws ER_SP_LILABEL_MISMATCH (1308) if the label is not visible or if ITERATE does not name a
+  /// loop.
   const Statement* Target(std::string_view label, bool iterates) const;
-  /// While a handler's body is parsed.
+  /// Starts the body of a handler, which hides all enclosing labels until CloseHandler().
   void OpenHandler() { handlers_.push_back(labels_.size()); }
   void CloseHandler() { handlers_.pop_back(); }
 
@@ -62,7 +80,7 @@ class ProgramScope {
     std::string_view name;
     const Statement* statement;
   };
-  /// How many there were before the block.
+  /// An open block. The counts are the numbers of names that were in scope when it was opened.
   struct Block {
     size_t variables, conditions, cursors;
     std::vector<ConditionValue> handled;
@@ -75,7 +93,7 @@ class ProgramScope {
   std::vector<NamedCondition> conditions_;
   std::vector<Named> cursors_;
   std::vector<Label> labels_;
-  std::vector<size_t> handlers_;  // labels before each open one
+  std::vector<size_t> handlers_;  // For each open handler, the number of labels that it hides.
 };
 
 }  // namespace sixfold::sql

@@ -21,13 +21,15 @@ bool HasDate(const DataType& type) { return type.IsTemporal() && type.id != Type
 bool IsText(const DataType& type) {
   return type.IsString() || type.id == TypeId::kEnum || type.id == TypeId::kSet;
 }
-// Hex literals are numbers beside numbers.
+// Returns true if the type is compared as an integer. This includes hexadecimal literals, which act
+// as numbers when they are compared with numbers.
 bool IsWholeNumber(const DataType& type) {
   return type.IsHexLiteral() || type.IsInteger() || type.id == TypeId::kYear ||
          type.id == TypeId::kBit;
 }
 
-// A packed datetime to compare with; texts and numbers that are no date say so.
+// Returns the value as a packed datetime. If it is not a valid date, warns and returns -1, or
+// throws if it is a string and `strict_dates` is true.
 int64_t ComparableDatetime(const Value& value, const DataType& type, const DataType& other,
                            const ConversionContext& context, bool strict_dates) {
   ConversionContext quiet = context;
@@ -62,7 +64,7 @@ JsonView ComparableJson(const Value& value, const DataType& type, const Conversi
   return JsonView(*made);
 }
 
-// Two temporals of one kind need no conversion at all.
+// Returns true if two temporal values can be compared without conversion.
 bool SamePackedForm(const Value& a, const DataType& a_type, const Value& b,
                     const DataType& b_type) {
   return a.kind() == b.kind() &&
@@ -169,7 +171,7 @@ int CompareSameType(const Value& a, const Value& b, const DataType& type) {
     default:
       break;
   }
-  Arena texts;  // a user variable may hold another kind of value in each row
+  Arena texts;  // A user variable may hold a different kind of value in each row.
   const ConversionContext context{.time_zone = &TimeZone::Utc(), .arena = &texts};
   return CompareAs(CompareKindOf(type, type), a, type, b, type, type.collation, context);
 }

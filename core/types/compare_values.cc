@@ -28,7 +28,7 @@ bool HashComparable(const DataType& a, const DataType& b) {
     case CompareKind::kDouble:
       return a.IsNumeric() && b.IsNumeric();
     case CompareKind::kString:
-      // By id: one may have an earlier form of the collation.
+      // Compare IDs, because one side may use an earlier version of the collation.
       return a.IsString() && b.IsString() &&
              (a.collation == b.collation || (a.collation != nullptr && b.collation != nullptr &&
                                              a.collation->id == b.collation->id));
@@ -79,7 +79,7 @@ DataType UnionType(const DataType& a, const DataType& b) {
       !a.collation->IsBinary()) {
     type.collation = b.collation;
   }
-  // A FLOAT would lose digits of whole numbers.
+  // A FLOAT would lose digits of a BIGINT.
   const bool long_integer = a.id == TypeId::kBigInt || b.id == TypeId::kBigInt;
   if (type.id == TypeId::kFloat && long_integer) type.id = TypeId::kDouble;
   return type;

@@ -1,5 +1,4 @@
-// Comparing, hashing and converting values of known types, as joins, grouping and sorting need
-// them.
+// Compares, hashes and converts values of known types for joins, grouping and sorting.
 #pragma once
 
 #include <cstdint>
@@ -13,29 +12,35 @@
 
 namespace sixfold::types {
 
-/// Order of two values of one type; NULL first. Strings by the type's collation.
+/// Compares two values of the same type and returns a negative number, zero or a positive number.
+/// NULL sorts first, and strings use the type's collation.
 int CompareValues(const Value& a, const Value& b, const DataType& type);
 
-/// True when values of the two types can be compared after converting both to HashType().
+/// Returns true if values of the two types can be compared by converting both to HashType().
 bool HashComparable(const DataType& a, const DataType& b);
+/// Returns the common type in which values of the two types are hashed. Requires HashComparable().
 DataType HashType(const DataType& a, const DataType& b);
 
-/// The type of a column of a set operation, and of VALUES, over both.
+/// Returns the type of a column of a set operation or of VALUES that has inputs of both types.
 DataType UnionType(const DataType& a, const DataType& b);
 
-/// A key of DISTINCT, GROUP BY and set operations: quotients keep digits beyond their type's scale,
-/// which must not tell rows apart.
+/// Returns the value as a key for DISTINCT, GROUP BY and set operations. A decimal is rounded to
+/// the scale of its type, because the extra digits that a quotient carries must not distinguish
+/// rows.
 Value AsKey(const Value& value, const DataType& type, Arena* arena);
 
+/// Returns true if the value counts as true in a condition. NULL does not. Adds no warnings.
 bool IsTrue(const Value& value);
-/// LIMIT's numbers, NTILE's …: 0 for NULL and negatives.
+/// Converts an argument of LIMIT, NTILE or a similar construct to a count. Returns 0 for NULL and
+/// for negative numbers.
 uint64_t ToCount(const Value& value);
 
-/// The value's heap bytes are copied too.
+/// Returns true if the value points to memory outside itself.
 inline bool HasBytes(const Value& value) {
   return value.kind() == ValueKind::kString || value.kind() == ValueKind::kDecimal ||
          value.kind() == ValueKind::kJson;
 }
+/// Returns a value that stays valid as long as `arena`, copying its bytes there if it has any.
 inline Value Keep(const Value& value, Arena* arena) {
   return HasBytes(value) ? CopyValue(value, arena) : value;
 }

@@ -35,7 +35,8 @@ size_t SkipSpaceBytes(std::string_view text) {
   return at;
 }
 
-// The text of a string value as numbers and dates are read from: in an ASCII-based charset.
+// Returns a string value in an ASCII-based character set, so that it can be parsed as a number or a
+// date.
 std::string_view AsciiBasedText(const Value& value, const DataType& type,
                                 const ConversionContext& context) {
   if (type.collation == nullptr || type.collation->charset->IsAsciiBased()) return value.bytes();
@@ -45,7 +46,8 @@ std::string_view AsciiBasedText(const Value& value, const DataType& type,
   return context.arena->Copy(text);
 }
 
-/// As it is where people can read it, else with every byte that is no ASCII character as \xHH.
+/// Returns the start of `text` for use in a warning. Unless the text is printable UTF-8, every byte
+/// that is not printable ASCII is escaped as \xHH.
 std::string WarningText(std::string_view text) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
   const bool readable = WellFormedBytes(kUtf8mb4Charset, text) == text.size() &&
@@ -64,7 +66,8 @@ std::string WarningText(std::string_view text) {
   return shown;
 }
 
-// JSON scalars convert as what they hold: quotes off strings, true is 1.
+// Returns the text from which a JSON value is converted to a number. Strings are unquoted, true is
+// 1, and false and null are 0.
 std::string JsonNumberText(JsonView json) {
   if (json.type() == Json::Type::kNull) return "0";
   if (json.type() == Json::Type::kBool) return json.integer() != 0 ? "1" : "0";
@@ -88,7 +91,7 @@ Integer IntegerOfDecimal(const Decimal& value) {
   return {static_cast<int64_t>(large), true};
 }
 
-// Whole seconds, rounded, of a temporal as a number.
+// Returns a temporal value as a number, rounded to whole seconds.
 int64_t TemporalInteger(const Value& value, const DataType& type,
                         const ConversionContext& context) {
   if (value.kind() == ValueKind::kDate) return DateNumber(value.int_value());
@@ -99,7 +102,8 @@ int64_t TemporalInteger(const Value& value, const DataType& type,
   return DatetimeNumber(PackDatetime(t));
 }
 
-// 20240229123456.250000 as text: exact for decimals, and doubles read it.
+// Returns a temporal value as the text of a number, such as 20240229123456.250000. Both decimals
+// and doubles are parsed from this exact form.
 std::string TemporalNumberText(const Value& value, const DataType& type,
                                const ConversionContext& context) {
   int64_t number;
@@ -150,12 +154,13 @@ Integer ParseIntegerText(std::string_view text, const ConversionContext& context
   return result;
 }
 
-// The number behind an ENUM or SET value.
+// Returns the numeric value of an ENUM (its index) or a SET (its bits).
 uint64_t LabelNumber(const Value& value, const DataType& type) {
   return type.id == TypeId::kEnum ? value.enum_index() : SetBits(type, value.bytes());
 }
 
-// The number that a hex literal's bytes are, big-endian; of more than eight the last eight.
+// Interprets the bytes of a hexadecimal literal as a big-endian number. Only the last eight bytes
+// count.
 Integer HexLiteralNumber(std::string_view bytes, const ConversionContext& context) {
   const size_t zeros = std::min(bytes.find_first_not_of('\0'), bytes.size());
   if (bytes.size() - zeros > sizeof(uint64_t))
@@ -177,7 +182,7 @@ bool TruncatesFractions(const ConversionContext& context) {
   return (context.sql_mode & kSqlModeTimeTruncateFractional) != 0;
 }
 
-// To the session's zone where the text named one of its own.
+// Converts `*t` to the session time zone if the text specified its own offset.
 void ApplyOffset(const ParsedTemporal& parsed, const ConversionContext& context, DateTime* t) {
   if (!parsed.has_offset || t->HasZeroInDate()) return;
   const int64_t utc =
@@ -204,13 +209,14 @@ bool TextToDatetime(std::string_view text, const DateRules& rules, const Convers
   return true;
 }
 
-// A number's whole part, its fraction, and its sign where the whole part is zero.
+// A number split into its integer part and its fraction. The sign is stored separately because the
+// integer part may be zero.
 struct SplitNumber {
   int64_t whole = 0;
   int microsecond = 0;
-  int nanoseconds = 0;  // below a microsecond
+  int nanoseconds = 0;  // The remainder below one microsecond.
   bool negative = false;
-  bool overflow = false;  // beyond 64 bits: no temporal at all
+  bool overflow = false;  // True if the integer part exceeds 64 bits.
 
   void SetFraction(int64_t nanos) {
     constexpr int64_t kNanos = 1000;
@@ -237,7 +243,7 @@ SplitNumber SplitDecimal(const Decimal& value) {
   return result;
 }
 
-// In the double's own precision: what its digits beyond microseconds say is kept.
+// Splits a double without rounding it first, so the digits below a microsecond are preserved.
 SplitNumber SplitDouble(double value) {
   SplitNumber result;
   const double whole = std::trunc(value);
@@ -262,7 +268,8 @@ SplitNumber NumberParts(const Value& value) {
   }
 }
 
-// A real that is no date is told of with all its digits, whatever the column shows.
+// Returns the type with which to print `value` in a warning. A floating-point value is printed with
+// all its digits, regardless of the column's scale.
 DataType WrittenInFull(const Value& value, const DataType& type) {
   if (value.kind() != ValueKind::kDouble) return type;
   return {.id = TypeId::kDouble, .scale = kNotFixedDecimals};
@@ -286,7 +293,7 @@ bool NumberAsDatetime(const Value& value, const DataType& type, const DateRules&
   return true;
 }
 
-// Bits are no number beside dates: they are the text of their bytes.
+// Returns the bytes of a BIT value. Temporal conversions treat it as a string, not as a number.
 std::string BitBytes(const Value& value, const DataType& type) {
   std::string bytes;
   AppendText(value, type, TimeZone::Utc(), &bytes);
@@ -340,7 +347,7 @@ double ParseDouble(std::string_view text, size_t* consumed) {
   const size_t sign = at;
   if (at < text.size() && text[at] == '+') ++at;
   const size_t digits = at + (at < text.size() && text[at] == '-' ? 1 : 0);
-  // from_chars would also read "inf" and "nan".
+  // Check the first character here, because from_chars would also accept "inf" and "nan".
   const bool starts_number =
       digits < text.size() &&
       (IsDigitByte(text[digits]) ||
@@ -424,7 +431,7 @@ double ToDouble(const Value& value, const DataType& type, const ConversionContex
     case ValueKind::kString:
       if (HasLabels(type)) return static_cast<double>(LabelNumber(value, type));
       if (type.IsHexLiteral()) return HexLiteralNumber(value.bytes(), context).ToDouble();
-      if (IsStoredLargeObject(type)) {  // MySQL reads a TEXT column's without a word
+      if (IsStoredLargeObject(type)) {  // MySQL converts a TEXT column without a warning.
         ConversionContext quiet = context;
         quiet.diagnostics = nullptr;
         return ParseDoubleText(AsciiBasedText(value, type, context), quiet);
@@ -492,7 +499,7 @@ bool ToBool(const Value& value, const DataType& type, const ConversionContext& c
       return !value.decimal().is_zero();
     case ValueKind::kNull:
       return false;
-    case ValueKind::kJson: {  // true is all that is not the number zero
+    case ValueKind::kJson: {  // Every JSON value except the number zero is true.
       const JsonView json(value.bytes());
       return !json.IsNumber() || json.AsDouble() != 0;
     }
@@ -519,7 +526,7 @@ std::string_view ToTextIn(const Value& value, const DataType& type, const Charse
     from = type.collation->charset;
   if (type.id == TypeId::kBit) from = &kBinaryCharset;
   const size_t odd = from->kind == CharsetKind::kBinary ? text.size() % charset.mbminlen : 0;
-  if (odd != 0) {  // a short first character: its missing bytes are zeros
+  if (odd != 0) {  // Pad an incomplete first character with leading zero bytes.
     std::string padded(charset.mbminlen - odd, '\0');
     padded.append(text);
     return context.arena->Copy(padded);

@@ -1,5 +1,6 @@
-// Conversions of values between types, as expressions do them: never an error, at worst a warning.
-// Storing into columns, which may fail, is in store.h.
+// Converts values between types during expression evaluation. A value that cannot be converted
+// causes a warning rather than an error, although Diagnostics may turn that warning into an error
+// in strict mode. The conversions for storing a value into a column are in store.h.
 #pragma once
 
 #include <cstdint>
@@ -17,24 +18,28 @@ class Decimal;
 class Diagnostics;
 class TimeZone;
 
-/// What conversions need to know of the session.
+/// The session state that conversions depend on.
 struct ConversionContext {
   uint64_t sql_mode = 0;
-  const TimeZone* time_zone = nullptr;  // never null when a TIMESTAMP is about
-  int64_t statement_time_us = 0;        // UTC; TIME to DATETIME takes its date
-  Diagnostics* diagnostics = nullptr;   // null: no warnings
-  Arena* arena = nullptr;               // never null where a Value is made
+  const TimeZone* time_zone = nullptr;  // Must not be null if a TIMESTAMP is involved.
+  /// In UTC. Supplies the date when a TIME is converted to a DATETIME.
+  int64_t statement_time_us = 0;
+  Diagnostics* diagnostics = nullptr;  // If null, warnings are discarded.
+  Arena* arena = nullptr;              // Must not be null if the conversion allocates a result.
 };
 
+/// Returns the date validity rules that the SQL mode selects.
 DateRules DateRulesOf(uint64_t sql_mode);
 
-/// 4095 or 4096, where the text has such a delimiter. `diagnostics` may be null.
+/// Adds the warning ER_WARN_DEPRECATED_DATETIME_DELIMITER (4095) or
+/// ER_WARN_DEPRECATED_SUPERFLUOUS_DELIMITER (4096) if the text has a nonstandard delimiter and is
+/// otherwise valid. `diagnostics` may be null.
 void WarnOfDelimiter(const ParsedTemporal& parsed, std::string_view text, Diagnostics* diagnostics);
 
-/// An integer of either sign in 64 bits.
+/// A signed or unsigned 64-bit integer.
 struct Integer {
   int64_t bits = 0;
-  bool is_unsigned = false;  // bits are to be read as uint64_t
+  bool is_unsigned = false;  // If true, `bits` is interpreted as uint64_t.
 
   Value ToValue() const {
     return is_unsigned ? Value::Uint(static_cast<uint64_t>(bits)) : Value::Int(bits);
@@ -46,42 +51,53 @@ struct Integer {
   bool IsNegative() const { return !is_unsigned && bits < 0; }
 };
 
-// Values are not NULL.
+// The following conversions require a value that is not NULL.
 
-/// Rounded half away from zero, clamped; texts up to their first strange character (warning 1292).
+/// Converts the value to an integer, clamped to 64 bits. Decimals are rounded half away from zero,
+/// and doubles half to even. A string is read up to its first invalid character, with the warning
+/// ER_TRUNCATED_WRONG_VALUE (1292).
 Integer ToInteger(const Value& value, const DataType& type, const ConversionContext& context);
+/// Converts the value to a double. A string is read up to its first invalid character.
 double ToDouble(const Value& value, const DataType& type, const ConversionContext& context);
+/// Converts the value to a decimal. A string is read up to its first invalid character.
 Decimal ToDecimal(const Value& value, const DataType& type, const ConversionContext& context);
-/// IS TRUE.
+/// Returns the result of `value IS TRUE`.
 bool ToBool(const Value& value, const DataType& type, const ConversionContext& context);
 
-/// Its text; in the charset of the type for strings, ASCII for all else. May point into the value.
+/// Returns the value as text. A string stays in the character set of its type; numbers and temporal
+/// values are ASCII. The result points into the value or into the context's arena.
 std::string_view ToText(const Value& value, const DataType& type, const ConversionContext& context);
-/// Its text in a given charset; characters it does not have become '?'.
+/// Returns the value as text in `charset`. Characters that `charset` lacks become '?'.
 std::string_view ToTextIn(const Value& value, const DataType& type, const Charset& charset,
                           const ConversionContext& context);
 
-/// False: no date (out is zero); a warning was given. A TIME is taken on the statement's day.
+/// Converts the value to a date or datetime. A TIME is combined with the statement's date. If the
+/// value is not a valid date, adds a warning, sets `*out` to zero and returns false.
 bool ToDatetime(const Value& value, const DataType& type, const DateRules& rules,
                 const ConversionContext& context, DateTime* out);
-/// Microseconds of the time (of day).
+/// Converts the value to a TIME in microseconds. A datetime yields its time of day. If the value is
+/// not a valid time, adds a warning and returns false.
 bool ToTime(const Value& value, const DataType& type, const ConversionContext& context,
             int64_t* micros);
-/// Packed; of a TIMESTAMP in the session's zone.
+/// Returns the packed form of a datetime value. A TIMESTAMP is converted to the session time zone.
 int64_t LocalDatetime(const Value& value, const DataType& type, const ConversionContext& context);
-/// The statement's date and time in the session's zone.
+/// Returns the statement's start time in the session time zone.
 DateTime LocalNow(const ConversionContext& context);
 
-/// Reads a number from the start of a text, spaces before it skipped. *consumed: up to where, 0:
-/// none.
+/// Parses a number at the start of `text`, skipping leading whitespace. Sets `*consumed` to the
+/// offset after the number, or to 0 if there is no number.
 double ParseDouble(std::string_view text, size_t* consumed);
-/// *overflow: clamped. Only the digits: "12.9" gives 12.
+/// Parses an integer at the start of `text`, skipping leading whitespace. It stops at a decimal
+/// point, so "12.9" yields 12. Sets `*consumed` as ParseDouble() does, and sets `*overflow` if the
+/// result was clamped.
 Integer ParseInteger(std::string_view text, size_t* consumed, bool* overflow);
-/// Whether only spaces follow.
+/// Returns true if `text` is empty or contains only whitespace.
 bool OnlySpaces(std::string_view text);
 
-/// 1292 "Truncated incorrect {kind} value: '{text}'" and "Incorrect {kind} value: '{text}'".
+/// Adds the warning ER_TRUNCATED_WRONG_VALUE (1292), "Truncated incorrect {kind} value: '{text}'".
 void WarnTruncated(const ConversionContext& context, std::string_view kind, std::string_view text);
+/// Adds the warning ER_TRUNCATED_WRONG_VALUE (1292) with the message "Incorrect {kind} value:
+/// '{text}'".
 void WarnIncorrect(const ConversionContext& context, std::string_view kind, std::string_view text);
 
 }  // namespace sixfold::types

@@ -1,4 +1,4 @@
-// DataType: the declared type of a column or the result type of an expression.
+// Defines DataType, the declared type of a column or the result type of an expression.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,10 @@
 
 namespace sixfold::types {
 
-struct Collation;  // core/types/text/collation.h
+struct Collation;  // Defined in core/types/text/collation.h.
 
+/// The SQL data types. The values are persisted in the catalog, and range checks depend on their
+/// order.
 enum class TypeId : uint8_t {
   kNull,
   kTinyInt,
@@ -30,13 +32,13 @@ enum class TypeId : uint8_t {
   kTinyText,
   kText,
   kMediumText,
-  kLongText,  // text when collation != binary,
+  kLongText,  // kChar to kLongText hold text unless the collation is binary.
   kBinary,
   kVarbinary,
   kTinyBlob,
   kBlob,
   kMediumBlob,
-  kLongBlob,  // these are always bytes
+  kLongBlob,  // kBinary to kLongBlob always hold bytes.
   kBit,
   kEnum,
   kSet,
@@ -44,23 +46,30 @@ enum class TypeId : uint8_t {
   kGeometry,
 };
 
+/// A SQL type with its length, precision, collation and other attributes.
 struct DataType {
   TypeId id = TypeId::kNull;
   bool is_unsigned = false;
   bool zerofill = false;
   bool nullable = true;
-  bool is_boolean = false;  // TRUE, FALSE and conditions: integers, but JSON's true and false
-  uint8_t precision = 0;    // DECIMAL: digits
-  uint8_t scale =
-      0;  // DECIMAL, FLOAT(m,d): decimals; temporal: fractional digits 0-6; 31: not fixed (double)
-  uint32_t length = 0;  // characters (text), bytes (binary), bits (BIT), display width (integers)
-  const Collation* collation = nullptr;                    // text, ENUM, SET; null: not a string
-  std::shared_ptr<const std::vector<std::string>> labels;  // in the character set of it
+  /// True for TRUE, FALSE and conditions. These are integers that convert to JSON booleans.
+  bool is_boolean = false;
+  uint8_t precision = 0;  // The total number of digits of a DECIMAL.
+  /// The number of digits after the decimal point for DECIMAL, FLOAT(m,d) and temporal types (0 to
+  /// 6). For a floating-point type, 31 means that the number is not fixed.
+  uint8_t scale = 0;
+  /// The length in characters (text), bytes (binary) or bits (BIT), or an integer's display width.
+  uint32_t length = 0;
+  /// The collation of a string, ENUM or SET type. Usually null for other types.
+  const Collation* collation = nullptr;
+  /// The members of an ENUM or SET type, in the character set of `collation`.
+  std::shared_ptr<const std::vector<std::string>> labels;
 
   bool IsInteger() const { return id >= TypeId::kTinyInt && id <= TypeId::kBigInt; }
   bool IsNumeric() const { return id >= TypeId::kTinyInt && id <= TypeId::kYear; }
   bool IsTemporal() const { return id >= TypeId::kDate && id <= TypeId::kTimestamp; }
-  /// X'41', 0x41, b'01': bytes that are a number where one is wanted. Only of literals.
+  /// Returns true for the type of a literal such as X'41', 0x41 or b'01'. It is a binary string
+  /// that acts as a number in a numeric context.
   bool IsHexLiteral() const { return id == TypeId::kVarbinary && is_unsigned; }
   bool IsString() const { return id >= TypeId::kChar && id <= TypeId::kLongBlob; }
 };

@@ -15,7 +15,8 @@ namespace {
 constexpr int kFloatDigits = 6;
 constexpr int kMaxPointPosition = 15;
 
-// From "d.ddde[+-]xx" to MySQL's choice between plain and exponent form; forced: the latter.
+// Appends a number given as "d.ddde[+-]xx" in plain or exponent form, whichever MySQL would choose.
+// If `forced` is true, always uses the exponent form.
 void AppendScientific(std::string_view scientific, std::string* out, bool forced = false) {
   if (scientific.front() == '-') {
     out->push_back('-');
@@ -42,7 +43,8 @@ void AppendScientific(std::string_view scientific, std::string* out, bool forced
   }
 }
 
-// Digits beyond the 17 a double holds are zeros, not those of its binary value.
+// Appends a double with `scale` decimal places. A large number is padded with zeros after 17
+// significant digits, instead of showing its exact binary value.
 void AppendFixed(double value, int scale, std::string* out) {
   constexpr double kAllDigits = 1e17;
   char text[400];

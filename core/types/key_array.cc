@@ -19,7 +19,7 @@ namespace {
 
 const DataType kTextType{.id = TypeId::kVarchar, .collation = &kUtf8mb4Bin};
 
-/// For integers a text must be one from end to end.
+/// Returns true if the entire text is an integer with an optional sign.
 bool IsWholeNumber(std::string_view text) {
   if (!text.empty() && (text[0] == '-' || text[0] == '+')) text.remove_prefix(1);
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -41,7 +41,7 @@ ElementFit FitOf(ErrorCode code, JsonView element, const DataType& type) {
   throw MakeError(ErrorCode::kNotKeyfile, "with a multi-valued key");
 }
 
-/// The JSON scalar as an SQL value.
+/// Converts a JSON scalar to an SQL value and stores the value's type in `*type`.
 Value ScalarOf(JsonView element, const DataType& to, Arena* arena, DataType* type) {
   *type = {.id = TypeId::kBigInt};
   const bool is_plain_number = element.type() == Json::Type::kBool ||

@@ -1,10 +1,11 @@
-// Arrays as multi-valued keys have them: the different elements of a JSON array, converted to one
-// SQL type. The hidden column of such a key part holds, for each element in the key's order,
+// Encodes the arrays of multi-valued indexes. A key array holds the distinct elements of a JSON
+// array, converted to one SQL type. It is the value of the index's hidden column, and contains for
+// each element, in key order:
 //
-//   varint: bytes, then the element's key part (core/types/key_codec.h)
+//   the length in bytes (varint), then the element's key part (core/types/key_codec.h)
 //
-// so that what a row's entries are, and what is searched, compares byte by byte. A search may also
-// have an element without bytes: the one that no row has.
+// A row's elements can therefore be compared bytewise with the elements of a search. A search array
+// may also contain an empty element, which matches no row.
 #pragma once
 
 #include <string>
@@ -18,32 +19,35 @@ namespace sixfold::types {
 
 class JsonView;
 
-/// What keeps a JSON value from being an element; MySQL has an error for each.
+/// The result of converting a JSON value to an array element. MySQL has an error for each kind of
+/// failure.
 enum class ElementFit : uint8_t {
   kFits,
-  kInvalid,     // null, or a text that is no number
-  kBeyond,      // no number of 64 bits
-  kOutOfRange,  // of the elements' type
-  kNoTime,      // no date or time
+  kInvalid,     // JSON null, or a string that is not a number.
+  kBeyond,      // A number that does not fit in 64 bits.
+  kOutOfRange,  // Outside the range of the element type.
+  kNoTime,      // Not a valid date or time.
   kTooLong,
-  kNested,  // an array or object
+  kNested,  // An array or an object.
 };
 
-/// The type of the column that holds arrays.
+/// Returns the type of the hidden column that holds key arrays.
 DataType KeyArrayType();
 
-/// Appends the element's key part to `keys`. Rounds as storing into a column does.
+/// Converts `element` to `type` and appends its key part to `keys`. The value is rounded as if it
+/// were stored into a column. Appends nothing unless the result is kOk.
 ElementFit AddElement(JsonView element, const DataType& type, const ConversionContext& context,
                       std::vector<std::string>* keys);
 
-/// Sorts them and leaves out what is there twice.
+/// Returns the key array for the given key parts, sorted and without duplicates.
 std::string PackKeyArray(std::vector<std::string> keys);
-/// Views into `array`.
+/// Returns the key parts of a key array, as views into `array`. Throws ER_NOT_KEYFILE (1034) if the
+/// array is corrupt.
 std::vector<std::string_view> UnpackKeyArray(std::string_view array);
 
-/// An element again, from its key part.
+/// Decodes an element from its key part. Throws ER_NOT_KEYFILE (1034) if the key is corrupt.
 Value ElementValue(std::string_view key, const DataType& type, Arena* arena);
-/// As errors show it: [1, 2].
+/// Returns a key array as text for error messages, such as [1, 2].
 std::string KeyArrayText(std::string_view array, const DataType& type);
 
 }  // namespace sixfold::types

@@ -1,4 +1,4 @@
-// Encoding and decoding of key parts.
+// Encodes and decodes key parts. The format is described in key_codec.h.
 #include "core/types/key_codec.h"
 
 #include <bit>
@@ -45,7 +45,7 @@ int IntegerBytes(TypeId id) {
   }
 }
 
-// Bytes of a part of fixed size; 0 for strings.
+// Returns the size in bytes of a fixed-size part, or 0 for strings.
 int FixedBytes(const DataType& type) {
   switch (type.id) {
     case TypeId::kTinyInt:
@@ -82,7 +82,7 @@ int FixedBytes(const DataType& type) {
 
 template <typename Bits, typename Real>
 Bits OrderedBits(Real value) {
-  if (value == 0) value = 0;  // -0.0 and 0.0 are one value
+  if (value == 0) value = 0;  // Encode -0.0 as 0.0.
   const Bits bits = std::bit_cast<Bits>(value);
   constexpr Bits kSign = Bits{1} << (8 * sizeof(Bits) - 1);
   return bits & kSign ? ~bits : bits | kSign;
@@ -194,7 +194,8 @@ size_t NoPadUcaKeySize(std::string_view key, int levels) {
   return std::string_view::npos;
 }
 
-// The space weight at the end of every padded key of the collation, and so of the empty one.
+// Returns the weight of a space in a PAD SPACE collation. Every sort key ends with it and one more
+// byte, so it can be read from the key of the empty string.
 std::string PaddedSpace(const Collation& collation) {
   std::string empty_key;
   collation.AppendSortKey("", &empty_key);
@@ -217,7 +218,7 @@ size_t PaddedKeySize(std::string_view key, const Collation& collation) {
   return std::string_view::npos;
 }
 
-// The bytes of a sort key at the front of a key; npos when it is damaged.
+// Returns the size of the sort key at the front of `key`, or npos if it is corrupt.
 size_t SortKeyBytes(std::string_view key, const Collation& collation) {
   if (collation.pad_space) return PaddedKeySize(key, collation);
   if (collation.ComparesBytes()) return NoPadBytesKeySize(key);
@@ -235,7 +236,8 @@ std::string_view UnescapeNoPad(std::string_view key, Arena* arena) {
   return arena->Copy(text);
 }
 
-// Of single-byte weights that are the bytes themselves.
+// Recovers a string from the sort key of a PAD SPACE collation whose weights are the string's own
+// bytes.
 std::string_view UnescapePadded(std::string_view key, Arena* arena) {
   std::string text;
   key.remove_suffix(2);
@@ -304,7 +306,7 @@ Value DecodeFixed(std::string_view part, const DataType& type, Arena* arena) {
   }
 }
 
-// Reads the NULL marker of nullable columns; false: the key is damaged.
+// Consumes the NULL marker if the column is nullable. Returns false if the key is corrupt.
 bool ReadNullMarker(std::string_view* key, const DataType& type, bool* is_null) {
   *is_null = false;
   if (!type.nullable) return true;
@@ -314,7 +316,7 @@ bool ReadNullMarker(std::string_view* key, const DataType& type, bool* is_null) 
   return true;
 }
 
-// The bytes of a part's payload at the front of the key; npos when it is damaged.
+// Returns the size of the value at the front of `key`, or npos if it is corrupt.
 size_t PayloadBytes(std::string_view key, const DataType& type, uint32_t prefix_length) {
   const int fixed = IsCellPart(type, prefix_length) ? kCellBytes : FixedBytes(type);
   if (fixed == 0) return SortKeyBytes(key, KeyCollation(type));

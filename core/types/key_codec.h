@@ -1,23 +1,27 @@
-// Memcomparable keys: a value of a column becomes bytes whose order is the column's SQL order, and
-// no part is a prefix of another, so parts are simply put one behind the other.
+// Encodes column values as memcomparable key parts, whose byte order is the column's SQL order. No
+// part is a prefix of another, so a key is simply the concatenation of its parts.
 //
-// A part is, before a descending part is inverted bit by bit:
-//   nullable columns   00 for NULL (and nothing else), 01 before any other value
-//   integers           1, 2, 3, 4 or 8 bytes big-endian, the sign bit inverted where signed
-//   YEAR               1 byte: 0, or the year less 1900
-//   BIT(n)             as many bytes as n bits need, big-endian
-//   FLOAT, DOUBLE      4 or 8 bytes of IEEE 754, sign bit inverted, or all bits when negative
-//   DECIMAL(p,s)       Decimal::AppendEncoded
-//   DATE               3 bytes: the packed days
-//   DATETIME, TIMESTAMP  5 bytes of packed seconds and, where fsp > 0, 3 bytes of microseconds
-//   TIME               3 bytes of seconds + 2^22 and, where fsp > 0, 3 bytes of microseconds
-//   ENUM               2 bytes of index; SET: 8 bytes of its bits
-//   GEOMETRY           9 bytes: its cell (core/types/geometry/cells.h), or with a prefix its bytes
-//   strings            Collation::AppendSortKey, of the first prefix_length characters (bytes where
-//                      binary) when that is not 0
-// A GEOMETRY part may also be given as the 9 bytes themselves, which no value has.
-// Values must be of the column's type: in its range and rounded to its scale. Integers may come as
-// kInt or kUint.
+// The part of a nullable column starts with the byte 01, or consists of the single byte 00 for
+// NULL. The value follows in the format below. In a descending part, all bits are then inverted.
+//
+//   integers       1, 2, 3, 4 or 8 bytes big-endian, with the sign bit inverted if signed
+//   YEAR           1 byte: 0, or the year minus 1900
+//   BIT(n)         as many bytes as n bits need, big-endian
+//   FLOAT, DOUBLE  4 or 8 bytes of IEEE 754, with the sign bit inverted, or all bits if negative
+//   DECIMAL(p,s)   see Decimal::AppendEncoded()
+//   DATE           3 bytes: the packed date
+//   DATETIME,      5 bytes of packed date and seconds, then 3 bytes of microseconds if fsp > 0
+//   TIMESTAMP
+//   TIME           3 bytes of seconds + 2^22, then 3 bytes of microseconds if fsp > 0
+//   ENUM           2 bytes: the member's index
+//   SET            8 bytes: the bit mask
+//   GEOMETRY       9 bytes: its cell (core/types/geometry/cells.h); a string if it has a prefix
+//   strings        see Collation::AppendSortKey(); if prefix_length is not 0, only that many
+//                  characters (bytes for binary strings) are encoded
+//
+// A value must conform to the column's type: it must be in range and rounded to the scale. An
+// integer may be kInt or kUint. For GEOMETRY, the caller may pass the 9 bytes of a cell instead of
+// a value, because no geometry value has that length.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +34,7 @@
 
 namespace sixfold::types {
 
+/// The index options that affect the encoding of a key part.
 struct KeyPartFormat {
   uint32_t prefix_length = 0;
   bool descending = false;
@@ -40,6 +45,7 @@ void AppendOtherKeyPart(const Value& value, const DataType& type, KeyPartFormat 
                         std::string* out);
 }
 
+/// Appends the key part for `value` to `out`. Ascending INT and BIGINT parts are encoded inline.
 inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartFormat format,
                           std::string* out) {
   if (!format.descending && !value.is_null() &&
@@ -62,17 +68,20 @@ inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartForma
   internal::AppendOtherKeyPart(value, type, format, out);
 }
 
-/// Of a text column: what the parts of all values begin with that begin like this text.
+/// Appends the bytes that are a common prefix of the key parts of all strings that start with
+/// `text`. `type` must be a string type.
 void AppendKeyPartBeginning(std::string_view text, const DataType& type, KeyPartFormat format,
                             std::string* out);
 
-/// Whether the part holds all of the value: not where a sort key or a prefix stands for it.
+/// Returns true if the value can be recovered from its key part. It cannot if the part holds only
+/// collation weights, a prefix or a geometry cell, or if it drops trailing spaces.
 bool KeyPartIsInvertible(const DataType& type, KeyPartFormat format);
-/// Reads an invertible part from the front of *key and moves behind it; bytes go to the arena.
-/// False: the key is damaged.
+/// Decodes the part at the front of `*key` and advances `*key` past it. The part must be
+/// invertible. Strings and decimals are allocated in `arena`. Returns false if the key is corrupt.
 bool DecodeKeyPart(std::string_view* key, const DataType& type, KeyPartFormat format, Arena* arena,
                    Value* out);
-/// Moves behind any part. False: the key is damaged.
+/// Advances `*key` past its first part, which need not be invertible. Returns false if the key is
+/// corrupt.
 bool SkipKeyPart(std::string_view* key, const DataType& type, KeyPartFormat format);
 
 }  // namespace sixfold::types

@@ -15,7 +15,8 @@ std::string Key(const Value& value, const DataType& type, KeyPartFormat format =
   return key;
 }
 
-// Ascending values: keys ascend, descending keys descend, and all but sort keys decode to the same.
+// Checks that the keys of ascending `values` ascend, or descend in a descending part, and that
+// invertible parts decode to the original values.
 void ExpectOrdered(const DataType& type, const std::vector<Value>& values) {
   Arena arena;
   for (const bool descending : {false, true}) {

@@ -14,14 +14,14 @@ const Collation& LabelCollation(const DataType& type) {
 }
 
 std::string Converted(std::string_view text, const Charset& from, const Charset& to) {
-  // Written as x'…': these are the column's own bytes.
+  // Malformed text comes from a hexadecimal literal and is already in the column's character set.
   if (WellFormedBytes(from, text) != text.size()) return std::string(text);
   std::string converted;
   ConvertCharset(text, from, to, &converted);
   return converted;
 }
 
-/// Where the next comma is; text.size(): nowhere.
+/// Returns the offset of the first comma, or text.size() if there is none.
 size_t FindComma(const Charset& charset, std::string_view text) {
   if (charset.IsAsciiBased()) return std::min(text.find(','), text.size());
   const char* at = text.data();

@@ -1,4 +1,7 @@
-// ENUM and SET labels: between a label's text, its index and a set's bits.
+// Converts between the names of ENUM and SET members, ENUM indexes and SET bit masks.
+//
+// DataType stores member names in the column's character set, like the column's values. Table
+// definitions in the catalog store them in utf8mb4.
 #pragma once
 
 #include <cstdint>
@@ -11,20 +14,22 @@
 
 namespace sixfold::types {
 
-/// Labels are in the column's character set, as its values are; definitions have them in utf8mb4.
+/// Sets the members of `type` from their utf8mb4 names. The type's collation must already be set.
 void SetLabels(const std::vector<std::string>& texts, DataType* type);
+/// Returns the names of the type's members in utf8mb4.
 std::vector<std::string> LabelTexts(const DataType& type);
 
-/// The value of label number `index` (from 1); 0, MySQL's error value, is ''. Its text is the
-/// type's own: it lives as long as the labels do.
+/// Returns the ENUM value with the given 1-based index. Index 0 is MySQL's error value, the empty
+/// string. The result points into the type's member list and is valid as long as that list.
 Value EnumValue(const DataType& type, uint16_t index);
-/// The index of a label, compared under the type's collation without trailing spaces; 0: none.
+/// Returns the 1-based index of the member named `text`, or 0 if there is none. The comparison uses
+/// the type's collation and ignores trailing spaces unless the collation is binary.
 uint16_t FindLabel(const DataType& type, std::string_view text);
 
-/// The bits of a comma-separated list of labels. *unknown turns true where an element is none of
-/// them (it is left out).
+/// Returns the bit mask for a comma-separated list of SET members. Elements that are not members
+/// are skipped and set `*unknown` to true.
 uint64_t SetBits(const DataType& type, std::string_view text, bool* unknown = nullptr);
-/// The labels of the bits in their order, comma-separated.
+/// Returns the members selected by `bits` as a comma-separated list, in definition order.
 std::string_view SetText(const DataType& type, uint64_t bits, Arena* arena);
 
 }  // namespace sixfold::types

@@ -16,7 +16,7 @@ struct TypeRow {
   TypeId id;
   const char* name;
   uint8_t wire_type;
-  uint32_t signed_width;  // display width of integers; fixed length of others
+  uint32_t signed_width;  // The display width of an integer, or the fixed length of another type.
   uint32_t unsigned_width;
 };
 
@@ -86,8 +86,9 @@ uint32_t ClampLength(uint64_t length) {
   return static_cast<uint32_t>(std::min<uint64_t>(length, UINT32_MAX));
 }
 
-// What a function made has the type code of its length, what only passes through an expression that
-// of a column. The length is that of the bytes, each counted as a character.
+// Fills in the metadata of a TEXT or BLOB expression. A value computed by a function gets the type
+// code for its length, while a column value that passes through the expression keeps a column's
+// type code. The length counts each byte as one character.
 void FillComputedText(const DataType& type, uint64_t sent_width, WireMetadata* out) {
   const uint64_t most = LargeObjectBytes(type.id);
   const uint64_t chars = type.length > 0 ? type.length : most;
@@ -98,7 +99,7 @@ void FillComputedText(const DataType& type, uint64_t sent_width, WireMetadata* o
   if (!IsStoredLargeObject(type)) out->type = is_medium ? kMediumBlob : kLongBlob;
 }
 
-// A computed document is sent as text is.
+// Fills in the metadata of a JSON expression, which is sent like text.
 void FillComputedJson(const Collation* results, WireMetadata* out) {
   const Collation* sent = results != nullptr ? results : &kUtf8mb4Collation;
   out->collation = sent->id;
@@ -153,7 +154,7 @@ bool IsLargeObject(TypeId id) {
 bool IsStoredLargeObject(const DataType& type) {
   if (!IsLargeObject(type.id)) return false;
   if (type.length == 0 || type.length == LargeObjectBytes(type.id)) return true;
-  // IF, COALESCE and their like give LONGTEXT as long as what they choose from.
+  // IF(), COALESCE() and similar functions return LONGTEXT with the length of their arguments.
   const bool is_long = type.id == TypeId::kLongText || type.id == TypeId::kLongBlob;
   const uint64_t width = type.collation != nullptr ? type.collation->charset->mbmaxlen : 1;
   return is_long && type.length * width <= LargeObjectBytes(TypeId::kMediumText);

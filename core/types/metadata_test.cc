@@ -52,8 +52,8 @@ TEST(MetadataTest, Wire) {
   EXPECT_EQ(m.length, 23u);
 }
 
-// Results of expressions: what a function made has the type code of its length, what only passed
-// through one that of a column.
+// A value computed by a function gets the type code for its length. A column value that only passes
+// through an expression keeps a column's type code.
 TEST(MetadataTest, WireOfComputedTexts) {
   const Collation* results = FindCollation("utf8mb4_general_ci");
   const auto text = [&](TypeId id, uint32_t length) {
@@ -78,8 +78,8 @@ TEST(MetadataTest, WireOfComputedTexts) {
   EXPECT_EQ(m.flags, column_flag::kBinary);
 }
 
-// Of dates that one of several arguments may be, clients are told as of texts; those of a column or
-// a function of dates have no character set.
+// A date that a function selects from several arguments is described like a string. A date column
+// or the result of a date function has no character set.
 TEST(MetadataTest, WireOfDates) {
   const Collation* results = FindCollation("utf8mb4_general_ci");
   const DataType chosen{.id = TypeId::kDatetime, .scale = 3, .collation = &kUtf8mb4Collation};

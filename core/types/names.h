@@ -1,4 +1,5 @@
-// Names of columns, aliases and variables.
+// Compares the names of columns, aliases and variables and converts their case. Only ASCII letters
+// are case-folded.
 #pragma once
 
 #include <string>
@@ -6,7 +7,8 @@
 
 namespace sixfold {
 
-/// Column, alias and variable names compare without case (ASCII and, bytewise, the rest).
+/// Returns true if the names are equal, ignoring the case of ASCII letters. All other bytes must
+/// match exactly.
 inline bool EqualNames(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   for (size_t i = 0; i < a.size(); i++) {

@@ -16,7 +16,7 @@ namespace {
 
 constexpr int kNotFixed = 31;
 
-// Coarse families that decide what two types merge to.
+// Groups of types that determine how two types are merged.
 enum class Family { kInteger, kDecimal, kReal, kTemporal, kText, kJson };
 
 Family FamilyOf(const DataType& type) {
@@ -59,7 +59,7 @@ DataType MergeIntegers(const DataType& a, const DataType& b) {
     result.is_unsigned = a_unsigned;
     return result;
   }
-  // One sign bit more than the unsigned one has.
+  // The result must be one bit wider than the unsigned operand, to hold the sign.
   const TypeId unsigned_id = IntegerIdOf(a_unsigned ? a : b);
   const TypeId signed_id = IntegerIdOf(a_unsigned ? b : a);
   if (signed_id > unsigned_id) return result;
@@ -70,7 +70,8 @@ DataType MergeIntegers(const DataType& a, const DataType& b) {
   return result;
 }
 
-// What FLOAT stays FLOAT beside: MySQL's list, as it is.
+// Returns true if merging FLOAT with this type yields FLOAT. The list follows MySQL, including the
+// exception for INT.
 bool KeepsFloat(const DataType& type) {
   return type.id == TypeId::kFloat || type.id == TypeId::kYear ||
          (type.IsInteger() && type.id != TypeId::kInt);
@@ -127,7 +128,8 @@ DataType MergeTexts(const DataType& a, const DataType& b) {
   return result;
 }
 
-/// One that takes both; the reference system is the column's own.
+/// Returns a geometry type that accepts both kinds. An SRID restriction belongs to a column and is
+/// not carried over.
 DataType MergeGeometries(const DataType& a, const DataType& b) {
   using geometry::GeometryKind;
   const GeometryKind kind = geometry::KindOf(a);
@@ -273,7 +275,7 @@ DataType CommonType(std::span<const DataType* const> types) {
     first = false;
   }
   if (result.IsString()) result.is_unsigned = false;
-  // Labels are one column's own: what comes out of an expression is text.
+  // Members belong to one column, so an expression over an ENUM or SET yields a string.
   if (result.id == TypeId::kEnum || result.id == TypeId::kSet) {
     const bool nullable = result.nullable;
     result = TextOf(TextLengthOf(result),

@@ -1,5 +1,5 @@
-// The type that values of several types have in common (CASE, COALESCE, UNION), and the conversion
-// of a value to it.
+// Computes the common result type of several expressions, as for CASE, COALESCE and UNION, and
+// converts values to that type.
 #pragma once
 
 #include <span>
@@ -10,22 +10,25 @@
 
 namespace sixfold::types {
 
-/// MySQL's merge of types; NULL types do not count. Where the result is text its collation is that
-/// of the first text among them: who aggregates collations sets it afterwards.
+/// Returns the common type by MySQL's rules. The NULL type affects only nullability. A string
+/// result takes the collation of the first string operand, or the binary collation if an operand
+/// has it; a caller that aggregates collations overwrites it afterwards.
 DataType CommonType(std::span<const DataType* const> types);
 DataType CommonType(const DataType& a, const DataType& b);
 
-/// The value as one of `to`: never an error, at worst a warning and the nearest value; NULL where a
-/// text is no date. Text is converted to the charset of `to`, but not cut to its length.
+/// Converts a value to the type `to`. A value that cannot be converted yields a warning and the
+/// nearest valid value, or NULL if `to` is temporal. A string is converted to the character set of
+/// `to` but is not truncated to its length.
 Value ConvertToType(const Value& value, const DataType& from, const DataType& to,
                     const ConversionContext& context);
-/// False where every value of `from` already is one of `to`.
+/// Returns false if every value of type `from` is already a valid value of type `to`.
 bool NeedsConversion(const DataType& from, const DataType& to);
 
-/// Decimal digits before the point that values of the type have at most, and behind it.
+/// Returns the maximum number of digits before the decimal point in values of the type.
 int IntegerDigitsOf(const DataType& type);
+/// Returns the number of digits after the decimal point, or 31 if it is not fixed.
 int ScaleOf(const DataType& type);
-/// Characters of the value's text at most.
+/// Returns the maximum number of characters in the text of a value of the type.
 uint64_t TextLengthOf(const DataType& type);
 
 }  // namespace sixfold::types

@@ -1,10 +1,11 @@
-// RowBatch: up to `capacity` rows, columns in vectors. Operators pull batches; the first one of a
-// scan is small and they grow, so that a point read costs nothing extra.
+// Defines RowBatch, which holds up to `capacity` rows in column-major order. Operators pull batches
+// from their inputs. The first batch of a scan is small and later ones grow, so a point read has no
+// extra cost.
 //
-// Values in a batch point into the batch's arena or into what its producer keeps: they are valid
-// until the next Reset() of the batch or the next call on its producer, whichever is first. Whoever
-// keeps a value longer copies it (CopyValue). None points into a map: the read transaction it came
-// from may end at any time between two calls of a reader.
+// The values in a batch point into the batch's arena or into memory owned by its producer. They are
+// valid until the next Reset() of the batch or the next call to its producer, whichever comes
+// first. Use CopyValue() to retain a value for longer. Values never point into memory-mapped
+// storage, because the read transaction may end at any time between two calls to a reader.
 #pragma once
 
 #include <cstdint>
@@ -37,13 +38,14 @@ class RowBatch {
   const Value& at(uint32_t c, uint32_t row) const { return values_[size_t{c} * capacity_ + row]; }
 
   void set_rows(uint32_t rows) { rows_ = rows; }
+  /// Appends a row and returns its index. The batch must not be full.
   uint32_t AddRow() { return rows_++; }
   /// Empties the batch and its arena.
   void Reset() {
     rows_ = 0;
     arena_.Reset();
   }
-  /// Only on an empty batch.
+  /// Sets the capacity in rows. The batch must be empty.
   void Reserve(uint32_t capacity) {
     capacity_ = capacity;
     values_ = std::make_unique<Value[]>(size_t{column_count_} * capacity);
@@ -54,7 +56,7 @@ class RowBatch {
   uint32_t column_count_;
   uint32_t capacity_ = 0;
   uint32_t rows_ = 0;
-  std::unique_ptr<Value[]> values_;  // column-major
+  std::unique_ptr<Value[]> values_;  // In column-major order.
   Arena arena_;
 };
 

@@ -1,4 +1,4 @@
-// sql_mode: MySQL's bits, names and combinations.
+// Defines the sql_mode flags, with MySQL's bit values, and converts them to and from their names.
 #pragma once
 
 #include <cstdint>
@@ -30,20 +30,21 @@ inline constexpr uint64_t kSqlModeNoEngineSubstitution = 1 << 30;
 inline constexpr uint64_t kSqlModePadCharToFullLength = uint64_t{1} << 31;
 inline constexpr uint64_t kSqlModeTimeTruncateFractional = uint64_t{1} << 32;
 
-/// Either of them: all tables here are transactional.
+/// The flags that enable strict mode. Either one does, because all tables are transactional.
 inline constexpr uint64_t kSqlModeStrict = kSqlModeStrictTransTables | kSqlModeStrictAllTables;
 inline constexpr uint64_t kSqlModeDefault =
     kSqlModeOnlyFullGroupBy | kSqlModeStrictTransTables | kSqlModeNoZeroInDate |
     kSqlModeNoZeroDate | kSqlModeErrorForDivisionByZero | kSqlModeNoEngineSubstitution;
 
-/// A comma-separated list of names; ANSI and TRADITIONAL bring what they stand for. Nothing: *bad
-/// (which may be null) names the element that is no mode. NO_AUTO_CREATE_USER, which MySQL 8.0 no
-/// longer has, means nothing and is passed over: old dumps and drivers set it.
+/// Parses a comma-separated list of mode names and expands the combination modes ANSI and
+/// TRADITIONAL. If a name is unknown, returns nullopt and stores the name in `*bad`, unless `bad`
+/// is null. NO_AUTO_CREATE_USER is ignored: MySQL 8.0 removed it, but old dumps and drivers set it.
 std::optional<uint64_t> ParseSqlMode(std::string_view text, std::string* bad);
-/// True where the list names the mode that means nothing any more.
+/// Returns true if the list contains the obsolete mode NO_AUTO_CREATE_USER.
 bool NamesObsoleteSqlMode(std::string_view text);
-/// The bits and what their combinations stand for; nothing when there are unknown ones.
+/// Returns `bits` with the combination modes expanded, or nullopt if an unknown bit is set.
 std::optional<uint64_t> SqlModeFromNumber(uint64_t bits);
+/// Returns the names of the flags in `mode` as a comma-separated list.
 std::string PrintSqlMode(uint64_t mode);
 
 }  // namespace sixfold::types

@@ -1,4 +1,5 @@
-// One function per family of column types; each says with a Report what did not fit.
+// Each family of column types has one conversion function. It reports a value that does not fit
+// through the Report methods of StoreOperation.
 #include "core/types/store.h"
 
 #include <cfloat>
@@ -39,7 +40,7 @@ std::string HexEscaped(std::string_view bytes) {
 namespace {
 
 constexpr size_t kShownValueBytes = 128;
-// One store of one value.
+// The arguments of one StoreValue() call, with methods that report errors and warnings.
 struct Store {
   const Value& value;
   const DataType& from;
@@ -56,7 +57,7 @@ struct Store {
     return quiet;
   }
 
-  // An error in strict mode, else a warning.
+  // Throws the error in strict mode, and otherwise adds it as a warning.
   void Report(ErrorCode code, std::string message) const {
     if (context.IsStrict()) throw SqlError(code, LookUpError(code).sqlstate, std::move(message));
     diagnostics().Add(Severity::kWarning, code, std::move(message));
@@ -72,7 +73,7 @@ struct Store {
   void NoteTruncated() const {
     diagnostics().Note(ErrorCode::kWarnDataTruncated, column, diagnostics().row());
   }
-  /// The column takes a part of the value: a date without its time, or the other way round.
+  /// Adds a note that the column stores only the date or only the time of the value.
   void NotePart(std::string_view kind) const {
     if (!context.IsStrict()) return NoteTruncated();
     diagnostics().Add(Severity::kNote, ErrorCode::kTruncatedWrongValue,
@@ -113,7 +114,7 @@ Value StoreRange(const Store& s, Integer number) {
   return IntegerOfType(static_cast<uint64_t>(number.bits), s.to);
 }
 
-/// Whether an exact number, rounded, fits 64 bits of its sign.
+/// Returns true if the rounded decimal fits in int64_t (if negative) or in uint64_t.
 bool FitsInteger(const Decimal& decimal) {
   int64_t low;
   uint64_t high;
@@ -121,8 +122,8 @@ bool FitsInteger(const Decimal& decimal) {
          DecimalStatus::kOverflow;
 }
 
-// "12.5e1" rounds; the first thing that is no number ends it. Reports texts that are not all
-// number.
+// Parses a string as an integer, rounding a number such as "12.5e1". Parsing stops at the first
+// invalid character. Reports a string that is not entirely a number.
 Integer IntegerOfText(const Store& s, std::string_view text) {
   size_t consumed;
   bool overflow;
@@ -140,7 +141,7 @@ Integer IntegerOfText(const Store& s, std::string_view text) {
       overflow = !FitsInteger(decimal);
     }
   }
-  // An exponent without digits belongs to the number: '1e' and '1E-' are 1.
+  // An exponent without digits is part of the number, so '1e' and '1E-' are 1.
   if (consumed > 0 && consumed < text.size() && (text[consumed] | 0x20) == 'e') {
     ++consumed;
     if (consumed < text.size() && (text[consumed] == '-' || text[consumed] == '+')) ++consumed;
@@ -148,7 +149,8 @@ Integer IntegerOfText(const Store& s, std::string_view text) {
   if (overflow) {
     const bool negative = text.find('-') < consumed;
     result = negative ? Integer{INT64_MIN, false} : Integer{-1, true};
-    // The limit itself is in the range of a BIGINT of that sign: nobody else would report it.
+    // The clamped value is valid for a BIGINT of that sign, so the later range check would not
+    // report the overflow.
     if (s.to.id == TypeId::kBigInt && negative != s.to.is_unsigned) s.ReportOutOfRange();
   }
   if (consumed == 0) {
@@ -181,7 +183,8 @@ Value StoreInteger(const Store& s) {
   return IntegerOfType(below ? static_cast<uint64_t>(range.low) : range.high, s.to);
 }
 
-/// More bytes than a number has, though the first may be zeros: out of range for every number.
+/// Returns true for a hexadecimal literal of more than eight bytes. It is out of range for every
+/// numeric type, even if its leading bytes are zero.
 bool IsLongHexLiteral(const Store& s) {
   return s.from.IsHexLiteral() && s.value.is_string() && s.value.bytes().size() > sizeof(uint64_t);
 }
@@ -193,7 +196,8 @@ Value StoreLongHexLiteral(const Store& s) {
   return StoreValue(Value::Int(INT64_MAX), {.id = TypeId::kBigInt}, s.to, s.column, s.context);
 }
 
-/// '0', '00' and '000' are 2000; '0000' is not, nor is what is no number.
+/// Returns true if a string that parses as 0 means the year 2000. This holds for '0', '00' and
+/// '000', but not for '0000' or for a string that is not a number.
 bool IsShortNumber(std::string_view text) {
   return !text.empty() && text.size() < 4 && text[0] >= '0' && text[0] <= '9';
 }
@@ -233,7 +237,7 @@ Value StoreBit(const Store& s) {
   return Value::Uint(limit);
 }
 
-// Reals.
+// Floating-point numbers.
 
 double RealOfText(const Store& s, std::string_view text) {
   size_t consumed;
@@ -249,7 +253,7 @@ double RealOfText(const Store& s, std::string_view text) {
 Value StoreReal(const Store& s) {
   double number =
       IsPlainText(s) ? RealOfText(s, s.Text()) : ToDouble(s.value, s.from, s.conversion());
-  if (s.to.is_unsigned && number < 0) {  // however little: it is not rounded first
+  if (s.to.is_unsigned && number < 0) {  // The sign is checked before rounding.
     s.ReportOutOfRange();
     return Value::Double(0);
   }
@@ -259,7 +263,7 @@ Value StoreReal(const Store& s) {
     if (s.to.length > 0)
       limit = std::pow(10.0, static_cast<int>(s.to.length) - s.to.scale) - 1 / step;
     const double scaled = std::rint(number * step) / step;
-    if (std::isfinite(scaled)) number = scaled == 0 ? 0 : scaled;  // never -0
+    if (std::isfinite(scaled)) number = scaled == 0 ? 0 : scaled;  // Avoid -0.
   }
   if (std::isnan(number)) number = 0;
   if (std::abs(number) > limit) {
@@ -303,9 +307,10 @@ Value StoreDecimal(const Store& s) {
   return Value::DecimalRef(s.arena()->New<Decimal>(rounded));
 }
 
-// Temporals.
+// Temporal values.
 
-// How a date that cannot be is told: strict mode names the value, else it was cut or out of range.
+// Reports an invalid date or time. Strict mode throws an error that quotes the value. Other modes
+// warn that the value was truncated or out of range.
 void ReportTemporal(const Store& s, std::string_view kind, bool truncated) {
   if (s.context.IsStrict()) {
     throw SqlError(ErrorCode::kTruncatedWrongValue,
@@ -317,7 +322,8 @@ void ReportTemporal(const Store& s, std::string_view kind, bool truncated) {
   truncated ? s.ReportTruncated() : s.ReportOutOfRange();
 }
 
-// Reads a datetime; false (reported) where there is none.
+// Converts the value to a rounded datetime. If it is not a valid date, reports that and returns
+// false.
 bool ReadDatetime(const Store& s, std::string_view kind, DateTime* out) {
   const DateRules rules = DateRulesOf(s.conversion().sql_mode);
   Diagnostics conditions;
@@ -357,7 +363,8 @@ Value StoreDatetime(const Store& s) {
   return Value::Datetime(PackDatetime(t));
 }
 
-/// As in '2021-11-07 01:30:00-05:00'.
+/// Returns true if the value is a string with a time zone offset, as in '2021-11-07
+/// 01:30:00-05:00'.
 bool NamesItsOffset(const Store& s) {
   constexpr size_t kOffsetChars = 6;
   if (!IsPlainText(s)) return false;
@@ -369,7 +376,8 @@ bool NamesItsOffset(const Store& s) {
 
 Value StoreTimestamp(const Store& s) {
   if (s.conversion().time_zone != &TimeZone::Utc() && NamesItsOffset(s)) {
-    // Not by way of the session's clocks, which show one hour twice when they are put back.
+    // Convert directly to UTC. Local time in the session time zone is ambiguous for one hour when
+    // daylight saving time ends.
     StoreContext in_utc = s.context;
     in_utc.conversion.time_zone = &TimeZone::Utc();
     return StoreValue(s.value, s.from, s.to, s.column, in_utc);
@@ -389,7 +397,7 @@ Value StoreTimestamp(const Store& s) {
     ReportTemporal(s, "datetime", false);
     return Value::Datetime(0);
   }
-  // A time the clocks skip becomes the end of the gap.
+  // A time that is skipped when daylight saving time starts becomes the end of the gap.
   if (!is_zero && s.conversion().time_zone->TimestampToLocal(utc) != PackDatetime(t)) {
     if (s.context.IsStrict()) ReportTemporal(s, "datetime", false);
     s.diagnostics().Warn(ErrorCode::kWarnInvalidTimestamp, s.column, s.diagnostics().row());
@@ -397,7 +405,7 @@ Value StoreTimestamp(const Store& s) {
   return Value::Datetime(utc);
 }
 
-/// Whether the value is written with a date, which a TIME cannot take.
+/// Returns true if the value includes a date, which a TIME column cannot store.
 bool HasDate(const Store& s) {
   constexpr int64_t kFirstDatetimeNumber = 10000000000;
   constexpr size_t kShortestDatetime = 12;
@@ -429,7 +437,8 @@ Value StoreTime(const Store& s) {
 
 // Strings.
 
-// A real in a short column is shown with fewer digits, or with an exponent, before it is too long.
+// Returns the text of a floating-point value, with fewer digits or with an exponent if that makes
+// it fit into a short column.
 std::string_view RealThatFits(const Store& s, std::string_view text) {
   if (IsLargeObject(s.to.id) || text.size() <= s.to.length) return text;
   std::string shorter;
@@ -441,7 +450,9 @@ std::string_view RealThatFits(const Store& s, std::string_view text) {
   return text;
 }
 
-// The text in the column's charset; what has no place there is reported and becomes '?' or ends it.
+// Returns the value as text in the column's character set, and reports invalid characters. A
+// character that cannot be converted becomes '?'. A malformed string that needs no conversion is
+// truncated at the first invalid byte.
 std::string_view TextForColumn(const Store& s, const Charset& target) {
   std::string_view text = ToText(s.value, s.from, s.Quiet());
   if (s.value.kind() == ValueKind::kDouble) text = RealThatFits(s, text);
@@ -451,7 +462,7 @@ std::string_view TextForColumn(const Store& s, const Charset& target) {
   if (s.from.id == TypeId::kBit) source = &kBinaryCharset;
   if (target.IsAsciiBased() && source->IsAsciiBased() && IsAscii(text)) return text;
   const size_t odd = source->kind == CharsetKind::kBinary ? text.size() % target.mbminlen : 0;
-  if (odd != 0) {  // a short first character: its missing bytes are zeros
+  if (odd != 0) {  // Pad an incomplete first character with leading zero bytes.
     std::string padded(target.mbminlen - odd, '\0');
     padded.append(text);
     text = s.arena()->Copy(padded);
@@ -509,7 +520,7 @@ Value StoreString(const Store& s) {
   return Value::String(text);
 }
 
-// In the character set of the column's labels.
+// Returns the value as text in the character set of the column's ENUM or SET members.
 std::string_view LabelText(const Store& s) {
   return s.to.collation == nullptr ? s.Text()
                                    : ToTextIn(s.value, s.from, *s.to.collation->charset, s.Quiet());
@@ -532,9 +543,9 @@ Value StoreEnum(const Store& s) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
   const bool is_number =
       error == std::errc() && end == text.data() + text.size() && text.size() < 6;
-  if (is_number && index <= count)  // '0' is the empty value, and no error
+  if (is_number && index <= count)  // The string '0' selects the empty value without an error.
     return EnumValue(s.to, static_cast<uint16_t>(index));
-  // The error value '' of another column of this type is itself.
+  // The error value '' of another ENUM column is copied without a warning.
   if (!(text.empty() && s.from.id == TypeId::kEnum)) s.ReportTruncated();
   return EnumValue(s.to, 0);
 }
@@ -577,7 +588,8 @@ Value StoreJson(const Store& s) {
                   fmt::format("{}{}{}", table, table.empty() ? "" : ".", s.column));
 }
 
-/// Of a JSON value for a column of numbers: 3156 where it holds none.
+/// Reports ER_INVALID_JSON_VALUE_FOR_CAST (3156) if a JSON value that is stored into a numeric
+/// column cannot be converted to a number.
 void RequireNumberInDocument(const Store& s) {
   if (JsonView(s.value.bytes()).CountsAsNumber()) return;
   const bool is_decimal = s.to.id == TypeId::kDecimal;

@@ -1,6 +1,9 @@
-// Storing a value into a column: the conversions of INSERT, UPDATE and LOAD DATA, with strict
-// mode's errors. What a column then holds is in its type's range, rounded to its scale, in its
-// charset, without CHAR's trailing spaces and with BINARY's zeros; TIMESTAMPs are UTC.
+// Converts a value for storage in a column, as INSERT, UPDATE and LOAD DATA do, and raises the
+// errors of strict mode.
+//
+// The result is within the range of the column's type, rounded to its scale, and in its character
+// set. CHAR values have no trailing spaces, BINARY values are padded with zero bytes, and TIMESTAMP
+// values are in UTC.
 #pragma once
 
 #include <string_view>
@@ -11,24 +14,34 @@
 
 namespace sixfold::types {
 
+/// The statement state that StoreValue() depends on.
 struct StoreContext {
-  ConversionContext conversion;  // diagnostics (whose row() errors name) and arena never null
-  std::string_view table;        // for errors; may be empty
-  bool ignore = false;           // INSERT IGNORE and its like: what would be an error is a warning
-  bool bends = false;            // strict mode, but for what it is too late to refuse
+  /// Its `diagnostics` and `arena` must not be null. Messages report `diagnostics->row()`.
+  ConversionContext conversion;
+  std::string_view table;  // The table name for error messages. It may be empty.
+  /// True for INSERT IGNORE and similar statements, which downgrade errors to warnings.
+  bool ignore = false;
+  /// True if strict mode is on but invalid values are adjusted with a warning. STRICT_TRANS_TABLES
+  /// does this after the first row inserted into a table that names a nontransactional engine.
+  bool bends = false;
 
+  /// Returns true if an invalid value causes an error rather than a warning.
   bool IsStrict() const;
 };
 
-/// value is not NULL (whether the column takes NULLs is the caller's question). Throws SqlError in
-/// strict mode, else warns and stores the nearest value. The result may share the value's bytes.
+/// Converts `value` from type `from` to the column type `to`. The value must not be NULL; the
+/// caller checks nullability. If the value does not fit, throws SqlError in strict mode, and
+/// otherwise adds a warning and returns the nearest valid value. Invalid JSON and geometry values
+/// throw in every mode. The result may point to the bytes of `value`.
 Value StoreValue(const Value& value, const DataType& from, const DataType& to,
                  std::string_view column, const StoreContext& context);
 
-/// What a NOT NULL column without a default gets where MySQL gives it something: 0, '', zero dates.
+/// Returns MySQL's implicit default for a NOT NULL column without a default value, such as 0, the
+/// empty string or the zero date.
 Value ImplicitDefault(const DataType& type, Arena* arena);
 
-/// The first bytes of what is no text, as messages have it: "\xFFab".
+/// Returns the first six bytes of an invalid string for an error message, with unprintable bytes
+/// escaped, as in "\xFFab".
 std::string HexEscaped(std::string_view bytes);
 
 }  // namespace sixfold::types

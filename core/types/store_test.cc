@@ -20,7 +20,8 @@ const DataType kWhole{.id = TypeId::kBigInt};
 
 class StoreTest : public ::testing::Test {
  protected:
-  // What the column then shows, and the condition's number when there was one ("12 !1264").
+  // Stores the value and returns the column's text, followed by the number of each condition
+  // raised, as in "12 !1264".
   std::string Store(const Value& value, const DataType& from, const DataType& to,
                     uint64_t sql_mode = kSqlModeDefault) {
     diagnostics_.Clear();

@@ -1,4 +1,4 @@
-// Copying of values.
+// Implements the copying of values into an arena.
 #include "core/types/value.h"
 
 #include "core/base/arena.h"

@@ -1,19 +1,23 @@
-// Value: one SQL value at run time, 16 bytes, trivially copyable. It owns nothing: strings,
-// decimals and JSON point into an arena, a row buffer or a map page, and whoever keeps a Value past
-// that memory's life copies it first (CopyValue). The precise SQL type stands in the expression's
-// DataType; the kind here is only the run-time representation:
+// Defines Value, the run-time representation of one SQL value. It is 16 bytes long and trivially
+// copyable.
 //
-//   kInt       BIGINT and smaller, YEAR, BOOL               int64
-//   kUint      unsigned integers, BIT (as a number)         uint64
-//   kDouble    FLOAT (rounded to float), DOUBLE             double
-//   kDecimal   DECIMAL                                      const Decimal*
-//   kString    CHAR … BLOB, ENUM, SET (their label text)    bytes in the charset of the type's
-//   collation;
-//                                                           aux: the index of an ENUM label (0:
-//                                                           none)
-//   kDate      packed days, kDatetime/kTimestamp packed microseconds: see
-//   core/types/temporal/temporal.h kTime      signed microseconds kJson      binary JSON bytes
-//   (core/types/json/json.h)
+// A Value owns no memory. Strings, decimals and JSON documents point into an arena, a row buffer or
+// a memory-mapped page. Use CopyValue() to retain a value beyond the lifetime of that memory.
+//
+// The exact SQL type is in the expression's DataType. ValueKind gives only the representation:
+//
+//   kInt       signed integers, YEAR, BOOL       int64_t
+//   kUint      unsigned integers, BIT            uint64_t
+//   kDouble    FLOAT (rounded to float), DOUBLE  double
+//   kDecimal   DECIMAL                           const Decimal*
+//   kString    CHAR to BLOB, ENUM, SET           bytes in the character set of the type
+//   kDate      DATE                              packed date (core/types/temporal/temporal.h)
+//   kDatetime  DATETIME, TIMESTAMP               packed datetime (core/types/temporal/temporal.h)
+//   kTime      TIME                              signed microseconds
+//   kJson      JSON                              binary JSON (core/types/json/json.h)
+//
+// ENUM and SET values hold the text of their members. An ENUM value also carries the 1-based index
+// of its member; enum_index() is 0 for all other values.
 #pragma once
 
 #include <cstdint>
@@ -97,13 +101,12 @@ class Value {
   bool is_null() const { return kind_ == ValueKind::kNull; }
   bool is_string() const { return kind_ == ValueKind::kString; }
 
-  int64_t int_value() const { return i_; }  // kInt, kDate, kTime, kDatetime
+  int64_t int_value() const { return i_; }  // For kInt, kDate, kTime and kDatetime.
   uint64_t uint_value() const { return static_cast<uint64_t>(i_); }
   double double_value() const { return d_; }
   const Decimal& decimal() const { return *static_cast<const Decimal*>(p_); }
-  std::string_view bytes() const {
-    return {static_cast<const char*>(p_), length_};
-  }  // kString, kJson
+  /// Returns the bytes of a kString or kJson value.
+  std::string_view bytes() const { return {static_cast<const char*>(p_), length_}; }
   uint16_t enum_index() const { return aux_; }
 
  private:
@@ -129,7 +132,8 @@ class Value {
 
 static_assert(sizeof(Value) == 16 && std::is_trivially_copyable_v<Value>);
 
-/// The same value with its bytes in the arena.
+/// Returns a copy of the value. The string, decimal or JSON document that it points to, if any, is
+/// copied into `arena`.
 Value CopyValue(const Value& value, Arena* arena);
 
 }  // namespace sixfold::types

@@ -1,38 +1,43 @@
-// Variables, SHOW, EXPLAIN, users and privileges, and the rest of administration.
+// Syntax tree nodes for SET, SHOW, EXPLAIN, account management and other administrative statements.
 #pragma once
 
 #include "core/sql/ast/statement.h"
 
 namespace sixfold::sql {
 
+/// The kind of target that a SET item assigns. The comments list the SetItem members that apply.
 enum class SetTarget : uint8_t {
   kSystemVariable,  // scope, base, name
   kUserVariable,    // name
-  kNames,           // charset (empty: DEFAULT), collation
-  kCharset,         // charset (empty: DEFAULT)
-  kLocalVariable,   // slot: of a stored program, NEW.column of a trigger among them
+  kNames,           // charset (empty for DEFAULT), collation
+  kCharset,         // charset (empty for DEFAULT)
+  kLocalVariable,   // slot (a stored program variable, or NEW.column in a trigger)
 };
 
+/// One assignment in a SET statement.
 struct SetItem {
   SetTarget target = SetTarget::kSystemVariable;
-  VariableScope scope = VariableScope::kDefault;  // kDefault: the session's, or a local variable
-  bool is_atat = false;                           // written @@…
+  VariableScope scope = VariableScope::kDefault;  // kDefault means a session or local variable.
+  bool is_atat = false;                           // True if the name was written with @@.
+  /// The part of the name before a dot: a key cache or a component.
   std::string_view base;
   std::string_view name;
   std::string_view charset;
   std::string_view collation;
   uint32_t slot = 0;
-  /// Null: DEFAULT. A bare word such as ON or utf8mb4 arrives as a ColumnReference without table;
-  /// ON, ALL, BINARY, ROW and SYSTEM, which are keywords, arrive as string literals.
+  /// The value to assign, or null for DEFAULT. An unquoted word such as OFF or utf8mb4 is parsed as
+  /// a ColumnReference without a table. The keywords ON, ALL, BINARY, ROW and SYSTEM are parsed as
+  /// string literals.
   Expression* value = nullptr;
 };
 
-/// SET a = 1, @b = 2, NAMES utf8mb4, …
+/// A SET statement with one or more items, such as SET a = 1, @b = 2, NAMES utf8mb4.
 struct SetVariablesStatement : Statement {
   static constexpr Kind kKind = Kind::kSetVariables;
   SetVariablesStatement() : Statement(kKind) {}
 
-  /// INSTALL COMPONENT and UNINSTALL COMPONENT are parsed as SET PERSIST of the component's switch.
+  /// The statement's original form. INSTALL COMPONENT and UNINSTALL COMPONENT are parsed as SET
+  /// PERSIST of the variable that enables the component.
   enum class WrittenAs : uint8_t { kSet, kInstallComponent, kUninstallComponent };
   WrittenAs written_as = WrittenAs::kSet;
   List<SetItem> items;
@@ -46,7 +51,7 @@ struct SetPasswordStatement : Statement {
   AccountName account;
   std::string_view password;
   bool to_random = false;
-  std::string_view current_password;  // REPLACE '…'
+  std::string_view current_password;  // The password given with REPLACE.
   bool has_current_password = false;
   bool retain_current = false;
 };
@@ -61,7 +66,7 @@ struct SetRoleStatement : Statement {
   List<AccountName> roles;
 };
 
-/// SET DEFAULT ROLE … TO …
+/// The statement SET DEFAULT ROLE ... TO ...
 struct SetDefaultRoleStatement : Statement {
   static constexpr Kind kKind = Kind::kSetDefaultRole;
   SetDefaultRoleStatement() : Statement(kKind) {}
@@ -71,6 +76,7 @@ struct SetDefaultRoleStatement : Statement {
   List<AccountName> accounts;
 };
 
+/// The form of a SHOW statement.
 enum class ShowKind : uint8_t {
   kBinaryLogs,
   kBinlogEvents,
@@ -79,7 +85,7 @@ enum class ShowKind : uint8_t {
   kColumns,
   kCountErrors,
   kCountWarnings,
-  kCreateDatabase,  // name.table; if_not_exists
+  kCreateDatabase,  // Uses name.table for the database, and if_not_exists.
   kCreateEvent,
   kCreateFunction,
   kCreateProcedure,
@@ -88,7 +94,7 @@ enum class ShowKind : uint8_t {
   kCreateUser,
   kCreateView,
   kDatabases,
-  kEngine,  // name.table: the engine; argument: STATUS, MUTEX, LOGS
+  kEngine,  // Uses name.table for the engine, and argument (STATUS, MUTEX or LOGS).
   kEngines,
   kErrors,
   kEvents,
@@ -117,36 +123,37 @@ enum class ShowKind : uint8_t {
   kVolumeStatus,
 };
 
+/// A SHOW statement. Only the members that apply to its ShowKind are set.
 struct ShowStatement : Statement {
   static constexpr Kind kKind = Kind::kShow;
   ShowStatement() : Statement(kKind) {}
 
   ShowKind show = ShowKind::kTables;
-  VariableScope scope = VariableScope::kSession;  // STATUS, VARIABLES
+  VariableScope scope = VariableScope::kSession;  // The scope of SHOW STATUS and SHOW VARIABLES.
   bool full = false;
   bool extended = false;
   bool if_not_exists = false;
-  std::string_view schema;     // FROM db
-  TableName name;              // the object of SHOW COLUMNS, INDEX, CREATE …
-  Expression* like = nullptr;  // a string Literal
+  std::string_view schema;  // The database given with FROM or IN.
+  TableName name;  // The object of SHOW COLUMNS, SHOW INDEX, SHOW CREATE and similar forms.
+  Expression* like = nullptr;  // The LIKE pattern as a string Literal, or null.
   Expression* where = nullptr;
   bool has_limit = false;
   Limit limit;
-  bool has_account = false;  // GRANTS FOR, CREATE USER
+  bool has_account = false;  // True for SHOW GRANTS FOR and SHOW CREATE USER.
   AccountName account;
   List<AccountName> using_roles;
   std::string_view argument;
-  List<std::string_view> profile_types;  // PROFILE: "cpu", "block io" …
-  uint64_t query_id = 0;                 // PROFILE FOR QUERY; 0: the last one
+  List<std::string_view> profile_types;  // The types of SHOW PROFILE, such as "block io".
+  uint64_t query_id = 0;  // The query in SHOW PROFILE FOR QUERY, or 0 for the most recent one.
 };
 
-/// DESCRIBE t [column or pattern]
+/// The statement DESCRIBE table [column | pattern].
 struct DescribeStatement : Statement {
   static constexpr Kind kKind = Kind::kDescribe;
   DescribeStatement() : Statement(kKind) {}
 
   TableName table;
-  std::string_view column;  // a name, or a LIKE pattern
+  std::string_view column;  // A column name or a LIKE pattern.
 };
 
 enum class ExplainFormat : uint8_t { kDefault, kTraditional, kJson, kTree };
@@ -157,7 +164,7 @@ struct ExplainStatement : Statement {
 
   bool analyze = false;
   ExplainFormat format = ExplainFormat::kDefault;
-  Statement* statement = nullptr;  // null: FOR CONNECTION
+  Statement* statement = nullptr;  // Null for EXPLAIN FOR CONNECTION.
   Expression* connection = nullptr;
 };
 
@@ -177,11 +184,11 @@ struct KillStatement : Statement {
 };
 
 enum class FlushKind : uint8_t {
-  kTables,  // tables, with_read_lock, for_export
+  kTables,  // Uses tables, with_read_lock and for_export.
   kPrivileges,
   kStatus,
   kHosts,
-  kLogs,  // ERROR, SLOW, GENERAL, ENGINE, RELAY, BINARY and plain LOGS
+  kLogs,  // FLUSH LOGS, and its ERROR, SLOW, GENERAL, ENGINE, RELAY and BINARY forms.
   kUserResources,
   kOptimizerCosts,
 };
@@ -199,7 +206,7 @@ struct FlushStatement : Statement {
 
 enum class MaintainKind : uint8_t { kAnalyze, kCheck, kChecksum, kOptimize, kRepair };
 
-/// ANALYZE | CHECK | CHECKSUM | OPTIMIZE | REPAIR TABLE
+/// The statement ANALYZE, CHECK, CHECKSUM, OPTIMIZE or REPAIR TABLE.
 struct MaintainTableStatement : Statement {
   static constexpr Kind kKind = Kind::kMaintainTable;
   MaintainTableStatement() : Statement(kKind) {}
@@ -221,19 +228,21 @@ struct MaintainTableStatement : Statement {
   std::string_view histogram_data;
 };
 
+/// The IDENTIFIED or DISCARD OLD PASSWORD clause of an account.
 struct AuthOption {
-  std::string_view plugin;    // IDENTIFIED WITH
-  std::string_view password;  // BY '…'
-  std::string_view hash;      // AS '…'
+  std::string_view plugin;    // The plugin given with IDENTIFIED WITH.
+  std::string_view password;  // The password given with BY.
+  std::string_view hash;      // The authentication string given with AS.
   bool has_password = false;
   bool has_hash = false;
   bool random_password = false;
-  std::string_view current_password;  // REPLACE '…'
+  std::string_view current_password;  // The password given with REPLACE.
   bool has_current_password = false;
   bool retain_current = false;
   bool discard_old = false;
 };
 
+/// An account and its authentication clause in CREATE USER or ALTER USER.
 struct UserSpecification {
   AccountName account;
   bool has_auth = false;
@@ -243,7 +252,8 @@ struct UserSpecification {
 enum class TlsRequirement : uint8_t { kNotWritten, kNone, kSsl, kX509, kSpecified };
 enum class PasswordExpiry : uint8_t { kNotWritten, kNow, kDefault, kNever, kInterval };
 
-/// What CREATE USER and ALTER USER may say after the accounts. -1: not written.
+/// The options that follow the accounts in CREATE USER and ALTER USER. A number is -1 if its option
+/// was not specified.
 struct UserOptions {
   TlsRequirement tls = TlsRequirement::kNotWritten;
   std::string_view tls_cipher;
@@ -256,15 +266,15 @@ struct UserOptions {
   PasswordExpiry expiry = PasswordExpiry::kNotWritten;
   int64_t expiry_days = -1;
   bool password_history_written = false;
-  int64_t password_history = -1;  // -1: DEFAULT
+  int64_t password_history = -1;  // -1 for DEFAULT.
   bool password_reuse_written = false;
-  int64_t password_reuse_days = -1;  // -1: DEFAULT
+  int64_t password_reuse_days = -1;  // -1 for DEFAULT.
   bool require_current_written = false;
-  std::string_view require_current;  // "", DEFAULT, OPTIONAL
+  std::string_view require_current;  // "DEFAULT", "OPTIONAL" or empty.
   int64_t failed_login_attempts = -1;
   bool lock_time_written = false;
-  int64_t lock_time_days = -1;        // -1: UNBOUNDED
-  YesNo locked = YesNo::kNotWritten;  // ACCOUNT LOCK|UNLOCK
+  int64_t lock_time_days = -1;        // -1 for UNBOUNDED.
+  YesNo locked = YesNo::kNotWritten;  // kYes for ACCOUNT LOCK, kNo for ACCOUNT UNLOCK.
   bool has_comment = false;
   bool has_attribute = false;
   std::string_view comment_or_attribute;
@@ -285,7 +295,7 @@ struct AlterUserStatement : Statement {
   AlterUserStatement() : Statement(kKind) {}
 
   bool if_exists = false;
-  bool current_user_function = false;  // ALTER USER USER() IDENTIFIED BY …
+  bool current_user_function = false;  // True for ALTER USER USER().
   List<UserSpecification> users;
   bool has_default_role = false;
   RoleChoice default_role = RoleChoice::kNone;
@@ -329,8 +339,9 @@ struct DropRoleStatement : Statement {
   List<AccountName> roles;
 };
 
-/// A static privilege in upper case ("CREATE TEMPORARY TABLES"), or a dynamic one as written.
-/// In GRANT without ON the items are roles: `role` is set instead.
+/// A privilege or role in GRANT or REVOKE. `name` is in uppercase for a static privilege ("CREATE
+/// TEMPORARY TABLES") and as written for a dynamic one. In a statement without ON, the items are
+/// roles, which are given by `role`.
 struct PrivilegeItem {
   std::string_view name;
   bool is_dynamic = false;
@@ -341,29 +352,30 @@ struct PrivilegeItem {
 enum class GrantObject : uint8_t { kTable, kFunction, kProcedure };
 enum class GrantLevel : uint8_t {
   kGlobal,    // *.*
-  kDatabase,  // db.*, or * for the current one (schema empty)
-  kTable,     // [db.]t, or the routine
+  kDatabase,  // db.*, or * for the current database (the schema is then empty)
+  kTable,     // [db.]name, for a table or a routine
 };
 
 struct GrantStatement : Statement {
   static constexpr Kind kKind = Kind::kGrant;
   GrantStatement() : Statement(kKind) {}
 
-  bool roles = false;  // GRANT role TO user
-  bool proxy = false;  // GRANT PROXY ON account TO …
-  bool all = false;    // ALL [PRIVILEGES]
+  bool roles = false;  // True for GRANT role TO user.
+  bool proxy = false;  // True for GRANT PROXY ON account TO user.
+  bool all = false;    // True for GRANT ALL [PRIVILEGES].
   List<PrivilegeItem> privileges;
   GrantObject object = GrantObject::kTable;
   GrantLevel level = GrantLevel::kGlobal;
   TableName name;
   AccountName proxied;
   List<AccountName> grantees;
+  /// The authentication clause of each grantee, or null for one that has none.
   List<AuthOption*> grantee_auths;
   bool with_grant_option = false;
   bool with_admin_option = false;
   bool has_as = false;
   AccountName as_user;
-  RoleChoice as_choice = RoleChoice::kNone;  // WITH ROLE
+  RoleChoice as_choice = RoleChoice::kNone;  // The WITH ROLE clause.
   List<AccountName> as_roles;
 };
 
@@ -375,8 +387,8 @@ struct RevokeStatement : Statement {
   bool ignore_unknown_user = false;
   bool roles = false;
   bool proxy = false;
-  bool all = false;                   // ALL [PRIVILEGES] ON …
-  bool all_and_grant_option = false;  // ALL [PRIVILEGES], GRANT OPTION FROM
+  bool all = false;                   // True for REVOKE ALL [PRIVILEGES] ON.
+  bool all_and_grant_option = false;  // True for REVOKE ALL [PRIVILEGES], GRANT OPTION.
   List<PrivilegeItem> privileges;
   GrantObject object = GrantObject::kTable;
   GrantLevel level = GrantLevel::kGlobal;
@@ -385,8 +397,9 @@ struct RevokeStatement : Statement {
   List<AccountName> grantees;
 };
 
+/// An assignment in the SET clause of SIGNAL or RESIGNAL.
 struct SignalItem {
-  std::string_view name;  // MESSAGE_TEXT, MYSQL_ERRNO, …
+  std::string_view name;  // The condition item, such as MESSAGE_TEXT or MYSQL_ERRNO.
   Expression* value = nullptr;
 };
 
@@ -397,13 +410,14 @@ struct SignalStatement : Statement {
   bool resignal = false;
   bool has_sqlstate = false;
   std::string_view sqlstate;
-  std::string_view condition;  // a condition's name
+  std::string_view condition;  // The name of a declared condition, if one was given.
   List<SignalItem> items;
 };
 
+/// An assignment in GET DIAGNOSTICS.
 struct DiagnosticsItem {
-  Expression* target = nullptr;  // UserVariable or ColumnReference
-  std::string_view name;         // NUMBER, ROW_COUNT, MESSAGE_TEXT, …
+  Expression* target = nullptr;  // A UserVariable, or a Parameter for a stored program variable.
+  std::string_view name;         // The item to read, such as NUMBER, ROW_COUNT or MESSAGE_TEXT.
 };
 
 struct GetDiagnosticsStatement : Statement {
@@ -411,7 +425,7 @@ struct GetDiagnosticsStatement : Statement {
   GetDiagnosticsStatement() : Statement(kKind) {}
 
   bool stacked = false;
-  Expression* condition = nullptr;  // null: statement information
+  Expression* condition = nullptr;  // The condition number, or null for statement information.
   List<DiagnosticsItem> items;
 };
 
@@ -422,14 +436,15 @@ struct HelpStatement : Statement {
   std::string_view topic;
 };
 
+/// The fault to inject. The comments list the AlterSystemStatement members that apply.
 enum class SystemFault : uint8_t {
-  kCrash,           // target: INSTANCE, DISPATCHER, NODE
-  kReplicaFailure,  // percent, target (empty: ALL)
+  kCrash,           // target (INSTANCE, DISPATCHER or NODE)
+  kReplicaFailure,  // percent, target (empty for ALL)
   kDiskFailure,     // percent, place, index
   kDiskCongestion,  // percent, place, index, minimum_ms, maximum_ms
 };
 
-/// ALTER SYSTEM: Aurora's fault injection.
+/// The ALTER SYSTEM statement, which implements Aurora's fault injection queries.
 struct AlterSystemStatement : Statement {
   static constexpr Kind kKind = Kind::kAlterSystem;
   AlterSystemStatement() : Statement(kKind) {}
@@ -437,10 +452,11 @@ struct AlterSystemStatement : Statement {
   SystemFault fault = SystemFault::kCrash;
   std::string_view target;
   double percent = 0;
-  std::string_view place;  // DISK, NODE or empty
+  std::string_view place;  // "DISK", "NODE" or empty.
   uint64_t index = 0;
   double minimum_ms = 0;
   double maximum_ms = 0;
+  /// The duration of the fault, measured in `unit`.
   uint64_t quantity = 0;
   IntervalUnit unit = IntervalUnit::kSecond;
 };
@@ -450,13 +466,13 @@ struct ShutdownStatement : Statement {
   ShutdownStatement() : Statement(kKind) {}
 };
 
-/// RESET PERSIST [[IF EXISTS] name]
+/// The statement RESET PERSIST [[IF EXISTS] name].
 struct ResetPersistStatement : Statement {
   static constexpr Kind kKind = Kind::kResetPersist;
   ResetPersistStatement() : Statement(kKind) {}
 
   bool if_exists = false;
-  std::string_view name;  // empty: all
+  std::string_view name;  // The variable to reset, or empty for all variables.
 };
 
 struct RestartStatement : Statement {

@@ -1,4 +1,4 @@
-// The whole syntax tree.
+// Includes the definitions of all syntax tree nodes. See node.h for the conventions they share.
 #pragma once
 
 #include "core/sql/ast/admin.h"

@@ -1,11 +1,12 @@
-// Definitions: databases, tables, indexes, views.
+// Syntax tree nodes for DDL statements on databases, tables, indexes and views.
 #pragma once
 
 #include "core/sql/ast/statement.h"
 
 namespace sixfold::sql {
 
-/// CHARACTER SET, COLLATE, ENCRYPTION, READ ONLY of a database; empty: not written.
+/// The CHARACTER SET, COLLATE, ENCRYPTION and READ ONLY options of a database. A string is empty if
+/// its option was not specified.
 struct DatabaseOptions {
   std::string_view charset;
   std::string_view collation;
@@ -26,7 +27,7 @@ struct AlterDatabaseStatement : Statement {
   static constexpr Kind kKind = Kind::kAlterDatabase;
   AlterDatabaseStatement() : Statement(kKind) {}
 
-  std::string_view name;  // empty: the current database
+  std::string_view name;  // Empty for the current database.
   DatabaseOptions options;
 };
 
@@ -38,6 +39,7 @@ struct DropDatabaseStatement : Statement {
   std::string_view name;
 };
 
+/// The action in the ON DELETE or ON UPDATE clause of a foreign key.
 enum class ReferenceAction : uint8_t {
   kNotWritten,
   kRestrict,
@@ -47,16 +49,17 @@ enum class ReferenceAction : uint8_t {
   kSetDefault,
 };
 
+/// The REFERENCES clause of a foreign key.
 struct ForeignKeyReference {
   TableName table;
-  List<std::string_view> columns;  // may be empty
-  std::string_view match;          // FULL, PARTIAL, SIMPLE
+  List<std::string_view> columns;  // Empty if no columns were listed.
+  std::string_view match;          // "FULL", "PARTIAL", "SIMPLE" or empty.
   ReferenceAction on_delete = ReferenceAction::kNotWritten;
   ReferenceAction on_update = ReferenceAction::kNotWritten;
 };
 
 struct CheckConstraint {
-  std::string_view name;  // empty: to be generated
+  std::string_view name;  // Empty if a name is to be generated.
   Expression* expression = nullptr;
   bool enforced = true;
   bool enforced_written = false;
@@ -65,16 +68,16 @@ struct CheckConstraint {
 enum class GeneratedKind : uint8_t { kNone, kVirtual, kStored };
 enum class ColumnKey : uint8_t { kNone, kKey, kUnique, kPrimary };
 
-/// A column's type and attributes, as in CREATE TABLE and ALTER TABLE.
+/// A column's name, type and attributes in CREATE TABLE or ALTER TABLE.
 struct ColumnDefinition {
   std::string_view name;
   TypeSyntax type;
-  YesNo nullable = YesNo::kNotWritten;  // kNo: NOT NULL
-  /// A Literal (perhaps negated), a function now(), or an expression in parentheses
-  /// (default_is_expression). Null: none written.
+  YesNo nullable = YesNo::kNotWritten;  // kNo means NOT NULL.
+  /// The default value, or null if none was specified. It is a possibly negated Literal, a call of
+  /// now(), or, if `default_is_expression` is set, an expression that was written in parentheses.
   Expression* default_value = nullptr;
   bool default_is_expression = false;
-  Expression* on_update = nullptr;  // now([n])
+  Expression* on_update = nullptr;  // The now() call of ON UPDATE, or null.
   bool auto_increment = false;
   ColumnKey key = ColumnKey::kNone;
   std::string_view comment;
@@ -83,44 +86,45 @@ struct ColumnDefinition {
   Expression* generated_as = nullptr;
   bool invisible = false;
   bool visibility_written = false;
-  std::string_view column_format;  // FIXED, DYNAMIC, DEFAULT
-  std::string_view storage;        // DISK, MEMORY, DEFAULT
+  std::string_view column_format;  // "FIXED", "DYNAMIC", "DEFAULT" or empty.
+  std::string_view storage;        // "DISK", "MEMORY", "DEFAULT" or empty.
   std::string_view engine_attribute;
   std::string_view secondary_engine_attribute;
   bool has_srid = false;
   uint32_t srid = 0;
   List<CheckConstraint*> checks;
-  ForeignKeyReference* references = nullptr;  // parsed and ignored, as MySQL does
+  ForeignKeyReference* references = nullptr;  // Parsed but ignored, as in MySQL.
   SourceSpan span;
 };
 
 /// One part of a key: a column with an optional prefix length, or an expression.
 struct KeyPart {
   std::string_view column;
-  Expression* expression = nullptr;  // (expr): functional key part
-  uint32_t prefix_length = 0;        // 0: whole column
+  Expression* expression = nullptr;  // The expression of a functional key part, or null.
+  uint32_t prefix_length = 0;        // 0 if the whole column is indexed.
   bool descending = false;
-  bool order_written = false;  // ASC or DESC
+  bool order_written = false;  // True if ASC or DESC was specified.
 };
 
 enum class KeyType : uint8_t { kIndex, kUnique, kPrimary, kFulltext, kSpatial, kForeign };
 enum class KeyAlgorithm : uint8_t { kNotWritten, kBtree, kHash, kRtree };
 
+/// The definition of an index or a foreign key.
 struct KeyDefinition {
   KeyType type = KeyType::kIndex;
-  std::string_view name;             // index name; empty: to be generated
-  bool has_constraint_name = false;  // CONSTRAINT [symbol]
+  std::string_view name;             // The index name, or empty if one is to be generated.
+  bool has_constraint_name = false;  // True if CONSTRAINT [symbol] was specified.
   std::string_view constraint_name;
   KeyAlgorithm algorithm = KeyAlgorithm::kNotWritten;
   List<KeyPart> parts;
   uint64_t key_block_size = 0;
-  std::string_view parser;  // WITH PARSER
+  std::string_view parser;  // The full-text parser given with WITH PARSER.
   std::string_view comment;
   bool invisible = false;
   bool visibility_written = false;
   std::string_view engine_attribute;
   std::string_view secondary_engine_attribute;
-  ForeignKeyReference* references = nullptr;  // kForeign
+  ForeignKeyReference* references = nullptr;  // Set only for kForeign.
 };
 
 enum class TableOptionKind : uint8_t {
@@ -157,22 +161,24 @@ enum class TableOptionKind : uint8_t {
   kStartTransaction,
 };
 
+/// A table option in CREATE TABLE or ALTER TABLE.
 struct TableOption {
   TableOptionKind kind = TableOptionKind::kEngine;
-  std::string_view text;    // names and strings
-  uint64_t integer = 0;     // numbers
-  bool is_default = false;  // = DEFAULT
-  List<TableName> tables;   // UNION
+  std::string_view text;    // The value of an option that takes a name or a string.
+  uint64_t integer = 0;     // The value of a numeric option.
+  bool is_default = false;  // True if the value is DEFAULT.
+  List<TableName> tables;   // The tables of the UNION option.
 };
 
 enum class PartitionMethod : uint8_t { kHash, kKey, kRange, kRangeColumns, kList, kListColumns };
 
+/// The definition of one partition or subpartition.
 struct PartitionDefinition {
   std::string_view name;
   bool has_values = false;
-  bool less_than = false;           // VALUES LESS THAN, else VALUES IN
-  bool less_than_maxvalue = false;  // VALUES LESS THAN MAXVALUE
-  /// The value tuples; a null item is MAXVALUE.
+  bool less_than = false;           // True for VALUES LESS THAN, false for VALUES IN.
+  bool less_than_maxvalue = false;  // True for VALUES LESS THAN MAXVALUE.
+  /// The value tuples. A null item stands for MAXVALUE.
   List<RowExpression*> values;
   std::string_view engine;
   std::string_view comment;
@@ -184,12 +190,13 @@ struct PartitionDefinition {
   List<PartitionDefinition*> subpartitions;
 };
 
+/// A PARTITION BY clause.
 struct PartitionClause {
   PartitionMethod method = PartitionMethod::kHash;
   bool linear = false;
   uint64_t key_algorithm = 0;
-  Expression* expression = nullptr;  // HASH, RANGE, LIST
-  List<std::string_view> columns;    // KEY, RANGE COLUMNS, LIST COLUMNS
+  Expression* expression = nullptr;  // The expression of HASH, RANGE or LIST.
+  List<std::string_view> columns;    // The columns of KEY, RANGE COLUMNS or LIST COLUMNS.
   uint64_t partitions = 0;
   bool has_subpartitions = false;
   bool subpartition_by_key = false;
@@ -199,6 +206,7 @@ struct PartitionClause {
   List<std::string_view> subpartition_columns;
   uint64_t subpartitions = 0;
   List<PartitionDefinition*> definitions;
+  /// The source text of the whole clause.
   std::string_view text;
 };
 
@@ -209,25 +217,26 @@ struct CreateTableStatement : Statement {
   bool temporary = false;
   bool if_not_exists = false;
   TableName name;
-  bool is_like = false;  // CREATE TABLE … LIKE
+  bool is_like = false;  // True for CREATE TABLE ... LIKE.
   TableName like;
   List<ColumnDefinition*> columns;
-  List<KeyDefinition*> keys;  // with foreign keys
+  List<KeyDefinition*> keys;  // The indexes and foreign keys.
   List<CheckConstraint*> checks;
   List<TableOption> options;
   PartitionClause* partitioning = nullptr;
   DuplicateHandling duplicates = DuplicateHandling::kError;
-  QueryExpression* query = nullptr;  // [AS] SELECT
+  QueryExpression* query = nullptr;  // The query of CREATE TABLE ... SELECT, or null.
 };
 
+/// The operation of one ALTER TABLE item. The comments list the AlterItem members that apply.
 enum class AlterAction : uint8_t {
-  kAddColumn,              // column, position
-  kAddColumns,             // ADD (a INT, b INT, KEY …): columns, keys, checks
-  kChangeColumn,           // old_name, column, position
-  kModifyColumn,           // column, position
+  kAddColumn,              // column, first, after
+  kAddColumns,             // columns, keys, checks; written as ADD (a INT, b INT, KEY ...)
+  kChangeColumn,           // old_name, column, first, after
+  kModifyColumn,           // column, first, after
   kDropColumn,             // old_name
-  kAlterColumnDefault,     // old_name, default_value (null: DROP DEFAULT)
-  kAlterColumnVisibility,  // old_name, flag = visible
+  kAlterColumnDefault,     // old_name, default_value (null for DROP DEFAULT)
+  kAlterColumnVisibility,  // old_name, flag (true for VISIBLE)
   kRenameColumn,           // old_name, new_name
   kAddKey,                 // key
   kAddCheck,               // check
@@ -236,31 +245,34 @@ enum class AlterAction : uint8_t {
   kDropForeignKey,        // old_name
   kDropCheck,             // old_name
   kDropConstraint,        // old_name
-  kAlterCheck,            // old_name, flag = enforced
-  kAlterIndexVisibility,  // old_name, flag = visible
+  kAlterCheck,            // old_name, flag (true for ENFORCED)
+  kAlterIndexVisibility,  // old_name, flag (true for VISIBLE)
   kRenameKey,             // old_name, new_name
   kRenameTable,           // table
   kOption,                // option
-  kConvertCharset,        // charset (empty: DEFAULT), collation
+  kConvertCharset,        // charset (empty for DEFAULT), collation
   kOrderBy,               // order_by
   kEnableKeys,
   kDisableKeys,
   kDiscardTablespace,
   kImportTablespace,
   kForce,
-  kWithValidation,  // flag: WITH, not WITHOUT
+  kWithValidation,  // flag (true for WITH, false for WITHOUT)
   kPartitionBy,     // partitioning
   kRemovePartitioning,
   kAddPartition,         // partition_definitions, partition_count
   kDropPartition,        // partitions
-  kTruncatePartition,    // partitions
+  kTruncatePartition,    // partitions, all_partitions
   kCoalescePartition,    // partition_count
   kReorganizePartition,  // partitions, partition_definitions
-  kExchangePartition,    // partitions, table, flag: WITH VALIDATION
-  kMaintainPartition,    // new_name: ANALYZE, CHECK, OPTIMIZE, REBUILD, REPAIR, DISCARD, IMPORT
-  kSecondaryLoad,        // flag: LOAD, not UNLOAD
+  kExchangePartition,    // partitions, table, flag (true for WITH VALIDATION)
+  /// partitions, all_partitions, new_name (the operation: ANALYZE, CHECK, OPTIMIZE, REBUILD,
+  /// REPAIR, DISCARD or IMPORT)
+  kMaintainPartition,
+  kSecondaryLoad,  // flag (true for SECONDARY_LOAD, false for SECONDARY_UNLOAD)
 };
 
+/// One operation of an ALTER TABLE statement. See AlterAction for the members that each one uses.
 struct AlterItem {
   AlterAction action = AlterAction::kForce;
   std::string_view old_name;
@@ -343,7 +355,7 @@ struct DropIndexStatement : Statement {
   static constexpr Kind kKind = Kind::kDropIndex;
   DropIndexStatement() : Statement(kKind) {}
 
-  std::string_view name;  // "PRIMARY" for the primary key
+  std::string_view name;  // The index name, which is "PRIMARY" for the primary key.
   TableName table;
   DdlAlgorithm algorithm = DdlAlgorithm::kNotWritten;
   DdlLock lock = DdlLock::kNotWritten;
@@ -353,7 +365,7 @@ enum class ViewAlgorithm : uint8_t { kNotWritten, kUndefined, kMerge, kTempTable
 enum class SqlSecurity : uint8_t { kNotWritten, kDefiner, kInvoker };
 enum class ViewCheckOption : uint8_t { kNone, kLocal, kCascaded };
 
-/// CREATE [OR REPLACE] VIEW and ALTER VIEW.
+/// The statement CREATE [OR REPLACE] VIEW or ALTER VIEW.
 struct CreateViewStatement : Statement {
   static constexpr Kind kKind = Kind::kCreateView;
   CreateViewStatement() : Statement(kKind) {}

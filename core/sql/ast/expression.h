@@ -1,8 +1,17 @@
-// Expressions. Forms which MySQL itself treats as another spelling of one operation are one node
-// here: DATE_ADD/ADDDATE/TIMESTAMPADD/`+ INTERVAL` are DateArithmetic; POSITION(a IN b) is the
-// function locate; SUBSTRING, SUBSTR and MID are substr; `->` is json_extract and `->>` is
-// json_unquote(json_extract()); REGEXP and RLIKE are regexp_like; CURRENT_TIMESTAMP, LOCALTIME
-// and LOCALTIMESTAMP are now; `a != b` is <>; unary plus vanishes.
+// Syntax tree nodes for expressions.
+//
+// Forms that MySQL treats as different spellings of one operation produce the same node:
+//
+//   Written as                                      Parsed as
+//   DATE_ADD, ADDDATE, TIMESTAMPADD, + INTERVAL     DateArithmetic
+//   POSITION(a IN b)                                locate()
+//   SUBSTRING, SUBSTR, MID                          substr()
+//   ->                                              json_extract()
+//   ->>                                             json_unquote(json_extract())
+//   REGEXP, RLIKE                                   regexp_like()
+//   CURRENT_TIMESTAMP, LOCALTIME, LOCALTIMESTAMP    now()
+//   a != b                                          a <> b
+//   +a                                              a
 #pragma once
 
 #include "core/sql/ast/node.h"
@@ -13,6 +22,7 @@ struct QueryExpression;
 struct WindowSpecification;
 struct OrderItem;
 
+/// The base of all expression nodes. Use As() or TryAs() to cast it according to `kind`.
 struct Expression {
   enum class Kind : uint8_t {
     kLiteral,
@@ -57,19 +67,20 @@ struct Expression {
   SourceSpan span;
 };
 
+/// The type of a literal. The comments say which Literal member holds the value.
 enum class LiteralType : uint8_t {
   kNull,
   kTrue,
   kFalse,
-  kInteger,    // `integer`; a value over 2^63-1 is unsigned
-  kDecimal,    // `text` as written: 1.5, or an integer that does not fit 64 bits
-  kFloat,      // `text` as written, with an exponent
-  kString,     // `text` decoded
-  kHex,        // x'..' or 0x..: `text` holds the bytes
-  kBit,        // b'..' or 0b..: `text` holds the bytes
-  kDate,       // DATE '..'
-  kTime,       // TIME '..'
-  kTimestamp,  // TIMESTAMP '..'
+  kInteger,    // `integer`; the value is unsigned if it exceeds 2^63-1.
+  kDecimal,    // `text`, as written: a number such as 1.5, or an integer too large for 64 bits.
+  kFloat,      // `text`, as written: a number with an exponent.
+  kString,     // `text`, with escapes decoded.
+  kHex,        // `text`, the bytes of x'...' or 0x...
+  kBit,        // `text`, the bytes of b'...' or 0b...
+  kDate,       // `text`, the string in DATE '...'.
+  kTime,       // `text`, the string in TIME '...'.
+  kTimestamp,  // `text`, the string in TIMESTAMP '...'.
 };
 
 struct Literal : Expression {
@@ -79,26 +90,32 @@ struct Literal : Expression {
   LiteralType type = LiteralType::kNull;
   uint64_t integer = 0;
   std::string_view text;
-  uint32_t first_bytes = UINT32_MAX;  // of 'a' 'b' those of 'a', which are its name
-  /// The character set of _utf8mb4'..' ("utf8mb4"), "utf8mb3" for N'..'; empty without introducer.
+  /// The length in bytes of the first string if adjacent strings are concatenated ('a' 'b'). Only
+  /// that part is used as the column name.
+  uint32_t first_bytes = UINT32_MAX;
+  /// The character set of the introducer: "utf8mb4" for _utf8mb4'...' and "utf8mb3" for N'...'.
+  /// Empty if there is no introducer.
   std::string_view introducer;
-  /// {d '…'}, {t '…'}, {ts '…'}: a text where it is no such value, which DATE '…' refuses.
+  /// True for the ODBC forms {d '...'}, {t '...'} and {ts '...'}. An invalid value in these forms
+  /// is treated as a string, whereas DATE '...' raises an error.
   bool is_odbc = false;
 };
 
-/// `?`, or a literal of the text that is a parameter of the cached plan (parameterize.h); ordinals
-/// count from 0 in text order. In the body of a stored program: one of its variables, by its slot.
+/// A value that is supplied at execution time. It is one of the following:
+/// - a `?` placeholder, or a literal that the plan cache has parameterized (see parameterize.h),
+///   where `ordinal` counts from 0 in the order of the text;
+/// - a variable of a stored program, where `ordinal` is the variable's slot.
 struct Parameter : Expression {
   static constexpr Kind kKind = Kind::kParameter;
   Parameter() : Expression(kKind) {}
 
   uint32_t ordinal = 0;
-  /// The literal that stands there: gives the parameter's type. Null for `?`.
+  /// The parameterized literal, which determines the parameter's type. Null otherwise.
   Literal* literal = nullptr;
-  std::string_view variable;  // its name; empty for `?` and literals
+  std::string_view variable;  // The name of a stored program variable; otherwise empty.
 };
 
-/// [[schema.]table.]column
+/// A column name of the form [[schema.]table.]column.
 struct ColumnReference : Expression {
   static constexpr Kind kKind = Kind::kColumnReference;
   ColumnReference() : Expression(kKind) {}
@@ -108,7 +125,7 @@ struct ColumnReference : Expression {
   std::string_view column;
 };
 
-/// `*`, `t.*`, `db.t.*`: only a select item.
+/// The wildcard `*`, `t.*` or `db.t.*`. It occurs only as a select item.
 struct Wildcard : Expression {
   static constexpr Kind kKind = Kind::kWildcard;
   Wildcard() : Expression(kKind) {}
@@ -117,7 +134,7 @@ struct Wildcard : Expression {
   std::string_view table;
 };
 
-/// @name
+/// A reference to the user variable @name.
 struct UserVariable : Expression {
   static constexpr Kind kKind = Kind::kUserVariable;
   UserVariable() : Expression(kKind) {}
@@ -125,7 +142,7 @@ struct UserVariable : Expression {
   std::string_view name;
 };
 
-/// @name := value
+/// The assignment @name := value.
 struct UserVariableAssignment : Expression {
   static constexpr Kind kKind = Kind::kUserVariableAssignment;
   UserVariableAssignment() : Expression(kKind) {}
@@ -136,13 +153,13 @@ struct UserVariableAssignment : Expression {
 
 enum class VariableScope : uint8_t { kDefault, kGlobal, kSession, kPersist, kPersistOnly };
 
-/// @@[scope.][base.]name
+/// A system variable of the form @@[scope.][base.]name.
 struct SystemVariable : Expression {
   static constexpr Kind kKind = Kind::kSystemVariable;
   SystemVariable() : Expression(kKind) {}
 
   VariableScope scope = VariableScope::kDefault;
-  std::string_view base;  // key cache or component name
+  std::string_view base;  // The name of a key cache or component, if any.
   std::string_view name;
 };
 
@@ -175,7 +192,7 @@ enum class BinaryOperator : uint8_t {
   kBitXor,
   kShiftLeft,
   kShiftRight,
-  kXor,  // logical
+  kXor,  // Logical XOR.
   kSoundsLike,
   kMemberOf,  // left MEMBER OF (right)
 };
@@ -189,7 +206,7 @@ struct Binary : Expression {
   Expression* right = nullptr;
 };
 
-/// AND or OR over two or more operands: `a AND b AND c` is one node.
+/// An AND or OR with two or more operands. `a AND b AND c` is a single node.
 struct Logical : Expression {
   static constexpr Kind kKind = Kind::kLogical;
   Logical() : Expression(kKind) {}
@@ -200,6 +217,7 @@ struct Logical : Expression {
 
 enum class TruthTest : uint8_t { kNull, kTrue, kFalse, kUnknown };
 
+/// The test IS [NOT] NULL, TRUE, FALSE or UNKNOWN.
 struct IsTest : Expression {
   static constexpr Kind kKind = Kind::kIsTest;
   IsTest() : Expression(kKind) {}
@@ -243,7 +261,7 @@ struct Like : Expression {
 
   Expression* operand = nullptr;
   Expression* pattern = nullptr;
-  Expression* escape = nullptr;  // null: the default, backslash
+  Expression* escape = nullptr;  // Null for the default escape character, the backslash.
   bool negated = false;
 };
 
@@ -256,9 +274,9 @@ struct Case : Expression {
   static constexpr Kind kKind = Kind::kCase;
   Case() : Expression(kKind) {}
 
-  Expression* operand = nullptr;  // CASE operand WHEN …; may be null
+  Expression* operand = nullptr;  // The operand in CASE operand WHEN, or null for a searched CASE.
   List<CaseBranch> branches;
-  Expression* otherwise = nullptr;  // may be null
+  Expression* otherwise = nullptr;  // The ELSE result, or null.
 };
 
 struct Exists : Expression {
@@ -276,7 +294,7 @@ struct Subquery : Expression {
   QueryExpression* query = nullptr;
 };
 
-/// left op ANY|ALL (query)
+/// A quantified comparison: left op {ANY | ALL} (query).
 struct Quantified : Expression {
   static constexpr Kind kKind = Kind::kQuantified;
   Quantified() : Expression(kKind) {}
@@ -287,7 +305,7 @@ struct Quantified : Expression {
   QueryExpression* query = nullptr;
 };
 
-/// ROW(a, b) or (a, b)
+/// A row constructor: ROW(a, b) or (a, b).
 struct RowExpression : Expression {
   static constexpr Kind kKind = Kind::kRow;
   RowExpression() : Expression(kKind) {}
@@ -303,19 +321,22 @@ struct Collate : Expression {
   std::string_view collation;
 };
 
-/// Any function that is not an aggregate, window function or form of its own below.
+/// A call of a function that is not an aggregate or window function and has no node type of its
+/// own.
 struct FunctionCall : Expression {
   static constexpr Kind kKind = Kind::kFunctionCall;
   FunctionCall() : Expression(kKind) {}
 
-  std::string_view schema;  // a stored function called by db.name
-  /// Lower case, canonical (see the top of this file). `count`(a) and count (a), which MySQL takes
-  /// for stored functions, have the backticks in it: no built-in matches.
+  std::string_view schema;  // The database of a stored function that is called as db.name().
+  /// The canonical name in lowercase (see the top of this file). MySQL treats `count`(a) and count
+  /// (a) as calls of a stored function. For such calls the name includes backticks, so that it
+  /// matches no built-in function.
   std::string_view name;
-  std::string_view written_name;  // as written, for messages
+  std::string_view written_name;  // The name as written, for use in messages.
   List<Expression*> arguments;
-  std::string_view using_charset;  // CHAR(… USING cs)
-  bool names_arguments = false;    // f(a AS b): only loadable functions see such names
+  std::string_view using_charset;  // The character set in CHAR(... USING charset).
+  /// True if an argument has an alias, as in f(a AS b), which is valid only for loadable functions.
+  bool names_arguments = false;
 };
 
 enum class AggregateFunction : uint8_t {
@@ -337,7 +358,7 @@ enum class AggregateFunction : uint8_t {
   kAnyValue,
   kGrouping,  // GROUPING(a, …)
   kStCollect,
-  // Only with OVER:
+  // The remaining functions require an OVER clause.
   kRowNumber,
   kRank,
   kDenseRank,
@@ -351,19 +372,19 @@ enum class AggregateFunction : uint8_t {
   kNthValue,
 };
 
-/// Aggregates and window functions.
+/// A call of an aggregate function or a window function.
 struct AggregateCall : Expression {
   static constexpr Kind kKind = Kind::kAggregateCall;
   AggregateCall() : Expression(kKind) {}
 
   AggregateFunction function = AggregateFunction::kCount;
   bool distinct = false;
-  bool star = false;  // COUNT(*)
+  bool star = false;  // True for COUNT(*).
   List<Expression*> arguments;
-  List<OrderItem> order_by;          // GROUP_CONCAT
-  std::string_view separator = ",";  // GROUP_CONCAT
+  List<OrderItem> order_by;          // Used only by GROUP_CONCAT.
+  std::string_view separator = ",";  // Used only by GROUP_CONCAT.
   bool respect_nulls_written = false;
-  WindowSpecification* over = nullptr;  // null: an aggregate
+  WindowSpecification* over = nullptr;  // The OVER clause, or null for a plain aggregate.
 };
 
 enum class TypeKeyword : uint8_t {
@@ -376,8 +397,8 @@ enum class TypeKeyword : uint8_t {
   kDouble,
   kDecimal,
   kBit,
-  kBool,    // TINYINT(1)
-  kSerial,  // BIGINT UNSIGNED NOT NULL AUTO_INCREMENT UNIQUE
+  kBool,    // A synonym for TINYINT(1).
+  kSerial,  // A synonym for BIGINT UNSIGNED NOT NULL AUTO_INCREMENT UNIQUE.
   kDate,
   kTime,
   kDateTime,
@@ -406,37 +427,40 @@ enum class TypeKeyword : uint8_t {
   kMultiLineString,
   kMultiPolygon,
   kGeometryCollection,
-  // Only in CAST:
+  // The remaining types occur only in CAST.
   kSigned,
   kUnsigned,
 };
 
-/// A column's or CAST's type as written.
+/// The data type of a column or a CAST, as written.
 struct TypeSyntax {
   TypeKeyword keyword = TypeKeyword::kInt;
-  int64_t length = -1;    // -1: not written. Fractional digits for TIME, DATETIME, TIMESTAMP
-  int32_t decimals = -1;  // -1: not written
+  /// The length or precision, or -1 if not specified. For TIME, DATETIME and TIMESTAMP, this is the
+  /// number of fractional digits.
+  int64_t length = -1;
+  int32_t decimals = -1;  // The scale, or -1 if not specified.
   bool is_unsigned = false;
   bool zerofill = false;
-  bool binary = false;              // the BINARY attribute of a string type: the _bin collation
-  bool national = false;            // NCHAR, NVARCHAR: utf8mb3
-  bool array = false;               // CAST(… AS type ARRAY)
-  std::string_view charset;         // "binary" for CHARACTER SET BINARY
-  std::string_view collation;       // COLLATE
-  List<std::string_view> elements;  // ENUM, SET
+  /// True for the BINARY attribute of a string type, which selects the _bin collation.
+  bool binary = false;
+  bool national = false;            // True for NCHAR and NVARCHAR, which use utf8mb3.
+  bool array = false;               // True for CAST(... AS type ARRAY).
+  std::string_view charset;         // The character set; "binary" for CHARACTER SET BINARY.
+  std::string_view collation;       // The name given with COLLATE.
+  List<std::string_view> elements;  // The members of an ENUM or SET.
 };
 
-/// CAST(operand AS type), CONVERT(operand, type), BINARY operand
+/// The expression CAST(operand AS type), CONVERT(operand, type) or BINARY operand.
 struct Cast : Expression {
   static constexpr Kind kKind = Kind::kCast;
   Cast() : Expression(kKind) {}
 
   Expression* operand = nullptr;
   TypeSyntax type;
-  Expression* at_time_zone = nullptr;  // CAST(ts AT TIME ZONE '+00:00' AS DATETIME)
+  Expression* at_time_zone = nullptr;  // The zone in CAST(ts AT TIME ZONE '+00:00' AS DATETIME).
 };
 
-/// CONVERT(operand USING charset)
+/// The expression CONVERT(operand USING charset).
 struct ConvertUsing : Expression {
   static constexpr Kind kKind = Kind::kConvertUsing;
   ConvertUsing() : Expression(kKind) {}
@@ -484,11 +508,11 @@ struct Trim : Expression {
 
   TrimSide side = TrimSide::kBoth;
   bool side_written = false;
-  Expression* remove = nullptr;  // null: blanks
+  Expression* remove = nullptr;  // The string to remove, or null to remove spaces.
   Expression* operand = nullptr;
 };
 
-/// date + INTERVAL amount unit, and all its other spellings.
+/// The expression date {+ | -} INTERVAL amount unit, or an equivalent function such as DATE_ADD().
 struct DateArithmetic : Expression {
   static constexpr Kind kKind = Kind::kDateArithmetic;
   DateArithmetic() : Expression(kKind) {}
@@ -499,7 +523,7 @@ struct DateArithmetic : Expression {
   bool subtract = false;
 };
 
-/// TIMESTAMPDIFF(unit, from, to)
+/// The expression TIMESTAMPDIFF(unit, from, to).
 struct TimestampDiff : Expression {
   static constexpr Kind kKind = Kind::kTimestampDiff;
   TimestampDiff() : Expression(kKind) {}
@@ -509,7 +533,7 @@ struct TimestampDiff : Expression {
   Expression* to = nullptr;
 };
 
-/// WEIGHT_STRING(operand [AS CHAR(n) | AS BINARY(n)])
+/// The expression WEIGHT_STRING(operand [AS CHAR(n) | AS BINARY(n)]).
 struct WeightString : Expression {
   static constexpr Kind kKind = Kind::kWeightString;
   WeightString() : Expression(kKind) {}
@@ -517,7 +541,8 @@ struct WeightString : Expression {
   Expression* operand = nullptr;
   bool as_binary = false;
   int64_t length = -1;
-  int64_t result_length = -1;  // WEIGHT_STRING(operand, result_length, length, flags)
+  /// Set by the internal form WEIGHT_STRING(operand, result_length, length, flags); otherwise -1.
+  int64_t result_length = -1;
 };
 
 enum class MatchMode : uint8_t {
@@ -526,6 +551,7 @@ enum class MatchMode : uint8_t {
   kBoolean,
 };
 
+/// The full-text search expression MATCH (columns) AGAINST (...).
 struct MatchAgainst : Expression {
   static constexpr Kind kKind = Kind::kMatchAgainst;
   MatchAgainst() : Expression(kKind) {}
@@ -535,7 +561,7 @@ struct MatchAgainst : Expression {
   MatchMode mode = MatchMode::kNatural;
 };
 
-/// VALUES(column) in ON DUPLICATE KEY UPDATE
+/// The expression VALUES(column) in ON DUPLICATE KEY UPDATE.
 struct ValuesReference : Expression {
   static constexpr Kind kKind = Kind::kValuesReference;
   ValuesReference() : Expression(kKind) {}
@@ -543,23 +569,23 @@ struct ValuesReference : Expression {
   ColumnReference* column = nullptr;
 };
 
-/// DEFAULT, or DEFAULT(column)
+/// The keyword DEFAULT or the expression DEFAULT(column).
 struct Default : Expression {
   static constexpr Kind kKind = Kind::kDefault;
   Default() : Expression(kKind) {}
 
-  ColumnReference* column = nullptr;  // null: the keyword alone
+  ColumnReference* column = nullptr;  // Null for the keyword alone.
 };
 
 enum class JsonFallbackKind : uint8_t { kNotWritten, kNull, kError, kDefault };
 
-/// NULL | ERROR | DEFAULT literal, ON EMPTY or ON ERROR
+/// The action of an ON EMPTY or ON ERROR clause: NULL, ERROR or DEFAULT value.
 struct JsonFallback {
   JsonFallbackKind kind = JsonFallbackKind::kNotWritten;
   Expression* value = nullptr;
 };
 
-/// JSON_VALUE(document, path [RETURNING type] [… ON EMPTY] [… ON ERROR])
+/// The expression JSON_VALUE(document, path [RETURNING type] [... ON EMPTY] [... ON ERROR]).
 struct JsonValue : Expression {
   static constexpr Kind kKind = Kind::kJsonValue;
   JsonValue() : Expression(kKind) {}

@@ -1,8 +1,9 @@
-// Optimizer hints: /*+ NO_INDEX(t k) JOIN_ORDER(a, b) */ behind SELECT, INSERT, REPLACE, UPDATE or
-// DELETE (MySQL's manual, 8.9.3).
+// Syntax tree nodes for optimizer hints, such as /*+ NO_INDEX(t k) JOIN_ORDER(a, b) */, which
+// follow the keyword SELECT, INSERT, REPLACE, UPDATE or DELETE (MySQL manual, section 8.9.3).
 //
-// In the tree a hint is with the query block it is about, wherever it was written, and those about
-// the whole statement are with the statement. What was warned about is not in the tree.
+// A hint is stored in the query block that it applies to, regardless of where it was written. Hints
+// that apply to the whole statement are stored in the statement. Hints that caused a warning during
+// parsing are not stored.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace sixfold::sql {
 
-/// A hint and its NO_ form are of one kind.
+/// The kind of a hint. A hint and its NO_ form have the same kind.
 enum class HintKind : uint8_t {
   kBka,
   kBnl,
@@ -41,10 +42,14 @@ enum class HintKind : uint8_t {
   kSetVar,
 };
 
-/// What stands between the parentheses.
+/// The syntax of a hint's arguments.
 enum class HintShape : uint8_t {
-  kEachTable,   // [@block] [table, …]: one hint for each; none: for all of the block
-  kEachIndex,   // [@block] table [index, …]: one hint for each; none: for all of the table
+  /// [@block] [table, ...]: equivalent to one hint for each table. Without tables, the hint applies
+  /// to all tables of the block.
+  kEachTable,
+  /// [@block] table [index, ...]: equivalent to one hint for each index. Without indexes, the hint
+  /// applies to all indexes of the table.
+  kEachIndex,
   kIndexes,     // [@block] table [index, …]
   kTableOrder,  // [@block] [table, …]
   kBlock,       // [@block]
@@ -54,43 +59,52 @@ enum class HintShape : uint8_t {
   kAssignment,  // name = value
 };
 
+/// The name, kind and argument syntax of a hint.
 struct HintType {
   std::string_view name;
   HintKind kind;
   HintShape shape;
 
+  /// Returns true for the NO_ form of a hint.
   bool forbids() const { return name.starts_with("NO_"); }
 };
 
-/// table[@block]
+/// A table named in a hint, written as table[@block].
 struct HintedTable {
   std::string_view alias;
   std::string_view block;
 };
 
+/// One hint with its arguments.
 struct OptimizerHint {
   const HintType* type = nullptr;
-  std::string_view block;        // @block; in the tree, the name of the block that has the hint
-  List<HintedTable> tables;      // more than one in kTableOrder alone
-  List<std::string_view> names;  // indexes, strategies, or the name of a block, group or variable
-  std::string_view value;        // as an SQL literal
+  /// The query block named by @block. In a finished tree, this is the name of the block that holds
+  /// the hint.
+  std::string_view block;
+  /// The tables. In a finished tree, only kTableOrder hints have more than one.
+  List<HintedTable> tables;
+  /// The indexes or strategies, or the name of a query block, resource group or variable.
+  List<std::string_view> names;
+  std::string_view value;  // The value, as an SQL literal.
 
-  /// Empty: it is about no single one.
+  /// Returns the table that the hint applies to, or an empty string unless there is exactly one.
   std::string_view table() const { return tables.size() == 1 ? tables[0].alias : ""; }
 };
 
+/// The hints of one query block or statement.
 struct OptimizerHints {
   List<OptimizerHint> all;
 };
 
-/// The hint of that kind about the table, else the one about the whole block. Null: there is none,
-/// as where `hints` is null.
+/// Returns the hint of the given kind for `table` or, failing that, the one for the whole block.
+/// Returns null if there is neither or if `hints` is null.
 const OptimizerHint* FindHint(const OptimizerHints* hints, HintKind kind,
                               std::string_view table = {});
 
-/// As MySQL's warnings spell it, which can be parsed again.
+/// Returns the text of `hint` as it appears in MySQL's warnings. The text can be parsed again.
 std::string HintText(const OptimizerHint& hint);
-/// The text of warning 3128 about a table of the hint's block, or about an index of that table.
+/// Returns the message of the warning ER_UNRESOLVED_HINT_NAME (3128) for the hint's table or, if
+/// `index` is not empty, for that index of the table.
 std::string UnresolvedHintText(const OptimizerHint& hint, std::string_view index = {});
 
 }  // namespace sixfold::sql

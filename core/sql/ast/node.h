@@ -1,13 +1,13 @@
-// What all parts of the syntax tree share: arena lists, identifiers, source spans, checked casts.
+// Building blocks of the syntax tree: arena-allocated lists, names, source spans and checked casts.
 //
-// The tree is made of plain structs in an Arena: children are raw pointers that live as long as
-// the arena, strings are views into the arena or into the statement's text (the caller keeps the
-// text alive as long as the tree). Every struct is trivially destructible, so dropping a tree is
-// dropping its arena. After parsing nobody changes a tree: a prepared statement is resolved many
-// times from the same one.
+// The tree consists of plain structs allocated in an Arena. Children are raw pointers that stay
+// valid as long as the arena exists. Strings are views into the arena or into the statement text,
+// so the caller must keep the text alive as long as the tree. Every struct is trivially
+// destructible, and destroying the arena frees the tree. A tree is never modified after parsing,
+// because a prepared statement is bound many times from the same tree.
 //
-// Each family (Expression, QueryBody, TableReference, Statement) has an enum class Kind and each
-// struct of it a static kKind; As<T>() casts and checks.
+// Each node family (Expression, QueryBody, TableReference, Statement) has an enum class Kind, and
+// each struct in the family has a static kKind. As<T>() and TryAs<T>() use these to check casts.
 #pragma once
 
 #include <cstdint>
@@ -21,10 +21,11 @@
 
 namespace sixfold::sql {
 
-/// A growing array in an arena. Copies are shallow.
+/// A growable array that is allocated in an arena. Copying a List does not copy its elements.
 template <typename T>
 class List {
  public:
+  /// Appends `item`. This may move the elements, so earlier pointers to them become stale.
   void Add(Arena* arena, T item) {
     if (size_ == capacity_) Grow(arena);
     data_[size_++] = item;
@@ -55,19 +56,19 @@ class List {
   uint32_t capacity_ = 0;
 };
 
-/// Bytes [begin, end) of the text given to Parse().
+/// The byte range [begin, end) in the text that was passed to Parse().
 struct SourceSpan {
   uint32_t begin = 0;
   uint32_t end = 0;
 };
 
-/// [schema.]table; schema is empty where it was not written.
+/// A name of the form [schema.]table. `schema` is empty if it was not specified.
 struct TableName {
   std::string_view schema;
   std::string_view table;
 };
 
-/// 'user'@'host'; is_current is CURRENT_USER. Also used for roles.
+/// An account or role name of the form 'user'@'host'. `is_current` is true for CURRENT_USER.
 struct AccountName {
   std::string_view user;
   std::string_view host = "%";
@@ -75,17 +76,19 @@ struct AccountName {
   bool has_host = false;
 };
 
-/// What the parser warns about: syntax that is taken, but shall go.
+/// A warning raised during parsing, such as one for deprecated syntax.
 struct ParseWarning {
   ErrorCode code{};
   std::string_view message;
 };
 
+/// Casts `node` to T. Its kind must be T::kKind, which only debug builds check.
 template <typename T, typename Base>
 const T& As(const Base& node) {
   DCHECK(node.kind == T::kKind);
   return static_cast<const T&>(node);
 }
+/// Casts `node` to T. Returns null if `node` is null or of another kind.
 template <typename T, typename Base>
 const T* TryAs(const Base* node) {
   return node != nullptr && node->kind == T::kKind ? static_cast<const T*>(node) : nullptr;

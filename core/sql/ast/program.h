@@ -1,13 +1,14 @@
-// Stored programs: what the body of a procedure, function, trigger or event is made of.
+// Syntax tree nodes for stored programs: the bodies of procedures, functions, triggers and events.
 //
-// Every variable of a program has a slot: parameters first, then the local variables in the order
-// of their declaration, OLD's and NEW's columns and what CASE compares. A use of one inside a
-// statement is a Parameter with `variable` set and the slot as its ordinal, so statements bind
-// variables as they bind `?`. All names are resolved while parsing: labels to the statements they
-// name, cursors and conditions to what they were declared as.
+// Every variable of a program has a slot. The parameters come first. Local variables, columns of
+// OLD and NEW, and the operands of CASE statements follow in the order in which they appear. A
+// reference to a variable is a Parameter that has `variable` set and the slot as its ordinal, so a
+// statement binds variables in the same way as `?` placeholders. Labels, cursors and conditions are
+// resolved during parsing: a label to the statement that it names, and a cursor or condition to its
+// declaration.
 //
-// An expression that stands alone (a condition, a default, what SET assigns) is a DoStatement with
-// `gives_values`, which runs like any other statement.
+// A standalone expression, such as a condition, a default value or the value that SET assigns, is
+// wrapped in a DoStatement with `returns_values` set, and is executed like any other statement.
 #pragma once
 
 #include "core/sql/ast/ddl.h"
@@ -20,19 +21,23 @@ enum class ParameterMode : uint8_t { kIn, kOut, kInOut };
 enum class VariableKind : uint8_t {
   kParameter,
   kLocal,
-  kOldColumn,  // OLD.name of a trigger: its type is the column's
-  kNewColumn,
-  kCaseOperand,  // has the type of what it is given
+  kOldColumn,    // OLD.name in a trigger. It has the type of the column.
+  kNewColumn,    // NEW.name in a trigger. It has the type of the column.
+  kCaseOperand,  // The operand of a CASE statement. It has the type of its value.
 };
 
+/// The declaration of the variable in one slot.
 struct ProgramVariable {
   std::string_view name;
   VariableKind kind = VariableKind::kLocal;
   ParameterMode mode = ParameterMode::kIn;
   TypeSyntax type;
-  DoStatement* default_value = nullptr;  // what SET name = DEFAULT gives; null: NULL
-  bool assigned = false;                 // a column of NEW that the trigger sets
-  bool handed_out = false;               // … that it gives to a procedure, which may set it
+  DoStatement* default_value = nullptr;  // The DEFAULT value in its declaration, or null for NULL.
+  /// True if SET, SELECT ... INTO or GET DIAGNOSTICS assigns to the variable. Triggers use this to
+  /// find the columns of NEW that they modify.
+  bool assigned = false;
+  /// True if the variable is passed to a procedure, which may assign to it.
+  bool handed_out = false;
 };
 
 struct CursorDeclaration {
@@ -42,6 +47,7 @@ struct CursorDeclaration {
 
 enum class DataAccess : uint8_t { kContainsSql, kNoSql, kReadsSqlData, kModifiesSqlData };
 
+/// The characteristics clause of CREATE or ALTER for a procedure or function.
 struct RoutineCharacteristics {
   bool deterministic = false;
   DataAccess access = DataAccess::kContainsSql;
@@ -52,21 +58,24 @@ struct RoutineCharacteristics {
   bool has_comment = false;
 };
 
+/// A parsed procedure, function, trigger or event.
 struct Program {
   RoutineKind kind = RoutineKind::kProcedure;
-  List<ProgramVariable> variables;  // by slot
+  List<ProgramVariable> variables;  // Indexed by slot.
   uint32_t parameter_count = 0;
   List<CursorDeclaration> cursors;
-  TypeSyntax returns;  // functions
+  TypeSyntax returns;  // The return type of a function.
   RoutineCharacteristics characteristics;
   Statement* body = nullptr;
 
   SourceSpan body_span;
-  // As the catalog keeps them: what stood in /*! … */ belongs to the text, the marks do not.
-  std::string_view parameters_text;  // between the parentheses
+  // The source text as the catalog stores it. The markers of version comments (/*! ... */) are
+  // removed, but their content remains.
+  std::string_view parameters_text;  // The text between the parentheses.
   std::string_view body_text;
 
-  // What it contains, at any depth: functions and triggers may not do all of it.
+  // The kinds of statement that the body contains at any depth. Most of these are not allowed in
+  // functions and triggers.
   bool has_return = false;
   bool returns_rows = false;
   bool has_dynamic_sql = false;
@@ -76,11 +85,15 @@ struct Program {
   bool has_reset = false;
 };
 
-/// Throws 1336, 1415, 1422 or 1445 for a program with statements that a function or trigger (which
-/// `where` names) may not run, called by it or not.
+/// Checks that `program` may run as a function or trigger, or be called from one. `where` is
+/// "function" or "trigger" and appears in the message. Throws one of these errors otherwise:
+/// - ER_STMT_NOT_ALLOWED_IN_SF_OR_TRG (1336) for dynamic SQL, RESET or FLUSH;
+/// - ER_SP_NO_RETSET (1415) for a statement that returns a result set;
+/// - ER_SP_CANT_SET_AUTOCOMMIT (1445) for a statement that sets autocommit;
+/// - ER_COMMIT_NOT_ALLOWED_IN_SF_OR_TRG (1422) for a statement that ends the transaction.
 void RequireAllowedInFunction(const Program& program, std::string_view where);
 
-/// What a handler handles.
+/// A condition that a handler catches: an error number, an SQLSTATE or a class of conditions.
 struct ConditionValue {
   enum class Type : uint8_t { kNumber, kSqlState, kWarning, kNotFound, kException };
   Type type = Type::kNumber;
@@ -89,24 +102,27 @@ struct ConditionValue {
 };
 
 struct HandlerDeclaration {
+  /// True for an EXIT handler, false for a CONTINUE handler.
   bool exits = false;
   List<ConditionValue> conditions;
   Statement* body = nullptr;
 };
 
-/// DECLARE a, b type [DEFAULT value]: slots first … first + count - 1.
+/// The declaration DECLARE a, b type [DEFAULT value], whose variables occupy `count` consecutive
+/// slots starting at `first_slot`.
 struct VariableDeclaration {
   uint32_t first_slot = 0;
   uint32_t count = 0;
-  DoStatement* value = nullptr;  // null: NULL
+  DoStatement* value = nullptr;  // The initial value, or null for NULL.
 };
 
+/// A BEGIN ... END block with its declarations.
 struct BlockStatement : Statement {
   static constexpr Kind kKind = Kind::kBlock;
   BlockStatement() : Statement(kKind) {}
 
   List<VariableDeclaration> variables;
-  uint32_t first_cursor = 0;  // in Program::cursors
+  uint32_t first_cursor = 0;  // An index into Program::cursors.
   uint32_t cursor_count = 0;
   List<HandlerDeclaration> handlers;
   List<Statement*> statements;
@@ -117,13 +133,16 @@ struct ConditionalBranch {
   List<Statement*> statements;
 };
 
-/// IF, and CASE as a statement. CASE operand WHEN value compares with the slot of its operand.
+/// An IF or CASE statement. For CASE operand WHEN value, the operand is stored in `operand_slot`,
+/// and the condition of each branch compares that slot with the value.
 struct IfStatement : Statement {
   static constexpr Kind kKind = Kind::kIf;
   IfStatement() : Statement(kKind) {}
 
-  bool is_case = false;            // no branch and no ELSE: error 1339
-  DoStatement* operand = nullptr;  // CASE operand
+  /// True for CASE, which raises ER_SP_CASE_NOT_FOUND (1339) if no branch matches and there is no
+  /// ELSE.
+  bool is_case = false;
+  DoStatement* operand = nullptr;  // The operand of CASE, or null.
   uint32_t operand_slot = 0;
   List<ConditionalBranch> branches;
   bool has_else = false;
@@ -132,22 +151,23 @@ struct IfStatement : Statement {
 
 enum class LoopForm : uint8_t { kLoop, kWhile, kRepeat };
 
+/// A LOOP, WHILE or REPEAT statement.
 struct LoopStatement : Statement {
   static constexpr Kind kKind = Kind::kLoop;
   LoopStatement() : Statement(kKind) {}
 
   LoopForm form = LoopForm::kLoop;
-  DoStatement* condition = nullptr;  // WHILE condition, UNTIL condition
+  DoStatement* condition = nullptr;  // The WHILE or UNTIL condition; null for LOOP.
   List<Statement*> statements;
 };
 
-/// LEAVE and ITERATE.
+/// A LEAVE or ITERATE statement.
 struct JumpStatement : Statement {
   static constexpr Kind kKind = Kind::kJump;
   JumpStatement() : Statement(kKind) {}
 
   bool iterates = false;
-  const Statement* target = nullptr;  // the block or loop around it
+  const Statement* target = nullptr;  // The enclosing block or loop that the label names.
 };
 
 struct ReturnStatement : Statement {
@@ -159,13 +179,14 @@ struct ReturnStatement : Statement {
 
 enum class CursorAction : uint8_t { kOpen, kFetch, kClose };
 
+/// An OPEN, FETCH or CLOSE statement.
 struct CursorStatement : Statement {
   static constexpr Kind kKind = Kind::kCursor;
   CursorStatement() : Statement(kKind) {}
 
   CursorAction action = CursorAction::kOpen;
-  uint32_t cursor = 0;       // in Program::cursors
-  List<uint32_t> variables;  // slots FETCH fills
+  uint32_t cursor = 0;       // An index into Program::cursors.
+  List<uint32_t> variables;  // The slots that FETCH assigns to.
 };
 
 }  // namespace sixfold::sql

@@ -1,4 +1,4 @@
-// CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
+// The syntax tree node for CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@ struct ReferenceSystemStatement : Statement {
 
   bool drop = false;
   bool or_replace = false;
-  bool if_exists = false;  // of CREATE: IF NOT EXISTS
+  bool if_exists = false;  // True for IF EXISTS in DROP, or IF NOT EXISTS in CREATE.
   uint64_t srid = 0;
   std::optional<std::string_view> name, definition, organization, description;
   uint64_t organization_srid = 0;

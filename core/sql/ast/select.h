@@ -1,12 +1,14 @@
-// Queries: SELECT, TABLE, VALUES, set operations, table references.
+// Syntax tree nodes for queries: SELECT, TABLE, VALUES, set operations and table references.
 //
-// QueryExpression = [WITH …] body [ORDER BY …] [LIMIT …], with a body of
-//   QuerySpecification   SELECT … FROM … WHERE …
-//   SetOperation         left UNION|INTERSECT|EXCEPT right
-//   ParenthesizedQuery   ( QueryExpression ), kept where its parentheses carry a clause
+// A QueryExpression has the form [WITH ...] body [ORDER BY ...] [LIMIT ...]. Its body is one of:
+//
+//   QuerySpecification   SELECT ... FROM ... WHERE ...
+//   SetOperation         left {UNION | INTERSECT | EXCEPT} right
+//   ParenthesizedQuery   ( QueryExpression ), only if the inner query has clauses of its own
 //   TableStatementBody   TABLE t
-//   ValuesBody           VALUES ROW(…), …
-// ORDER BY and LIMIT of a single SELECT are those of its QueryExpression, never of the
+//   ValuesBody           VALUES ROW(...), ...
+//
+// The ORDER BY and LIMIT clauses of a single SELECT belong to its QueryExpression, never to the
 // QuerySpecification.
 #pragma once
 
@@ -22,8 +24,8 @@ struct OrderItem {
 };
 
 struct Limit {
-  Expression* count = nullptr;   // null: no limit
-  Expression* offset = nullptr;  // null: 0
+  Expression* count = nullptr;   // The maximum number of rows, or null for no limit.
+  Expression* offset = nullptr;  // The number of rows to skip, or null for none.
 };
 
 enum class FrameUnit : uint8_t { kRows, kRange };
@@ -34,17 +36,18 @@ enum class FrameBoundKind : uint8_t {
   kFollowing,
   kUnboundedFollowing,
 };
+/// The start or end of a window frame.
 struct FrameBound {
   FrameBoundKind kind = FrameBoundKind::kCurrentRow;
   Expression* offset = nullptr;
-  bool is_interval = false;  // INTERVAL offset unit
+  bool is_interval = false;  // True for INTERVAL offset unit.
   IntervalUnit unit = IntervalUnit::kDay;
 };
 
-/// OVER name is a WindowSpecification with only `base_name` set and is_reference true.
+/// A window definition. For OVER name, `is_reference` is true and only `base_name` is set.
 struct WindowSpecification {
-  std::string_view name;       // defined by the WINDOW clause
-  std::string_view base_name;  // the named window it builds on
+  std::string_view name;       // The name that the WINDOW clause gives to this window.
+  std::string_view base_name;  // The named window that this one refers to or extends.
   bool is_reference = false;
   List<Expression*> partition_by;
   List<OrderItem> order_by;
@@ -54,6 +57,7 @@ struct WindowSpecification {
   FrameBound frame_end;
 };
 
+/// The base of the nodes in a FROM clause. Use As() or TryAs() to cast it according to `kind`.
 struct TableReference {
   enum class Kind : uint8_t { kBase, kDerived, kJoin, kJsonTable };
   explicit TableReference(Kind k) : kind(k) {}
@@ -64,12 +68,14 @@ struct TableReference {
 
 enum class IndexHintKind : uint8_t { kUse, kForce, kIgnore };
 enum class IndexHintScope : uint8_t { kAll, kJoin, kOrderBy, kGroupBy };
+/// A USE INDEX, FORCE INDEX or IGNORE INDEX hint.
 struct IndexHint {
   IndexHintKind kind = IndexHintKind::kUse;
   IndexHintScope scope = IndexHintScope::kAll;
-  List<std::string_view> indexes;  // "PRIMARY" for the primary key
+  List<std::string_view> indexes;  // The index names; "PRIMARY" for the primary key.
 };
 
+/// A reference by name to a table, view or common table expression.
 struct BaseTable : TableReference {
   static constexpr Kind kKind = Kind::kBase;
   BaseTable() : TableReference(kKind) {}
@@ -80,6 +86,7 @@ struct BaseTable : TableReference {
   List<IndexHint> hints;
 };
 
+/// A subquery in a FROM clause.
 struct DerivedTable : TableReference {
   static constexpr Kind kKind = Kind::kDerived;
   DerivedTable() : TableReference(kKind) {}
@@ -92,7 +99,8 @@ struct DerivedTable : TableReference {
 
 enum class JoinType : uint8_t { kInner, kCross, kLeft, kRight, kStraight };
 
-/// A comma is a kCross join with from_comma. Inner joins without a condition are kInner.
+/// A join of two table references. A comma is a kCross join with `from_comma` set. JOIN and INNER
+/// JOIN are kInner even if they have no condition.
 struct JoinTable : TableReference {
   static constexpr Kind kKind = Kind::kJoin;
   JoinTable() : TableReference(kKind) {}
@@ -128,6 +136,7 @@ struct JsonTable : TableReference {
   std::string_view alias;
 };
 
+/// The base of the nodes that form the body of a query. See the top of this file.
 struct QueryBody {
   enum class Kind : uint8_t {
     kSpecification,
@@ -146,16 +155,18 @@ struct SelectItem {
   Expression* expression = nullptr;
   std::string_view alias;
   bool has_alias = false;
-  /// The result column's name by MySQL's rules: the alias, else the column's name, a string's
-  /// value, or the expression's source text without comments.
+  /// The name of the result column, following MySQL's rules. It is the alias if there is one.
+  /// Otherwise it is the name of the column, the value of a string literal, or the source text of
+  /// the expression without the markers of version comments.
   std::string_view name;
 };
 
+/// One SELECT query block, without its ORDER BY and LIMIT clauses.
 struct QuerySpecification : QueryBody {
   static constexpr Kind kKind = Kind::kSpecification;
   QuerySpecification() : QueryBody(kKind) {}
 
-  OptimizerHints* hints = nullptr;  // null: none
+  OptimizerHints* hints = nullptr;  // Null if the block has no hints.
   bool distinct = false;
   bool straight_join = false;
   bool high_priority = false;
@@ -165,7 +176,7 @@ struct QuerySpecification : QueryBody {
   bool sql_no_cache = false;
   bool sql_calc_found_rows = false;
   List<SelectItem> items;
-  TableReference* from = nullptr;  // null: no FROM, or FROM DUAL (from_dual)
+  TableReference* from = nullptr;  // Null if there is no FROM clause or it is FROM DUAL.
   bool from_dual = false;
   Expression* where = nullptr;
   List<OrderItem> group_by;
@@ -204,7 +215,7 @@ struct ValuesBody : QueryBody {
   static constexpr Kind kKind = Kind::kValues;
   ValuesBody() : QueryBody(kKind) {}
 
-  List<RowExpression*> rows;  // an item may be a Default
+  List<RowExpression*> rows;  // The rows. An item may be a Default node.
 };
 
 struct CommonTableExpression {
@@ -215,15 +226,16 @@ struct CommonTableExpression {
 
 enum class LockStrength : uint8_t { kShare, kUpdate };
 enum class LockWait : uint8_t { kWait, kNoWait, kSkipLocked };
+/// A FOR UPDATE, FOR SHARE or LOCK IN SHARE MODE clause.
 struct LockingClause {
   LockStrength strength = LockStrength::kUpdate;
   LockWait wait = LockWait::kWait;
-  List<TableName> of;  // empty: all tables
+  List<TableName> of;  // The tables listed with OF, or empty for all tables.
 };
 
 enum class IntoKind : uint8_t { kNone, kVariables, kOutfile, kDumpfile };
 
-/// FIELDS and LINES of LOAD DATA and INTO OUTFILE.
+/// The FIELDS and LINES clauses of LOAD DATA and SELECT ... INTO OUTFILE.
 struct FileFormat {
   std::string_view fields_terminated = "\t";
   std::string_view fields_enclosed;
@@ -233,16 +245,21 @@ struct FileFormat {
   std::string_view lines_terminated = "\n";
 };
 
+/// The INTO clause of a SELECT statement.
 struct SelectInto {
   IntoKind kind = IntoKind::kNone;
+  /// The byte offset of the keyword INTO.
   uint32_t begin = 0;
-  bool behind_items = false;  // SELECT a INTO @a FROM t
+  /// True if INTO directly follows the select list, as in SELECT a INTO @a FROM t.
+  bool behind_items = false;
   std::string_view file;
   std::string_view charset;
   FileFormat format;
-  List<Expression*> variables;  // UserVariable, or ColumnReference for a routine's variable
+  /// The targets. Each is a UserVariable, or a Parameter for a stored program variable.
+  List<Expression*> variables;
 };
 
+/// A complete query. See the top of this file.
 struct QueryExpression {
   bool recursive = false;
   List<CommonTableExpression*> with;
@@ -251,7 +268,7 @@ struct QueryExpression {
   bool has_limit = false;
   Limit limit;
   List<LockingClause> locking;
-  SelectInto into;  // only at the top of a SELECT statement
+  SelectInto into;  // Set only in the outermost query of a SELECT statement.
   SourceSpan span;
 };
 

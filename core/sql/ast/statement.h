@@ -1,11 +1,12 @@
-// Statements: the family's base, data changes, transactions, prepared statements, routines.
-// Definitions of tables and the like are in ddl.h, users and SHOW and the rest in admin.h.
+// The base of all statement nodes, and the nodes for DML, transactions, prepared statements and
+// stored routines. Other DDL statements are in ddl.h, and administrative statements are in admin.h.
 #pragma once
 
 #include "core/sql/ast/select.h"
 
 namespace sixfold::sql {
 
+/// The base of all statement nodes. Use As() or TryAs() to cast it according to `kind`.
 struct Statement {
   enum class Kind : uint8_t {
     kSelect,
@@ -16,7 +17,7 @@ struct Statement {
     kCall,
     kDo,
     kHandler,
-    // transactions
+    // Transactions and locks.
     kStartTransaction,
     kCommit,
     kRollback,
@@ -28,11 +29,11 @@ struct Statement {
     kUnlockTables,
     kLockInstance,
     kXa,
-    // prepared
+    // Prepared statements.
     kPrepare,
     kExecute,
     kDeallocate,
-    // definitions
+    // DDL. The parser treats the range from kCreateDatabase to kAlterRoutine as implicit commits.
     kCreateDatabase,
     kAlterDatabase,
     kDropDatabase,
@@ -52,7 +53,7 @@ struct Statement {
     kCreateRoutine,
     kDropRoutine,
     kAlterRoutine,
-    // administration
+    // Administration.
     kSetVariables,
     kSetPassword,
     kSetRole,
@@ -80,7 +81,7 @@ struct Statement {
     kRestart,
     kResetPersist,
     kUnsupported,
-    // inside stored programs (program.h)
+    // Statements that occur only in stored programs (see program.h).
     kBlock,
     kIf,
     kLoop,
@@ -91,15 +92,16 @@ struct Statement {
   explicit Statement(Kind k) : kind(k) {}
 
   Kind kind;
-  /// Without leading comments, trailing blanks and the delimiter.
+  /// The source range, excluding leading comments, trailing whitespace and the delimiter.
   SourceSpan span;
-  /// Of the whole text of the statement; those of parts have none.
+  /// The parser's warnings for the whole statement. Always empty in a nested statement.
   List<ParseWarning> warnings;
-  /// About all of it, and about the tables of an UPDATE or DELETE; null: none.
+  /// The hints that apply to the whole statement or to the tables of an UPDATE or DELETE. Null if
+  /// there are none.
   OptimizerHints* hints = nullptr;
 };
 
-/// SELECT, TABLE, VALUES, and parenthesized queries at the top.
+/// A top-level query: SELECT, TABLE, VALUES or a parenthesized query.
 struct SelectStatement : Statement {
   static constexpr Kind kKind = Kind::kSelect;
   SelectStatement() : Statement(kKind) {}
@@ -109,13 +111,15 @@ struct SelectStatement : Statement {
 
 enum class StatementPriority : uint8_t { kNormal, kLow, kHigh, kDelayed };
 
-/// column = value in SET and ON DUPLICATE KEY UPDATE; value may be Default.
+/// The assignment column = value in a SET or ON DUPLICATE KEY UPDATE clause. The value may be a
+/// Default node.
 struct Assignment {
   ColumnReference* column = nullptr;
   Expression* value = nullptr;
 };
 
-/// INSERT and REPLACE. INSERT … SET a=1 arrives as columns and one row.
+/// An INSERT or REPLACE statement. INSERT ... SET a = 1 is represented as a column list and one
+/// row.
 struct InsertStatement : Statement {
   static constexpr Kind kKind = Kind::kInsert;
   InsertStatement() : Statement(kKind) {}
@@ -125,13 +129,14 @@ struct InsertStatement : Statement {
   StatementPriority priority = StatementPriority::kNormal;
   TableName table;
   List<std::string_view> partitions;
-  bool has_column_list = false;  // () counts as one
+  bool has_column_list = false;  // True even if the list is empty: ().
   List<ColumnReference*> columns;
-  /// Rows of VALUES; an item may be Default. Empty where `query` is set.
+  /// The rows of the VALUES clause, in which an item may be a Default node. Empty if `query` is
+  /// set.
   List<RowExpression*> rows;
   bool set_form = false;
   QueryExpression* query = nullptr;
-  std::string_view row_alias;  // VALUES … AS new(a, b)
+  std::string_view row_alias;  // The alias in VALUES ... AS alias(a, b).
   List<std::string_view> row_alias_columns;
   List<Assignment> on_duplicate;
 };
@@ -144,14 +149,14 @@ struct UpdateStatement : Statement {
   List<CommonTableExpression*> with;
   bool low_priority = false;
   bool ignore = false;
-  TableReference* tables = nullptr;  // a BaseTable: single-table form
+  TableReference* tables = nullptr;  // A BaseTable in the single-table form.
   List<Assignment> assignments;
   Expression* where = nullptr;
   List<OrderItem> order_by;
   Expression* limit = nullptr;
 };
 
-/// Single-table form: `targets` is empty and `tables` is the BaseTable.
+/// A DELETE statement. In the single-table form, `targets` is empty and `tables` is a BaseTable.
 struct DeleteStatement : Statement {
   static constexpr Kind kKind = Kind::kDelete;
   DeleteStatement() : Statement(kKind) {}
@@ -161,8 +166,8 @@ struct DeleteStatement : Statement {
   bool low_priority = false;
   bool quick = false;
   bool ignore = false;
-  bool using_form = false;  // DELETE FROM t1 USING …
-  List<TableName> targets;  // multi-table form
+  bool using_form = false;  // True for DELETE FROM t1 USING ...
+  List<TableName> targets;  // The tables to delete from in the multiple-table form.
   TableReference* tables = nullptr;
   Expression* where = nullptr;
   List<OrderItem> order_by;
@@ -189,7 +194,7 @@ struct LoadDataStatement : Statement {
   std::string_view xml_row_tag;
   uint64_t ignore_lines = 0;
   bool has_column_list = false;
-  List<Expression*> targets;  // ColumnReference or UserVariable
+  List<Expression*> targets;  // Each is a ColumnReference or a UserVariable.
   List<Assignment> assignments;
 };
 
@@ -197,31 +202,34 @@ struct CallStatement : Statement {
   static constexpr Kind kKind = Kind::kCall;
   CallStatement() : Statement(kKind) {}
 
-  TableName procedure;  // schema, name
+  TableName procedure;  // The schema and name of the procedure.
   List<Expression*> arguments;
 };
 
+/// A DO statement, or a wrapper that evaluates standalone expressions.
 struct DoStatement : Statement {
   static constexpr Kind kKind = Kind::kDo;
   DoStatement() : Statement(kKind) {}
 
   List<Expression*> expressions;
-  bool gives_values = false;  // as one row: an expression of a stored program, of SET …
+  /// If true, the values are returned as one row. This is used to evaluate the expressions of
+  /// stored programs and of statements such as SET.
+  bool gives_values = false;
 };
 
 enum class HandlerAction : uint8_t { kOpen, kClose, kRead };
 enum class HandlerStep : uint8_t { kFirst, kNext, kPrevious, kLast, kKey };
 enum class HandlerMatch : uint8_t { kEqual, kGreaterEqual, kLessEqual, kGreater, kLess };
 
-/// HANDLER t OPEN | READ … | CLOSE
+/// The statement HANDLER table {OPEN | READ ... | CLOSE}.
 struct HandlerStatement : Statement {
   static constexpr Kind kKind = Kind::kHandler;
   HandlerStatement() : Statement(kKind) {}
 
   HandlerAction action = HandlerAction::kOpen;
-  TableName table;         // behind OPEN the name may be an alias
-  std::string_view alias;  // of OPEN; empty: none
-  std::string_view index;  // empty: in the order of the table
+  TableName table;         // The table. For READ and CLOSE, this may be the alias given to OPEN.
+  std::string_view alias;  // The alias given to OPEN, or empty.
+  std::string_view index;  // The index to read, or empty to read in table order.
   HandlerStep step = HandlerStep::kFirst;
   HandlerMatch match = HandlerMatch::kEqual;
   List<Expression*> key;
@@ -239,7 +247,7 @@ enum class IsolationLevel : uint8_t {
   kSerializable,
 };
 
-/// START TRANSACTION and BEGIN.
+/// The statement START TRANSACTION or BEGIN.
 struct StartTransactionStatement : Statement {
   static constexpr Kind kKind = Kind::kStartTransaction;
   StartTransactionStatement() : Statement(kKind) {}
@@ -248,6 +256,7 @@ struct StartTransactionStatement : Statement {
   AccessMode access = AccessMode::kNotWritten;
 };
 
+/// The value of an optional clause that has a positive and a negative form.
 enum class YesNo : uint8_t { kNotWritten, kYes, kNo };
 
 struct CommitStatement : Statement {
@@ -287,7 +296,8 @@ struct ReleaseSavepointStatement : Statement {
   std::string_view name;
 };
 
-/// SET [GLOBAL|SESSION] TRANSACTION; kDefault is the next transaction only.
+/// The statement SET [GLOBAL | SESSION] TRANSACTION. The scope kDefault affects only the next
+/// transaction.
 struct SetTransactionStatement : Statement {
   static constexpr Kind kKind = Kind::kSetTransaction;
   SetTransactionStatement() : Statement(kKind) {}
@@ -316,7 +326,7 @@ struct UnlockTablesStatement : Statement {
   UnlockTablesStatement() : Statement(kKind) {}
 };
 
-/// LOCK INSTANCE FOR BACKUP, UNLOCK INSTANCE
+/// The statement LOCK INSTANCE FOR BACKUP or UNLOCK INSTANCE.
 struct LockInstanceStatement : Statement {
   static constexpr Kind kKind = Kind::kLockInstance;
   LockInstanceStatement() : Statement(kKind) {}
@@ -347,8 +357,8 @@ struct PrepareStatement : Statement {
   PrepareStatement() : Statement(kKind) {}
 
   std::string_view name;
-  std::string_view text;       // FROM '…'
-  bool from_variable = false;  // FROM @variable
+  std::string_view text;       // The statement text in PREPARE ... FROM 'text'.
+  bool from_variable = false;  // True for PREPARE ... FROM @variable.
   std::string_view variable;
 };
 
@@ -367,12 +377,12 @@ struct DeallocateStatement : Statement {
   std::string_view name;
 };
 
-struct Program;                 // program.h
-struct RoutineCharacteristics;  // program.h
+struct Program;                 // Defined in program.h.
+struct RoutineCharacteristics;  // Defined in program.h.
 
 enum class RoutineKind : uint8_t { kProcedure, kFunction, kTrigger, kEvent, kLoadableFunction };
 
-/// CREATE PROCEDURE|FUNCTION|TRIGGER|EVENT: the whole text, up to the end of its body.
+/// The statement CREATE PROCEDURE or CREATE FUNCTION. Triggers and events are in trigger.h.
 struct CreateRoutineStatement : Statement {
   static constexpr Kind kKind = Kind::kCreateRoutine;
   CreateRoutineStatement() : Statement(kKind) {}
@@ -381,12 +391,13 @@ struct CreateRoutineStatement : Statement {
   bool if_not_exists = false;
   bool has_definer = false;
   AccountName definer;
-  TableName name;  // schema, name
+  TableName name;  // The schema and name of the routine.
+  /// The source text of the statement, up to the end of the routine's body.
   std::string_view text;
-  Program* program = nullptr;  // procedures and functions
+  Program* program = nullptr;  // Null for a loadable function.
 };
 
-/// ALTER PROCEDURE|FUNCTION|EVENT
+/// The statement ALTER PROCEDURE or ALTER FUNCTION.
 struct AlterRoutineStatement : Statement {
   static constexpr Kind kKind = Kind::kAlterRoutine;
   AlterRoutineStatement() : Statement(kKind) {}
@@ -394,9 +405,10 @@ struct AlterRoutineStatement : Statement {
   RoutineKind routine = RoutineKind::kProcedure;
   TableName name;
   std::string_view text;
-  const RoutineCharacteristics* characteristics = nullptr;  // procedures and functions
+  const RoutineCharacteristics* characteristics = nullptr;  // The characteristics to change.
 };
 
+/// The statement DROP PROCEDURE, DROP FUNCTION, DROP TRIGGER or DROP EVENT.
 struct DropRoutineStatement : Statement {
   static constexpr Kind kKind = Kind::kDropRoutine;
   DropRoutineStatement() : Statement(kKind) {}
@@ -406,7 +418,8 @@ struct DropRoutineStatement : Statement {
   TableName name;
 };
 
-/// Something MySQL knows and this server does not; `what` names it for error 1235.
+/// A statement that MySQL supports but Sixfold does not. `what` names it in the error
+/// ER_NOT_SUPPORTED_YET (1235).
 struct UnsupportedStatement : Statement {
   static constexpr Kind kKind = Kind::kUnsupported;
   UnsupportedStatement() : Statement(kKind) {}

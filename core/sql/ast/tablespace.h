@@ -1,4 +1,4 @@
-// CREATE, ALTER and DROP of what names files: [UNDO] TABLESPACE, LOGFILE GROUP.
+// Syntax tree nodes for CREATE, ALTER and DROP of [UNDO] TABLESPACE and LOGFILE GROUP.
 #pragma once
 
 #include <optional>
@@ -7,6 +7,7 @@
 
 namespace sixfold::sql {
 
+/// The kind of object that a TablespaceStatement operates on.
 enum class FileHolder : uint8_t { kTablespace, kUndoTablespace, kLogfileGroup };
 enum class TablespaceAction : uint8_t {
   kCreate,
@@ -19,13 +20,13 @@ enum class TablespaceAction : uint8_t {
   kDeactivate,
 };
 
-/// Without those that only NDB heeds.
+/// The options of a tablespace statement. Options that only NDB uses are parsed but not stored.
 struct TablespaceOptions {
   std::optional<std::string_view> engine;
   std::optional<std::string_view> engine_attribute;
   std::optional<std::string_view> encryption;
-  std::optional<uint64_t> autoextend_size;  // bytes
-  std::optional<uint64_t> file_block_size;  // bytes
+  std::optional<uint64_t> autoextend_size;  // In bytes.
+  std::optional<uint64_t> file_block_size;  // In bytes.
 };
 
 struct TablespaceStatement : Statement {
@@ -35,8 +36,8 @@ struct TablespaceStatement : Statement {
   FileHolder holder = FileHolder::kTablespace;
   TablespaceAction action = TablespaceAction::kCreate;
   std::string_view name;
-  std::optional<std::string_view> file;  // kCreate, kAddFile, kDropFile
-  std::string_view new_name;             // kRename
+  std::optional<std::string_view> file;  // The file name for kCreate, kAddFile and kDropFile.
+  std::string_view new_name;             // The new name for kRename.
   TablespaceOptions options;
 };
 

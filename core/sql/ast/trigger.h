@@ -1,4 +1,4 @@
-// CREATE TRIGGER, and CREATE and ALTER EVENT.
+// Syntax tree nodes for CREATE TRIGGER, CREATE EVENT and ALTER EVENT.
 #pragma once
 
 #include "core/sql/ast/program.h"
@@ -7,7 +7,7 @@ namespace sixfold::sql {
 
 enum class TriggerTime : uint8_t { kBefore, kAfter };
 enum class TriggerEvent : uint8_t { kInsert, kUpdate, kDelete };
-/// Where it stands among those of the same time and event.
+/// The position of a trigger among the table's triggers that have the same action time and event.
 enum class TriggerPlace : uint8_t { kLast, kFollows, kPrecedes };
 
 struct CreateTriggerStatement : Statement {
@@ -17,28 +17,29 @@ struct CreateTriggerStatement : Statement {
   bool if_not_exists = false;
   bool has_definer = false;
   AccountName definer;
-  TableName name;  // schema, name
+  TableName name;  // The schema and name of the trigger.
   TriggerTime time = TriggerTime::kBefore;
   TriggerEvent event = TriggerEvent::kInsert;
   TableName table;
   TriggerPlace place = TriggerPlace::kLast;
-  std::string_view other;  // the trigger it follows or precedes
+  std::string_view other;  // The trigger named by FOLLOWS or PRECEDES.
   const Program* program = nullptr;
-  std::string_view body;  // its text
+  std::string_view body;  // The source text of the body.
 };
 
 enum class EventStatus : uint8_t { kNotWritten, kEnabled, kDisabled, kDisabledOnReplica };
 
+/// The ON SCHEDULE clause of an event.
 struct EventSchedule {
   bool written = false;
-  Expression* at = nullptr;  // null: EVERY
+  Expression* at = nullptr;  // The time given with AT, or null for an EVERY schedule.
   Expression* every = nullptr;
   IntervalUnit unit = IntervalUnit::kDay;
   Expression* starts = nullptr;
   Expression* ends = nullptr;
 };
 
-/// CREATE EVENT, and ALTER EVENT, where everything but the name may be left out.
+/// The statement CREATE EVENT or ALTER EVENT. In ALTER EVENT, every clause is optional.
 struct EventStatement : Statement {
   static constexpr Kind kKind = Kind::kEvent;
   EventStatement() : Statement(kKind) {}
@@ -47,7 +48,7 @@ struct EventStatement : Statement {
   bool if_not_exists = false;
   bool has_definer = false;
   AccountName definer;
-  TableName name;  // schema, name
+  TableName name;  // The schema and name of the event.
   EventSchedule schedule;
   YesNo preserve = YesNo::kNotWritten;
   bool rename = false;
@@ -55,8 +56,8 @@ struct EventStatement : Statement {
   EventStatus status = EventStatus::kNotWritten;
   bool has_comment = false;
   std::string_view comment;
-  const Program* program = nullptr;  // null: ALTER leaves it as it is
-  std::string_view body;             // its text
+  const Program* program = nullptr;  // The body, or null if ALTER EVENT does not change it.
+  std::string_view body;             // The source text of the body.
 };
 
 }  // namespace sixfold::sql

@@ -1,4 +1,5 @@
-// The dispatch by a statement's first word; DESCRIBE, EXPLAIN, USE, KILL, FLUSH, table maintenance.
+// Dispatches on the first keyword of a statement. Also parses DESCRIBE, EXPLAIN, USE, KILL, FLUSH
+// and the table maintenance statements.
 #include <utility>
 
 #include "core/sql/hint_placer.h"
@@ -163,7 +164,8 @@ Statement* Parser::ParseStatementByKeyword() {
     case K::kReset:
       return ParseReset();
     default:
-      if (program_ != nullptr && IsIdentifier()) Advance();  // a label could stand there
+      // The word could be a label, so report the error at the token after it.
+      if (program_ != nullptr && IsIdentifier()) Advance();
       SyntaxError();
   }
 }
@@ -179,7 +181,7 @@ Statement* Parser::ParseReset() {
   return Finish(reset);
 }
 
-// DESCRIBE | DESC | EXPLAIN
+// Parses a statement that starts with DESCRIBE, DESC or EXPLAIN.
 Statement* Parser::ParseDescribe() {
   const uint32_t begin = token_.begin;
   Advance();
@@ -267,7 +269,7 @@ Statement* Parser::ParseKill() {
   return Finish(kill);
 }
 
-// Behind TABLES: the list and what follows it.
+// Parses the table list and options that follow FLUSH TABLES.
 void Parser::ParseFlushTables(FlushStatement* flush) {
   Add(&flush->kinds, FlushKind::kTables);
   if (IsIdentifier()) {

@@ -1,4 +1,4 @@
-// Aggregates and windows.
+// Parses aggregate functions, window functions and window specifications.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -34,7 +34,8 @@ Expression* Parser::ParseAggregate(AggregateFunction function) {
   return Finish(call);
 }
 
-// One expression, but for COUNT(DISTINCT a, b …), GROUPING and JSON_OBJECTAGG.
+// Parses the arguments of an aggregate. Most take one expression, JSON_OBJECTAGG takes two, and
+// COUNT(DISTINCT ...), GROUPING and ANY_VALUE are parsed with a list.
 void Parser::ParseAggregated(AggregateCall* call) {
   using A = AggregateFunction;
   const bool takes_list =
@@ -119,12 +120,13 @@ void Parser::ParseWindowArguments(AggregateCall* call) {
       Expect(T::kComma);
       Add(&call->arguments, ParseUnary());
       return;
-    default:  // the ranks
+    default:  // The ranking functions take no arguments.
       return;
   }
 }
 
-// A count that is the same for all rows: a number, a parameter, a user's or a routine's variable.
+// Parses an integer that is the same for all rows: a literal, a parameter, a user variable or a
+// stored program variable.
 Expression* Parser::ParseStableInteger() {
   if (Is(T::kInteger)) return ParseNumber();
   if (Is(T::kParameter) || Is(T::kUserVariable)) return ParsePrimary();
@@ -146,7 +148,7 @@ void Parser::ParseOver(AggregateCall* call) {
   call->over->is_reference = true;
 }
 
-// Behind '('; takes ')'.
+// Parses a window specification, from after its '(' up to and including its ')'.
 WindowSpecification* Parser::ParseWindowSpecification() {
   WindowSpecification* window = arena_->New<WindowSpecification>();
   const bool frame_word = Is(K::kRows) || Is(K::kRange) || Is(K::kGroups);

@@ -1,11 +1,11 @@
-// ALTER TABLE.
+// Parses ALTER TABLE.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 
-// ALGORITHM [=] a, LOCK [=] l. False: neither.
+// Parses ALGORITHM [=] name or LOCK [=] name. Returns false if neither is present.
 bool Parser::ParseAlgorithmOrLock(DdlAlgorithm* algorithm, DdlLock* lock) {
   if (Accept(K::kAlgorithm)) {
     SkipEqual();
@@ -44,7 +44,7 @@ bool Parser::ParseAlgorithmOrLock(DdlAlgorithm* algorithm, DdlLock* lock) {
   return false;
 }
 
-// At TABLE.
+// Parses ALTER TABLE, starting at the keyword TABLE.
 Statement* Parser::ParseAlterTable() {
   AlterTableStatement* alter = New<AlterTableStatement>();
   Expect(K::kTable);
@@ -173,7 +173,7 @@ void Parser::ParseAlterItem(AlterTableStatement* alter) {
   Add(&alter->items, item);
 }
 
-// Behind ADD.
+// Parses the rest of an item after ADD.
 void Parser::ParseAlterAdd(AlterItem* item) {
   List<KeyDefinition*> keys;
   List<CheckConstraint*> checks;
@@ -203,7 +203,7 @@ void Parser::ParseAlterAdd(AlterItem* item) {
   ParseColumnPosition(item);
 }
 
-// Behind DROP.
+// Parses the rest of an item after DROP.
 void Parser::ParseAlterDrop(AlterItem* item) {
   const auto named = [&](AlterAction action) {
     item->action = action;
@@ -247,7 +247,7 @@ void Parser::ParseAlterDrop(AlterItem* item) {
   if (!Accept(K::kRestrict)) Accept(K::kCascade);
 }
 
-// Behind ALTER.
+// Parses the rest of an item after ALTER.
 void Parser::ParseAlterAlter(AlterItem* item) {
   if (Is(K::kIndex)) {
     item->action = AlterAction::kAlterIndexVisibility;
@@ -284,7 +284,7 @@ void Parser::ParseAlterAlter(AlterItem* item) {
   item->default_value = ParseDefaultValue(&item->default_is_expression);
 }
 
-// Behind RENAME.
+// Parses the rest of an item after RENAME.
 void Parser::ParseAlterRename(AlterItem* item) {
   if (Is(K::kColumn) || Is(K::kIndex) || Is(K::kKey)) {
     item->action = Is(K::kColumn) ? AlterAction::kRenameColumn : AlterAction::kRenameKey;
@@ -306,7 +306,8 @@ void Parser::ParsePartitionNames(AlterItem* item) {
   if (!item->all_partitions) item->partitions = NameList();
 }
 
-// At the word of the action, or at PARTITION behind ADD. False: no action on partitions.
+// Parses a partition operation, starting at its first keyword, or at PARTITION for ADD PARTITION.
+// Returns false if the current token does not start one.
 bool Parser::ParseAlterPartition(AlterItem* item) {
   switch (token_.keyword) {
     case K::kPartition:

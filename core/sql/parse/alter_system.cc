@@ -1,4 +1,4 @@
-// ALTER SYSTEM: Aurora's fault injection queries.
+// Parses ALTER SYSTEM, which implements Aurora's fault injection queries:
 //
 //   ALTER SYSTEM CRASH [INSTANCE | DISPATCHER | NODE]
 //   ALTER SYSTEM SIMULATE p PERCENT READ REPLICA FAILURE [TO ALL | TO "name"] FOR INTERVAL q unit
@@ -6,8 +6,8 @@
 //   ALTER SYSTEM SIMULATE p PERCENT DISK CONGESTION BETWEEN m AND n MILLISECONDS [place]
 //       FOR INTERVAL q unit
 //
-// place: IN DISK i, IN NODE i or NODE i. unit: YEAR, QUARTER, MONTH, WEEK, DAY, HOUR, MINUTE,
-// SECOND.
+// `place` is IN DISK i, IN NODE i or NODE i. `unit` is YEAR, QUARTER, MONTH, WEEK, DAY, HOUR,
+// MINUTE or SECOND.
 #include <charconv>
 
 #include "core/sql/keyword.h"

@@ -1,5 +1,5 @@
-// What only the bodies of stored programs have: blocks with their declarations, IF, CASE, loops,
-// cursors, and the uses of local variables.
+// Parses the syntax that occurs only in stored programs: blocks and their declarations, IF, CASE,
+// loops, cursors and references to local variables.
 #include <algorithm>
 
 #include "core/sql/parse/grammar.h"
@@ -12,7 +12,7 @@ namespace sixfold::sql {
 
 // ---- variables ----
 
-// Null: no local variable is called so.
+// Returns a reference to the local variable `name`, or null if no such variable is in scope.
 Parameter* Parser::VariableUse(std::string_view name, uint32_t begin) {
   const std::optional<uint32_t> slot = program_->FindVariable(name);
   if (!slot) return nullptr;
@@ -24,8 +24,8 @@ Parameter* Parser::VariableUse(std::string_view name, uint32_t begin) {
   return Finish(use);
 }
 
-// The path of ExtractValue and UpdateXML may name local variables as `$name`: they become arguments
-// behind the others, each with its name before it.
+// The XPath argument of ExtractValue() and UpdateXML() may refer to local variables as `$name`. For
+// each such variable, appends two arguments to the call: its name and a reference to it.
 void Parser::AddXPathVariables(FunctionCall* call) {
   const bool updates = call->name == "updatexml";
   if (!updates && call->name != "extractvalue") return;
@@ -45,7 +45,8 @@ void Parser::AddXPathVariables(FunctionCall* call) {
   }
 }
 
-// OLD.column and NEW.column of a trigger; null for all else.
+// Returns a reference to the variable for OLD.column or NEW.column in a trigger. Returns null for
+// any other name.
 Parameter* Parser::RowColumnUse(const ColumnReference& name) {
   if (program_->program()->kind != RoutineKind::kTrigger || !name.schema.empty()) return nullptr;
   const std::string_view row = Lower(name.table);
@@ -57,7 +58,7 @@ Parameter* Parser::RowColumnUse(const ColumnReference& name) {
   return Finish(use);
 }
 
-// Where a variable must stand: INTO, FETCH, GET DIAGNOSTICS.
+// Parses a variable that SELECT ... INTO or GET DIAGNOSTICS assigns to.
 Expression* Parser::VariableTarget() {
   const uint32_t begin = token_.begin;
   if (Is(T::kUserVariable)) {
@@ -79,6 +80,7 @@ Expression* Parser::VariableTarget() {
   throw MakeError(ErrorCode::kSpUndeclaredVar, name->column);
 }
 
+/// Wraps `expression` in a statement that evaluates it and returns its value.
 DoStatement* Parser::ValueOf(Expression* expression) {
   DoStatement* value = arena_->New<DoStatement>();
   value->span = expression->span;
@@ -89,7 +91,7 @@ DoStatement* Parser::ValueOf(Expression* expression) {
 
 // ---- statements ----
 
-// With a label in front of it or not.
+// Parses one statement of a stored program, including its optional label.
 Statement* Parser::ParseProgramStatement() {
   const auto level = Descend();
   std::string_view label;
@@ -274,7 +276,8 @@ Statement* Parser::ParseCursorStatement() {
 
 // ---- declarations ----
 
-// Variables and conditions, then cursors, then handlers.
+// Parses the DECLARE statements of a block. Variables and conditions must come first, then cursors,
+// then handlers.
 void Parser::ParseDeclarations(BlockStatement* block) {
   block->first_cursor = static_cast<uint32_t>(program_->program()->cursors.size());
   while (Accept(K::kDeclare)) {
@@ -373,7 +376,7 @@ std::string_view Parser::ParseSqlState() {
   return state;
 }
 
-// A number or SQLSTATE '…'.
+// Parses an error number or SQLSTATE '...'.
 ConditionValue Parser::ParseConditionValue() {
   ConditionValue value;
   if (Is(K::kSqlstate)) {

@@ -1,4 +1,4 @@
-// CREATE TABLE: columns, keys, constraints, table options.
+// Parses CREATE TABLE: columns, keys, constraints and table options.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/sql_error.h"
 
@@ -11,7 +11,7 @@ ColumnDefinition* Parser::ParseColumnDefinition() {
   return Finish(column);
 }
 
-// Behind the name.
+// Parses the type and attributes that follow a column name.
 void Parser::ParseColumnBody(ColumnDefinition* column) {
   column->type = ParseType();
   if (column->type.keyword == TypeKeyword::kSerial) {
@@ -24,7 +24,8 @@ void Parser::ParseColumnBody(ColumnDefinition* column) {
     null_written |= Is(K::kNull);
   } while (ParseColumnAttribute(column));
   const bool primary = column->key == ColumnKey::kPrimary || column->key == ColumnKey::kKey;
-  if (null_written && primary) column->nullable = YesNo::kYes;  // refused, whatever came behind it
+  // A primary key column declared NULL is rejected later, even if NOT NULL follows.
+  if (null_written && primary) column->nullable = YesNo::kYes;
 }
 
 void Parser::ParseGenerated(ColumnDefinition* column) {
@@ -41,7 +42,7 @@ void Parser::ParseGenerated(ColumnDefinition* column) {
   }
 }
 
-// What DEFAULT takes: a literal, now(n), or an expression in parentheses.
+// Parses the value after DEFAULT: a literal, now(n) or an expression in parentheses.
 Expression* Parser::ParseDefaultValue(bool* is_expression) {
   *is_expression = false;
   switch (token_.type) {
@@ -95,7 +96,7 @@ Expression* Parser::ParseDefaultValue(bool* is_expression) {
   }
 }
 
-// False: no attribute here.
+// Parses one column attribute. Returns false if the current token does not start one.
 bool Parser::ParseColumnAttribute(ColumnDefinition* column) {
   switch (token_.keyword) {
     case K::kNot:
@@ -123,7 +124,7 @@ bool Parser::ParseColumnAttribute(ColumnDefinition* column) {
       return true;
     case K::kAutoIncrement:
       Advance();
-      column->nullable = YesNo::kNo;  // until a NULL comes
+      column->nullable = YesNo::kNo;  // A later NULL attribute overrides this.
       column->auto_increment = true;
       return true;
     case K::kSerial:
@@ -348,7 +349,7 @@ bool Parser::ParseKeyOption(KeyDefinition* key) {
   }
 }
 
-// USING or TYPE, which words and places have no choice of.
+// Parses the USING or TYPE clause of an index. FULLTEXT and SPATIAL indexes do not allow it.
 void Parser::ParseKeyUsing(KeyDefinition* key) {
   if (key->type == KeyType::kFulltext || key->type == KeyType::kSpatial) SyntaxError();
   Advance();
@@ -360,7 +361,7 @@ void Parser::ParseKeyOptions(KeyDefinition* key) {
   }
 }
 
-// Behind the words that say what key it is: [name] [USING …] (parts) options.
+// Parses the rest of an index definition after its kind: [name] [USING ...] (parts) options.
 KeyDefinition* Parser::ParseKeyBody(KeyDefinition* key) {
   if (IsIdentifier() && !(Is(K::kType) && !PeekIs(1, T::kLeftParen) && !PeekIs(1, K::kUsing))) {
     key->name = Identifier();
@@ -371,7 +372,8 @@ KeyDefinition* Parser::ParseKeyBody(KeyDefinition* key) {
   return key;
 }
 
-// False: a column begins here.
+// Parses an index, foreign key or CHECK constraint. Returns false if the current token starts a
+// column definition instead.
 bool Parser::ParseTableConstraint(List<KeyDefinition*>* keys, List<CheckConstraint*>* checks) {
   bool has_name = false;
   std::string_view name;
@@ -421,7 +423,7 @@ bool Parser::ParseTableConstraint(List<KeyDefinition*>* keys, List<CheckConstrai
   return true;
 }
 
-// False: no table option here.
+// Parses one table option. Returns false if the current token does not start one.
 bool Parser::ParseTableOption(TableOption* option) {
   using O = TableOptionKind;
   const auto number = [&](O kind) {
@@ -564,7 +566,7 @@ bool Parser::ParseTableOption(TableOption* option) {
   }
 }
 
-// The list in parentheses, behind '('.
+// Parses the columns and constraints, from after the '(' up to and including the ')'.
 void Parser::ParseCreateTableBody(CreateTableStatement* create) {
   do {
     if (ParseTableConstraint(&create->keys, &create->checks)) continue;
@@ -574,7 +576,7 @@ void Parser::ParseCreateTableBody(CreateTableStatement* create) {
   Expect(T::kRightParen);
 }
 
-// At TABLE.
+// Parses CREATE TABLE, starting at the keyword TABLE.
 Statement* Parser::ParseCreateTable(bool temporary) {
   CreateTableStatement* create = New<CreateTableStatement>();
   create->temporary = temporary;

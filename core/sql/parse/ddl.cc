@@ -1,4 +1,5 @@
-// CREATE, DROP, ALTER, RENAME and TRUNCATE of everything but tables' insides.
+// Parses CREATE, DROP, ALTER, RENAME and TRUNCATE. Table definitions are parsed in create_table.cc
+// and alter.cc.
 #include <string>
 
 #include "core/sql/parse/grammar.h"
@@ -7,6 +8,7 @@
 
 namespace sixfold::sql {
 
+/// Skips the rest of the statement and returns an UnsupportedStatement named `what`.
 Statement* Parser::Unsupported(std::string_view what) {
   UnsupportedStatement* statement = New<UnsupportedStatement>();
   statement->what = what;
@@ -80,8 +82,10 @@ Statement* Parser::ParseCreate() {
   return statement;
 }
 
-// [OR REPLACE] [ALGORITHM …] [DEFINER …] [SQL SECURITY …] VIEW | PROCEDURE | FUNCTION | TRIGGER |
-// EVENT. CREATE or ALTER has been taken.
+// Parses the following syntax, after CREATE or ALTER has been consumed:
+//
+//   [OR REPLACE] [ALGORITHM ...] [DEFINER ...] [SQL SECURITY ...]
+//       {VIEW | PROCEDURE | FUNCTION | TRIGGER | EVENT} ...
 Statement* Parser::ParseCreateWithPrefix(bool alter) {
   CreateViewStatement* view = New<CreateViewStatement>();
   bool prefixed = false;
@@ -139,7 +143,7 @@ Statement* Parser::ParseCreateWithPrefix(bool alter) {
   }
 }
 
-// At VIEW.
+// Parses a view definition, starting at the keyword VIEW.
 Statement* Parser::ParseCreateView(CreateViewStatement* view) {
   Expect(K::kView);
   if (!view->alter) view->if_not_exists = AcceptIfNotExists();
@@ -165,7 +169,7 @@ Statement* Parser::ParseCreateView(CreateViewStatement* view) {
   return Finish(view);
 }
 
-// At PROCEDURE, FUNCTION, TRIGGER or EVENT.
+// Parses a routine definition, starting at the keyword PROCEDURE or FUNCTION.
 Statement* Parser::ParseCreateRoutine(RoutineKind kind, CreateViewStatement* prefix,
                                       uint32_t begin) {
   CreateRoutineStatement* routine = New<CreateRoutineStatement>();
@@ -185,8 +189,9 @@ Statement* Parser::ParseCreateRoutine(RoutineKind kind, CreateViewStatement* pre
   return Finish(routine);
 }
 
-// To the end of the statement, which is the first ';' outside BEGIN … END, IF … END IF and the
-// like. A block's word counts only where a statement may begin.
+// Skips to the end of the statement, which is the first ';' outside any compound statement such as
+// BEGIN ... END or IF ... END IF. A keyword other than CASE opens a compound statement only where a
+// statement can begin.
 void Parser::SkipRoutineBody() {
   int depth = 0;
   int parentheses = 0;
@@ -297,7 +302,7 @@ DatabaseOptions Parser::ParseDatabaseOptions() {
   return options;
 }
 
-// At INDEX.
+// Parses CREATE INDEX, starting at the keyword INDEX.
 Statement* Parser::ParseCreateIndex(KeyType type) {
   CreateIndexStatement* create = New<CreateIndexStatement>();
   Expect(K::kIndex);
@@ -532,7 +537,7 @@ Statement* Parser::ParseAlterDatabase() {
   return Finish(alter);
 }
 
-// At PROCEDURE, FUNCTION or EVENT.
+// Parses ALTER of a routine, starting at the keyword PROCEDURE or FUNCTION.
 Statement* Parser::ParseAlterRoutine(RoutineKind kind) {
   AlterRoutineStatement* alter = New<AlterRoutineStatement>();
   alter->routine = kind;

@@ -1,4 +1,4 @@
-// INSERT, REPLACE, UPDATE, DELETE, LOAD DATA, CALL, DO, HANDLER, and SELECT as a statement.
+// Parses INSERT, REPLACE, UPDATE, DELETE, LOAD DATA, CALL, DO, HANDLER and top-level SELECT.
 #include <optional>
 
 #include "core/sql/hint_placer.h"
@@ -12,7 +12,7 @@ namespace sixfold::sql {
 Statement* Parser::ParseSelectStatement() {
   SelectStatement* select = New<SelectStatement>();
   select->query = ParseQuery();
-  // ((SELECT …)) at the top is the inner query.
+  // Remove redundant parentheses around a top-level query, as in ((SELECT ...)).
   while (true) {
     const auto* inner = TryAs<ParenthesizedQuery>(select->query->body);
     const bool bare = inner != nullptr && select->query->with.empty() &&
@@ -23,7 +23,7 @@ Statement* Parser::ParseSelectStatement() {
   }
 }
 
-// WITH … SELECT | UPDATE | DELETE
+// Parses a SELECT, UPDATE or DELETE statement that starts with WITH.
 void Parser::ParseWithStatement(Statement** statement) {
   bool recursive = false;
   List<CommonTableExpression*> with;
@@ -130,7 +130,7 @@ void Parser::ParseInsertSource(InsertStatement* insert) {
     return;
   }
   if (Is(T::kLeftParen)) {
-    // Either the column list or a query in parentheses.
+    // The parenthesis starts either the column list or a query.
     size_t depth = 1;
     while (depth < 7 && PeekIs(depth, T::kLeftParen)) ++depth;
     const K word = Peek(depth).keyword;
@@ -381,7 +381,7 @@ Statement* Parser::ParseHandler() {
   if (Accept(K::kOpen)) {
     handler->alias = OptionalAlias();
   } else if (!handler->table.schema.empty()) {
-    SyntaxError();  // an open table goes by its alias
+    SyntaxError();  // An open handler is referred to by its unqualified name or alias.
   } else if (Accept(K::kClose)) {
     handler->action = HandlerAction::kClose;
   } else {

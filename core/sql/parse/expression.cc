@@ -1,12 +1,29 @@
-// Expressions by precedence climbing, one method per level of MySQL's grammar:
-//   OR < XOR < AND < NOT < IS TRUE < comparison, IS NULL < BETWEEN, IN, LIKE, REGEXP
-//   < | < & < << >> < + - < * / DIV % MOD < ^ < || (PIPES_AS_CONCAT) < unary - ~ ! BINARY
-//   < COLLATE
-// NOT has the precedence of ! under HIGH_NOT_PRECEDENCE.
+// Parses expressions by precedence climbing, following the levels of MySQL's grammar. From the
+// lowest precedence to the highest, the levels are:
+//
+//   OR
+//   XOR
+//   AND
+//   NOT
+//   IS TRUE, IS FALSE, IS UNKNOWN
+//   comparison operators, IS NULL
+//   BETWEEN, IN, LIKE, REGEXP
+//   |
+//   &
+//   <<, >>
+//   +, -
+//   *, /, DIV, %, MOD
+//   ^
+//   || (in the SQL mode PIPES_AS_CONCAT)
+//   unary -, ~, !, BINARY
+//   COLLATE
+//
+// In the SQL mode HIGH_NOT_PRECEDENCE, NOT has the same precedence as the ! operator.
 #include "core/sql/parse/grammar.h"
 
 namespace sixfold::sql {
 
+/// Parses the rest of an expression whose first operand, `primary`, has already been parsed.
 Expression* Parser::ParseExprFrom(Expression* primary) {
   pending_ = primary;
   return ParseExpr();
@@ -70,7 +87,7 @@ Expression* Parser::ParseNot() {
   return MakeNot(ParseNot(), begin);
 }
 
-// … IS [NOT] TRUE|FALSE|UNKNOWN, which cannot be chained.
+// Parses an operand and an optional IS [NOT] {TRUE | FALSE | UNKNOWN}, which cannot be chained.
 Expression* Parser::ParseTruth() {
   Expression* operand = ParseComparison();
   if (!Is(K::kIs)) return operand;
@@ -118,7 +135,7 @@ BinaryOperator ComparisonOf(TokenType type) {
 }
 
 struct BitOperator {
-  int precedence;  // 0: none
+  int precedence;  // 0 if the token is not a bitwise or arithmetic operator.
   BinaryOperator op;
 };
 
@@ -153,7 +170,8 @@ BitOperator BitOperatorOf(const Token& token) {
   }
 }
 
-/// Of a column, or in a stored program of a variable or of a column of NEW or OLD.
+/// Returns true if `operand` is a column reference or a stored program variable, including a column
+/// of NEW or OLD.
 bool IsNameOfValue(const Expression& operand) {
   const auto* parameter = TryAs<Parameter>(&operand);
   return parameter != nullptr ? !parameter->variable.empty()
@@ -273,7 +291,7 @@ Expression* Parser::ParseNegatablePredicate(Expression* operand, bool negated) {
   return negated ? MakeNot(call, begin) : call;
 }
 
-// Behind IN.
+// Parses the list or subquery that follows IN.
 Expression* Parser::ParseInTail(Expression* operand, bool negated) {
   const uint32_t begin = operand->span.begin;
   Expect(T::kLeftParen);
@@ -297,6 +315,8 @@ Expression* Parser::ParseInTail(Expression* operand, bool negated) {
   return Finish(node);
 }
 
+/// Parses bitwise and arithmetic operators whose precedence is at least `lowest`. This corresponds
+/// to bit_expr in MySQL's grammar.
 Expression* Parser::ParseBit(int lowest) {
   const auto chain = BeginChain();
   Expression* left = ParseSimple();

@@ -1,5 +1,5 @@
-// Primaries that begin with a word: columns, calls, and MySQL's functions with a grammar of their
-// own.
+// Parses primary expressions that begin with a word: column references, function calls and the
+// functions that have special syntax in MySQL.
 #include <algorithm>
 #include <cctype>
 #include <string>
@@ -10,7 +10,7 @@ namespace sixfold::sql {
 
 namespace {
 
-// Whether the word calls a function with a grammar of its own when it is written plainly.
+// Returns true if the unquoted keyword starts a call that has its own grammar rule.
 bool HasOwnGrammar(Keyword keyword) {
   using K = Keyword;
   switch (keyword) {
@@ -36,8 +36,9 @@ bool HasOwnGrammar(Keyword keyword) {
   return keyword_class == KeywordClass::kReserved || keyword_class == KeywordClass::kFunction;
 }
 
-// How many arguments the grammar has for functions whose names are words of it; others take any
-// number here and are refused by name (1582) when they are bound.
+// The number of arguments that the grammar accepts for a function whose name is a keyword. Other
+// functions accept any number here; the binder rejects a wrong number with
+// ER_WRONG_PARAMCOUNT_TO_NATIVE_FCT (1582).
 struct Arity {
   uint32_t least = 0;
   uint32_t most = UINT32_MAX;
@@ -101,7 +102,8 @@ Arity ArityOf(std::string_view name) {
 
 }  // namespace
 
-// A word that is no keyword, or one used as a name: a column, or a call of a function.
+// Parses a column reference, variable or function call that starts with an identifier or with a
+// keyword used as one.
 Expression* Parser::ParseNameOrCall() {
   const uint32_t begin = token_.begin;
   if (!IsIdentifier()) SyntaxError();
@@ -129,11 +131,12 @@ Expression* Parser::ParseNameOrCall() {
   const std::string_view name = Identifier();
   const bool is_function = word == Keyword::kNotKeyword || FindArity(Lower(name)) != nullptr ||
                            InfoOf(word).keyword_class != KeywordClass::kOrdinary;
-  if (!is_function) SyntaxError();  // a word of the grammar names only the functions it has there
+  // Among nonreserved keywords, only those listed in FindArity() are functions.
+  if (!is_function) SyntaxError();
   return ParseGenericCall({}, name, begin);
 }
 
-// At '('.
+// Parses the arguments of a call, starting at its '('.
 Expression* Parser::ParseGenericCall(std::string_view schema, std::string_view name,
                                      uint32_t begin) {
   FunctionCall* call = arena_->New<FunctionCall>();
@@ -144,7 +147,8 @@ Expression* Parser::ParseGenericCall(std::string_view schema, std::string_view n
   const bool is_word = std::ranges::all_of(
       call->name, [](char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)); });
   if (schema.empty() && (!is_word || HasOwnGrammar(LookUpKeyword(name)))) {
-    // `count`(a) and count (a) are not the built-in function, nor is `+`(a, b) the operator.
+    // `count`(a) and count (a) do not call the built-in function, and `+`(a, b) is not the
+    // operator. Backticks in the name prevent a match.
     call->name = arena_->Copy("`" + std::string(call->name) + "`");
   }
   const Arity arity = schema.empty() ? ArityOf(call->name) : Arity{};
@@ -172,7 +176,7 @@ Expression* Parser::ParseGenericCall(std::string_view schema, std::string_view n
   return Finish(call);
 }
 
-// word(arguments), under a canonical name.
+// Parses keyword(arguments) as a call of the function named `canonical`.
 Expression* Parser::ParseSimpleCall(std::string_view canonical) {
   FunctionCall* call = New<FunctionCall>();
   call->name = canonical;
@@ -189,7 +193,8 @@ Expression* Parser::ParseSimpleCall(std::string_view canonical) {
   return Finish(call);
 }
 
-// NOW(), CURRENT_TIMESTAMP, CURRENT_TIMESTAMP(n), …
+// Parses a function whose parentheses may be optional, such as NOW(), CURRENT_TIMESTAMP or
+// CURRENT_TIMESTAMP(n).
 Expression* Parser::ParseNowLike(std::string_view canonical, bool parentheses_required) {
   FunctionCall* call = New<FunctionCall>();
   call->name = canonical;
@@ -205,7 +210,7 @@ Expression* Parser::ParseNowLike(std::string_view canonical, bool parentheses_re
   return Finish(call);
 }
 
-// At a keyword, reserved or not.
+// Parses a primary expression that starts with a reserved or nonreserved keyword.
 Expression* Parser::ParseKeywordPrimary() {
   const K keyword = token_.keyword;
   switch (keyword) {
@@ -288,7 +293,8 @@ Expression* Parser::ParseKeywordPrimary() {
   return ParseNameOrCall();
 }
 
-// At keyword '('. Null: nothing special about the keyword.
+// Parses a call that starts with `keyword` and '('. Returns null, without consuming anything, if
+// the keyword has no special syntax.
 Expression* Parser::ParseFunctionKeyword(K keyword) {
   using A = AggregateFunction;
   switch (keyword) {

@@ -1,6 +1,5 @@
-// The recursive-descent parser behind parser.h. One object parses one statement; its methods are
-// spread over parse_*.cc by topic. Each Parse… method starts at the current token and leaves the
-// first token it does not own as the current one.
+// The recursive-descent parser that implements parser.h. Its methods are defined by topic in the
+// files of this directory.
 #pragma once
 
 #include <array>
@@ -16,22 +15,32 @@ namespace sixfold::sql {
 class HintPlacer;
 class ProgramScope;
 
+/// Parses one statement, expression or query. Each Parse method starts at the current token and
+/// returns with the first token that it did not consume as the current token. Errors are thrown as
+/// SqlError; see parser.h.
 class Parser {
  public:
   Parser(std::string_view text, const ParseOptions& options, Arena* arena);
 
+  /// Parses the first statement of the text. Implements Parse().
   ParseResult ParseOne();
+  /// Returns a statement that does nothing, for a text that consists only of comments. Throws
+  /// ER_EMPTY_QUERY (1065) if there is no comment either.
   ParseResult EmptyStatement();
+  /// Parses the entire text as one expression.
   Expression* ParseWholeExpression();
+  /// Parses the entire text as one query.
   QueryExpression* ParseWholeQuery();
 
  private:
   using K = Keyword;
   using T = TokenType;
+  /// The content of parentheses in an expression. Exactly one member is set.
   struct ExpressionOrQuery {
     Expression* expression = nullptr;
     QueryExpression* query = nullptr;
   };
+  /// The content of parentheses in a FROM clause. Exactly one member is set.
   struct TableOrQuery {
     TableReference* table = nullptr;
     QueryExpression* query = nullptr;
@@ -44,17 +53,21 @@ class Parser {
   // --- tokens (parser.cc)
   bool Is(T type) const { return token_.type == type; }
   bool Is(K keyword) const { return token_.keyword == keyword; }
+  /// Returns the token `distance` positions after the current one. `distance` is at most 8.
   const Token& Peek(size_t distance);
   bool PeekIs(size_t distance, T type) { return Peek(distance).type == type; }
   bool PeekIs(size_t distance, K keyword) { return Peek(distance).keyword == keyword; }
   void Advance();
+  /// Consumes the given token or tokens if they come next, and returns true if it did.
   bool Accept(T type);
   bool Accept(K keyword);
   bool Accept(K first, K second);
+  /// Consumes the given token or tokens. Throws ER_PARSE_ERROR (1064) if they do not come next.
   void Expect(T type);
   void Expect(K keyword);
   void Expect(K first, K second);
-  /// 1064 at the current token; `what`: instead of the usual text.
+  /// Throws ER_PARSE_ERROR (1064) at the current token. A nonempty `what` replaces the standard
+  /// message.
   [[noreturn]] void SyntaxError(std::string_view what = {}) const;
   [[noreturn]] void SyntaxErrorAt(uint32_t begin, std::string_view what = {}) const;
   /// Enters one level of recursion. Throws ER_STACK_OVERRUN_NEED_MORE (1436) if it is too deep.
@@ -64,12 +77,14 @@ class Parser {
   bool AtEnd() const { return Is(T::kEnd) || Is(T::kSemicolon); }
   std::string_view TextBetween(uint32_t begin, uint32_t end) const;
 
+  /// Allocates a node whose span starts at the current token.
   template <typename Node>
   Node* New() {
     Node* node = arena_->New<Node>();
     if constexpr (requires { node->span; }) node->span.begin = token_.begin;
     return node;
   }
+  /// Ends the span of `node` at the last consumed token, and returns `node`.
   template <typename Node>
   Node* Finish(Node* node) {
     node->span.end = previous_end_;
@@ -80,11 +95,15 @@ class Parser {
     list->Add(arena_, item);
   }
 
-  // --- warnings about what MySQL gives up (deprecated_syntax.cc)
+  // --- warnings about deprecated syntax (deprecated_syntax.cc)
   void Warn(ErrorCode code, std::string_view message);
+  /// Warns that `what` is deprecated in favor of `replacement`.
   void WarnReplaced(std::string_view what, std::string_view replacement);
+  /// Warns that `what` is deprecated, and appends `advice` to the message.
   void WarnGoes(ErrorCode code, std::string_view what, std::string_view advice = {});
+  /// Warns if the character set is deprecated, and returns `name` unchanged.
   std::string_view WarnOfCharset(std::string_view name);
+  /// Warns if the collation is deprecated, and returns `name` unchanged.
   std::string_view WarnOfCollation(std::string_view name);
   void WarnOfNational();
   void WarnOfNumber(const TypeSyntax& type, bool is_unsigned);
@@ -93,7 +112,7 @@ class Parser {
   void WarnOfInnerInto();
   void WarnOfVariable(std::string_view name);
 
-  // --- names and small pieces (names.cc)
+  // --- identifiers and other small elements (names.cc)
   static bool IsIdentifier(const Token& token);
   bool IsIdentifier() const { return IsIdentifier(token_); }
   bool IsIdentifierOrString() const { return IsIdentifier() || Is(T::kString); }
@@ -120,7 +139,7 @@ class Parser {
   YesNo OptionalChain();
   YesNo OptionalRelease();
 
-  // --- expressions (expression.cc)
+  // --- expressions (expression.cc, primary.cc)
   Expression* ParseExpr();
   Expression* ParseExprFrom(Expression* primary);
   Expression* ParseXor();
@@ -170,7 +189,7 @@ class Parser {
   Literal* MakeKeywordLiteral(LiteralType type);
   Expression* ParseTemporalLiteral(LiteralType type);
 
-  // --- functions (function.cc)
+  // --- functions (function.cc, special_call.cc, aggregate.cc)
   Expression* ParseKeywordPrimary();
   Expression* ParseFunctionKeyword(K keyword);
   Expression* ParseNameOrCall();
@@ -246,7 +265,7 @@ class Parser {
   List<JsonTableColumn*> ParseJsonColumns();
   JsonTableColumn* ParseJsonColumn();
 
-  // --- data changes (dml.cc)
+  // --- DML statements (dml.cc)
   Statement* ParseSelectStatement();
   Statement* ParseInsert(bool replace);
   void ParseInsertSource(InsertStatement* insert);
@@ -280,8 +299,7 @@ class Parser {
   Statement* ParseSignal(bool resignal);
   Statement* ParseGetDiagnostics();
 
-  // --- definitions (type.cc, create_table.cc, alter.cc, ddl.cc,
-  //     partition.cc)
+  // --- DDL statements (type.cc, create_table.cc, alter.cc, ddl.cc, partition.cc)
   TypeSyntax ParseType();
   void ParseTypeLength(TypeSyntax* type);
   void ParseTypeDecimals(TypeSyntax* type);
@@ -354,6 +372,8 @@ class Parser {
   Statement* ParseEvent(const CreateViewStatement& prefix, bool alter);
   void ParseEventSchedule(EventSchedule* schedule);
   EventStatus OptionalEventStatus();
+
+  // --- DROP, TRUNCATE, RENAME and ALTER (ddl.cc, alter.cc, alter_system.cc, partition.cc)
   Statement* ParseDrop();
   Statement* ParseDropTable(bool temporary);
   Statement* ParseDropIndex();
@@ -371,11 +391,12 @@ class Parser {
   bool ParseAlterPartition(AlterItem* item);
   void ParseColumnPosition(AlterItem* item);
   Statement* ParseAlterRoutine(RoutineKind kind);
-  Statement* ParseAlterSystem();  // alter_system.cc
+  Statement* ParseAlterSystem();
   void ParseDiskFault(AlterSystemStatement* alter);
   double FaultNumber();
   bool IsFaultUnit() const;
-  uint64_t CountOf(std::string_view what);  // 1504 for 0
+  /// Parses a number of partitions or subpartitions. Throws ER_NO_PARTS_ERROR (1504) if it is 0.
+  uint64_t CountOf(std::string_view what);
   PartitionClause* ParsePartitionBy();
   void ParsePartitionMethod(PartitionClause* clause);
   List<PartitionDefinition*> ParsePartitionDefinitions();
@@ -446,23 +467,27 @@ class Parser {
   Lexer lexer_;
   ParseOptions options_;
   Arena* arena_;
+  /// The current token.
   Token token_;
+  /// A ring buffer of the tokens that Peek() has read ahead.
   std::array<Token, 8> ahead_;
   size_t ahead_begin_ = 0;
   size_t ahead_count_ = 0;
+  /// The end offset of the last consumed token.
   uint32_t previous_end_ = 0;
+  /// The number of parameters parsed so far.
   uint32_t parameters_ = 0;
   TreeDepth depth_;
   List<ParseWarning> warnings_;
-  /// A primary that was parsed before its expression was known to be one; the next ParsePrimary()
-  /// takes it.
+  /// A primary expression that was parsed before it was known to start a larger expression. The
+  /// next call of ParsePrimary() returns it.
   Expression* pending_ = nullptr;
   bool allows_variables_ = true;
-  /// Set while the body of a stored program is parsed.
+  /// The scope of the stored program being parsed, or null outside one.
   ProgramScope* program_ = nullptr;
-  /// There is a "/*+" in the text: without one, statements are spared what hints take.
+  /// True if the text may contain "/*+". If false, hint processing is skipped.
   bool may_have_hints_;
-  /// Of the innermost statement being parsed; null: it has no hints.
+  /// The hint placer of the innermost statement being parsed, or null if the text has no hints.
   HintPlacer* hints_ = nullptr;
 };
 

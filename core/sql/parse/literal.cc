@@ -1,4 +1,5 @@
-// Literals: numbers, strings with introducers, hex and bit strings, DATE '…'.
+// Parses literals: numbers, strings and their introducers, hexadecimal and bit values, and temporal
+// literals such as DATE '...'.
 #include <charconv>
 #include <string>
 
@@ -23,7 +24,7 @@ Literal* Parser::ParseNumber() {
   return Finish(literal);
 }
 
-// The literal itself, or a parameter where the plan cache made it one.
+// Returns a Parameter for `literal` if the plan cache has parameterized it, or else `literal`.
 Expression* Parser::ParameterOr(Literal* literal) {
   if (options_.parameterized == nullptr) return literal;
   const auto& literals = options_.parameterized->literals;
@@ -36,7 +37,7 @@ Expression* Parser::ParameterOr(Literal* literal) {
   return parameter;
 }
 
-// 'a' 'b' is one string.
+// Parses a string literal. Adjacent strings, as in 'a' 'b', are concatenated.
 Literal* Parser::ParseStringLiteral() {
   if (!Is(T::kString) && !Is(T::kNationalString)) SyntaxError();
   Literal* literal = New<Literal>();
@@ -92,7 +93,7 @@ Literal* Parser::MakeKeywordLiteral(LiteralType type) {
   return Finish(literal);
 }
 
-// At DATE, TIME or TIMESTAMP with a string behind it.
+// Parses DATE, TIME or TIMESTAMP and the string that follows it.
 Expression* Parser::ParseTemporalLiteral(LiteralType type) {
   Literal* literal = New<Literal>();
   literal->type = type;

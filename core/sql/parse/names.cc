@@ -1,4 +1,4 @@
-// Identifiers, qualified names, accounts and other small pieces.
+// Parses identifiers, qualified names, account names and other small elements.
 #include <algorithm>
 #include <charconv>
 
@@ -30,7 +30,7 @@ std::string_view Parser::IdentifierOrString() {
   return name;
 }
 
-// An identifier or any keyword, for names that follow @@ and the like.
+// Parses an identifier or any keyword. Used where reserved words are allowed, such as after @@.
 std::string_view Parser::AnyWord() {
   if (!Is(T::kIdentifier) && !Is(T::kQuotedIdentifier)) SyntaxError();
   const std::string_view name = lexer_.Value(token_, arena_);
@@ -67,7 +67,7 @@ uint64_t Parser::UnsignedInteger() {
   return value;
 }
 
-// Table options take any number and cut its fraction off.
+// Parses the numeric value of a table option. Any number is accepted, and its fraction is dropped.
 uint64_t Parser::RoundedNumber() {
   if (!Is(T::kDecimal) && !Is(T::kFloat)) return UnsignedInteger();
   const std::string_view text = lexer_.TextOf(token_);
@@ -114,7 +114,7 @@ TableName Parser::QualifiedName() {
   return name;
 }
 
-// DELETE's t.* and db.t.*
+// Parses a target of a multiple-table DELETE, which may be written as t.* or db.t.*.
 TableName Parser::QualifiedNameWithStar() {
   TableName name;
   name.table = Identifier();

@@ -1,11 +1,12 @@
-// PARTITION BY and the definitions of partitions.
+// Parses PARTITION BY clauses and partition definitions.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 
-// HASH (expr), KEY [ALGORITHM = n] (columns), RANGE|LIST (expr) or COLUMNS (columns).
+// Parses HASH (expr), KEY [ALGORITHM = n] (columns), {RANGE | LIST} (expr) or {RANGE | LIST}
+// COLUMNS (columns).
 void Parser::ParsePartitionMethod(PartitionClause* clause) {
   clause->linear = Accept(K::kLinear);
   const auto expression = [&] {
@@ -84,7 +85,8 @@ List<PartitionDefinition*> Parser::ParsePartitionDefinitions() {
   return definitions;
 }
 
-// One value of LESS THAN or IN; a tuple in parentheses or a single expression.
+// Parses one value of VALUES LESS THAN or VALUES IN: a parenthesized tuple if `tuple` is true, or
+// else a single expression.
 RowExpression* Parser::ParsePartitionValue(bool tuple, bool less_than) {
   RowExpression* row = New<RowExpression>();
   if (tuple) Expect(T::kLeftParen);

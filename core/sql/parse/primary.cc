@@ -1,5 +1,5 @@
-// What operators join: parentheses, subqueries, CASE, variables, intervals; and the nodes that
-// several places build.
+// Parses primary expressions: parenthesized expressions, subqueries, CASE, variables and intervals.
+// Also builds the nodes that several grammar rules share.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -55,7 +55,8 @@ Expression* Parser::ParseParenthesized() {
   return AfterParenthesis(ParseExpressionOrQuery(), begin);
 }
 
-// Takes what stands between '(' and ')' and its ')'; makes a row of (a, b).
+// Completes a parenthesized subquery, expression or row such as (a, b), whose first element,
+// `inner`, has already been parsed. Consumes the closing ')'.
 Expression* Parser::AfterParenthesis(ExpressionOrQuery inner, uint32_t begin) {
   if (inner.query != nullptr && !Is(T::kComma)) {
     Expect(T::kRightParen);
@@ -74,8 +75,8 @@ Expression* Parser::AfterParenthesis(ExpressionOrQuery inner, uint32_t begin) {
   return Finish(row);
 }
 
-// Behind '('. Whether "((SELECT 1) …" is a query or an expression shows only behind its inner
-// parentheses.
+// Parses the expression or query that follows a '('. For text such as "((SELECT 1) ...", only the
+// token after the inner ')' shows which of the two it is.
 Parser::ExpressionOrQuery Parser::ParseExpressionOrQuery() {
   const auto level = Descend();
   if (StartsQuery()) return {nullptr, ParseQuery()};
@@ -166,7 +167,8 @@ Expression* Parser::ParseCase() {
   return Finish(node);
 }
 
-// A view's query has none: what would they be for others?
+// Throws ER_VIEW_SELECT_VARIABLE (1351) inside a view definition, which must not depend on the
+// variables of the session that creates it.
 void Parser::RequireVariablesAllowed() const {
   if (!allows_variables_) throw MakeError(ErrorCode::kViewSelectVariable);
 }
@@ -177,7 +179,8 @@ std::string_view Parser::UserVariableName() {
   return name;
 }
 
-// One without a name can be read, and is NULL for ever.
+// Throws ER_ILLEGAL_USER_VAR (3061) if the name is empty. A user variable with an empty name can be
+// read, and is always NULL.
 void Parser::RequireAssignable(std::string_view user_variable) {
   if (user_variable.empty()) throw MakeError(ErrorCode::kIllegalUserVar, user_variable);
 }
@@ -230,7 +233,8 @@ Expression* Parser::ParseSystemVariable() {
   return Finish(node);
 }
 
-// {d '…'}, {t '…'}, {ts '…'}; any other {word expr} is its expression.
+// Parses an ODBC escape. {d '...'}, {t '...'} and {ts '...'} are temporal literals, and any other
+// {word expr} is equivalent to expr.
 Expression* Parser::ParseOdbcEscape() {
   const uint32_t begin = token_.begin;
   Expect(T::kLeftBrace);
@@ -339,7 +343,8 @@ IntervalUnit Parser::ParseIntervalUnit() {
   }
 }
 
-// At INTERVAL. True: `INTERVAL amount unit`. False: the function INTERVAL(n, …) as *call.
+// Parses the syntax that starts with INTERVAL. Returns true and sets `*interval` for `INTERVAL
+// amount unit`. Returns false and sets `*call` for the function INTERVAL(n, ...).
 bool Parser::ParseIntervalOrCall(Interval* interval, Expression** call) {
   const uint32_t begin = token_.begin;
   Expect(K::kInterval);
@@ -362,7 +367,7 @@ bool Parser::ParseIntervalOrCall(Interval* interval, Expression** call) {
   return true;
 }
 
-// INTERVAL n unit + date, or the function.
+// Parses `INTERVAL n unit + date` or a call of the function INTERVAL().
 Expression* Parser::ParseIntervalPrimary() {
   const uint32_t begin = token_.begin;
   Interval interval;

@@ -1,4 +1,5 @@
-// CREATE PROCEDURE, CREATE FUNCTION and ALTER of both; which statements a body may hold.
+// Parses the parameters, characteristics and bodies of stored routines, and checks which statements
+// a body may contain.
 #include "core/sql/parse/grammar.h"
 #include "core/sql/program_scope.h"
 #include "core/types/error/error_codes.h"
@@ -23,7 +24,8 @@ std::string_view RoutineWord(RoutineKind kind) {
   }
 }
 
-/// The word MySQL's error 1314 has for a statement no program may hold; empty: it may.
+/// Returns the name that ER_SP_BADSTATEMENT (1314) reports for a statement that is not allowed in
+/// stored programs, or an empty string if the statement is allowed.
 std::string_view ForbiddenWord(const Statement& statement) {
   switch (statement.kind) {
     case Kind::kUse:
@@ -62,7 +64,7 @@ bool SetsAutocommit(const SetVariablesStatement& set) {
   return false;
 }
 
-/// Also the implicit commits.
+/// Returns true if the statement ends the current transaction, explicitly or by an implicit commit.
 bool EndsTransaction(const Statement& statement) {
   if (statement.kind >= Kind::kCreateDatabase && statement.kind <= Kind::kAlterRoutine) {
     return !IsTemporary(statement);
@@ -102,6 +104,7 @@ bool GivesRows(const Statement& statement) {
   }
 }
 
+/// Updates the flags of `program` that say which kinds of statement it contains.
 void NoteContent(const Statement& statement, Program* program) {
   program->returns_rows |= GivesRows(statement);
   program->ends_transaction |= EndsTransaction(statement);
@@ -130,7 +133,8 @@ void RequireAllowedInFunction(const Program& program, std::string_view where) {
   if (program.has_flush) throw MakeError(ErrorCode::kStmtNotAllowedInSfOrTrg, "FLUSH");
 }
 
-// At PROCEDURE or FUNCTION; `routine` has what stood before.
+// Parses the rest of CREATE PROCEDURE or CREATE FUNCTION, starting at the parameter list. `routine`
+// holds the parts that have already been parsed.
 Statement* Parser::ParseStoredRoutine(CreateRoutineStatement* routine) {
   if (program_ != nullptr) {
     throw MakeError(ErrorCode::kSpNoRecursiveCreate, RoutineWord(routine->routine));
@@ -161,13 +165,14 @@ void Parser::ParseProgramBody(Program* program) {
   const uint32_t begin = token_.begin;
   program->body = ParseProgramStatement();
   program->body_span = {begin, previous_end_};
-  // Comments behind it are kept with it.
+  // The stored text includes any comments that follow the body.
   uint32_t end = previous_end_;
   if (AtEnd()) end = Is(T::kEnd) ? static_cast<uint32_t>(lexer_.text().size()) : token_.begin;
   const std::string_view text = TextWithoutVersionMarks(begin, end);
   program->body_text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
 }
 
+/// Returns the text in [begin, end) without the opening and closing markers of version comments.
 std::string_view Parser::TextWithoutVersionMarks(uint32_t begin, uint32_t end) const {
   std::string text;
   uint32_t from = begin;
@@ -186,7 +191,7 @@ std::string_view Parser::TextWithoutVersionMarks(uint32_t begin, uint32_t end) c
 
 void Parser::ParseRoutineParameters(Program* program) {
   Expect(T::kLeftParen);
-  const uint32_t begin = previous_end_;  // kept as written, the space around it too
+  const uint32_t begin = previous_end_;  // The stored text includes the surrounding whitespace.
   if (!Is(T::kRightParen)) {
     do {
       ProgramVariable parameter;
@@ -258,7 +263,7 @@ bool Parser::ParseDataAccess(RoutineCharacteristics* out) {
   return true;
 }
 
-// A statement of SQL inside a body.
+// Parses an ordinary SQL statement in the body of a stored program.
 Statement* Parser::ParsePlainStatement() {
   if (Is(K::kCreate) || Is(K::kAlter) || Is(K::kDrop)) RequireNoRoutineDefinition();
   Statement* statement = ParseStatement();

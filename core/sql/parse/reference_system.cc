@@ -1,4 +1,4 @@
-// CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
+// Parses CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -6,7 +6,8 @@
 namespace sixfold::sql {
 namespace {
 
-/// What one attribute of a reference system may be given once.
+/// Stores `text` in `*out`. Throws ER_SRS_MULTIPLE_ATTRIBUTE_DEFINITIONS if the attribute has
+/// already been given.
 void SetOnce(std::string_view attribute, std::string_view text,
              std::optional<std::string_view>* out) {
   if (*out) throw MakeError(ErrorCode::kSrsMultipleAttributeDefinitions, attribute);
@@ -15,7 +16,7 @@ void SetOnce(std::string_view attribute, std::string_view text,
 
 }  // namespace
 
-/// At REFERENCE.
+/// Parses the statement, starting at the keyword REFERENCE.
 Statement* Parser::ParseReferenceSystem(bool drop, bool or_replace) {
   ReferenceSystemStatement* statement = New<ReferenceSystemStatement>();
   statement->drop = drop;

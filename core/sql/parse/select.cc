@@ -1,4 +1,4 @@
-// Queries: WITH, SELECT, set operations, ORDER BY, LIMIT, locking, INTO.
+// Parses queries: WITH, SELECT, set operations, ORDER BY, LIMIT, locking clauses and INTO.
 #include <bit>
 #include <span>
 #include <vector>
@@ -57,7 +57,7 @@ bool Parser::StartsQuery() {
   }
 }
 
-// Whether the token can follow a parenthesized query inside a larger one.
+// Returns true if the current token can follow a parenthesized query within a larger query.
 bool Parser::ContinuesQuery() const {
   switch (token_.keyword) {
     case K::kUnion:
@@ -79,7 +79,8 @@ QueryExpression* Parser::ParseQuery() {
   return query;
 }
 
-// `first` is a parenthesized query that has been taken already.
+// Parses the rest of a query whose first operand, the parenthesized query `first`, has already been
+// parsed.
 QueryExpression* Parser::ParseQueryFrom(QueryBody* first) {
   QueryExpression* query = arena_->New<QueryExpression>();
   query->span.begin = first->span.begin;
@@ -109,7 +110,9 @@ void Parser::ParseQueryTail(QueryExpression* query, QueryBody* first) {
   Finish(query);
 }
 
-// SELECT … UNION (SELECT … INTO @x) puts the whole result there.
+// Moves an INTO clause from the last operand of a set operation to the whole query, because SELECT
+// ... UNION (SELECT ... INTO @x) stores the result of the UNION. Warns that this position of INTO
+// is deprecated.
 void Parser::TakeIntoOfLastPart(QueryExpression* query) {
   const auto* operation = TryAs<SetOperation>(query->body);
   if (operation == nullptr) return;
@@ -126,7 +129,7 @@ void Parser::TakeIntoOfLastPart(QueryExpression* query) {
   if (query->into.behind_items && (before_from || !query->locking.empty())) WarnOfInnerInto();
 }
 
-// `left` has more parts of a set operation behind it: the result goes nowhere yet.
+// Throws if an INTO clause precedes a set operator. `left` is the operator's left operand.
 void Parser::RefuseIntoInside(const QueryExpression& query, const QueryBody& left) const {
   RefuseInto(query);
   if (const auto* part = TryAs<ParenthesizedQuery>(&left)) RefuseInto(*part->query);
@@ -151,11 +154,11 @@ void Parser::ParseWith(bool* recursive, List<CommonTableExpression*>* with) {
   } while (Accept(T::kComma));
 }
 
-// UNION and EXCEPT, from left to right; INTERSECT binds tighter.
+// Parses UNION and EXCEPT, which associate to the left. INTERSECT has higher precedence.
 QueryBody* Parser::ParseUnion(QueryExpression* query, QueryBody* first) {
   const TreeDepth::Scope subtree(&depth_, 0, /*adopts=*/first != nullptr);
   QueryBody* left = ParseIntersect(query, first);
-  std::vector<SetOperation*> chain;  // the latest operators, as long as they are equal
+  std::vector<SetOperation*> chain;  // The current run of identical operators.
   while (Is(K::kUnion) || Is(K::kExcept)) {
     RefuseIntoInside(*query, *left);
     SetOperation* node = arena_->New<SetOperation>();
@@ -210,7 +213,8 @@ QueryBody* Parser::ParseQueryPrimary(QueryExpression* query) {
   return UnwrapParenthesized(inner, begin);
 }
 
-// Parentheses around a query without clauses of its own mean nothing beyond the tree's shape.
+// Returns the body for a parenthesized query. The parentheses get a node only if the query has
+// clauses of its own, such as ORDER BY.
 QueryBody* Parser::UnwrapParenthesized(QueryExpression* inner, uint32_t begin) {
   const bool bare = inner->with.empty() && inner->order_by.empty() && !inner->has_limit &&
                     inner->locking.empty() && inner->into.kind == IntoKind::kNone;
@@ -269,7 +273,7 @@ QueryBody* Parser::ParseSpecification(QueryExpression* query) {
   Expect(K::kSelect);
   ParseSelectOptions(select);
   do {
-    if (!select->items.empty() && Is(T::kStar)) SyntaxError();  // a lone * comes first
+    if (!select->items.empty() && Is(T::kStar)) SyntaxError();  // An unqualified * must come first.
     Add(&select->items, ParseSelectItem());
   } while (Accept(T::kComma));
   if (Is(K::kInto)) {
@@ -339,7 +343,7 @@ SelectItem Parser::ParseSelectItem() {
   item.name = item.has_alias ? item.alias : NameOfItem(*item.expression, begin);
   if (!item.has_alias && item.name.data() == nullptr)
     item.name = TextWithoutVersionMarks(begin, end);
-  // What cannot be seen before the first letter is no part of the name.
+  // Leading spaces and control characters are removed from the name.
   while (!item.name.empty() && static_cast<unsigned char>(item.name[0]) <= ' ')
     item.name.remove_prefix(1);
   if (item.has_alias && item.name.size() != item.alias.size()) {
@@ -351,7 +355,8 @@ SelectItem Parser::ParseSelectItem() {
   return item;
 }
 
-// Null: the source text.
+// Returns the column name of a select item that has no alias. Returns a view whose data() is null
+// if the name is the item's source text.
 std::string_view Parser::NameOfItem(const Expression& expression, uint32_t begin) {
   if (const auto* column = TryAs<ColumnReference>(&expression)) return column->column;
   const auto* literal = TryAs<Literal>(&expression);
@@ -369,7 +374,7 @@ std::string_view Parser::NameOfItem(const Expression& expression, uint32_t begin
       return literal->text.data() == nullptr ? std::string_view("")
                                              : literal->text.substr(0, literal->first_bytes);
     default:
-      // The plus before a number is no part of its name.
+      // A leading plus sign is not part of a number's column name.
       return TextBetween(begin, begin + 1) == "+"
                  ? TextBetween(expression.span.begin, expression.span.end)
                  : std::string_view();
@@ -386,7 +391,7 @@ QueryBody* Parser::ParseValuesBody() {
   return Finish(values);
 }
 
-// ( expr | DEFAULT, … ), perhaps empty.
+// Parses a parenthesized, possibly empty list whose items are expressions or DEFAULT.
 RowExpression* Parser::ParseValueRow() {
   RowExpression* row = New<RowExpression>();
   Expect(T::kLeftParen);
@@ -426,7 +431,7 @@ void Parser::ParseLimit(Limit* limit) {
   }
 }
 
-// A number, a parameter, or a routine's variable.
+// Parses a LIMIT or OFFSET value: a number, a parameter or a stored program variable.
 Expression* Parser::ParseLimitOption() {
   if (Is(T::kInteger)) {
     Literal* number = ParseNumber();
@@ -478,6 +483,7 @@ LockingClause Parser::ParseLocking() {
   return clause;
 }
 
+/// Throws if `subquery` has an INTO clause, which is allowed only in the outermost query.
 void Parser::RefuseInto(const QueryExpression& subquery) const {
   if (subquery.into.kind == IntoKind::kNone) return;
   if (subquery.into.behind_items) throw MakeError(ErrorCode::kMisplacedInto);
@@ -512,7 +518,7 @@ void Parser::ParseInto(SelectInto* into) {
   } while (Accept(T::kComma));
 }
 
-// FIELDS … LINES … of INTO OUTFILE and LOAD DATA.
+// Parses the FIELDS and LINES clauses of INTO OUTFILE and LOAD DATA.
 void Parser::ParseFileFormat(FileFormat* format) {
   const auto text = [this] {
     if (Is(T::kHex) || Is(T::kBit)) return ParseHexOrBit()->text;

@@ -1,4 +1,4 @@
-// SET in all its forms.
+// Parses all forms of SET.
 #include "core/sql/parse/grammar.h"
 #include "core/sql/program_scope.h"
 #include "core/types/error/error_codes.h"
@@ -33,7 +33,8 @@ Statement* Parser::ParseSet() {
   const uint32_t begin = token_.begin;
   Expect(K::kSet);
   Statement* statement = nullptr;
-  // These words mean something else here; in backquotes they are the variable.
+  // After SET, these words start special statements. A local variable with such a name must be
+  // quoted with backticks.
   if (program_ != nullptr && (Is(K::kPassword) || Is(K::kNames)) &&
       (PeekIs(1, T::kEqual) || PeekIs(1, T::kAssign)) &&
       program_->FindVariable(lexer_.TextOf(token_))) {
@@ -80,7 +81,8 @@ Statement* Parser::ParseSet() {
   return statement;
 }
 
-// No code is loaded. The one component that there is, is switched by a variable.
+// Parses INSTALL and UNINSTALL. Sixfold loads no plugins or components. The only supported
+// component, validate_password, is built in and is enabled by a system variable.
 Statement* Parser::ParseInstall() {
   const bool installs = Is(K::kInstall);
   const bool is_known = PeekIs(1, K::kComponent) && PeekIs(2, T::kString) &&
@@ -99,7 +101,8 @@ Statement* Parser::ParseInstall() {
   return Finish(set);
 }
 
-// [base.]name; in a stored program also a local variable, or NEW.column.
+// Parses the target of a SET item: [base.]name or, in a stored program, a local variable or
+// NEW.column.
 void Parser::ParseSetVariableName(SetItem* item) {
   ColumnReference name;
   name.column = AnyWord();
@@ -121,7 +124,8 @@ void Parser::ParseSetVariableName(SetItem* item) {
   item->slot = variable->ordinal;
 }
 
-// The last scope written as a word holds for the names behind it: SET GLOBAL a = 1, b = 2.
+// Parses one SET item. A scope keyword also applies to the items that follow it, as in SET GLOBAL a
+// = 1, b = 2; `scope` carries it from one item to the next.
 void Parser::ParseSetItem(SetVariablesStatement* set, VariableScope* scope) {
   SetItem item;
   if (Is(T::kUserVariable)) {
@@ -186,7 +190,7 @@ void Parser::ParseSetItem(SetVariablesStatement* set, VariableScope* scope) {
   Add(&set->items, item);
 }
 
-// Null: DEFAULT.
+// Parses the value of a SET item. Returns null for DEFAULT.
 Expression* Parser::ParseSetValue() {
   const bool alone = PeekIs(1, T::kComma) || PeekIs(1, T::kEnd) || PeekIs(1, T::kSemicolon);
   switch (token_.keyword) {
@@ -212,7 +216,7 @@ Expression* Parser::ParseSetValue() {
   return ParseExpr();
 }
 
-// At PASSWORD.
+// Parses SET PASSWORD, starting at the keyword PASSWORD.
 Statement* Parser::ParseSetPassword() {
   SetPasswordStatement* set = New<SetPasswordStatement>();
   Expect(K::kPassword);
@@ -238,7 +242,7 @@ Statement* Parser::ParseSetPassword() {
   return Finish(set);
 }
 
-// At ROLE.
+// Parses SET ROLE, starting at the keyword ROLE.
 Statement* Parser::ParseSetRole() {
   SetRoleStatement* set = New<SetRoleStatement>();
   Expect(K::kRole);
@@ -246,7 +250,7 @@ Statement* Parser::ParseSetRole() {
   return Finish(set);
 }
 
-// DEFAULT | NONE | ALL [EXCEPT roles] | roles
+// Parses DEFAULT, NONE, ALL [EXCEPT roles] or a list of roles.
 RoleChoice Parser::ParseRoleChoice(List<AccountName>* roles) {
   if (Accept(K::kDefault)) return RoleChoice::kDefault;
   if (Accept(K::kNone)) return RoleChoice::kNone;

@@ -1,9 +1,9 @@
-// SHOW in all its forms.
+// Parses all forms of SHOW.
 #include "core/sql/parse/grammar.h"
 
 namespace sixfold::sql {
 
-// [LIKE '…' | WHERE …]
+// Parses [LIKE '...' | WHERE ...].
 void Parser::ParseShowFilter(ShowStatement* show) {
   if (Accept(K::kLike)) {
     if (!Is(T::kString)) SyntaxError();
@@ -13,12 +13,12 @@ void Parser::ParseShowFilter(ShowStatement* show) {
   }
 }
 
-// [FROM | IN db]
+// Parses [{FROM | IN} db].
 void Parser::ParseShowSchema(ShowStatement* show) {
   if (Accept(K::kFrom) || Accept(K::kIn)) show->schema = Identifier();
 }
 
-// FROM | IN table [FROM | IN db]
+// Parses {FROM | IN} table [{FROM | IN} db].
 void Parser::ParseShowTable(ShowStatement* show) {
   if (!Accept(K::kFrom)) Expect(K::kIn);
   show->name = QualifiedName();
@@ -44,7 +44,8 @@ Statement* Parser::ParseShow() {
   return Finish(show);
 }
 
-// The forms that are one word, a filter, perhaps a database.
+// Parses the forms that consist of keywords and an optional database, table, filter or limit.
+// Returns false if the current token starts none of them.
 bool Parser::ParseShowPlain(ShowStatement* show) {
   using S = ShowKind;
   const auto filtered = [&](S kind) {
@@ -247,7 +248,7 @@ bool Parser::ParseShowNamed(ShowStatement* show) {
   }
 }
 
-// PROFILE [type, …] [FOR QUERY n] [LIMIT …]
+// Parses PROFILE [type, ...] [FOR QUERY n] [LIMIT ...].
 void Parser::ParseShowProfile(ShowStatement* show) {
   show->show = ShowKind::kProfile;
   Expect(K::kProfile);
@@ -280,7 +281,7 @@ std::string_view Parser::ParseProfileType() {
   return "swaps";
 }
 
-// Behind SHOW CREATE.
+// Parses the rest of a statement after SHOW CREATE.
 void Parser::ParseShowCreate(ShowStatement* show) {
   using S = ShowKind;
   const K keyword = token_.keyword;

@@ -1,4 +1,4 @@
-// Calls with a grammar of their own: CAST, EXTRACT, TRIM, MATCH, JSON_VALUE …
+// Parses functions that have special syntax, such as CAST, EXTRACT, TRIM, MATCH and JSON_VALUE.
 #include "core/sql/parse/grammar.h"
 
 namespace sixfold::sql {
@@ -20,7 +20,7 @@ Expression* Parser::ParseCast() {
   return Finish(cast);
 }
 
-// CONVERT(x USING cs), CONVERT(x, type)
+// Parses CONVERT(x USING charset) or CONVERT(x, type).
 Expression* Parser::ParseConvert() {
   const uint32_t begin = token_.begin;
   Advance();
@@ -98,7 +98,7 @@ Expression* Parser::ParseExtract() {
   return Finish(node);
 }
 
-// TRIM([LEADING|TRAILING|BOTH] [remove] FROM s), TRIM(remove FROM s), TRIM(s)
+// Parses TRIM({LEADING | TRAILING | BOTH} [remove] FROM s), TRIM(remove FROM s) or TRIM(s).
 Expression* Parser::ParseTrim() {
   Trim* node = New<Trim>();
   Advance();
@@ -164,7 +164,8 @@ Expression* Parser::ParseCharCall() {
   return Finish(call);
 }
 
-// DATE_ADD(d, INTERVAL …) and its sisters; ADDDATE(d, n) counts days.
+// Parses DATE_ADD, DATE_SUB, ADDDATE or SUBDATE. If `days_by_default` is true, the second argument
+// may be a number of days instead of an INTERVAL, as in ADDDATE(d, n).
 Expression* Parser::ParseDateAdd(bool subtract, bool days_by_default) {
   const uint32_t begin = token_.begin;
   Advance();
@@ -188,7 +189,8 @@ Expression* Parser::ParseDateAdd(bool subtract, bool days_by_default) {
   return node;
 }
 
-// TIMESTAMPADD and TIMESTAMPDIFF take no unit of several parts.
+// Parses the unit of TIMESTAMPADD or TIMESTAMPDIFF, which do not accept compound units such as
+// DAY_HOUR.
 IntervalUnit Parser::ParseSimpleUnit() {
   const Token written = token_;
   const IntervalUnit unit = ParseIntervalUnit();
@@ -228,7 +230,7 @@ Expression* Parser::ParseTimestampDiff() {
   return Finish(node);
 }
 
-// GET_FORMAT(DATE, 'USA'): the type arrives as a string literal.
+// Parses a call such as GET_FORMAT(DATE, 'USA'). The type keyword becomes a string literal.
 Expression* Parser::ParseGetFormat() {
   FunctionCall* call = New<FunctionCall>();
   call->name = "get_format";
@@ -259,8 +261,8 @@ Expression* Parser::ParseWeightString() {
     node->length = static_cast<int64_t>(UnsignedInteger());
     Expect(T::kRightParen);
   } else if (Accept(T::kComma)) {
-    // The server's own way to ask: how many bytes, of how many characters, and flags, which say
-    // that what is missing is filled up.
+    // This is MySQL's internal form. Its arguments are the result length in bytes, the number of
+    // characters, and flags that request padding. The flags are parsed but ignored.
     node->result_length = static_cast<int64_t>(UnsignedInteger());
     Expect(T::kComma);
     node->length = static_cast<int64_t>(UnsignedInteger());
@@ -272,8 +274,8 @@ Expression* Parser::ParseWeightString() {
   return Finish(node);
 }
 
-// MATCH (a, b) AGAINST ('…' [IN NATURAL LANGUAGE MODE [WITH QUERY EXPANSION] | IN BOOLEAN MODE
-// | WITH QUERY EXPANSION])
+// Parses MATCH (columns) AGAINST (expr [modifier]). The modifier is IN NATURAL LANGUAGE MODE [WITH
+// QUERY EXPANSION], IN BOOLEAN MODE or WITH QUERY EXPANSION.
 Expression* Parser::ParseMatch() {
   MatchAgainst* node = New<MatchAgainst>();
   Advance();

@@ -1,4 +1,4 @@
-// Table references: base and derived tables, joins, JSON_TABLE.
+// Parses table references: base tables, derived tables, joins and JSON_TABLE.
 #include "core/sql/parse/grammar.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -6,8 +6,8 @@
 namespace sixfold::sql {
 namespace {
 
-// `a JOIN b JOIN c ON x` is ((a JOIN b) JOIN c ON x): a join without a condition goes under the
-// leftmost table of the joins to its right.
+// Makes the leftmost table of `right` the right operand of `join`, which has no condition, and
+// returns the new root. For example, `a JOIN b JOIN c ON x` becomes ((a JOIN b) JOIN c ON x).
 TableReference* HangLeftmost(TableReference* right, JoinTable* join) {
   JoinTable* parent = nullptr;
   TableReference* leftmost = right;
@@ -96,7 +96,7 @@ TableReference* Parser::ParseJoins(TableReference* left) {
   }
 }
 
-// Behind JOIN.
+// Parses the right operand and the condition that follow JOIN.
 TableReference* Parser::ParseJoinTail(TableReference* left, JoinTable* join) {
   TableReference* right = ParseJoins(ParseTableFactor());
   const bool duplicate_clause = Is(K::kOn) && PeekIs(1, K::kDuplicate) && PeekIs(2, K::kKey);
@@ -146,7 +146,8 @@ TableReference* Parser::ParseParenthesizedTable() {
   return inner.table;
 }
 
-// Behind '(' in FROM; the same puzzle as ParseExpressionOrQuery().
+// Parses the table list or query that follows a '(' in a FROM clause. Nested parentheses cause the
+// same ambiguity as in ParseExpressionOrQuery().
 Parser::TableOrQuery Parser::ParseTableOrQuery() {
   const auto level = Descend();
   if (StartsQuery()) return {nullptr, ParseQuery()};
@@ -178,7 +179,7 @@ TableReference* Parser::ParseDerived(QueryExpression* query, bool lateral, uint3
     derived->alias = OptionalAlias();
   }
   if (derived->alias.empty()) {
-    // A query in parentheses with nothing behind it that could be an alias.
+    // Report the missing alias, unless the next token is itself a syntax error.
     if (!Is(T::kEnd) && !Is(T::kRightParen) && !Is(T::kComma) && !Is(T::kSemicolon) &&
         !Is(T::kIdentifier)) {
       SyntaxError();

@@ -1,4 +1,4 @@
-// [UNDO] TABLESPACE and LOGFILE GROUP behind CREATE, ALTER and DROP.
+// Parses CREATE, ALTER and DROP of [UNDO] TABLESPACE and LOGFILE GROUP.
 #include <charconv>
 
 #include "core/sql/parse/grammar.h"
@@ -7,7 +7,7 @@
 
 namespace sixfold::sql {
 
-/// A number of bytes, or 16M and the like.
+/// Parses a size with an optional K, M or G suffix, such as 16M, and returns it in bytes.
 uint64_t Parser::SizeInBytes() {
   if (!Is(T::kInteger) && !IsIdentifier()) SyntaxError();
   const std::string_view text = lexer_.TextOf(token_);
@@ -15,7 +15,8 @@ uint64_t Parser::SizeInBytes() {
   const auto read = std::from_chars(text.data(), text.data() + text.size(), size);
   const std::string_view unit = Upper(text.substr(static_cast<size_t>(read.ptr - text.data())));
   const size_t scale = std::string_view("KMG").find(unit);
-  constexpr uint64_t kSizeMax = uint64_t{1} << 33;  // of units: no shift loses a bit
+  // Bounds a number with a suffix, so that the shift below cannot overflow.
+  constexpr uint64_t kSizeMax = uint64_t{1} << 33;
   const bool is_scaled = unit.size() == 1 && scale != std::string_view::npos && size <= kSizeMax;
   if (read.ec != std::errc() || !(unit.empty() || is_scaled))
     throw MakeError(ErrorCode::kWrongSizeNumber);
@@ -54,7 +55,7 @@ void Parser::ParseTablespaceFile(TablespaceStatement* statement) {
   statement->file = String();
 }
 
-/// What ALTER does beside setting options.
+/// Parses the action of an ALTER statement, if it does more than set options.
 void Parser::ParseTablespaceChange(TablespaceStatement* statement) {
   using A = TablespaceAction;
   if (statement->holder == FileHolder::kUndoTablespace) {

@@ -1,4 +1,4 @@
-// Transactions, table locks, XA, prepared statements, SIGNAL and GET DIAGNOSTICS.
+// Parses transaction statements, table locks, XA, prepared statements, SIGNAL and GET DIAGNOSTICS.
 #include "core/sql/parse/grammar.h"
 #include "core/sql/program_scope.h"
 #include "core/types/error/error_codes.h"
@@ -38,7 +38,8 @@ Statement* Parser::ParseCommit() {
   Expect(K::kCommit);
   Accept(K::kWork);
   commit->chain = OptionalChain();
-  if (commit->chain == YesNo::kYes && Is(K::kRelease)) SyntaxError();  // nobody is there to go on
+  // RELEASE ends the session, so no transaction can be chained.
+  if (commit->chain == YesNo::kYes && Is(K::kRelease)) SyntaxError();
   commit->release = OptionalRelease();
   return Finish(commit);
 }
@@ -57,7 +58,8 @@ Statement* Parser::ParseRollback() {
   RollbackStatement* rollback = arena_->New<RollbackStatement>();
   rollback->span.begin = begin;
   rollback->chain = OptionalChain();
-  if (rollback->chain == YesNo::kYes && Is(K::kRelease)) SyntaxError();  // nobody is there to go on
+  // RELEASE ends the session, so no transaction can be chained.
+  if (rollback->chain == YesNo::kYes && Is(K::kRelease)) SyntaxError();
   rollback->release = OptionalRelease();
   return Finish(rollback);
 }
@@ -173,7 +175,7 @@ Statement* Parser::ParseXa() {
   return Finish(xa);
 }
 
-// Behind SET [scope], at TRANSACTION.
+// Parses SET [scope] TRANSACTION, starting at the keyword TRANSACTION.
 Statement* Parser::ParseSetTransaction(VariableScope scope) {
   SetTransactionStatement* set = New<SetTransactionStatement>();
   set->scope = scope;
@@ -234,7 +236,7 @@ Statement* Parser::ParseExecute() {
   return Finish(execute);
 }
 
-// DEALLOCATE PREPARE, DROP PREPARE; at the first word.
+// Parses DEALLOCATE PREPARE or DROP PREPARE, starting at the first keyword.
 Statement* Parser::ParseDeallocate() {
   DeallocateStatement* deallocate = New<DeallocateStatement>();
   Advance();

@@ -1,4 +1,4 @@
-// CREATE TRIGGER, CREATE EVENT, ALTER EVENT.
+// Parses CREATE TRIGGER, CREATE EVENT and ALTER EVENT.
 #include "core/sql/ast/trigger.h"
 
 #include "core/sql/parse/grammar.h"
@@ -8,7 +8,7 @@
 
 namespace sixfold::sql {
 
-// The body of a trigger or event.
+// Parses the body of a trigger or event.
 const Program* Parser::ParseProgramOf(RoutineKind kind) {
   Program* program = arena_->New<Program>();
   program->kind = kind;
@@ -24,7 +24,8 @@ const Program* Parser::ParseProgramOf(RoutineKind kind) {
 
 namespace {
 
-/// Rows a trigger names must be there, and those it changes must be changeable.
+/// Throws if the trigger refers to a row (OLD or NEW) that its event does not have, or assigns to
+/// NEW in an AFTER trigger.
 void CheckRowColumns(const CreateTriggerStatement& trigger) {
   for (const ProgramVariable& variable : trigger.program->variables) {
     if (variable.kind == VariableKind::kOldColumn && trigger.event == TriggerEvent::kInsert) {
@@ -42,7 +43,7 @@ void CheckRowColumns(const CreateTriggerStatement& trigger) {
 
 }  // namespace
 
-// At TRIGGER.
+// Parses CREATE TRIGGER, starting at the keyword TRIGGER.
 Statement* Parser::ParseCreateTrigger(const CreateViewStatement& prefix) {
   auto* trigger = New<CreateTriggerStatement>();
   trigger->has_definer = prefix.has_definer;
@@ -99,7 +100,7 @@ EventStatus Parser::OptionalEventStatus() {
   return EventStatus::kDisabledOnReplica;
 }
 
-// At EVENT.
+// Parses CREATE EVENT or ALTER EVENT, starting at the keyword EVENT.
 Statement* Parser::ParseEvent(const CreateViewStatement& prefix, bool alter) {
   auto* event = New<EventStatement>();
   event->alter = alter;

@@ -1,4 +1,4 @@
-// Column types.
+// Parses data types.
 #include <cstdlib>
 #include <string>
 
@@ -6,7 +6,7 @@
 
 namespace sixfold::sql {
 
-// (n); MySQL reads (5.2) as (5).
+// Parses an optional length, (n). Like MySQL, this reads (5.2) as (5).
 void Parser::ParseTypeLength(TypeSyntax* type) {
   if (!Accept(T::kLeftParen)) return;
   if (Is(T::kDecimal)) {
@@ -19,7 +19,7 @@ void Parser::ParseTypeLength(TypeSyntax* type) {
   Expect(T::kRightParen);
 }
 
-// (m[,d])
+// Parses an optional precision and scale, (m[,d]).
 void Parser::ParseTypeDecimals(TypeSyntax* type) {
   if (Is(T::kLeftParen) && PeekIs(1, T::kDecimal)) return ParseTypeLength(type);
   if (!Accept(T::kLeftParen)) return;
@@ -44,7 +44,7 @@ void Parser::ParseNumericAttributes(TypeSyntax* type) {
   WarnOfNumber(*type, is_unsigned);
 }
 
-// CHARACTER SET cs, BINARY, ASCII, UNICODE, BYTE in their orders.
+// Parses the attributes CHARACTER SET, BINARY, ASCII, UNICODE and BYTE, in any order.
 void Parser::ParseCharsetAttributes(TypeSyntax* type) {
   while (true) {
     if (Accept(K::kBinary)) {
@@ -71,7 +71,8 @@ void Parser::ParseCharsetAttributes(TypeSyntax* type) {
   }
 }
 
-// [NATIONAL] CHAR [VARYING], VARCHAR, NCHAR, NVARCHAR and LONG's string forms. False: not one.
+// Parses [NATIONAL] CHAR [VARYING], VARCHAR, NCHAR or NVARCHAR. Returns false if the current token
+// starts none of these types.
 bool Parser::ParseCharacterType(TypeSyntax* type) {
   type->keyword = TypeKeyword::kChar;
   if (Accept(K::kNational)) {

@@ -1,10 +1,10 @@
-// Users, roles, GRANT and REVOKE.
+// Parses the statements for users and roles, GRANT and REVOKE.
 #include "core/sql/parse/grammar.h"
 
 namespace sixfold::sql {
 
-// IDENTIFIED [WITH plugin] [BY '…' | AS '…' | BY RANDOM PASSWORD] …, DISCARD OLD PASSWORD.
-// False: nothing of the kind here.
+// Parses IDENTIFIED [WITH plugin] [BY '...' | AS '...' | BY RANDOM PASSWORD] with its options, or
+// DISCARD OLD PASSWORD. Returns false if the current token starts neither clause.
 bool Parser::ParseAuth(AuthOption* auth) {
   if (Accept(K::kDiscard)) {
     Expect(K::kOld, K::kPassword);
@@ -41,7 +41,7 @@ UserSpecification Parser::ParseUserSpecification() {
   UserSpecification user;
   user.account = Account();
   user.has_auth = ParseAuth(&user.auth);
-  while (user.has_auth && Accept(K::kAnd)) {  // further factors are not kept
+  while (user.has_auth && Accept(K::kAnd)) {  // Additional authentication factors are ignored.
     AuthOption factor;
     if (!ParseAuth(&factor)) SyntaxError();
   }
@@ -71,7 +71,7 @@ void Parser::ParseTlsRequirement(UserOptions* options) {
   }
 }
 
-// Behind PASSWORD.
+// Parses the rest of an account option after PASSWORD.
 void Parser::ParsePasswordOption(UserOptions* options) {
   if (Accept(K::kExpire)) {
     if (Accept(K::kDefault)) {
@@ -167,7 +167,7 @@ void Parser::ParseUserOptions(UserOptions* options) {
   }
 }
 
-// At USER.
+// Parses CREATE USER, starting at the keyword USER.
 Statement* Parser::ParseCreateUser() {
   CreateUserStatement* create = New<CreateUserStatement>();
   Expect(K::kUser);
@@ -183,7 +183,7 @@ Statement* Parser::ParseCreateUser() {
   return Finish(create);
 }
 
-// At USER.
+// Parses ALTER USER, starting at the keyword USER.
 Statement* Parser::ParseAlterUser() {
   AlterUserStatement* alter = New<AlterUserStatement>();
   Expect(K::kUser);
@@ -249,8 +249,8 @@ struct PrivilegeWords {
   Keyword words[3];
 };
 
-// Longer ones first where one begins with another.
 constexpr Keyword kEndOfWords = Keyword::kNotKeyword;
+/// The static privileges. If one name is a prefix of another, the longer name must come first.
 constexpr PrivilegeWords kPrivileges[] = {
     {"SELECT", {Keyword::kSelect, kEndOfWords, kEndOfWords}},
     {"INSERT", {Keyword::kInsert, kEndOfWords, kEndOfWords}},
@@ -288,7 +288,8 @@ constexpr PrivilegeWords kPrivileges[] = {
 
 }  // namespace
 
-// A static privilege with its columns, else a role or dynamic privilege. True: a static one.
+// Parses a static privilege with its column list, a dynamic privilege or a role. Returns true if it
+// is a static privilege.
 bool Parser::ParsePrivilege(PrivilegeItem* item) {
   const Token& ahead = Peek(1);
   const bool named_account = ahead.type == T::kUserVariable;
@@ -313,7 +314,7 @@ bool Parser::ParsePrivilege(PrivilegeItem* item) {
   return false;
 }
 
-// Up to ON, TO or FROM.
+// Parses the privileges or roles before ON, TO or FROM. Sets `*roles` to true if they are roles.
 void Parser::ParsePrivilegeList(List<PrivilegeItem>* items, bool* roles) {
   bool any_static = false;
   do {
@@ -325,7 +326,7 @@ void Parser::ParsePrivilegeList(List<PrivilegeItem>* items, bool* roles) {
   if (*roles && any_static) SyntaxError();
 }
 
-// Behind ON: [TABLE|FUNCTION|PROCEDURE] *.* | db.* | * | [db.]name
+// Parses the object after ON: [TABLE | FUNCTION | PROCEDURE] {*.* | db.* | * | [db.]name}.
 void Parser::ParseGrantLevel(GrantObject* object, GrantLevel* level, TableName* name) {
   if (Accept(K::kTable)) {
     *object = GrantObject::kTable;

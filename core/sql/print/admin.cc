@@ -1,4 +1,4 @@
-// Variables, SHOW, EXPLAIN and administration.
+// Prints SET, SHOW, EXPLAIN and other administrative statements.
 #include <fmt/format.h>
 
 #include "core/sql/print/statement_printer.h"

@@ -1,4 +1,4 @@
-// ALTER TABLE.
+// Prints ALTER TABLE.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {
@@ -6,7 +6,7 @@ namespace sixfold::sql {
 void Printer::PrintAlterTable(const AlterTableStatement& alter) {
   Text("ALTER TABLE ");
   Name(alter.name);
-  // What re-partitions stands last, without a comma.
+  // PARTITION BY and REMOVE PARTITIONING must come last, without a preceding comma.
   const auto repartitions = [](const AlterItem* item) {
     return item->action == AlterAction::kPartitionBy ||
            item->action == AlterAction::kRemovePartitioning;

@@ -1,4 +1,4 @@
-// Types, columns, keys and constraints.
+// Prints types, columns, keys and constraints.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {

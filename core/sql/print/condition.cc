@@ -1,5 +1,5 @@
-// Conditions as MySQL keeps them: what is no truth value is compared with 0, NOT is pushed down to
-// the comparisons, and an AND within an AND is one list.
+// Prints conditions in the normalized form that MySQL stores. A value that is not boolean is
+// compared with 0, NOT is pushed down to the comparisons, and nested ANDs or ORs are flattened.
 #include <algorithm>
 #include <string_view>
 #include <utility>
@@ -9,7 +9,7 @@
 namespace sixfold::sql {
 namespace {
 
-/// Functions that MySQL counts among the truth values, in order.
+/// The functions that MySQL treats as boolean, sorted for binary search.
 constexpr std::string_view kTruthFunctions[] = {
     "gtid_subset",       "is_ipv4",       "is_ipv4_compat", "is_ipv4_mapped",     "is_ipv6",
     "is_uuid",           "isnull",        "json_contains",  "json_contains_path", "json_overlaps",
@@ -64,7 +64,7 @@ bool IsTruthValue(const Expression& expression) {
   }
 }
 
-/// The comparison that holds where `op` does not; <=> has none.
+/// Returns the negation of the comparison `op`, or `op` itself if it has none, as for <=>.
 BinaryOperator Opposite(BinaryOperator op) {
   switch (op) {
     case BinaryOperator::kEqual:
@@ -239,7 +239,8 @@ void Printer::PrintLogical(const Logical& logical, bool filters, bool negated) {
   Text(")");
 }
 
-/// Those of an operand that is the same connective stand in the same list.
+/// Prints the operands of an AND or OR. An operand that has the same operator is flattened into the
+/// list.
 void Printer::PrintOperands(const Logical& logical, bool is_and, bool filters, bool negated) {
   Separated(logical.operands, is_and ? " and " : " or ", [&](const Expression* operand) {
     bool turned = negated;

@@ -1,4 +1,4 @@
-// The statements that define databases, tables, views and routines.
+// Prints DDL statements for databases, tables, views and routines.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {
@@ -177,7 +177,7 @@ bool Printer::PrintDefinition(const Statement& statement) {
       Name(tail.name);
       Text(" ON ");
       Name(create.table);
-      // The rest is that of a KEY without its first word and name.
+      // Print the rest as an unnamed KEY definition, and then erase the word KEY.
       tail.type = KeyType::kIndex;
       tail.name = {};
       const size_t begin = out_.size();

@@ -1,4 +1,4 @@
-// Expressions as MySQL shows them.
+// Prints expressions in MySQL's canonical form.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -52,7 +52,8 @@ constexpr std::string_view kUnitNames[] = {
     "YEAR_MONTH",
 };
 
-// What needs no backticks where a keyword would not be taken for one.
+// Returns true if `word` consists of ASCII letters, digits and underscores and does not start with
+// a digit. Keywords are not taken into account.
 bool IsPlainWord(std::string_view word) {
   if (word.empty() || (word.front() >= '0' && word.front() <= '9')) return false;
   return std::all_of(word.begin(), word.end(), [](char c) {
@@ -60,7 +61,7 @@ bool IsPlainWord(std::string_view word) {
   });
 }
 
-// Functions that MySQL shows under another of their names.
+// Function synonyms, each with the name that MySQL prints for it.
 constexpr std::pair<std::string_view, std::string_view> kShownNames[] = {
     {"atan2", "atan"},     {"ceil", "ceiling"}, {"character_length", "char_length"},
     {"day", "dayofmonth"}, {"lcase", "lower"},  {"octet_length", "length"},
@@ -165,7 +166,7 @@ std::string PrintExpression(const Expression& expression, const PrintOptions& op
   return printer.Take();
 }
 
-// The name of a character set, collation or engine.
+// Prints the name of a character set, collation or engine, quoting it only if necessary.
 void Printer::Word(std::string_view name) {
   const bool plain = IsPlainWord(name) && (name == "binary" || !IsReservedWord(name));
   plain ? Text(name) : Name(name);
@@ -212,7 +213,7 @@ void Printer::PrintLiteral(const Literal& literal) {
         Text("_");
         Text(literal.introducer);
       } else if (!options_.string_introducer.empty()) {
-        // What is printed is UTF-8.
+        // The output is UTF-8, so a non-ASCII string must be labeled utf8mb4.
         Text(types::IsAscii(literal.text) ? "_" : "_utf8mb4");
         if (types::IsAscii(literal.text)) Text(options_.string_introducer);
       }

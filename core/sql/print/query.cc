@@ -1,4 +1,4 @@
-// Queries and table references as MySQL shows them.
+// Prints queries and table references in MySQL's canonical form.
 #include "core/sql/ast/hints.h"
 #include "core/sql/print/statement_printer.h"
 #include "core/types/names.h"
@@ -68,8 +68,9 @@ void Printer::Print(const QueryExpression& query) {
   PrintInto(query.into);
 }
 
-// What is ordered by an item of the select list is shown with the item, as far as the resolver
-// knows the names; with the item's alias where the rows are not the tables' own any more.
+// Prints the ORDER BY list of `query`. If resolved names are available, a reference to a select
+// item is replaced by the item's expression. An alias is printed unchanged if the query has
+// DISTINCT, GROUP BY or LIMIT.
 void Printer::PrintOrderOf(const QueryExpression& query) {
   if (options_.names == nullptr || query.body->kind != QueryBody::Kind::kSpecification) {
     return PrintOrder(query.order_by);
@@ -83,7 +84,8 @@ void Printer::PrintOrderOf(const QueryExpression& query) {
   });
 }
 
-// False: no item of the list has this name.
+// Prints the select item called `name` as an ORDER BY expression. Returns false, having printed
+// nothing, if there is no such item or its alias must be printed instead.
 bool Printer::PrintOrderedItem(const QueryExpression& query, std::string_view name) {
   const auto& select = As<QuerySpecification>(*query.body);
   const bool own_rows = !select.distinct && select.group_by.empty() && !query.has_limit;
@@ -196,7 +198,8 @@ void Printer::Print(const QueryBody& body) {
   }
 }
 
-// A set operation inside another is in parentheses unless it is the left one of its rank.
+// Prints an operand of a set operation. A nested set operation is parenthesized if it is the right
+// operand or an INTERSECT.
 void Printer::PrintOperand(const QueryBody& body, bool right) {
   const bool parentheses = body.kind == QueryBody::Kind::kSetOperation &&
                            (right || As<SetOperation>(body).op == SetOperator::kIntersect);

@@ -1,4 +1,4 @@
-// CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
+// Prints CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {

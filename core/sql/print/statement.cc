@@ -1,4 +1,4 @@
-// Statements that change data, transactions, prepared statements.
+// Prints DML statements, transaction statements and the statements for prepared statements.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {
@@ -131,7 +131,7 @@ void Printer::PrintDelete(const DeleteStatement& remove) {
   }
   Text("from ");
   if (remove.targets.empty()) {
-    // The single-table form takes its alias before PARTITION.
+    // In the single-table form, the alias precedes PARTITION.
     BaseTable table = As<BaseTable>(*remove.tables);
     const List<std::string_view> partitions = table.partitions;
     table.partitions = {};

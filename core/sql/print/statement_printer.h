@@ -1,4 +1,5 @@
-// The printer behind printer.h; its methods are spread over print_*.cc by topic.
+// The class that implements printer.h. Its methods are defined by topic in the files of this
+// directory.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +11,18 @@
 
 namespace sixfold::sql {
 
-/// " = ", " + ": between the operands.
+/// Returns a comparison, arithmetic or bitwise operator with its surrounding spaces, such as " + ".
 std::string_view OperatorWord(BinaryOperator op);
-/// A call of ISNULL(), which MySQL shows as the operator.
+/// Returns true if `expression` is a call of ISNULL(), which MySQL prints as IS NULL.
 bool IsNullTest(const Expression& expression);
 
+/// Appends the SQL text of syntax tree nodes to a string. The Print methods throw
+/// ER_STACK_OVERRUN_NEED_MORE (1436) if a tree is too deep for the stack.
 class Printer {
  public:
   explicit Printer(const PrintOptions& options) : options_(options) {}
 
+  /// Returns the text printed so far, moving it out of the printer.
   std::string Take() { return std::move(out_); }
 
   // expression.cc
@@ -27,7 +31,7 @@ class Printer {
   void Print(const QueryExpression& query);
   // statement.cc
   void Print(const Statement& statement);
-  // ddl.cc
+  // columns.cc and table_options.cc
   void Print(const TypeSyntax& type);
   void Print(const ColumnDefinition& column);
   void Print(const KeyDefinition& key);
@@ -52,6 +56,7 @@ class Printer {
   void TableNames(const List<TableName>& names);
   void Accounts(const List<AccountName>& accounts);
   void GuardStack() const;
+  /// Calls `print` for each item, and prints `separator` between the items.
   template <typename Items, typename Function>
   void Separated(const Items& items, std::string_view separator, Function print) {
     bool first = true;
@@ -79,18 +84,21 @@ class Printer {
   void PrintSystemVariable(const SystemVariable& variable);
   void PrintOperandsOf(const Binary& binary, std::string_view word);
   void PrintSubquery(const QueryExpression& query);
-  /// Where nothing can bind closer: IN (SELECT …) needs no parentheses there.
 
   // condition.cc
-  /// What stands for true or false; `filters`: unknown counts as false.
+  /// Prints an expression that is used as a boolean. `is_filter` is true in WHERE, HAVING and ON,
+  /// where an unknown result is equivalent to false.
   void PrintCondition(const Expression& condition, bool filters);
+  /// Prints the negation of `condition`.
   void PrintNegated(const Expression& condition, bool filters);
   void PrintLogical(const Logical& logical, bool filters, bool negated);
   void PrintOperands(const Logical& logical, bool is_and, bool filters, bool negated);
   void PrintXor(const Binary& binary, bool negated);
   void PrintIsTest(const IsTest& test);
   void PrintTest(const IsTest& test);
-  /// What MySQL shows without parentheses around it. False: not such an expression.
+  /// Prints a predicate such as EXISTS or IN (SELECT ...) without enclosing parentheses, as MySQL
+  /// does where no other operator can bind to it. Returns false, having printed nothing, for any
+  /// other expression.
   bool PrintBare(const Expression& expression);
 
   void PrintWith(bool recursive, const List<CommonTableExpression*>& with);
@@ -154,9 +162,10 @@ class Printer {
 
   PrintOptions options_;
   std::string out_;
-  /// Inside a subquery used as an expression items print without the names they got by default.
+  /// True inside a subquery that is used as an expression, where select items are printed without
+  /// their generated aliases.
   bool in_expression_ = false;
-  const QueryBody* tested_ = nullptr;  // by EXISTS
+  const QueryBody* tested_ = nullptr;  // The body of the EXISTS subquery being printed, or null.
 };
 
 }  // namespace sixfold::sql

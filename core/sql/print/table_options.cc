@@ -1,4 +1,4 @@
-// Table options and partitions.
+// Prints table options and partitioning clauses.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {

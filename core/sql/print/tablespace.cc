@@ -1,4 +1,4 @@
-// [UNDO] TABLESPACE and LOGFILE GROUP.
+// Prints the statements for [UNDO] TABLESPACE and LOGFILE GROUP.
 #include "core/sql/print/statement_printer.h"
 
 namespace sixfold::sql {
@@ -22,7 +22,7 @@ void Printer::Print(const TablespaceStatement& statement) {
   if (action == A::kActivate) Text(" SET ACTIVE");
   if (action == A::kDeactivate) Text(" SET INACTIVE");
   if (action == A::kSetOptions)
-    Text(" WAIT");  // the default: without any option it is no statement
+    Text(" WAIT");  // ALTER requires at least one option, and WAIT is the default.
   Print(statement.options);
 }
 

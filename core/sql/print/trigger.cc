@@ -1,4 +1,4 @@
-// HANDLER, CREATE TRIGGER, CREATE and ALTER EVENT.
+// Prints HANDLER, CREATE TRIGGER, CREATE EVENT and ALTER EVENT.
 #include "core/sql/ast/trigger.h"
 
 #include "core/sql/print/statement_printer.h"

@@ -1,4 +1,4 @@
-// Users, roles and privileges.
+// Prints the statements for users, roles and privileges.
 #include <fmt/format.h>
 
 #include "core/sql/print/statement_printer.h"

@@ -1,7 +1,8 @@
-// Diagnostics: the conditions of the last statement, as SHOW WARNINGS lists them. Everything that
-// warns during execution adds here; the dispatcher clears it at the start of a statement that is
-// not itself a question about it. Beyond max_error_count conditions are counted but not kept. One
-// thread.
+// Defines Diagnostics, the conditions of the most recent statement as SHOW WARNINGS lists them.
+//
+// Every warning raised during execution is added here. The dispatcher clears the conditions at the
+// start of each statement, except for diagnostic statements that read them. Conditions beyond
+// max_error_count are counted but not stored. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +17,7 @@ namespace sixfold::types {
 
 enum class Severity : uint8_t { kNote, kWarning, kError };
 
+/// A note, a warning or an error.
 struct Condition {
   Severity severity;
   ErrorCode code;
@@ -26,6 +28,7 @@ struct Condition {
   SqlError AsError() const { return {code, sqlstate, message, items}; }
 };
 
+/// The diagnostics area of a session.
 class Diagnostics {
  public:
   void Clear() {
@@ -36,7 +39,8 @@ class Diagnostics {
     strict_ = false;
   }
 
-  /// Throws in place of a warning that strict mode makes an error.
+  /// Adds a condition. In strict mode, throws SqlError instead if it is a warning for which
+  /// IsStrictError() is true. Notes are dropped if sql_notes is off.
   void Add(Severity severity, ErrorCode code, std::string message) {
     if (severity == Severity::kNote && !notes_) return;
     if (strict_ && severity == Severity::kWarning && IsStrictError(code)) {
@@ -47,7 +51,7 @@ class Diagnostics {
     if (conditions_.size() >= limit_) return;
     conditions_.push_back({severity, code, LookUpError(code).sqlstate, std::move(message)});
   }
-  /// A condition as it was thrown or signalled: with an SQLSTATE and items of its own.
+  /// Adds a condition that was thrown or signaled, preserving its SQLSTATE and condition items.
   void Add(Severity severity, const SqlError& error) {
     const size_t before = conditions_.size();
     Add(severity, error.code(), error.message());
@@ -55,16 +59,19 @@ class Diagnostics {
     conditions_.back().sqlstate = error.sqlstate();
     conditions_.back().items = error.items();
   }
+  /// Adds a warning whose message is the text of `code` formatted with `args`.
   template <typename... Args>
   void Warn(ErrorCode code, const Args&... args) {
     Add(Severity::kWarning, code, FormatError(code, args...));
   }
+  /// Adds a note whose message is the text of `code` formatted with `args`.
   template <typename... Args>
   void Note(ErrorCode code, const Args&... args) {
     Add(Severity::kNote, code, FormatError(code, args...));
   }
 
-  /// Conditions of others, from the given one on. They are no errors here, strict or not.
+  /// Appends the conditions of `other`, starting at index `first`. Strict mode does not turn them
+  /// into errors.
   void Append(const Diagnostics& other, size_t first) {
     const bool strict = std::exchange(strict_, false);
     for (size_t i = first; i < other.conditions_.size(); ++i) {
@@ -75,22 +82,26 @@ class Diagnostics {
   }
 
   const std::vector<Condition>& conditions() const { return conditions_; }
-  /// Of every severity, as @@warning_count and OK packets count.
+  /// Returns the number of conditions of all severities, as @@warning_count and OK packets report
+  /// it.
   uint32_t total() const { return total_; }
   uint32_t errors() const { return errors_; }
-  /// Of conversions: one of this severity or a graver one says that a value was not taken as it is,
-  /// rather than that its spelling is out of date.
+  /// Returns true if a stored condition has at least the given severity, ignoring warnings about
+  /// deprecated delimiters. After a conversion, this means that the value was not accepted
+  /// unchanged.
   bool HasFlaw(Severity least) const;
 
-  /// The row of a data change being worked on, from 1: "… for column 'a' at row 3".
+  /// Returns the 1-based number of the row being changed, for messages such as "... for column 'a'
+  /// at row 3".
   uint64_t row() const { return row_; }
   void set_row(uint64_t row) { row_ = row; }
 
-  /// On while a data change runs in strict mode without IGNORE: what expressions warn about while
-  /// they compute what is stored then fails the statement, as MySQL's strict mode does.
+  /// Enables strict mode, which is on while a statement without IGNORE changes data under a strict
+  /// sql_mode. As in MySQL, certain warnings raised while computing a stored value then fail the
+  /// statement.
   void set_strict(bool strict) { strict_ = strict; }
   bool strict() const { return strict_; }
-  /// Warnings that strict mode turns into errors.
+  /// Returns true if strict mode turns a warning with this code into an error.
   static bool IsStrictError(ErrorCode code);
 
   void set_limit(uint32_t max_error_count) { limit_ = max_error_count; }
@@ -106,7 +117,8 @@ class Diagnostics {
   bool strict_ = false;
 };
 
-/// While it lives, warnings are errors if `strict` says so, or if they were already.
+/// Enables strict mode for the lifetime of the object if `strict` is true. It never disables strict
+/// mode, and it restores the previous setting on destruction.
 class StrictScope {
  public:
   StrictScope(Diagnostics* diagnostics, bool strict)

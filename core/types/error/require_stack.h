@@ -1,4 +1,4 @@
-// Error 1436 before the stack ends.
+// Guards recursive code against stack overflow.
 #pragma once
 
 #include "core/base/stack_guard.h"
@@ -7,6 +7,7 @@
 
 namespace sixfold {
 
+/// Throws ER_STACK_OVERRUN_NEED_MORE (1436) if the thread's stack is nearly exhausted.
 inline void RequireStack() {
   if (!CheckStack()) [[unlikely]] {
     throw MakeError(ErrorCode::kStackOverrunNeedMore, kStackReserveBytes, kStackReserveBytes,

@@ -1,6 +1,9 @@
-// SqlError: how a statement fails inside compute. Thrown anywhere, caught by the dispatcher alone.
-// One table (sql_error.cc) holds each error's name, MySQL number, SQLSTATE and text as MySQL 8.0's
-// message file gives them; text placeholders are fmt's {}.
+// Defines SqlError, the exception with which a statement fails in the compute layer. It may be
+// thrown anywhere, and the dispatcher reports it to the client. Other code that catches it follows
+// the rules in error_classes.h.
+//
+// The table in sql_error.cc holds the symbol, number, SQLSTATE and message text of each error, as
+// MySQL 8.0 defines them. Placeholders in the texts use fmt's {} syntax.
 #pragma once
 
 #include <fmt/format.h>
@@ -17,6 +20,7 @@ namespace sixfold {
 
 enum class ErrorCode : uint16_t;  // Defined in core/types/error/error_codes.h.
 
+/// An entry of the error table.
 struct ErrorInfo {
   ErrorCode code;
   const char* symbol;  // "ER_DUP_ENTRY"
@@ -24,13 +28,14 @@ struct ErrorInfo {
   const char* text;    // "Duplicate entry '{}' for key '{}'"
 };
 
-/// Never null: an unlisted code gives ER_UNKNOWN_ERROR.
+/// Returns the table entry for `code`, or the entry for ER_UNKNOWN_ERROR if it is not listed.
 const ErrorInfo& LookUpError(ErrorCode code);
 
-/// What SIGNAL says of a condition beside its number, SQLSTATE and text: TABLE_NAME …, in upper
-/// case, and the values.
+/// The condition information items that SIGNAL sets in addition to the number, SQLSTATE and
+/// message. Each pair is an upper-case item name, such as TABLE_NAME, and its value.
 using ConditionItems = std::vector<std::pair<std::string, std::string>>;
 
+/// An error with a MySQL error number, an SQLSTATE and a message.
 class SqlError : public std::exception {
  public:
   SqlError(ErrorCode code, std::string sqlstate, std::string message,
@@ -44,7 +49,7 @@ class SqlError : public std::exception {
   uint16_t number() const { return static_cast<uint16_t>(code_); }
   const std::string& sqlstate() const { return sqlstate_; }
   const std::string& message() const { return message_; }
-  /// Null: none.
+  /// Returns the condition information items, or null if there are none.
   const std::shared_ptr<const ConditionItems>& items() const { return items_; }
   const char* what() const noexcept override { return message_.c_str(); }
 
@@ -55,13 +60,15 @@ class SqlError : public std::exception {
   std::shared_ptr<const ConditionItems> items_;
 };
 
-/// The text of an error with its arguments, for warnings and errors alike.
+/// Returns the message text of `code` formatted with `args`, for use in an error or a warning.
 template <typename... Args>
 std::string FormatError(ErrorCode code, const Args&... args) {
   return fmt::format(fmt::runtime(LookUpError(code).text), args...);
 }
 
-/// throw MakeError(ErrorCode::kDupEntry, value, key);
+/// Returns an error with the standard SQLSTATE and message of `code`. For example:
+///
+///   throw MakeError(ErrorCode::kDupEntry, value, key);
 template <typename... Args>
 SqlError MakeError(ErrorCode code, const Args&... args) {
   return SqlError(code, LookUpError(code).sqlstate, FormatError(code, args...));

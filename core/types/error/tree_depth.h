@@ -63,8 +63,8 @@ class TreeDepth {
                    "operators, nested queries or views");
   }
 
-  size_t level_ = 0;    // of the node being built
-  size_t deepest_ = 0;  // of all nodes in the innermost scope
+  size_t level_ = 0;    // The level of the node being built.
+  size_t deepest_ = 0;  // The maximum level of all nodes in the innermost scope.
 };
 
 }  // namespace sixfold

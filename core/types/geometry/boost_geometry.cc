@@ -1,6 +1,5 @@
-// All calls of Boost.Geometry: overlays (overlay.h), buffers (buffer.h), and measures and tests
-// (validity.h). It compiles slowly, and its parts share most of their templates: one file takes
-// much less time than three.
+// Implements the functions of overlay.h, buffer.h and validity.h with Boost.Geometry. They are in
+// one file because the library compiles slowly and the three parts share most of their templates.
 #include <boost/geometry/algorithms/buffer.hpp>
 #include <boost/geometry/algorithms/centroid.hpp>
 #include <boost/geometry/algorithms/difference.hpp>
@@ -27,11 +26,11 @@ namespace {
 
 namespace bg = boost::geometry;
 
-// Its types, and the way to them and back.
+// The Boost.Geometry types, and the conversions to and from them.
 
 using PlanePoint = bg::model::d2::point_xy<double>;
 using PlaneLine = bg::model::linestring<PlanePoint>;
-using PlanePolygon = bg::model::polygon<PlanePoint, false>;  // outer rings counterclockwise
+using PlanePolygon = bg::model::polygon<PlanePoint, false>;  // Outer rings are counterclockwise.
 using PlanePoints = bg::model::multi_point<PlanePoint>;
 using PlaneLines = bg::model::multi_linestring<PlaneLine>;
 using PlanePolygons = bg::model::multi_polygon<PlanePolygon>;
@@ -89,6 +88,7 @@ std::vector<Polygon> FromModel(const PlanePolygons& model) {
   return polygons;
 }
 
+/// Runs a Boost.Geometry overlay operation and converts its exceptions to InvalidOverlay.
 template <typename Result, typename A, typename B, typename Operation>
 auto Overlay(const A& a, const B& b, Operation operation) {
   try {
@@ -134,7 +134,7 @@ Lines Difference(const Lines& a, const Lines& b) { return Overlay<PlaneLines>(a,
 
 Points Crossings(const Lines& a, const Lines& b) { return Overlay<PlanePoints>(a, b, kIntersect); }
 
-// Measures and tests.
+// The functions of validity.h.
 
 bool AreValid(const std::vector<Polygon>& polygons) { return bg::is_valid(ToModel(polygons)); }
 
@@ -169,14 +169,15 @@ Shapes Simplified(const Shapes& shapes, double distance) {
   return result;
 }
 
-// Buffers.
+// The functions of buffer.h.
 
 namespace {
 
 namespace strategy = boost::geometry::strategy::buffer;
 
-// One type for each choice: Boost.Geometry's strategies are template arguments, and a combination
-// of them compiles the whole algorithm anew.
+// Each of the following types selects between two Boost.Geometry strategies at run time. Strategies
+// are template arguments, so every combination would otherwise instantiate the whole algorithm
+// again.
 
 struct Joins {
   strategy::join_round round;

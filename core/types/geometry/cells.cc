@@ -15,9 +15,10 @@ namespace {
 constexpr int kCoordinateBits = 32;
 constexpr int kLevelStep = 3;
 
-/// Grows with the coordinate, never falls.
+/// Maps a coordinate to the 32-bit grid. The mapping is monotonically non-decreasing.
 uint32_t GridOf(double coordinate) {
-  // 1 + |x| has its exponent and mantissa in order: 10 bits and the first 21 are kept.
+  // The bit pattern of 1 + |x| increases with |x|. Use 10 bits of its exponent and the top 21 bits
+  // of its mantissa.
   const double shifted = 1 + std::abs(coordinate);
   constexpr uint64_t kBitsOfOne = std::bit_cast<uint64_t>(1.0);
   const auto size = static_cast<uint32_t>(
@@ -29,7 +30,7 @@ struct Square {
   uint32_t x, y;
 };
 
-/// The bits of x and y in turn, y's first.
+/// Interleaves the bits of x and y. In each pair, the bit of y is the more significant one.
 uint64_t Interleave(Square square) {
   const auto spread = [](uint64_t v) {
     v = (v | v << 16) & 0x0000ffff0000ffffULL;
@@ -45,8 +46,9 @@ int NextLevel(int level) { return std::min(level + kLevelStep, kCoordinateBits);
 
 uint32_t SquareAt(uint32_t grid, int level) { return level >= kCoordinateBits ? 0 : grid >> level; }
 
+/// A rectangle of squares at one level.
 struct Window {
-  uint32_t min_x, min_y, max_x, max_y;  // squares of one level
+  uint32_t min_x, min_y, max_x, max_y;  // Inclusive bounds, in squares.
 
   bool Misses(uint64_t x, uint64_t y, uint64_t size) const {
     return x > max_x || y > max_y || x + size - 1 < min_x || y + size - 1 < min_y;
@@ -56,8 +58,9 @@ struct Window {
   }
 };
 
-/// Covers the window by few runs of squares: blocks are quartered, the largest first, while the
-/// pieces are not too many. What they hold beyond the window only costs a test.
+/// Covers a window with a small number of cell ranges. It repeatedly divides the largest block that
+/// extends outside the window into quarters, until the limit on blocks is reached. Covering squares
+/// outside the window is harmless: it only costs extra exact tests.
 class Cover {
  public:
   explicit Cover(const Window& window) : window_(window) {}
@@ -100,7 +103,7 @@ class Cover {
  private:
   struct Block {
     uint64_t x, y;
-    int bits;  // 2^bits squares wide
+    int bits;  // The block is 2^bits squares wide.
   };
 
   uint64_t Waste(const Block& block) const {
@@ -120,8 +123,10 @@ class Cover {
   Window window_;
 };
 
-/// What statements defined is not known here, where keys are made: anything that could be degrees
-/// counts as such. The globe's box holds the plane's.
+/// Returns true if the coordinates may be geographic. User-defined reference systems are not
+/// available where index keys are built, so for those any box within the range of longitudes and
+/// latitudes counts as geographic. This is safe because the geographic bounding box contains the
+/// planar one.
 bool MayBeOnGlobe(const Box& flat, uint32_t srid) {
   if (srid == 0) return false;
   if (const ReferenceSystem* system = FindBuiltinSystem(srid)) return system->is_geographic();
@@ -150,7 +155,7 @@ std::vector<CellRange> CellsMeeting(const Box& box) {
   std::vector<CellRange> ranges;
   if (box.empty) return ranges;
   for (int level = 0;; level = NextLevel(level)) {
-    // A geometry may begin a square before the box and still reach into it.
+    // A geometry that starts one square before the box may still extend into it.
     const auto before = [level](double coordinate) {
       const uint32_t square = SquareAt(GridOf(coordinate), level);
       return square == 0 ? 0 : square - 1;
@@ -167,7 +172,7 @@ Box IndexBoxOf(const Geometry& geometry, uint32_t srid) {
   if (!MayBeOnGlobe(flat, srid)) return flat;
   Box box = GlobeBoxOf(geometry);
   if (box.empty || (box.min_x == box.max_x && box.min_y == box.max_y)) return box;
-  // Between its ends an edge on the ellipsoid strays a little from one on the sphere.
+  // Add a margin, because an edge on the ellipsoid deviates slightly from the edge on the sphere.
   const double slack = 1e-9 + (box.max_x - box.min_x + box.max_y - box.min_y) * 0.005;
   return {false, box.min_x - slack, box.min_y - slack, box.max_x + slack, box.max_y + slack};
 }

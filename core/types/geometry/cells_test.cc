@@ -22,7 +22,7 @@ bool Finds(const std::vector<CellRange>& ranges, const Cell& cell) {
   return false;
 }
 
-/// Coordinates of every size, many of them near each other.
+/// Returns a coordinate of random magnitude. Many of the results are close to each other.
 double RandomCoordinate(std::mt19937_64& random) {
   const double share = std::uniform_real_distribution<double>(-1, 1)(random);
   return share * std::pow(10, std::uniform_int_distribution<int>(-3, 9)(random));

@@ -1,5 +1,5 @@
-// Geometries as GeoJSON (RFC 7946). Positions are longitude, latitude whatever the reference
-// system's own order.
+// Converts geometries to GeoJSON (RFC 7946). Positions are always longitude followed by latitude,
+// regardless of the axis order of the reference system.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,13 @@
 
 namespace sixfold::geometry {
 
-/// By GeometryKind.
+/// The GeoJSON type names, indexed by GeometryKind.
 inline constexpr std::string_view kGeoJsonNames[] = {
     "",           "Point",           "LineString",   "Polygon",
     "MultiPoint", "MultiLineString", "MultiPolygon", "GeometryCollection"};
 
-/// Coordinates are rounded to `decimals` digits; `with_box`: each geometry has its "bbox".
+/// Returns `geometry` as a GeoJSON object, with coordinates rounded to `decimals` decimal places.
+/// If `with_box` is true, each non-empty geometry object has a "bbox" member.
 types::Json ToGeoJson(const Geometry& geometry, int64_t decimals = INT32_MAX,
                       bool with_box = false);
 

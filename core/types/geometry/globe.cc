@@ -12,6 +12,7 @@ namespace {
 
 constexpr double kDegree = std::numbers::pi / 180;
 
+/// Returns the difference between two longitudes, normalized to the range -180 to 180 degrees.
 double LongitudeStep(double from, double to) {
   double step = to - from;
   if (step > 180) step -= 360;
@@ -37,7 +38,8 @@ Shapes Mapped(const Shapes& shapes, Map map) {
   return result;
 }
 
-/// Rings that were oriented by longitudes may run the other way round in another plane.
+/// Makes outer rings counterclockwise and holes clockwise. Projection may have reversed their
+/// direction.
 void Orient(Shapes* shapes) {
   for (Polygon& polygon : shapes->polygons) {
     for (Line& ring : polygon) {
@@ -47,11 +49,11 @@ void Orient(Shapes* shapes) {
   }
 }
 
-/// Distance from a point to the nearest one of an edge.
+/// Returns the distance in metres from `point` to the nearest point of the edge from `a` to `b`.
 double EdgeDistance(const Ellipsoid& ellipsoid, Point point, Point a, Point b) {
   const double step = LongitudeStep(a.x, b.x);
-  // Near enough to the shortest way for edges of any length that data has: its points are cut from
-  // the chord.
+  // Approximate the geodesic by projecting points of the chord onto the surface. This is accurate
+  // enough for the edge lengths found in practice.
   const auto at = [&](double t) {
     const double ax = std::cos(a.y * kDegree), bx = std::cos(b.y * kDegree);
     const double x = ax * (1 - t) + bx * std::cos(step * kDegree) * t;
@@ -87,7 +89,8 @@ double DistanceToLine(const Ellipsoid& ellipsoid, Point point, const Line& line)
   return nearest;
 }
 
-/// Of the sphere with the same surface: the latitude under which lies the same share of it.
+/// The authalic sphere, which has the same surface area as the ellipsoid. LatitudeOf() returns the
+/// latitude on the sphere below which lies the same fraction of the surface.
 struct EqualSphere {
   explicit EqualSphere(const Ellipsoid& ellipsoid)
       : eccentricity(std::sqrt(ellipsoid.flattening() * (2 - ellipsoid.flattening()))),
@@ -119,7 +122,8 @@ double RingArea(const EqualSphere& sphere, const Line& ring) {
   return std::abs(sum) * sphere.radius_squared;
 }
 
-/// Adds the northernmost and southernmost point of an edge where they are between its ends.
+/// Extends `box` to the northernmost and southernmost latitudes of an edge, if the edge reaches
+/// them between its end points.
 void AddBulge(Point a, Point b, Box* box) {
   const double step = LongitudeStep(a.x, b.x) * kDegree;
   if (step == 0) return;
@@ -141,7 +145,8 @@ void AddGlobeBox(const Geometry& geometry, Box* box) {
   for (size_t i = 0; i + 1 < points.size(); ++i) {
     const double step = std::abs(points[i + 1].x - points[i].x);
     if (step > 180) {
-      // Over the 180th meridian: every longitude; around a pole, its latitude as well.
+      // An edge that crosses the 180th meridian extends the box to all longitudes. If it is part of
+      // a ring, the ring may enclose a pole, so include the poles too.
       box->Add({-180, points[i].y});
       box->Add({180, points[i].y});
       if (points.front() == points.back()) {
@@ -199,7 +204,8 @@ double GlobeAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon) {
 }
 
 Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres) {
-  // On the sphere first, then corrected until the ellipsoid's distance is right.
+  // Compute the point on a sphere, then scale the angle until the distance on the ellipsoid
+  // matches.
   double angle = metres / ellipsoid.semi_major;
   const double latitude = from.y * kDegree;
   Point to = from;
@@ -247,7 +253,7 @@ std::optional<TangentPlane> TangentPlane::Around(const Ellipsoid& ellipsoid, con
   const double length = std::sqrt(Dot(center, center));
   if (length == 0) return std::nullopt;
   center = {center.x / length, center.y / length, center.z / length};
-  constexpr double kLowest = 0.05;  // cosine of the angle from the centre
+  constexpr double kLowest = 0.05;  // The cosine of the largest allowed angle from the centre.
   for (const Vector& v : directions) {
     if (Dot(v, center) < kLowest * std::sqrt(Dot(v, v))) return std::nullopt;
   }

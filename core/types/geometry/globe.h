@@ -1,9 +1,10 @@
-// Geometries on an ellipsoid: X is the longitude, Y the latitude, in degrees.
+// Geodesic computations on an ellipsoid. X is the longitude and Y the latitude, both in degrees.
 //
-// Edges are shortest ways. Lengths follow Andoyer and Lambert's formula, areas are those of the
-// sphere of equal surface. Relations and set operations are done in the plane: seen from the
-// ellipsoid's centre (the gnomonic projection) a shortest way is, to within centimetres over
-// hundreds of kilometres, a straight line.
+// Edges are geodesics (shortest paths). Lengths are computed with the Andoyer-Lambert formula, and
+// areas on the authalic sphere, which has the same surface area as the ellipsoid. Spatial relations
+// and set operations are computed in the plane after a gnomonic projection from the centre of the
+// ellipsoid. That projection maps a geodesic to a straight line, to within centimetres over
+// hundreds of kilometres.
 #pragma once
 
 #include <map>
@@ -15,28 +16,36 @@
 
 namespace sixfold::geometry {
 
-/// Metres.
+/// Returns the distance between two points on the ellipsoid, in metres.
 double GlobeDistance(const Ellipsoid& ellipsoid, Point a, Point b);
-/// On a sphere, by the haversine formula.
+/// Returns the distance between two points on a sphere, in the unit of `radius`. Uses the haversine
+/// formula.
 double SphereDistance(double radius, Point a, Point b);
-/// Metres between the nearest points of shapes that do not meet.
+/// Returns the distance in metres between the nearest points of `a` and `b`, which must not
+/// intersect.
 double GlobeDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& b);
-/// Square metres.
+/// Returns the area of `polygon` without its holes, in square metres.
 double GlobeAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon);
-/// Where one gets from a point, starting at the azimuth, clockwise from north in radians.
+/// Returns the point reached by travelling `metres` from `from`. `azimuth` is the initial
+/// direction, in radians clockwise from north.
 Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres);
 
-/// The rectangle of longitudes and latitudes around it, with what its edges do between their ends.
+/// Returns the longitude and latitude bounds of `geometry`, including the parts of edges that curve
+/// beyond their end points.
 Box GlobeBoxOf(const Geometry& geometry);
 
-/// The plane that touches the globe at the middle of some shapes.
+/// A gnomonic projection onto the plane that is tangent to the ellipsoid at the centre of a set of
+/// shapes.
 class TangentPlane {
  public:
-  /// Nothing when the shapes reach around half the globe.
+  /// Returns the plane at the centre of `a` and `b`. Returns nullopt if they have no points, or
+  /// span nearly a hemisphere or more.
   static std::optional<TangentPlane> Around(const Ellipsoid& ellipsoid, const Shapes& a,
                                             const Shapes& b);
+  /// Projects geographic shapes onto the plane.
   Shapes Project(const Shapes& shapes);
-  /// Points that went in come out as they were.
+  /// Converts shapes in the plane back to geographic coordinates. Points produced by Project() are
+  /// restored exactly.
   Shapes Unproject(const Shapes& shapes) const;
 
  private:
@@ -50,6 +59,7 @@ class TangentPlane {
 
   double flattening_ = 0;
   Vector center_, east_, north_;
+  /// Maps each projected point to its original.
   std::map<std::pair<double, double>, Point> originals_;
 };
 

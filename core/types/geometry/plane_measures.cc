@@ -38,7 +38,7 @@ double DistanceFromPoints(const Line& points, const Line& line) {
   return nearest;
 }
 
-/// Positive where the way from a over b to c turns left.
+/// Returns a positive value if the path from `a` through `b` to `c` turns left.
 double Turn(Point a, Point b, Point c) {
   return (b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x);
 }
@@ -66,7 +66,8 @@ Geometry ConvexHullOf(std::vector<Point> points) {
             [](Point a, Point b) { return a.x != b.x ? a.x < b.x : a.y < b.y; });
   points.erase(std::unique(points.begin(), points.end()), points.end());
   if (points.size() == 1) return Geometry::Of(points[0]);
-  // Andrew's monotone chain: the lower side from left to right, then the upper one back.
+  // Andrew's monotone chain: build the lower hull from left to right, then the upper hull from
+  // right to left.
   Line hull;
   const auto add = [&hull](Point point, size_t fixed) {
     while (hull.size() >= fixed + 2 && Turn(hull[hull.size() - 2], hull.back(), point) <= 0)
@@ -82,7 +83,7 @@ Geometry ConvexHullOf(std::vector<Point> points) {
 }
 
 double FrechetDistance(const Line& a, const Line& b, const PointDistance& distance) {
-  // leash[j]: what it takes to come to a[i] and b[j].
+  // leash[j] is the shortest leash with which a[i] and b[j] can be reached.
   std::vector<double> leash(b.size(), kFar);
   for (size_t i = 0; i < a.size(); ++i) {
     double diagonal = i == 0 ? 0 : kFar;

@@ -1,5 +1,5 @@
-// The projections that definitions of reference systems name by their numbers in the EPSG registry,
-// with the parameters that each takes.
+// The supported map projection methods and their parameters. Definitions of reference systems
+// identify both by their EPSG codes.
 #pragma once
 
 #include <cstdint>
@@ -7,25 +7,31 @@
 
 namespace sixfold::geometry {
 
+/// The EPSG code of the Pseudo-Mercator (Web Mercator) projection method.
 inline constexpr uint32_t kPseudoMercator = 1024;
 
+/// A parameter of a projection method.
 struct ProjectionParameter {
+  /// The EPSG code.
   uint32_t code;
-  const char* name;  // as MySQL calls it where it is missing
-  const char* key;   // in PROJ's notation, which Boost.Geometry reads
-  bool is_length;    // in the system's unit
+  const char* name;  // The name in MySQL's error message for a missing parameter.
+  const char* key;   // The name in PROJ notation, which Boost.Geometry parses.
+  bool is_length;    // True if the value is a length in the reference system's unit.
 };
 
+/// A projection method and the parameters that it requires.
 struct ProjectionMethod {
+  /// The EPSG code.
   uint32_t code;
-  const char* proj;  // "": ST_Transform does not know it
+  const char* proj;  // The PROJ name, or "" if ST_Transform does not support the method.
   std::span<const ProjectionParameter> taken;
 
   std::span<const ProjectionParameter> parameters() const { return taken; }
+  /// Returns true if the method has a parameter with this EPSG code.
   bool Takes(uint32_t parameter) const;
 };
 
-/// Null: an unknown one.
+/// Returns the projection method with this EPSG code, or null if it is unknown.
 const ProjectionMethod* FindProjectionMethod(uint32_t code);
 
 }  // namespace sixfold::geometry

@@ -31,7 +31,7 @@ struct Geographic {
   const Spheroid* spheroid;
   const char* datum;
   uint32_t datum_epsg;
-  const char* to_wgs84;  // "": it is WGS 84
+  const char* to_wgs84;  // Empty if the datum is WGS 84 itself.
 };
 
 constexpr Geographic kGeographic[] = {
@@ -75,9 +75,9 @@ ReferenceSystem Defined(uint32_t srid, std::string name, std::string definition)
   return system;
 }
 
-/// A projection of the table, with its definition's parameters. Degrees and metres.
+/// The parameters of a built-in Mercator projection, in degrees and metres.
 struct Mercator {
-  uint32_t base;  // the geographic system under it
+  uint32_t base;  // The SRID of the underlying geographic system.
   double latitude_origin = 0, longitude_origin = 0, scale = 1, false_easting = 0,
          false_northing = 0;
   const char* axes = "AXIS[\"E\",EAST],AXIS[\"N\",NORTH]";
@@ -106,7 +106,7 @@ ReferenceSystem Projected(uint32_t srid, std::string name, const Mercator& merca
   return Defined(srid, std::move(name), std::move(text));
 }
 
-/// A zone of the universal transverse Mercator grid, 1 … 60.
+/// Returns the system of a Universal Transverse Mercator zone. `zone` is between 1 and 60.
 ReferenceSystem UtmZone(uint32_t srid, uint32_t base, const char* prefix, int zone, bool south) {
   return Projected(srid, fmt::format("{} / UTM zone {}{}", prefix, zone, south ? 'S' : 'N'),
                    {.base = base,
@@ -117,7 +117,7 @@ ReferenceSystem UtmZone(uint32_t srid, uint32_t base, const char* prefix, int zo
 }
 
 std::vector<ReferenceSystem> AllSystems() {
-  std::vector<ReferenceSystem> all(1);  // SRID 0
+  std::vector<ReferenceSystem> all(1);  // The first element is SRID 0.
   for (const Geographic& row : kGeographic)
     all.push_back(Defined(row.srid, row.name, DefinitionOf(row)));
   all.push_back(Projected(3857, "WGS 84 / Pseudo-Mercator",

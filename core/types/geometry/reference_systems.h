@@ -1,5 +1,6 @@
-// Spatial reference systems: the common ones of the EPSG registry, fixed in a table, and what
-// CREATE SPATIAL REFERENCE SYSTEM adds (core/txn/catalog/catalog_view.h finds both).
+// Spatial reference systems and units of length. The common systems of the EPSG registry are built
+// in, and CREATE SPATIAL REFERENCE SYSTEM adds others. Use core/txn/catalog/catalog_view.h to look
+// up a system of either kind.
 #pragma once
 
 #include <array>
@@ -13,58 +14,66 @@
 
 namespace sixfold::geometry {
 
+/// The shape of the Earth in a reference system.
 struct Ellipsoid {
-  double semi_major = 0;          // metres
-  double inverse_flattening = 0;  // 0: a sphere
+  double semi_major = 0;          // The equatorial radius in metres.
+  double inverse_flattening = 0;  // Zero for a sphere.
 
   double flattening() const { return inverse_flattening == 0 ? 0 : 1 / inverse_flattening; }
   double semi_minor() const { return semi_major * (1 - flattening()); }
 };
 
-/// From a datum to WGS 84: metres along X, Y and Z, seconds of arc around them, millionths of
-/// scale.
+/// The Helmert transformation from a datum to WGS 84: three translations along X, Y and Z in
+/// metres, three rotations around these axes in arc seconds, and a scale change in parts per
+/// million.
 using DatumShift = std::array<double, 7>;
 
-/// How a projected system comes from the geographic one below it, in the EPSG registry's numbers.
+/// The projection that derives a projected system from its underlying geographic system. The method
+/// and the parameters are identified by EPSG codes.
 struct Projection {
-  uint32_t method = 0;  // 0: not said
+  uint32_t method = 0;  // Zero if the definition gives no EPSG code.
   std::vector<std::pair<uint32_t, double>> parameters;
 
-  double Get(uint32_t parameter) const;  // 0 where there is none
+  double Get(uint32_t parameter) const;  // Returns the value of `parameter`, or 0 if it is not set.
 };
 
+/// A spatial reference system: its catalog attributes and the values parsed from its definition.
 struct ReferenceSystem {
   uint32_t srid = 0;
   std::string name;
-  std::string organization;  // "": none
+  std::string organization;  // Empty if there is none.
   uint32_t organization_srid = 0;
-  std::string definition;  // OGC's well-known text
+  std::string definition;  // The definition in OGC well-known text.
   std::string description;
 
-  // What the definition says.
+  // ReadDefinition() derives the remaining fields from `definition`.
   bool geographic = false;
   Ellipsoid ellipsoid;
-  bool latitude_first = false;           // in texts; in values the longitude is X
-  std::optional<DatumShift> to_wgs84;    // none: nothing is known of the datum
-  std::optional<Projection> projection;  // of projected systems
-  double metres = 1;                     // of a projected system's unit
+  /// The axis order of input and output. Stored values always have the longitude as X.
+  bool latitude_first = false;
+  std::optional<DatumShift> to_wgs84;    // Unset if the datum's relation to WGS 84 is unknown.
+  std::optional<Projection> projection;  // Set for projected systems only.
+  double metres = 1;                     // The length of a projected system's unit, in metres.
 
   bool is_geographic() const { return geographic; }
 };
 
 using ReferenceSystemPtr = std::shared_ptr<const ReferenceSystem>;
 
-/// Null: no system of the table. SRID 0 is the plane without a unit.
+/// Returns the built-in system with this SRID, or null if there is none. SRID 0 is the unitless
+/// Cartesian plane.
 const ReferenceSystem* FindBuiltinSystem(uint32_t srid);
-/// By SRID.
+/// Returns all built-in systems, sorted by SRID.
 std::span<const ReferenceSystem> BuiltinSystems();
 
-/// Metres of a unit by its name in any case; 0: unknown.
+/// Returns the length of the named unit in metres, or 0 if it is unknown. Ignores letter case.
 double MetresOf(std::string_view unit);
+/// A named unit of length.
 struct LengthUnit {
   const char* name;
   double metres;
 };
+/// Returns all supported units of length.
 std::span<const LengthUnit> LengthUnits();
 
 }  // namespace sixfold::geometry

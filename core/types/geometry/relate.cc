@@ -1,6 +1,7 @@
-// Each line and ring of one side is cut where it meets the other side; between two cuts all of it
-// lies alike, so that its middle tells for all. What boundaries do tells what areas do: an area is
-// outside the other where the other's boundary runs through it, or its own runs outside.
+// Each line and ring of one operand is cut wherever it meets the other operand. All points between
+// two cuts have the same location, so only the midpoint is tested. The relation between areas
+// follows from their boundaries: part of an area is outside the other area if the other's boundary
+// runs through it, or if its own boundary runs outside the other.
 #include "core/types/geometry/relate.h"
 
 #include <algorithm>
@@ -17,7 +18,8 @@ double Magnitude(Point a, Point b, Point c) {
       {std::abs(a.x), std::abs(a.y), std::abs(b.x), std::abs(b.y), std::abs(c.x), std::abs(c.y)});
 }
 
-/// Which side of the line from a to b the point is on: 1 left, -1 right, 0 on it.
+/// Returns a positive value if `point` is to the left of the line from `a` to `b`, a negative value
+/// if it is to the right, and 0 if it is on the line.
 double SideOf(Point a, Point b, Point point) {
   const double dx = b.x - a.x, dy = b.y - a.y;
   const double cross = dx * (point.y - a.y) - dy * (point.x - a.x);
@@ -25,7 +27,7 @@ double SideOf(Point a, Point b, Point point) {
   return std::abs(cross) <= noise ? 0 : cross;
 }
 
-/// How far along the segment, 0 … 1, a point on its line is.
+/// Returns the position of a collinear point along the segment: 0 at `a` and 1 at `b`.
 double PositionOf(Point a, Point b, Point point) {
   const double dx = b.x - a.x, dy = b.y - a.y;
   return std::abs(dx) > std::abs(dy) ? (point.x - a.x) / dx : (point.y - a.y) / dy;
@@ -80,7 +82,7 @@ std::vector<Edge> EdgesOf(const Shapes& shapes) {
   return edges;
 }
 
-/// Adds where, along `edge`, the other one meets it.
+/// Appends the positions along `edge` at which `other` meets it.
 void AddCuts(const Edge& edge, const Edge& other, std::vector<double>* cuts) {
   if (edge.Misses(other)) return;
   const double c = SideOf(edge.a, edge.b, other.a);
@@ -95,6 +97,7 @@ void AddCuts(const Edge& edge, const Edge& other, std::vector<double>* cuts) {
   if (a != 0 && b != 0 && (a > 0) != (b > 0)) cuts->push_back(a / (a - b));
 }
 
+/// Computes the matrix for two sets of shapes whose bounding boxes intersect.
 class Relation {
  public:
   Relation(const Locator& a, const Locator& b) : a_(a), b_(b) {}
@@ -148,7 +151,8 @@ class Relation {
             edge.a.y + (edge.b.y - edge.a.y) * position};
   }
 
-  /// Where a point of one of its own edges lies: only parts of a collection hide each other.
+  /// Locates a point of `edge` relative to the shapes that the edge belongs to. Only in a
+  /// collection can another part cover the edge, so only collections need a full search.
   static Location LocateOwn(const Locator& own, const Edge& edge, Point point) {
     if (own.shapes().from_collection) return own.Locate(point);
     return edge.is_ring || own.IsLineEnd(point) ? kBoundary : kInterior;
@@ -175,7 +179,7 @@ class Relation {
     }
   }
 
-  /// What the piece of a ring around `middle` says about the areas on its two sides.
+  /// Updates the matrix for the areas on both sides of the ring segment that contains `middle`.
   void CompareAreas(const Edge& edge, Point middle, Location there, const Locator& other,
                     const std::vector<Edge>& other_edges, bool is_swapped) {
     if (there == kInterior && other.IsInArea(middle)) {
@@ -204,6 +208,7 @@ class Relation {
   Matrix matrix_;
 };
 
+/// Returns the matrix for two sets of shapes whose bounding boxes are disjoint.
 Matrix Apart(const Shapes& a, const Shapes& b, const Locator& in_a, const Locator& in_b) {
   Matrix matrix;
   const auto raise = [&](const Shapes& shapes, const Locator& locator, bool is_swapped) {

@@ -1,9 +1,10 @@
-// How two sets of shapes in the plane lie to each other, as the Dimensionally Extended
-// 9-Intersection Model has it (OGC 06-103r4, 6.1.15): the dimensions of what interior, boundary and
-// exterior of the one have in common with those of the other.
+// Computes the spatial relation between two sets of shapes in the plane, according to the
+// Dimensionally Extended 9-Intersection Model (DE-9IM; OGC 06-103r4, 6.1.15). The model records the
+// dimension of the intersection of the interior, boundary and exterior of one set with those of the
+// other.
 //
-// The boundary of lines are the ends that an odd number of them share. Parts of a collection count
-// as their union.
+// The boundary of a set of lines consists of the end points that belong to an odd number of the
+// lines. A collection is treated as the union of its parts.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +13,17 @@
 
 namespace sixfold::geometry {
 
+/// The position of a point relative to a set of shapes.
 enum Location : uint8_t { kInterior, kBoundary, kExterior };
 
+/// A DE-9IM intersection matrix.
 class Matrix {
  public:
-  /// -1: nothing in common.
+  /// Returns the dimension of the intersection of the two parts, or -1 if it is empty.
   int at(Location a, Location b) const { return cells_[a][b]; }
+  /// Returns true if the two parts intersect.
   bool any(Location a, Location b) const { return cells_[a][b] >= 0; }
+  /// Increases an entry to `dimension` if it is lower.
   void Raise(Location a, Location b, int dimension) {
     if (cells_[a][b] < dimension) cells_[a][b] = static_cast<int8_t>(dimension);
   }
@@ -27,15 +32,15 @@ class Matrix {
   int8_t cells_[3][3] = {{-1, -1, -1}, {-1, -1, -1}, {-1, -1, 2}};
 };
 
-/// Where points lie in a set of shapes.
+/// Locates points relative to a set of shapes. The shapes must outlive the locator.
 class Locator {
  public:
   explicit Locator(const Shapes& shapes);
 
   Location Locate(Point point) const;
-  /// Strictly inside a polygon.
+  /// Returns true if `point` is strictly inside one of the polygons.
   bool IsInArea(Point point) const;
-  /// On the boundary of the lines.
+  /// Returns true if `point` is on the boundary of the lines.
   bool IsLineEnd(Point point) const;
   const Shapes& shapes() const { return shapes_; }
   const Box& box() const { return box_; }
@@ -43,14 +48,16 @@ class Locator {
  private:
   const Shapes& shapes_;
   std::vector<Box> polygon_boxes_;
-  std::vector<Point> line_ends_;  // the boundary of the lines
+  std::vector<Point> line_ends_;  // The boundary of the lines.
   Box box_;
 };
 
+/// Returns the DE-9IM matrix of `a` and `b`.
 Matrix Relate(const Shapes& a, const Shapes& b);
+/// Returns true if `a` and `b` have at least one point in common.
 bool Intersect(const Shapes& a, const Shapes& b);
 
-/// Whether the point lies on the segment, as far as rounded coordinates can tell.
+/// Returns true if `point` lies on the segment, within the rounding error of the coordinates.
 bool IsOnSegment(Point point, Point from, Point to);
 
 }  // namespace sixfold::geometry

@@ -13,8 +13,8 @@ void Append(std::vector<T> more, std::vector<T>* to) {
   to->insert(to->end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
 }
 
-// Each with a short way where one side has nothing: the other one then stays as it is, point for
-// point.
+// These wrappers skip the overlay if an operand is empty, so that the other operand keeps exactly
+// its original points.
 
 Polygons Joined(const Polygons& a, const Polygons& b) {
   return a.empty() ? b : b.empty() ? a : Union(a, b);
@@ -33,7 +33,8 @@ A Common(const A& a, const B& b) {
   return a.empty() || b.empty() ? A() : Intersection(a, b);
 }
 
-/// Lines that only touch have pieces of no length in common, which are points.
+/// Returns the segments that `a` and `b` share, without the zero-length segments that result where
+/// lines only touch.
 Lines CommonPieces(const Lines& a, const Lines& b) {
   Lines pieces = Common(a, b);
   std::erase_if(pieces, [](const Line& piece) {
@@ -43,7 +44,7 @@ Lines CommonPieces(const Lines& a, const Lines& b) {
   return pieces;
 }
 
-/// Drops points that the shapes cover, and all but the first of equal ones.
+/// Returns the points that are outside `cover`, without duplicates.
 Points Without(const Points& points, const Shapes& cover) {
   const Locator locator(cover);
   Points kept;
@@ -70,7 +71,8 @@ Lines RingsOf(const Polygons& polygons) {
   return rings;
 }
 
-/// Takes from each kind what a higher one covers.
+/// Combines the arguments into one set of shapes, omitting whatever a part of higher dimension
+/// covers.
 Shapes Layered(Polygons polygons, const Lines& lines, const Points& points) {
   Shapes result;
   result.polygons = std::move(polygons);

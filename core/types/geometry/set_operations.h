@@ -1,6 +1,6 @@
-// ST_Union, ST_Intersection, ST_Difference and ST_SymDifference of plane shapes of any mixture: the
-// overlays of each pair of kinds, less what a part of a higher dimension covers. Throw
-// InvalidOverlay.
+// Implements ST_Union, ST_Intersection, ST_Difference and ST_SymDifference for any mixture of
+// points, lines and polygons in the plane. Each pair of dimensions is overlaid separately, and
+// parts that are covered by a part of higher dimension are then removed.
 #pragma once
 
 #include "core/types/geometry/shapes.h"
@@ -9,8 +9,11 @@ namespace sixfold::geometry {
 
 enum class SetOperation : uint8_t { kUnion, kIntersection, kDifference, kSymDifference };
 
+/// Returns the result of applying `operation` to `a` and `b`. Throws InvalidOverlay if
+/// Boost.Geometry rejects the input.
 Shapes Combine(SetOperation operation, Shapes a, Shapes b);
-/// The polygons of a collection as polygons that do not overlap.
+/// Replaces the polygons of a GEOMETRYCOLLECTION with their union, so that they do not overlap.
+/// Leaves other shapes unchanged. Throws InvalidOverlay if Boost.Geometry rejects the input.
 void DissolvePolygons(Shapes* shapes);
 
 }  // namespace sixfold::geometry

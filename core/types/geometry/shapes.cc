@@ -36,7 +36,7 @@ void AddShapes(const Geometry& geometry, Shapes* out) {
   }
 }
 
-/// Several geometries of one kind as one.
+/// Returns the only element of `parts`, or a collection of kind `multi` if there are several.
 Geometry Together(std::vector<Geometry> parts, GeometryKind multi) {
   if (parts.size() == 1) return std::move(parts[0]);
   return {multi, {}, std::move(parts)};

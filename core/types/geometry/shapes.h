@@ -1,6 +1,5 @@
-// Shapes: a geometry taken apart into points, lines and polygons, which is how relations, set
-// operations and measures see it. Outer rings run counterclockwise and holes clockwise, so that the
-// inside is always on the left.
+// Shapes, the flat form of a geometry that spatial relations, set operations and measurements work
+// on. Outer rings run counterclockwise and holes clockwise, so the interior is always on the left.
 #pragma once
 
 #include <vector>
@@ -10,31 +9,37 @@
 namespace sixfold::geometry {
 
 using Line = std::vector<Point>;
-using Polygon = std::vector<Line>;  // closed rings, the outer one first
+using Polygon = std::vector<Line>;  // Closed rings, with the outer ring first.
 
+/// A geometry decomposed into its points, lines and polygons.
 struct Shapes {
   std::vector<Point> points;
   std::vector<Line> lines;
   std::vector<Polygon> polygons;
-  bool from_collection = false;  // of a GEOMETRYCOLLECTION: parts may overlap
+  bool from_collection = false;  // True for a GEOMETRYCOLLECTION, whose parts may overlap.
 
   bool empty() const { return points.empty() && lines.empty() && polygons.empty(); }
-  /// Of the highest part; -1: empty.
+  /// Returns the highest dimension of any part, or -1 if there are no parts.
   int dimension() const {
     return !polygons.empty() ? 2 : !lines.empty() ? 1 : !points.empty() ? 0 : -1;
   }
 };
 
+/// Decomposes `geometry` into shapes and normalizes the direction of its rings.
 Shapes ShapesOf(const Geometry& geometry);
 
+/// The order of the members of a GEOMETRYCOLLECTION built by GeometryOf().
 enum class PartOrder { kPointsFirst, kPolygonsFirst };
-/// The simplest geometry that holds them: one part alone, a multi-geometry for several of one kind,
-/// a GEOMETRYCOLLECTION for a mixture and for nothing.
+/// Returns the simplest geometry that contains `shapes`: the part itself if there is only one, a
+/// multi-geometry if all parts are of one kind, and a GEOMETRYCOLLECTION if the kinds are mixed or
+/// there are no parts.
 Geometry GeometryOf(const Shapes& shapes, PartOrder order);
+/// Returns a POLYGON geometry with the given rings.
 Geometry PolygonOf(const Polygon& rings);
 
-/// Twice the signed area: positive where the ring runs counterclockwise.
+/// Returns twice the signed area of `ring`, which is positive if the ring runs counterclockwise.
 double DoubleAreaOf(const Line& ring);
+/// Returns the area of `polygon` without its holes. Its rings must be oriented as in Shapes.
 double AreaOf(const Polygon& polygon);
 
 }  // namespace sixfold::geometry

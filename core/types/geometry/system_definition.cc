@@ -25,14 +25,15 @@ bool IsEastWest(Direction direction) {
   return direction == Direction::kEast || direction == Direction::kWest;
 }
 
-/// The parts of the text, in the order they have to stand in. Each throws 3517.
+/// Reads the elements of a definition in order. Its methods throw ER_SRS_PARSE_ERROR (3517) if a
+/// required element is missing.
 class DefinitionReader {
  public:
   DefinitionReader(string_view text, uint32_t srid) : rest_(text), srid_(srid) {}
 
   [[noreturn]] void Fail() const { throw MakeError(ErrorCode::kSrsParseError, srid_); }
 
-  /// KEYWORD[ or KEYWORD(
+  /// Consumes `keyword` and the following '[' or '('. Returns false if they are not next.
   bool Accept(string_view keyword) {
     const string_view before = rest_;
     if (EqualNames(Word(), keyword)) {
@@ -45,7 +46,7 @@ class DefinitionReader {
   void Open(string_view keyword) {
     if (!Accept(keyword)) Fail();
   }
-  /// … behind a comma.
+  /// Consumes a comma, `keyword` and the opening bracket.
   void OpenNext(string_view keyword) {
     Comma();
     Open(keyword);
@@ -98,7 +99,8 @@ class DefinitionReader {
     return word;
   }
 
-  /// , AUTHORITY["EPSG", "number"], if it is there; 0: not, or another organization's.
+  /// Reads an optional clause `, AUTHORITY["EPSG", "code"]` and returns the code. Returns 0 if the
+  /// clause is absent or names another organization.
   uint32_t Authority() {
     if (!AcceptNext("AUTHORITY")) return 0;
     const string_view organization = Text();
@@ -123,10 +125,10 @@ class DefinitionReader {
 
   string_view rest_;
   uint32_t srid_;
-  std::string closing_;  // what closes each open part, the innermost last
+  std::string closing_;  // The closing brackets of the open elements, innermost last.
 };
 
-/// [name, number, AUTHORITY…] behind a comma.
+/// Reads `, KEYWORD["name", number, AUTHORITY[...]]` and returns the number.
 double ReadQuantity(DefinitionReader& in, string_view keyword) {
   in.OpenNext(keyword);
   in.Text();

@@ -1,23 +1,31 @@
-// Definitions of spatial reference systems as MySQL takes them, in OGC's well-known text:
+// Parses definitions of spatial reference systems in the OGC well-known text that MySQL accepts:
 //
-//   GEOGCS["name", DATUM["name", SPHEROID["name", metres, inverse flattening, AUTHORITY…],
-//                        TOWGS84[7 numbers], AUTHORITY…],
-//          PRIMEM["name", degrees, AUTHORITY…], UNIT["name", radians, AUTHORITY…],
+//   GEOGCS["name",
+//          DATUM["name", SPHEROID["name", metres, inverse flattening, AUTHORITY[...]],
+//                TOWGS84[7 numbers], AUTHORITY[...]],
+//          PRIMEM["name", degrees, AUTHORITY[...]],
+//          UNIT["name", radians, AUTHORITY[...]],
 //          AXIS["name", NORTH], AXIS["name", EAST], AUTHORITY["EPSG", "4326"]]
-//   PROJCS["name", GEOGCS[…], PROJECTION["name", AUTHORITY…], PARAMETER["name", number,
-//   AUTHORITY…],
-//          …, UNIT["name", metres, AUTHORITY…], AXIS[…], AXIS[…], AUTHORITY…]
 //
-// AUTHORITY and TOWGS84 may be missing everywhere, PROJCS' axes both. Projections and their
-// parameters are known by the numbers that AUTHORITY gives them, not by their names.
+//   PROJCS["name", GEOGCS[...],
+//          PROJECTION["name", AUTHORITY[...]],
+//          PARAMETER["name", number, AUTHORITY[...]], ...,
+//          UNIT["name", metres, AUTHORITY[...]],
+//          AXIS[...], AXIS[...], AUTHORITY[...]]
+//
+// AUTHORITY and TOWGS84 are always optional. A PROJCS has either both axes or neither. Projections
+// and their parameters are identified by their AUTHORITY codes, not by their names.
 #pragma once
 
 #include "core/types/geometry/reference_systems.h"
 
 namespace sixfold::geometry {
 
-/// Fills in what `system->definition` says. Throws MySQL's errors for what is wrong with it, 3517
-/// first of all, and 1235 for geographic systems not in degrees from Greenwich, north and east.
+/// Parses `system->definition` and sets the fields of `system` that derive from it.
+///
+/// Throws ER_SRS_PARSE_ERROR (3517) for a syntax error, and MySQL's other ER_SRS errors for invalid
+/// values. Throws ER_NOT_SUPPORTED_YET (1235) unless the geographic coordinates are in degrees
+/// north and east, with Greenwich as the prime meridian.
 void ReadDefinition(ReferenceSystem* system);
 
 }  // namespace sixfold::geometry

@@ -1,4 +1,4 @@
-// Boost.Geometry has the projections and datum shifts of PROJ; MySQL's results come from it, too.
+// Uses the projections and datum shifts that Boost.Geometry took over from PROJ, as MySQL does.
 #include "core/types/geometry/transform.h"
 
 #include <fmt/format.h>
@@ -41,14 +41,15 @@ std::string ProjectionText(const ReferenceSystem& system) {
     text +=
         fmt::format(" +{}={}", parameter.key, parameter.is_length ? value * system.metres : value);
   }
-  // With one standard parallel it is the latitude of origin.
+  // With a single standard parallel, that parallel is the latitude of origin.
   constexpr uint32_t kConicWithOneParallel = 9801;
   if (method.code == kConicWithOneParallel)
     text += fmt::format(" +lat_1={}", system.projection->Get(8801));
   return text + ShapeText(system);
 }
 
-/// Of a projected system and the geographic one under it.
+/// Converts points between a projected system and its underlying geographic system. For a
+/// geographic system, it leaves points unchanged.
 class Projector {
  public:
   explicit Projector(const ReferenceSystem& system) : system_(system) {
@@ -86,7 +87,8 @@ class Projector {
   }
 
  private:
-  /// The projection of a sphere, applied to the ellipsoid's latitudes as they are.
+  /// Returns true for Pseudo-Mercator, which applies the spherical formulas directly to ellipsoidal
+  /// latitudes.
   bool IsPseudo() const { return system_.projection->method == kPseudoMercator; }
   double Radius() const { return system_.ellipsoid.semi_major; }
   double Longitude() const { return system_.projection->Get(8802); }
@@ -119,7 +121,7 @@ bool Transform(const ReferenceSystem& from, const ReferenceSystem& to, Geometry*
       point = {bg::get<0>(shifted), bg::get<1>(shifted)};
       all = all && target.FromDegrees(&point) && std::isfinite(point.x) && std::isfinite(point.y);
     });
-  } catch (const bg::projection_exception&) {  // parameters that the projection cannot have
+  } catch (const bg::projection_exception&) {  // The projection parameters are invalid.
     return false;
   }
   return all;

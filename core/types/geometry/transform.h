@@ -1,5 +1,5 @@
-// Coordinates of one reference system in another, by way of WGS 84, to which the definitions of
-// both say how their datums lie (TOWGS84).
+// Transforms coordinates between reference systems for ST_Transform. The transformation goes
+// through WGS 84, using the TOWGS84 clause of each system's definition.
 #pragma once
 
 #include "core/types/geometry/geometry.h"
@@ -7,9 +7,11 @@
 
 namespace sixfold::geometry {
 
-/// Geographic systems, and projected ones whose projection is known here.
+/// Returns true if `system` is geographic or uses a supported projection method.
 bool CanProject(const ReferenceSystem& system);
-/// Both can be projected and have to_wgs84. False: a point has no place in the other system.
+/// Transforms `geometry` in place. Both systems must satisfy CanProject() and have `to_wgs84` set.
+/// Returns false if a point cannot be represented in `to` or the projection parameters are invalid;
+/// the coordinates of `geometry` are then unspecified.
 bool Transform(const ReferenceSystem& from, const ReferenceSystem& to, Geometry* geometry);
 
 }  // namespace sixfold::geometry

@@ -1,18 +1,21 @@
-// Measures and tests of single plane geometries, by Boost.Geometry.
+// Validity tests, centroids and simplification of geometries in the plane, implemented with
+// Boost.Geometry.
 #pragma once
 
 #include "core/types/geometry/shapes.h"
 
 namespace sixfold::geometry {
 
-/// Rings do not cross themselves or each other, holes are inside, polygons do not overlap. Rings as
-/// they are, whichever way they run.
+/// Returns true if no ring crosses itself or another ring, all holes are inside their outer rings,
+/// and the polygons do not overlap. The rings must be oriented as in Shapes.
 bool AreValid(const std::vector<Polygon>& polygons);
-/// A line that does not cross or touch itself but at its ends.
+/// Returns true if the lines do not cross or touch themselves or each other, except at their end
+/// points.
 bool IsSimple(const std::vector<Line>& lines);
-/// Of the parts of the highest dimension. The shapes are not empty.
+/// Returns the centroid of the parts that have the highest dimension. `shapes` must not be empty.
 Point CentroidOf(const Shapes& shapes);
-/// Ramer, Douglas and Peucker's; parts that vanish are left out.
+/// Returns `shapes` simplified by the Ramer-Douglas-Peucker algorithm with tolerance `distance`.
+/// Rings that collapse are omitted, and so is a polygon whose outer ring collapses.
 Shapes Simplified(const Shapes& shapes, double distance);
 
 }  // namespace sixfold::geometry

@@ -42,7 +42,8 @@ class WkbReader {
     const auto raw = in_.Fixed<uint64_t>();
     return std::bit_cast<double>(swaps_ ? __builtin_bswap64(raw) : raw);
   }
-  /// A count of things that take so many bytes each at least.
+  /// Reads an element count. Returns false if the remaining input is too short for that many
+  /// elements of at least `bytes_each` bytes.
   bool Count(size_t bytes_each, uint32_t* count) {
     *count = Number();
     return in_.ok() && *count <= in_.remaining() / bytes_each;
@@ -152,7 +153,7 @@ void AppendWkb(const Geometry& geometry, std::string* out) {
 }
 
 bool ParseValue(std::string_view bytes, uint32_t* srid, Geometry* out) {
-  // Inside values only one byte order is allowed, so that equal geometries have equal bytes.
+  // The internal format requires little-endian WKB, so that equal geometries have equal bytes.
   if (bytes.size() < kSridBytes + kHeaderBytes || bytes[kSridBytes] != 1) return false;
   *srid = SridOfValue(bytes);
   return ParseWkb(bytes.substr(kSridBytes), out);

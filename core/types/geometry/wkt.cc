@@ -74,7 +74,7 @@ class WktReader {
   }
   bool ReadPoint(Point* out) { return ReadNumber(&out->x) && ReadNumber(&out->y); }
 
-  /// "(item, item …)".
+  /// Reads a comma-separated list in parentheses, calling `item` to read each element.
   template <typename Item>
   bool ReadList(Item item) {
     if (!Accept('(')) return false;
@@ -91,7 +91,7 @@ class WktReader {
     return ReadBody(member, out);
   }
 
-  /// (x y, x y) or ((x y), (x y)), never mixed.
+  /// Reads either (x y, x y) or ((x y), (x y)). The two forms cannot be mixed.
   bool ReadMultiPoint(Geometry* out) {
     const size_t before = at_;
     const bool bare = Accept('(') && !Accept('(');
@@ -136,7 +136,7 @@ class WktReader {
   size_t at_ = 0;
 };
 
-/// Zero keeps its sign.
+/// Appends a coordinate. Negative zero is printed with its sign.
 void AppendCoordinate(double value, std::string* out) {
   if (value == 0 && std::signbit(value)) out->push_back('-');
   types::AppendDouble(std::abs(value) == 0 ? 0 : value, types::kNotFixedScale, out);

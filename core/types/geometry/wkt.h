@@ -1,4 +1,5 @@
-// Well-known text: "POINT(1 2)", "MULTIPOINT((1 1),(2 2))", "GEOMETRYCOLLECTION EMPTY" …
+// Reads and writes well-known text (WKT), such as "POINT(1 2)", "MULTIPOINT((1 1),(2 2))" and
+// "GEOMETRYCOLLECTION EMPTY".
 #pragma once
 
 #include <string>
@@ -8,9 +9,11 @@
 
 namespace sixfold::geometry {
 
-/// Words in any case, spaces anywhere between tokens, MULTIPOINT(1 1,2 2) as well. False: no
-/// well-formed geometry.
+/// Parses WKT. Keywords are case-insensitive, whitespace is allowed between tokens, and the form
+/// MULTIPOINT(1 1,2 2) is accepted. Returns false unless `text` is a well-formed geometry (see
+/// wkb.h).
 bool ParseWkt(std::string_view text, Geometry* out);
+/// Returns `geometry` as WKT.
 std::string PrintWkt(const Geometry& geometry);
 
 }  // namespace sixfold::geometry

@@ -1,4 +1,4 @@
-// The tree of a JSON document: access, and its making from SQL values.
+// Implements the accessors of Json and the conversion of SQL values to JSON.
 #include "core/types/json/json.h"
 
 #include <algorithm>
@@ -50,7 +50,8 @@ Json OpaqueJson(std::string_view bytes, const DataType& type) {
   return json;
 }
 
-/// A TIMESTAMP is kept as the session sees it, and not converted when it is read.
+/// Converts a DATETIME or TIMESTAMP. A TIMESTAMP is stored in the session's time zone and is not
+/// converted again when it is read.
 Json DatetimeJson(const Value& value, const DataType& type, const ConversionContext& context) {
   return JsonWithInteger(
       type.id == TypeId::kTimestamp ? Json::Type::kTimestamp : Json::Type::kDatetime,

@@ -14,7 +14,8 @@ int JsonOrder(const T& a, const T& b) {
   return a < b ? -1 : b < a;
 }
 
-/// One of the types that compare by value with this one; Json::Type is in their order.
+/// Returns the type that represents all types comparable by value with `json`. The enumerators of
+/// Json::Type are in order of precedence.
 Json::Type PrecedenceOf(JsonView json) {
   if (json.IsNumber()) return Json::Type::kInt;
   return json.type() == Json::Type::kTimestamp ? Json::Type::kDatetime : json.type();
@@ -26,7 +27,8 @@ int CompareJsonNumbers(JsonView a, JsonView b) {
   const int rough = JsonOrder(a.AsDouble(), b.AsDouble());
   if (rough != 0 || (a.type() == Json::Type::kDouble && b.type() == Json::Type::kDouble))
     return rough;
-  return JsonOrder(a.AsDecimal(), b.AsDecimal());  // they may differ behind a double's digits
+  // They may differ beyond the precision of a double.
+  return JsonOrder(a.AsDecimal(), b.AsDecimal());
 }
 
 int CompareJsonObjects(JsonView a, JsonView b) {

@@ -1,5 +1,6 @@
-// The order of JSON values (MySQL's manual, "Comparison and Ordering of JSON Values"). Equal values
-// need not have equal bytes: 1 is 1.0, and an update in place leaves gaps.
+// Compares and hashes JSON values as described in "Comparison and Ordering of JSON Values" in the
+// MySQL manual. Equal values may have different encodings: 1 equals 1.0, and an in-place update
+// leaves unused bytes.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +9,13 @@
 
 namespace sixfold::types {
 
-/// -1, 0 or 1: by the precedence of their types, then by value.
+/// Returns -1, 0 or 1 if `a` is less than, equal to or greater than `b`. Values are ordered by type
+/// precedence and then by value.
 int CompareJson(JsonView a, JsonView b);
-/// What is no array counts as its one item.
+/// Returns true if an element of `array` equals `wanted`. A non-array is treated as an array of one
+/// element.
 bool HasEqualItem(JsonView array, JsonView wanted);
-/// The same for values that compare equal.
+/// Returns a hash of `json`. Values that compare equal have equal hashes.
 uint64_t HashJson(JsonView json);
 
 }  // namespace sixfold::types

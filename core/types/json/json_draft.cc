@@ -7,7 +7,7 @@
 namespace sixfold::types {
 namespace {
 
-/// Offsets in a container.
+/// A range of byte offsets within a container.
 struct JsonExtent {
   size_t begin;
   size_t end;
@@ -18,14 +18,15 @@ JsonExtent ExtentIn(JsonView container, std::string_view part) {
   return {begin, begin + part.size()};
 }
 
-/// None: the value stands in its entry.
+/// Returns the byte range of the value at `index`, or nullopt if it is inlined in its entry.
 std::optional<JsonExtent> ExtentOfValue(JsonView container, size_t index) {
   const JsonView value = container.at(index);
   if (JsonHeader(container.tag(), container.size()).Inlines(value.tag())) return std::nullopt;
   return ExtentIn(container, value.bytes());
 }
 
-/// All between the values before and behind that one.
+/// Returns the space available for the value at `index`: all bytes between the preceding and the
+/// following value.
 JsonExtent RoomFor(JsonView container, size_t index) {
   const JsonHeader header(container.tag(), container.size());
   std::optional<JsonExtent> before, behind;
@@ -122,7 +123,7 @@ bool JsonDraft::ReplaceInPlace(const Place& place, const Json& value) {
   } else {
     const JsonExtent room = RoomFor(place.parent, place.index);
     if (room.begin + encoded.size() > room.end) return false;
-    // Where it was, if it can: a value that is set to itself changes no byte.
+    // Keep the old offset if possible, so that setting a value to itself changes no bytes.
     const std::optional<JsonExtent> old = ExtentOfValue(place.parent, place.index);
     const size_t offset = old && old->begin + encoded.size() <= room.end ? old->begin : room.begin;
     encoded.copy(container + offset, encoded.size());

@@ -1,10 +1,10 @@
-// JsonDraft: a document while it is changed. It begins as a copy of its bytes, and stays in them as
-// long as each change finds room where the old value was (MySQL's manual, "Partial Updates of JSON
-// Values"): all else keeps its place, so that of a large document only the chunks around the change
-// go to the log. The first change that does not fit makes a tree of it, which is written anew
-// without gaps.
+// Applies changes to a JSON document, in place where possible (see "Partial Updates of JSON Values"
+// in the MySQL manual).
 //
-// Paths have no wildcards.
+// The editor starts with a copy of the document's bytes and modifies them directly as long as each
+// new value fits in the space of the old one. All other bytes keep their position, so only the
+// changed chunks of a large document are written to the log. The first change that does not fit
+// converts the document to a tree, which Finish() encodes again without unused space.
 #pragma once
 
 #include <optional>
@@ -14,42 +14,49 @@
 
 namespace sixfold::types {
 
+/// A JSON document that is being modified. Paths passed to its methods must not contain wildcards.
 class JsonDraft {
  public:
-  /// To be changed in place; the copy is in the arena.
+  /// Copies `document` into `arena` for modification in place.
   JsonDraft(JsonView document, Arena* arena);
-  /// To be written anew.
+  /// Takes a tree, which Finish() encodes from scratch.
   JsonDraft(Json tree, Arena* arena) : arena_(arena), tree_(std::move(tree)) {}
 
+  /// Returns true if the document has a value at `path`.
   bool Has(const JsonPath& path);
-  /// Of a path that it has.
+  /// Replaces the value at `path`, which must exist.
   void Replace(const JsonPath& path, Json value);
-  /// Of a path that it has not: a new member, or an item at an end of the array, which a scalar
-  /// becomes. Nothing where the path's parent is missing, or has no members.
+  /// Adds a value at `path`, which must not exist yet. If the last leg is an array index, the value
+  /// is appended, or prepended if the index counts from the end; a non-array parent is first
+  /// wrapped in an array. Does nothing if the parent is missing, or if the last leg is a key and
+  /// the parent is not an object.
   void Add(const JsonPath& path, Json value);
-  /// Nothing where there is no such member or item. The path has a leg.
+  /// Removes the member or element at `path`, if it exists. The path must have at least one leg.
   void Remove(const JsonPath& path);
 
-  /// In the arena. Throws as EncodeJson.
+  /// Returns the modified document, allocated in the arena. Throws the same errors as EncodeJson().
   Value Finish() const;
 
  private:
+  /// The position of a member or element in its container.
   struct Place {
     JsonView parent;
     size_t index;
   };
 
   JsonView View() const { return JsonView({bytes_.data(), bytes_.size()}); }
+  /// Returns the document as a tree, converting it on the first call.
   Json& Tree();
-  /// Of the member or item that the path's last leg names.
+  /// Returns the position that `path` refers to, or nullopt if there is none or the document has
+  /// been converted to a tree.
   std::optional<Place> PlaceOf(const JsonPath& path) const;
   char* Writable(JsonView container) const;
-  /// False: there is no room.
+  /// Overwrites the value at `place`. Returns false if the new value does not fit.
   bool ReplaceInPlace(const Place& place, const Json& value);
   void RemoveInPlace(const Place& place);
 
   Arena* arena_;
-  std::span<char> bytes_;  // until there is a tree
+  std::span<char> bytes_;  // The binary document. Used only while `tree_` is unset.
   std::optional<Json> tree_;
 };
 

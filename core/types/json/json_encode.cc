@@ -1,4 +1,4 @@
-// A tree in binary form (json_layout.h).
+// Encodes a Json tree in the binary format (json_layout.h).
 #include <optional>
 #include <utility>
 
@@ -12,12 +12,15 @@
 namespace sixfold::types {
 namespace {
 
-/// A container is written small, and again large where that turns out too much.
+/// Encodes each container in the small format first, and again in the large format if it does not
+/// fit.
 class JsonEncoder {
  public:
   explicit JsonEncoder(std::string* out) : out_(*out) {}
 
-  /// None: it is too much for a value `in_small`, a small container, which has to start over.
+  /// Appends `json` and returns its tag. `in_small` is true if the enclosing container is small.
+  /// Returns nullopt if `json` is too large for such a container, which the caller must then encode
+  /// again in the large format.
   std::optional<JsonTag> Append(const Json& json, int depth, bool in_small) {
     if (json.IsScalar()) return AppendScalar(json);
     if (depth >= kMaxJsonDepth) throw MakeError(ErrorCode::kJsonDocumentTooDeep);
@@ -33,7 +36,7 @@ class JsonEncoder {
   }
 
  private:
-  /// False: its offsets are too narrow.
+  /// Appends an array or object. Returns false if it is too large for the offset width of `tag`.
   bool AppendContainer(const Json& json, JsonTag tag, int depth) {
     const JsonHeader header(tag, json.items.size() + json.members.size());
     const size_t start = out_.size();
@@ -63,7 +66,8 @@ class JsonEncoder {
     out_.append(key);
   }
 
-  /// Fills entry i for the value just appended at `offset`, and moves it there where it fits.
+  /// Writes entry `i` for the value just appended at `offset`. Moves the value into the entry if it
+  /// can be inlined.
   void Enter(JsonTag tag, const JsonHeader& header, size_t start, size_t i, size_t offset) {
     char* entry = &out_[start + header.ValueEntry(i)];
     entry[0] = static_cast<char>(tag);

@@ -1,4 +1,4 @@
-// Reading of JSON text (RFC 8259), into sorted trees.
+// Parses JSON text (RFC 8259) into a Json tree with sorted object members.
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -14,8 +14,9 @@ namespace {
 
 bool IsJsonDigit(char c) { return c >= '0' && c <= '9'; }
 
-/// Of a number in printed text: no DOUBLE is written so, with a zero at its end or with more
-/// digits. (Other DECIMALs read as the DOUBLE that is spelled alike.)
+/// Returns true if a number printed by PrintJson() must have been a DECIMAL, because a DOUBLE is
+/// never printed with that trailing zero or that many digits. Any other DECIMAL is read as the
+/// DOUBLE with the same text.
 bool IsSpelledAsDecimal(std::string_view number, const Json& as_double) {
   constexpr size_t kDigitsOfAnyDouble = 15;
   if (number.size() <= kDigitsOfAnyDouble && number.back() != '0') return false;
@@ -76,7 +77,7 @@ class JsonReader {
   }
 
   bool ReadWord(std::string_view word, Json value, Json* out) {
-    for (const char c : word) {  // the position is that of the first wrong character
+    for (const char c : word) {  // Report an error at the first wrong character.
       if (at_ == text_.size() || text_[at_] != c) return Fail("Invalid value.");
       ++at_;
     }
@@ -228,7 +229,7 @@ class JsonReader {
   bool StoreNumber(std::string_view number, bool real, Json* out) {
     const char* end = number.data() + number.size();
     if (!real) {
-      // As in MySQL, what needs more than 32 bits and has no sign is unsigned.
+      // As in MySQL, a non-negative integer that needs more than 32 bits is unsigned.
       uint64_t magnitude;
       if (std::from_chars(number.data(), end, magnitude).ec == std::errc()) {
         out->type = magnitude > UINT32_MAX ? Json::Type::kUint : Json::Type::kInt;
@@ -262,7 +263,8 @@ bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* err
 
 Json JsonOfPrinted(std::string_view text) {
   Json json;
-  // It was JSON when it was stored; damage shows as JSON null rather than as an end of the server.
+  // The text was valid when it was stored. If it is corrupt, return JSON null rather than crash the
+  // server.
   if (!JsonReader(text, /*is_printed=*/true).ReadDocument(&json)) return Json();
   return json;
 }

@@ -12,7 +12,7 @@ namespace {
 
 using Leg = JsonPathLeg;
 
-/// Whether a key may stand in a path without quotes.
+/// Returns true if the key can appear in a path without quotes.
 bool IsPlainKey(std::string_view name) {
   if (name.empty() || (name[0] >= '0' && name[0] <= '9')) return false;
   return std::all_of(name.begin(), name.end(), [](char c) {
@@ -29,13 +29,13 @@ class PathReader {
   bool Read(JsonPath* out) {
     SkipBlanks();
     if (!Accept('$')) {
-      at_ = std::min(at_ + 1, text_.size());  // it is read before it is found wrong
+      at_ = std::min(at_ + 1, text_.size());  // The reported position is after the wrong character.
       return false;
     }
     for (SkipBlanks(); at_ < text_.size(); SkipBlanks()) {
       if (!ReadLeg(out)) return false;
     }
-    // "**" must lead somewhere.
+    // A path must not end with "**".
     return out->legs.empty() || out->legs.back().type != Leg::Type::kEllipsis;
   }
   size_t at() const { return at_; }
@@ -146,6 +146,7 @@ std::optional<JsonView> CellOf(JsonView json, const Leg& leg) {
   return json.IsArray() ? json.at(index) : json;
 }
 
+/// Collects the values that match a path.
 class Finder {
  public:
   Finder(const JsonPath& path, JsonViews* found)
@@ -156,7 +157,8 @@ class Finder {
 
   void Visit(JsonView json, size_t leg_number) {
     RequireStack();
-    // Behind ** several ways lead to one value; with many of those, exponentially many.
+    // After **, several routes can lead to the same value, and their number grows exponentially
+    // with the number of ** legs. Visit each value only once per leg.
     if (may_repeat_ && !seen_.emplace(json.bytes().data(), leg_number).second) return;
     if (leg_number == path_.legs.size()) return found_.push_back(json);
     const Leg& leg = path_.legs[leg_number];
@@ -200,7 +202,8 @@ class Finder {
   const JsonPath& path_;
   JsonViews& found_;
   bool may_repeat_;
-  absl::flat_hash_set<std::pair<const void*, size_t>> seen_;  // values, by the leg they met
+  // The visited pairs of value address and leg number.
+  absl::flat_hash_set<std::pair<const void*, size_t>> seen_;
 };
 
 }  // namespace

@@ -27,7 +27,7 @@ void AppendJsonDouble(double value, std::string* out) {
 }
 
 std::string OpaqueText(JsonView json) {
-  constexpr size_t kLineChars = 76;  // as TO_BASE64()
+  constexpr size_t kLineChars = 76;  // The same line length as in TO_BASE64().
   const std::string digits = absl::Base64Escape({json.text().data(), json.text().size()});
   std::string text = fmt::format("base64:type{}:", static_cast<int>(json.field()));
   for (size_t at = 0; at < digits.size(); at += kLineChars) {
@@ -75,7 +75,8 @@ void AppendJsonScalar(JsonView json, std::string* out) {
   }
 }
 
-/// `pretty`: a line for each item and member.
+/// Appends `json` at nesting depth `level`. If `pretty` is true, puts each element and member on
+/// its own line.
 void AppendJsonAt(JsonView json, bool pretty, size_t level, std::string* out) {
   if (json.IsScalar()) return AppendJsonScalar(json, out);
   const auto new_line = [out](size_t indent) { out->append("\n").append(2 * indent, ' '); };
@@ -134,7 +135,7 @@ std::string UnquotedJson(JsonView json) {
 }
 
 std::string_view JsonTypeName(JsonView json) {
-  // In the order of Json::Type.
+  // The names are in the order of Json::Type.
   constexpr std::string_view kNames[] = {
       "NULL",      "INTEGER", "UNSIGNED INTEGER", "DOUBLE", "DECIMAL", "STRING",
       "OBJECT",    "ARRAY",   "BOOLEAN",          "DATE",   "TIME",    "DATETIME",

@@ -1,6 +1,7 @@
-// JSON values as MySQL writes them: members by the length of their keys, then by their bytes,
-// ", " and ": " between, in utf8mb4. What JSON has no type for becomes a string: dates and times
-// with microseconds, bytes as "base64:type15:…" with the number of their SQL type.
+// Prints JSON values in utf8mb4, formatted as MySQL formats them. Members are ordered by key length
+// and then by key bytes, and the separators are ", " and ": ". Values that have no JSON type are
+// printed as strings: times with microseconds, and binary data as "base64:type15:...", where the
+// number is the SQL type code.
 #pragma once
 
 #include <string>
@@ -10,18 +11,21 @@
 
 namespace sixfold::types {
 
+/// Appends the text of `json` to `out`.
 void AppendJson(JsonView json, std::string* out);
+/// Returns the text of `json`.
 std::string PrintJson(JsonView json);
-/// Throws as EncodeJson.
+/// Returns the text of a tree. Throws the same errors as EncodeJson().
 std::string PrintJson(const Json& json);
-/// JSON_PRETTY.
+/// Returns the indented text of `json`, for JSON_PRETTY.
 std::string PrintJsonPretty(JsonView json);
-/// JSON_UNQUOTE: what would be a string stands without quotes and escapes.
+/// Returns the text of `json` for JSON_UNQUOTE. A value that prints as a string is returned without
+/// quotes or escapes.
 std::string UnquotedJson(JsonView json);
-/// With quotes and escapes.
+/// Appends `text` as a JSON string literal, with quotes and escapes.
 void AppendJsonString(std::string_view text, std::string* out);
 
-/// "OBJECT", "INTEGER", …: JSON_TYPE.
+/// Returns the type name that JSON_TYPE reports, such as "OBJECT" or "INTEGER".
 std::string_view JsonTypeName(JsonView json);
 
 }  // namespace sixfold::types

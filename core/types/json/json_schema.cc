@@ -18,7 +18,7 @@ namespace {
 constexpr int kDeepestReference = 64;
 
 std::u16string Utf16Of(std::string_view text) {
-  std::u16string units(text.size(), u'\0');  // never longer than the bytes
+  std::u16string units(text.size(), u'\0');  // UTF-16 needs at most one unit per UTF-8 byte.
   int32_t length = 0;
   UErrorCode status = U_ZERO_ERROR;
   u_strFromUTF8(reinterpret_cast<UChar*>(units.data()), static_cast<int32_t>(units.size()), &length,
@@ -27,7 +27,7 @@ std::u16string Utf16Of(std::string_view text) {
   return units;
 }
 
-// A pattern that is no regular expression matches everything.
+// Returns true if `pattern` matches somewhere in `text`. An invalid pattern matches everything.
 bool MatchesPattern(std::string_view pattern, std::string_view text) {
   const std::u16string wanted = Utf16Of(pattern);
   const std::u16string subject = Utf16Of(text);
@@ -58,7 +58,8 @@ bool IsOfType(const Json& json, std::string_view type) {
   return type == "number" && json.IsNumber();
 }
 
-// A place as it is walked to; a pointer is put together only for a failure.
+// A location in the document or schema, linked to its parent. The JSON pointer is built only when a
+// failure is reported.
 struct Place {
   const Place* above = nullptr;
   std::string_view key;
@@ -104,7 +105,7 @@ class Validator {
     const Json* target = &root_;
     reference.remove_prefix(1);
     while (!reference.empty() && target != nullptr) {
-      reference.remove_prefix(1);  // the '/'
+      reference.remove_prefix(1);  // Skip the '/'.
       const std::string_view key = reference.substr(0, reference.find('/'));
       reference.remove_prefix(key.size());
       target = target->type == Json::Type::kObject ? target->Member(key) : nullptr;
@@ -221,7 +222,8 @@ class Validator {
     return known || AdditionalFits(schema, "additionalProperties", member, schema_at, at);
   }
 
-  // false: nothing more is allowed; a schema: what more there is must fit it.
+  // Checks "additionalItems" or "additionalProperties". The value false forbids additional entries,
+  // and a schema requires them to match it.
   bool AdditionalFits(const Json& schema, std::string_view keyword, const Json& json,
                       const Place& schema_at, const Place& at) {
     const Json* additional = schema.Member(keyword);
@@ -303,7 +305,8 @@ class Validator {
 
   const Json& root_;
   int references_ = 0;
-  int quiet_ = 0;  // inside of what may fail
+  // Nonzero inside "allOf", "anyOf", "oneOf" and "not", where failures are not recorded.
+  int quiet_ = 0;
   std::optional<SchemaFailure> failure_;
 };
 

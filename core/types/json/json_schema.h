@@ -1,7 +1,5 @@
-// Validation of a JSON document by a JSON Schema (draft 4, as JSON_SCHEMA_VALID knows it).
-//
-// Failures name the place in the document and in the schema as JSON pointers ("#/a/0"). References
-// ($ref) may point into the same schema only; others throw 1235.
+// Validates a JSON document against a JSON Schema. Like MySQL's JSON_SCHEMA_VALID, it follows
+// version 4 of the specification.
 #pragma once
 
 #include <optional>
@@ -11,13 +9,18 @@
 
 namespace sixfold::types {
 
+/// The reason why a document is invalid. The locations are JSON pointers such as "#/a/0".
 struct SchemaFailure {
   std::string document_location;
   std::string schema_location;
-  std::string keyword;  // "required", "maximum" …
+  std::string keyword;  // The keyword that failed, such as "required" or "maximum".
 };
 
-/// Nothing where the document is valid. Unknown keywords are ignored.
+/// Returns the first validation failure, or nullopt if `document` is valid. Ignores unknown
+/// keywords.
+///
+/// Throws ER_NOT_SUPPORTED_YET (1235) if a $ref points outside `schema`, and
+/// ER_JSON_DOCUMENT_TOO_DEEP (3157) if references are nested more than 64 deep.
 std::optional<SchemaFailure> ValidateJson(const Json& schema, const Json& document);
 
 }  // namespace sixfold::types

@@ -25,7 +25,7 @@ int OrderOf(std::string_view a, std::string_view b) {
   return CompareJson(JsonView(BinaryOf(a)), JsonView(BinaryOf(b)));
 }
 
-/// Documents of all shapes, now and then too large for offsets of 16 bits.
+/// Generates documents of all shapes. Some are too large for 16-bit offsets.
 class RandomJson {
  public:
   explicit RandomJson(uint32_t seed) : random_(seed) {}
@@ -45,7 +45,7 @@ class RandomJson {
     return json;
   }
 
-  /// Mostly of something that is there.
+  /// Returns a random path that usually refers to an existing value in `json`.
   JsonPath PathInto(JsonView json) {
     JsonPath path;
     do {

@@ -20,7 +20,7 @@ JsonTag TagOfDocument(std::string_view document) {
   return static_cast<JsonTag>(document[0]);
 }
 
-/// The bytes behind a varint that counts them.
+/// Returns the bytes of the varint-length-prefixed string at the start of `from`.
 std::string_view CountedBytes(std::string_view from) {
   ByteReader in(from);
   const std::string_view bytes = in.LengthPrefixed();
@@ -72,7 +72,8 @@ JsonView::JsonView(JsonTag tag, std::string_view rest, int depth)
   } else if (tag == JsonTag::kLiteral) {
     type_ = static_cast<JsonLiteral>(rest[0]) == JsonLiteral::kNull ? Type::kNull : Type::kBool;
     bytes = 1;
-  } else if (tag <= JsonTag::kUint64) {  // signed and unsigned in turn, of 2, 4 and 8 bytes
+    // Integer tags alternate between signed and unsigned, for 2, 4 and 8 bytes.
+  } else if (tag <= JsonTag::kUint64) {
     const int ordinal = static_cast<int>(tag) - static_cast<int>(JsonTag::kInt16);
     type_ = ordinal % 2 == 0 ? Type::kInt : Type::kUint;
     bytes = size_t{2} << ordinal / 2;

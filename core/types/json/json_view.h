@@ -1,8 +1,8 @@
-// JsonView: a JSON value in its binary form (json_layout.h), read where it lies. Nothing is parsed
-// or allocated; a member is found by binary search and an item by its index. A view lives as long
-// as the bytes do.
+// Reads JSON values directly from the binary format (json_layout.h), without parsing or allocation.
+// Members are found by binary search and elements by index.
 //
-// The bytes are input: whatever reaches beyond them, or is nested too deep, throws 3142.
+// The bytes are not trusted. Any access throws ER_INVALID_JSON_BINARY_DATA (3142) if it finds an
+// offset or length out of bounds, an invalid tag, or nesting that is too deep.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +15,12 @@
 
 namespace sixfold::types {
 
+/// A read-only view of an encoded JSON value. The underlying bytes must outlive the view.
 class JsonView {
  public:
   using Type = Json::Type;
 
-  /// Of the bytes of a Value of kind kJson.
+  /// Creates a view of a whole document, such as the bytes of a Value of kind kJson.
   explicit JsonView(std::string_view document);
 
   Type type() const { return type_; }
@@ -27,43 +28,48 @@ class JsonView {
   bool IsObject() const { return type_ == Type::kObject; }
   bool IsScalar() const { return !IsArray() && !IsObject(); }
   bool IsNumber() const { return type_ >= Type::kInt && type_ <= Type::kDecimal; }
-  /// A number, true or false, or a string that is a number from end to end.
+  /// Returns true for a number, a Boolean, or a string that consists entirely of a number.
   bool CountsAsNumber() const;
   bool IsTemporal() const { return type_ >= Type::kDate && type_ <= Type::kTimestamp; }
 
-  /// Items of an array, members of an object; 0 of a scalar.
+  /// Returns the number of elements of an array or members of an object, or 0 for a scalar.
   size_t size() const { return count_; }
-  /// An item, or a member's value.
+  /// Returns element `i` of an array, or the value of member `i` of an object. Requires i < size().
   JsonView at(size_t i) const;
+  /// Returns the key of member `i` of an object. Requires i < size().
   std::string_view key(size_t i) const;
-  /// Which member has that key; none also of what is no object.
+  /// Returns the index of the member `key`, or nullopt if there is none or this is not an object.
   std::optional<size_t> IndexOf(std::string_view key) const;
+  /// Returns the value of the member `key`, or nullopt if there is none or this is not an object.
   std::optional<JsonView> Member(std::string_view key) const;
 
-  /// kBool, kInt, kUint (its bits), and the temporal types (packed).
+  /// Returns the value of a kBool or kInt, the bits of a kUint, or a packed temporal value.
   int64_t integer() const;
-  /// Of any number.
+  /// Returns the value as a double. Requires IsNumber().
   double AsDouble() const;
+  /// Returns the value as a Decimal. Requires IsNumber().
   Decimal AsDecimal() const;
-  /// kString: unescaped; kOpaque: its bytes.
+  /// Returns the unescaped text of a kString or the bytes of a kOpaque.
   std::string_view text() const;
-  /// kOpaque.
+  /// Returns the SQL type of a kOpaque.
   JsonField field() const { return static_cast<JsonField>(bytes_[0]); }
 
   JsonTag tag() const { return tag_; }
-  /// Without the tag. No two values of a document begin at the same address.
+  /// Returns the encoded value without its tag. No two values in a document start at the same
+  /// address.
   std::string_view bytes() const { return bytes_; }
-  /// The containers it stands in.
+  /// Returns the number of containers that enclose this value.
   int depth() const { return depth_; }
-  /// Bytes that updates in place have left unused in it: JSON_STORAGE_FREE().
+  /// Returns the number of bytes that in-place updates have left unused, for JSON_STORAGE_FREE().
   size_t FreeBytes() const;
 
+  /// Decodes the value into a tree.
   Json ToTree() const;
-  /// A document of its own, in the arena.
+  /// Copies the value into `arena` as a separate document.
   Value ToValue(Arena* arena) const;
 
  private:
-  /// `rest` begins with the value and may go on behind it.
+  /// Creates a view of the value at the start of `rest`, which may extend beyond the value.
   JsonView(JsonTag tag, std::string_view rest, int depth);
   size_t ReadContainer(std::string_view rest);
   size_t ReadOpaque(std::string_view rest);
@@ -76,7 +82,7 @@ class JsonView {
   uint8_t depth_;
 };
 
-/// Whether the bytes begin as a document in binary form does, and no JSON text can.
+/// Returns true if `bytes` starts with a JsonTag. Printed JSON text never does.
 inline bool IsBinaryJson(std::string_view bytes) {
   return !bytes.empty() && static_cast<uint8_t>(bytes[0]) <= static_cast<uint8_t>(JsonTag::kOpaque);
 }

@@ -1,4 +1,4 @@
-// Arithmetic of decimals in base 1e9.
+// Implements decimal arithmetic in base 1e9.
 #include "core/types/numeric/decimal.h"
 
 #include <charconv>
@@ -24,8 +24,9 @@ int DecimalDigits(uint32_t word) {
   return digits;
 }
 
-// Long division (Knuth's algorithm D) of little-endian base 1e9 numbers: u becomes the remainder,
-// q the quotient. u has one spare word on top; v's top word is not zero.
+// Divides u by v with Knuth's algorithm D. The numbers are little-endian in base 1e9. On return, u
+// holds the remainder and q the quotient. u must have one spare word at the top, and the top word
+// of v must not be zero.
 void DivideWords(uint32_t* u, int u_words, const uint32_t* v, int v_words, uint32_t* q) {
   if (v_words == 1) {
     uint64_t rest = 0;
@@ -74,7 +75,7 @@ void DivideWords(uint32_t* u, int u_words, const uint32_t* v, int v_words, uint3
     }
     const int64_t last = int64_t{u[j + v_words]} - static_cast<int64_t>(product) + borrow;
     u[j + v_words] = 0;
-    if (last < 0) {  // the guess was one too large
+    if (last < 0) {  // The estimated quotient digit was one too large.
       --guess;
       uint64_t add_carry = 0;
       for (int i = 0; i < v_words; ++i) {
@@ -100,7 +101,7 @@ int TopWord(const uint32_t* words, int count) {
 
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 
-// Reads an exponent behind 'e'; false when there is none.
+// Parses the exponent that follows the 'e' at `*at`. Returns false if there is none.
 bool ReadExponent(std::string_view text, size_t* at, int* exponent) {
   size_t i = *at + 1;
   bool negative = false;
@@ -249,7 +250,7 @@ int Decimal::CompareMagnitude(const Decimal& a, const Decimal& b) {
   return 0;
 }
 
-// False when a digit falls off the top.
+// Returns false if the sum overflows.
 bool Decimal::AddMagnitude(const Decimal& a, const Decimal& b, Decimal* out) {
   uint32_t carry = 0;
   for (int i = 0; i < kWords; ++i) {
@@ -324,7 +325,8 @@ DecimalStatus Decimal::Multiply(const Decimal& a, const Decimal& b, Decimal* out
 
 DecimalStatus Decimal::Divide(const Decimal& a, const Decimal& b, int increment, Decimal* out) {
   if (b.is_zero()) return DecimalStatus::kDivisionByZero;
-  // MySQL rounds both operands' scales up to whole words and only tops up what is missing.
+  // MySQL rounds both scales up to whole words and adds only the part of the increment that this
+  // padding does not cover.
   auto words_of = [](int digits) { return (digits + kDigitsPerWord - 1) / kDigitsPerWord; };
   const int a_words = words_of(a.scale_);
   const int b_words = words_of(b.scale_);
@@ -375,7 +377,7 @@ DecimalStatus Decimal::Round(const Decimal& value, int scale, DecimalRounding ro
                              Decimal* out) {
   Decimal result = value;
   result.scale_ = static_cast<uint8_t>(std::clamp(scale, 0, kMaxScale));
-  const int cut = kFractionDigits - scale;  // digits below this position go
+  const int cut = kFractionDigits - scale;  // Digits below this position are discarded.
   if (cut <= 0) {
     *out = result;
     return DecimalStatus::kOk;
@@ -460,7 +462,7 @@ std::string Decimal::ToString() const {
 }
 
 double Decimal::ToDouble() const {
-  // All digits, also those Divide kept beyond the scale.
+  // Use all digits, including those that Divide() computed beyond the scale.
   Decimal exact = *this;
   exact.scale_ = kFractionDigits;
   const std::string text = exact.ToString();

@@ -1,12 +1,17 @@
-// Decimal: an exact number as MySQL's DECIMAL, of fixed size and trivially copyable.
+// Defines Decimal, an exact number with the semantics of MySQL's DECIMAL. It has a fixed size and
+// is trivially copyable.
 //
-// Twelve words of nine decimal digits, least significant first, with the point fixed between word 3
-// and word 4: 36 digits behind it, 72 before it. So addition and comparison need no alignment. The
-// scale is how many of the fractional digits belong to the number when it is printed.
+// A Decimal consists of twelve words of nine decimal digits each, least significant first. The
+// decimal point is fixed between words 3 and 4, so there are 72 digits before it and 36 after it,
+// and addition and comparison need no alignment. The scale is the number of fractional digits that
+// are printed. SQL columns hold at most 65 digits, of which at most 30 are fractional; intermediate
+// results may hold more.
 //
-// Invariants: every word is below 1e9; digits beyond the scale may be non-zero only in results of
-// Divide, which keeps whole words as MySQL does; zero is never negative.
-// SQL columns hold at most 65 digits and 30 behind the point; intermediate results may hold more.
+// Invariants:
+// 1. Every word is less than 1e9.
+// 2. Digits beyond the scale are zero, except in values derived from Divide(), which computes whole
+//    words as MySQL does.
+// 3. Zero is never negative.
 #pragma once
 
 #include <array>
@@ -31,61 +36,75 @@ class Decimal {
   constexpr Decimal() = default;
   static Decimal FromInt(int64_t value);
   static Decimal FromUint(uint64_t value);
-  /// The shortest decimal that reads back as the same double. kOverflow: too large (clamped).
+  /// Converts a double to the shortest decimal that parses back to the same double. If the value is
+  /// too large, clamps it and returns kOverflow.
   static DecimalStatus FromDouble(double value, Decimal* out);
-  /// Reads [sign] digits [. digits] [e exponent] from the start. *consumed: how many bytes were
-  /// part of the number, 0 when it does not begin with one (the result is 0 then). kTruncated:
-  /// digits beyond 30 decimals were rounded away; kOverflow: clamped to 65 nines.
+  /// Parses `[sign] digits [. digits] [e exponent]` at the start of `text`. Sets `*consumed` to the
+  /// length of the number in bytes. If there is no number, both `*consumed` and the result are 0.
+  /// Returns kTruncated if digits beyond 30 decimal places were rounded away, and kOverflow if the
+  /// result was clamped to 65 nines.
   static DecimalStatus FromString(std::string_view text, Decimal* out, size_t* consumed);
-  /// The largest value of DECIMAL(precision, scale).
+  /// Returns the largest value of DECIMAL(precision, scale), negated if `negative` is true.
   static Decimal Max(int precision, int scale, bool negative);
 
   bool is_negative() const { return negative_; }
   bool is_zero() const;
   int scale() const { return scale_; }
   void set_scale(int scale) { scale_ = static_cast<uint8_t>(scale); }
-  /// Digits before the point, without leading zeros: 0 for 0.5.
+  /// Returns the number of digits before the decimal point, without leading zeros: 0 for 0.5.
   int IntegerDigits() const;
-  /// Digits before the point plus scale, at least 1.
+  /// Returns IntegerDigits() plus the scale, but at least 1.
   int Precision() const;
 
   Decimal Negated() const;
   Decimal Abs() const { return negative_ ? Negated() : *this; }
 
-  /// *out may be one of the operands.
+  /// Add(), Subtract() and Multiply() store their result in `*out`, which may be one of the
+  /// operands. On overflow, they clamp the result and return kOverflow.
   static DecimalStatus Add(const Decimal& a, const Decimal& b, Decimal* out);
   static DecimalStatus Subtract(const Decimal& a, const Decimal& b, Decimal* out);
   static DecimalStatus Multiply(const Decimal& a, const Decimal& b, Decimal* out);
-  /// Scale of the result: a's plus increment, filled up to whole words as MySQL does; truncated.
+  /// Computes a / b. The scale of the result is the scale of `a` plus `increment`, at most 30. As
+  /// in MySQL, the quotient is computed to a whole number of words and then truncated. Returns
+  /// kDivisionByZero or kOverflow on failure.
   static DecimalStatus Divide(const Decimal& a, const Decimal& b, int increment, Decimal* out);
-  /// a's sign; scale: the larger one.
+  /// Computes a % b. The result has the sign of `a` and the larger of the two scales. Returns
+  /// kDivisionByZero if `b` is zero.
   static DecimalStatus Modulo(const Decimal& a, const Decimal& b, Decimal* out);
 
-  /// To `scale` digits behind the point; negative: tens, hundreds. Sets the scale to max(scale, 0).
+  /// Rounds to `scale` decimal places; a negative scale rounds to tens, hundreds and so on. The
+  /// scale of the result is `scale` clamped to the range 0 to 30. Returns kOverflow if the result
+  /// does not fit.
   static DecimalStatus Round(const Decimal& value, int scale, DecimalRounding rounding,
                              Decimal* out);
+  /// Returns the value rounded half away from zero to `scale` decimal places.
   Decimal Rounded(int scale) const;
 
   std::strong_ordering Compare(const Decimal& other) const;
   bool operator==(const Decimal& other) const { return Compare(other) == 0; }
   std::strong_ordering operator<=>(const Decimal& other) const { return Compare(other); }
-  /// Equal numbers have equal hashes, whatever their scales.
+  /// Returns a hash that is the same for equal numbers, regardless of their scales.
   uint64_t Hash() const;
 
   std::string ToString() const;
   void AppendTo(std::string* out) const;
   double ToDouble() const;
-  /// Rounded half away from zero; kOverflow: clamped to the type's range.
+  /// Converts to an integer, rounding half away from zero. If the value is out of range, clamps it
+  /// and returns kOverflow.
   DecimalStatus ToInt64(int64_t* out) const;
   DecimalStatus ToUint64(uint64_t* out) const;
 
-  /// The order-preserving, fixed-size form of a DECIMAL(precision, scale) value, which must fit:
-  /// EncodedBytes(precision, scale) bytes whose memcmp order is numeric order. The digits before
-  /// and behind the point stand in groups of nine (four bytes, big-endian), partial groups in as
-  /// many bytes as they need; all bytes are inverted for negative numbers, and the first bit is
-  /// inverted for all. That is also the row format of MySQL.
+  /// Returns the size in bytes of the encoded form of a DECIMAL(precision, scale) value.
   static int EncodedBytes(int precision, int scale);
+  /// Appends the fixed-size encoded form, whose memcmp order is the numeric order. The value must
+  /// fit in DECIMAL(precision, scale).
+  ///
+  /// This is also MySQL's row format. The digits before and after the decimal point are stored in
+  /// groups of nine, each in four big-endian bytes; a partial group takes only as many bytes as it
+  /// needs. All bytes of a negative number are inverted. Finally, the first bit is inverted for
+  /// every number.
   void AppendEncoded(int precision, int scale, std::string* out) const;
+  /// Decodes a value written by AppendEncoded(). `from` must point to EncodedBytes() bytes.
   static Decimal Decode(const char* from, int precision, int scale);
 
  private:
@@ -93,7 +112,7 @@ class Decimal {
   static bool AddMagnitude(const Decimal& a, const Decimal& b, Decimal* out);
   static void SubtractMagnitude(const Decimal& larger, const Decimal& smaller, Decimal* out);
   DecimalStatus ToMagnitude(uint64_t* out) const;
-  /// The digit at 10^power, power from -36 to 71.
+  /// Returns the digit at 10^power, where `power` is between -36 and 71.
   int DigitAt(int power) const;
   void AddDigit(int power, int digit);
   void Normalize();

@@ -1,4 +1,4 @@
-// The order-preserving binary form of a decimal.
+// Implements the order-preserving binary encoding of decimals.
 #include <algorithm>
 
 #include "core/base/check.h"
@@ -8,7 +8,7 @@ namespace sixfold::types {
 namespace {
 
 constexpr int kGroupDigits = 9;
-// Bytes that a group of so many digits takes.
+// The size in bytes of a group, indexed by its number of digits.
 constexpr int kGroupBytes[kGroupDigits + 1] = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
 constexpr uint32_t kGroupPowers[] = {1,      10,      100,      1000,      10000,
                                      100000, 1000000, 10000000, 100000000, 1000000000};

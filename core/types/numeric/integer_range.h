@@ -1,4 +1,4 @@
-// IntegerRange: the values an integer column takes; of other types those of 64 bits.
+// Provides the value range of each integer column type.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@ struct IntegerRange {
   uint64_t high;
 };
 
+/// Returns the inclusive range of an integer type. Other types get the range of a 64-bit integer.
 inline IntegerRange RangeOf(const DataType& type) {
   int bits = 64;
   if (type.id == TypeId::kTinyInt) bits = 8;

@@ -48,7 +48,8 @@ UnitFields FieldsOf(IntervalUnit unit) {
 
 bool IsAsciiDigit(char c) { return c >= '0' && c <= '9'; }
 
-// False when the sum does not fit.
+// Sums the day and time fields of an interval in microseconds. Returns false if the sum is too
+// large.
 bool SumMicros(const Interval& i, int64_t* micros) {
   const unsigned __int128 seconds = static_cast<unsigned __int128>(i.day) * 86400 +
                                     static_cast<unsigned __int128>(i.hour) * 3600 +
@@ -71,7 +72,7 @@ bool AddMonths(DateTime* t, const Interval& interval) {
   return true;
 }
 
-// Whole months from `from` to `to`, from being the earlier one.
+// Returns the number of whole months from `from` to `to`. `from` must be the earlier date.
 int64_t MonthsBetween(const DateTime& from, const DateTime& to) {
   int64_t months = (to.year - from.year) * int64_t{12} + to.month - from.month;
   auto in_month = [](const DateTime& t) { return t.day * kDayMicros + TimeMicros(t); };
@@ -165,7 +166,7 @@ bool ParseInterval(std::string_view text, IntervalUnit unit, Interval* out) {
   }
   uint64_t numbers[kMaxFields] = {};
   int count = 0;
-  size_t digits = 0;  // of the last number
+  size_t digits = 0;  // The number of digits in the last number.
   while (at < text.size() && !IsAsciiDigit(text[at])) ++at;
   while (at < text.size()) {
     if (count == fields.count) return false;
@@ -177,10 +178,10 @@ bool ParseInterval(std::string_view text, IntervalUnit unit, Interval* out) {
     numbers[count++] = value;
     while (at < text.size() && !IsAsciiDigit(text[at])) ++at;
   }
-  // '1.5' is a second and a half in whatever ends in microseconds.
+  // If the unit ends in microseconds, the last number is a fraction: '1.5' is 1.5 seconds.
   if (count > 0 && fields.ends_in_microsecond && digits < 6)
     numbers[count - 1] *= kPowers[6 - digits];
-  // '10' DAY_HOUR is ten hours.
+  // Missing numbers are the leading fields, so '10' DAY_HOUR is ten hours.
   for (int i = 0; i < count; ++i) out->*fields.fields[fields.count - count + i] = numbers[i];
   return true;
 }

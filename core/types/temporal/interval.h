@@ -1,4 +1,5 @@
-// INTERVAL arithmetic: reading '1 2:30' HOUR_MINUTE and adding it to a date.
+// Implements INTERVAL arithmetic: it parses intervals such as '2:30' HOUR_MINUTE and adds them to
+// dates and times.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,7 @@
 
 namespace sixfold::types {
 
-/// In the order of the parser's units.
+/// The units of an interval. The order must match that of the parser's units.
 enum class IntervalUnit : uint8_t {
   kMicrosecond,
   kSecond,
@@ -32,7 +33,7 @@ enum class IntervalUnit : uint8_t {
   kYearMonth,
 };
 
-/// An amount of time; every field counts in the direction of `negative`.
+/// An amount of time. The sign in `negative` applies to all fields.
 struct Interval {
   bool negative = false;
   uint64_t year = 0;
@@ -44,28 +45,29 @@ struct Interval {
   uint64_t microsecond = 0;
 };
 
-/// Whether the unit is made of two, and so written as text.
+/// Returns true if the unit spans several fields, like HOUR_MINUTE, and so is written as a string.
 bool IsCompositeUnit(IntervalUnit unit);
-/// Whether the unit reaches below the day, so that adding it to a date gives a datetime.
+/// Returns true if the unit has a part smaller than a day. Adding it to a date yields a datetime.
 bool UnitHasTime(IntervalUnit unit);
-/// Whether the unit has a date part, so that it cannot be added to a TIME alone.
+/// Returns true if the unit has a date part, and so cannot be added to a plain TIME.
 bool UnitHasDate(IntervalUnit unit);
 bool UnitHasMicroseconds(IntervalUnit unit);
 
-/// From a whole number of a simple unit.
+/// Returns an interval of `amount` units. The unit must not be composite.
 Interval IntervalOf(int64_t amount, IntervalUnit unit);
-/// From the text of a composite unit: the numbers in it, whatever stands between them; fewer
-/// numbers than the unit has are its last ones. False: more numbers than that.
+/// Parses the string of a composite unit. Any non-digit characters separate the numbers. If there
+/// are fewer numbers than the unit has fields, they fill the smallest fields. Returns false if
+/// there are too many numbers.
 bool ParseInterval(std::string_view text, IntervalUnit unit, Interval* out);
 
-/// Adds to a date or datetime; the kind becomes kDatetime where the unit has time. False: the
-/// result leaves 0000 to 9999 ("Datetime function: datetime field overflow"), or the date has zero
-/// parts.
+/// Adds an interval to a date or datetime. If the unit has a time part, the result is a datetime.
+/// Returns false if the result is outside the years 0000 to 9999, which MySQL reports as "Datetime
+/// function: datetime field overflow". The caller must reject dates with a zero month or day.
 bool AddInterval(DateTime* t, const Interval& interval, IntervalUnit unit);
-/// Adds to a TIME. False: out of TIME's range.
+/// Adds an interval to a TIME. Returns false if the result is outside the range of TIME.
 bool AddIntervalToTime(int64_t* micros, const Interval& interval);
 
-/// TIMESTAMPDIFF(unit, from, to) of a simple unit.
+/// Returns TIMESTAMPDIFF(unit, from, to). The unit must not be composite.
 int64_t DifferenceIn(IntervalUnit unit, const DateTime& from, const DateTime& to);
 
 }  // namespace sixfold::types

@@ -1,4 +1,4 @@
-// Names of months and days, from January and from Monday, as MySQL's locales have them.
+// Holds MySQL's locale data. Month names start with January, and day names with Monday.
 #include "core/types/temporal/locale.h"
 
 #include <algorithm>
@@ -308,7 +308,7 @@ constexpr LocaleWords kLocaleWords[] = {
      "gli|ma|me|gie|ve|so|du"},
 };
 
-// In the order of MySQL's numbers for them, which SET lc_time_names takes, too.
+// A locale's position is its MySQL locale number, which SET lc_time_names also accepts.
 constexpr Locale kLocales[] = {
     {"en_US", &kLocaleWords[0]}, {"en_GB", &kLocaleWords[0]}, {"ja_JP", &kLocaleWords[1]},
     {"sv_SE", &kLocaleWords[2]}, {"de_DE", &kLocaleWords[3]}, {"fr_FR", &kLocaleWords[4]},
@@ -356,7 +356,7 @@ struct NumberStyleEntry {
 };
 
 constexpr NumberStyle kEnglishNumbers{".", ","};
-// The others, as MySQL has them: bg_BG does separate by a zero byte.
+// The styles that differ from English. As in MySQL, the separator of bg_BG is a zero byte.
 constexpr NumberStyleEntry kNumberStyles[] = {
     {{",", "."},
      "de_DE be_BY da_DK es_ES fo_FO hu_HU id_ID is_IS lt_LT mn_MN nb_NO ro_RO ru_UA sq_AL tr_TR "

@@ -1,5 +1,5 @@
-// Locales: in which language DATE_FORMAT, DAYNAME and MONTHNAME speak (lc_time_names), and how
-// FORMAT writes numbers.
+// Defines locales. A locale selects the language of DATE_FORMAT(), DAYNAME() and MONTHNAME()
+// (lc_time_names), and the number format of FORMAT().
 #pragma once
 
 #include <cstddef>
@@ -8,26 +8,28 @@
 
 namespace sixfold::types {
 
-/// Lists with '|' between the words.
+/// The month and day names of a language. Each field is a list separated by '|'.
 struct LocaleWords {
   std::string_view months, short_months, days, short_days;
 };
 
 struct Locale {
-  std::string_view name;  // "de_AT"
+  std::string_view name;  // For example, "de_AT".
   const LocaleWords* words;
 };
 
+/// The decimal point and the digit grouping of a locale.
 struct NumberStyle {
   std::string_view point, separator;
-  bool pairs = false;  // 12,34,567: only the last group has three digits
+  bool pairs = false;  // True if only the last group has three digits, as in 12,34,567.
 };
 
+/// Returns all locales, in the order of their MySQL locale numbers.
 std::span<const Locale> Locales();
-/// Null: none.
+/// Returns the locale with the given name, ignoring case, or null if there is none.
 const Locale* FindLocale(std::string_view name);
 const NumberStyle& NumberStyleOf(const Locale& locale);
-/// The word at a position, from 0, that the list has.
+/// Returns the word at the 0-based `position` in a LocaleWords list. The position must exist.
 std::string_view LocaleWord(std::string_view list, size_t position);
 
 }  // namespace sixfold::types

@@ -1,4 +1,4 @@
-// Packed forms, the calendar, rounding and printing.
+// Implements the packed forms, calendar calculations, rounding and formatting.
 #include "core/types/temporal/temporal.h"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ constexpr int64_t kFractionSteps[7] = {1000000, 100000, 10000, 1000, 100, 10, 1}
 
 int DaysInYear(int year) { return IsLeapYear(year) ? 366 : 365; }
 
-// Bits of WEEK's mode as MySQL names them.
+// The bits of the mode argument of WEEK(), named as in MySQL.
 constexpr int kWeekMondayFirst = 1;
 constexpr int kWeekYear = 2;
 constexpr int kWeekFirstWeekday = 4;
@@ -119,7 +119,7 @@ void DateFromDayNumber(int64_t number, DateTime* out) {
 int Weekday(int64_t day_number) { return static_cast<int>((day_number + 5) % 7); }
 
 int WeekOfYear(const DateTime& date, int mode, int* year) {
-  // Modes without "Monday first" count weeks with the first Sunday the other way round.
+  // In modes whose weeks start on Sunday, the first-weekday bit has the opposite meaning.
   if ((mode & kWeekMondayFirst) == 0) mode ^= kWeekFirstWeekday;
   const bool monday_first = mode & kWeekMondayFirst;
   const bool first_weekday = mode & kWeekFirstWeekday;
@@ -203,7 +203,7 @@ bool RoundDatetime(DateTime* t, int nanoseconds, int fsp, bool truncate) {
   }
   t->microsecond = 0;
   if (t->HasZeroInDate() || t->day > DaysInMonth(t->year, t->month))
-    return true;  // cannot carry into the date
+    return true;  // An invalid date cannot take a carry.
   const TemporalKind kind = t->kind;
   if (!DatetimeFromMicros(DatetimeMicros(*t) + kMicrosPerSecond, t)) return false;
   t->kind = kind;

@@ -1,6 +1,8 @@
-// Reading of date and time texts and numbers. The grammar is MySQL's: fields of digits between any
-// punctuation, or digits without any, two-digit years around 1970, an optional fraction and zone
-// offset, and for times days before the hours or one number HHMMSS.
+// Parses dates and times from strings and numbers, using MySQL's grammar.
+//
+// A date consists of numeric fields separated by any punctuation, or of digits without separators.
+// Two-digit years fall between 1970 and 2069. A fraction and a time zone offset are optional. A
+// time may have a number of days before the hours, or may be a single number HHMMSS.
 #include <algorithm>
 #include <climits>
 
@@ -9,7 +11,7 @@
 namespace sixfold::types {
 namespace {
 
-constexpr int kParts = 7;  // year, month, day, hour, minute, second, fraction
+constexpr int kParts = 7;  // Year, month, day, hour, minute, second and fraction.
 constexpr int kDayPart = 2;
 constexpr int kSecondPart = 5;
 constexpr int kFractionPart = 6;
@@ -57,7 +59,8 @@ class DatetimeReader {
     if (out_->odd_delimiter.position < 0) out_->odd_delimiter = {static_cast<int>(at_), standard};
   }
 
-  // Digits alone (a 'T' between them allowed) up to the end or a '.': fields of fixed width.
+  // Detects the compact form, whose fields have fixed widths. It has only digits and an optional
+  // 'T' up to the end of the text or a '.'.
   void DetectCompactForm() {
     size_t end = at_;
     while (end < text_.size() && (IsDigitChar(text_[end]) || text_[end] == 'T')) ++end;
@@ -117,7 +120,8 @@ class DatetimeReader {
     return true;
   }
 
-  // Spaces may stand behind the day (and behind the fraction) only.
+  // Skips the delimiters after a field. Returns false if whitespace follows a field other than the
+  // day.
   bool SkipDelimiters(int part) {
     char standard = part < kDayPart ? '-' : part == kDayPart ? ' ' : ':';
     for (; !AtEnd() && (IsPunctChar(Peek()) || IsSpaceChar(Peek())); ++at_) {
@@ -162,7 +166,8 @@ class DatetimeReader {
     return false;
   }
 
-  // Digits beyond the sixth, a zone offset, spaces; anything else was too much.
+  // Reads extra fractional digits, a time zone offset and trailing whitespace. Any other text sets
+  // the truncation warning.
   void ReadTail() {
     if (out_->fraction_digits == 6 && !AtEnd() && IsDigitChar(Peek())) {
       out_->nanoseconds = 100 * (text_[at_++] - '0');
@@ -173,7 +178,7 @@ class DatetimeReader {
     if (!AtEnd()) out_->warnings.truncated = true;
   }
 
-  // Exactly [+-]HH:MM at the end, up to 14:00.
+  // Reads an offset of the exact form [+-]HH:MM, at most 14:00, at the end of the text.
   bool ReadOffset() {
     constexpr size_t kOffsetBytes = 6;
     constexpr int kMaxOffsetMinutes = 14 * 60;
@@ -297,7 +302,7 @@ class TimeReader {
     } else if (left() == 1 && text_[at_] == '.') {
       ++at_;
     }
-    // What %g may print of a number is no time.
+    // A number with an exponent, as %g may print it, is not a valid time.
     const bool exponent =
         left() > 1 && (text_[at_] == 'e' || text_[at_] == 'E') &&
         (DigitAhead(1) || ((text_[at_ + 1] == '-' || text_[at_ + 1] == '+') && DigitAhead(2)));
@@ -335,10 +340,11 @@ class TimeReader {
   bool has_hours_ = false;
   bool seen_seventh_ = false;
   int fraction_ = 0;
-  int64_t parts_[4] = {};  // days, hours, minutes, seconds
+  int64_t parts_[4] = {};  // Days, hours, minutes and seconds.
 };
 
-// Brings YYMMDD, YYYYMMDD, YYMMDDhhmmss to YYYYMMDDhhmmss; -1: none of them.
+// Expands YYMMDD, YYYYMMDD or YYMMDDhhmmss to YYYYMMDDhhmmss. Returns -1 if the number has none of
+// these forms.
 int64_t CompleteNumber(int64_t number) {
   constexpr int64_t kPivotDay = (kTwoDigitYearPivot - 1) * 10000 + 1231;
   constexpr int64_t kPivotSecond = (kTwoDigitYearPivot - 1) * int64_t{10000000000} + 1231235959;
@@ -368,7 +374,8 @@ bool ParseTime(std::string_view text, ParsedTemporal* out) {
   while (start < text.size() && IsSpaceChar(text[start])) ++start;
   const std::string_view trimmed = text.substr(start);
   if (trimmed.size() >= kShortestDatetime && trimmed[0] != '-') {
-    // A date, or a datetime whose date and time are set apart: 12:34:56.789012 is neither.
+    // Accept a datetime only if a space or 'T' ends its date, or if it is in compact form. A time
+    // such as 12:34:56.789012 would otherwise be parsed as a date.
     ParsedTemporal datetime;
     const bool parsed = ParseDatetime(trimmed, DateRules{}, &datetime);
     const size_t digits = trimmed.find_first_not_of("0123456789");

@@ -185,7 +185,8 @@ TEST(TimeZoneTest, ConvertsBothWays) {
   ASSERT_TRUE(berlin->LocalToTimestamp(PackDatetime(parsed.value), &utc));
   EXPECT_EQ(Print(UnpackDatetime(utc)), "2024-07-01 10:00:00");
   EXPECT_EQ(Print(UnpackDatetime(berlin->TimestampToLocal(utc))), "2024-07-01 12:00:00");
-  ParseDatetime("2024-03-31 02:30:00", {}, &parsed);  // in the gap
+  // This time is skipped by daylight saving time.
+  ParseDatetime("2024-03-31 02:30:00", {}, &parsed);
   ASSERT_TRUE(berlin->LocalToTimestamp(PackDatetime(parsed.value), &utc));
   EXPECT_EQ(Print(UnpackDatetime(utc)), "2024-03-31 01:00:00");
   ParseDatetime("2040-01-01", {}, &parsed);

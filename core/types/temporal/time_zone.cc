@@ -40,10 +40,11 @@ class NamedZone final : public TimeZone {
 
  private:
   absl::TimeZone zone_;
-  bool takes_later_;  // of two candidates
+  bool takes_later_;  // True if an ambiguous local time maps to the later UTC time.
 };
 
-// Seconds of '+HH:MM' or '+H:M', within -13:59 and +14:00.
+// Parses '+HH:MM' or '+H:M' into seconds. Returns nullopt if the name is malformed or outside the
+// range -13:59 to +14:00.
 std::optional<int64_t> ParseOffset(std::string_view name) {
   constexpr int64_t kMin = -(13 * 3600 + 59 * 60);
   constexpr int64_t kMax = 14 * 3600;
@@ -68,7 +69,8 @@ std::optional<int64_t> ParseOffset(std::string_view name) {
   return seconds;
 }
 
-/// The name as the system's database spells it; "": there is none, whatever the case.
+/// Searches the system's tz database for `name`, ignoring case. Returns the name as it is spelled
+/// there, or an empty string if there is none.
 std::string AsInstalled(std::string_view name) {
   const char* const own = std::getenv("TZDIR");
   const std::filesystem::path root = own != nullptr ? own : "/usr/share/zoneinfo";

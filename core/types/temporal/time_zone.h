@@ -1,5 +1,5 @@
-// Time zones by MySQL's names: 'SYSTEM', offsets ('+02:00', -13:59 to +14:00), names of the tz
-// database.
+// Provides time zones under the names that MySQL accepts: 'SYSTEM', offsets from '-13:59' to
+// '+14:00', and the names in the tz database.
 #pragma once
 
 #include <cstdint>
@@ -11,34 +11,40 @@
 
 namespace sixfold::types {
 
+/// Converts between UTC and the local time of one zone. The class is thread-safe.
 class TimeZone {
  public:
   virtual ~TimeZone() = default;
 
-  /// Null when there is no such zone. Zones live for ever and are shared.
+  /// Returns the zone with the given name, or null if there is none. Zones are shared and are never
+  /// destroyed.
   static const TimeZone* Find(std::string_view name);
   static const TimeZone& Utc();
   static const TimeZone& System();
 
-  /// Of UTC seconds since 1970.
+  /// Returns the zone's offset from UTC, in seconds, at the given Unix time.
   virtual int64_t OffsetAt(int64_t utc_seconds) const = 0;
-  /// The UTC seconds of a local second count since 1970. Of two candidates (clocks set back) the
-  /// earlier, but of SYSTEM the later; in a gap (clocks set forward) the gap's end, as MySQL does.
+  /// Converts local seconds since 1970 to Unix time, as MySQL does. If the local time occurs twice
+  /// because clocks were set back, returns the earlier time, except that the SYSTEM zone returns
+  /// the later one. If it was skipped because clocks were set forward, returns the end of the gap.
   virtual int64_t ToUtc(int64_t local_seconds) const = 0;
 
-  /// Where TIMESTAMP columns end: 2038-01-19 03:14:07.
+  /// The latest time that a TIMESTAMP column can hold: 2038-01-19 03:14:07 UTC.
   static constexpr int64_t kLastColumnSecond = INT32_MAX;
-  /// Where functions and events end: 3001-01-18 23:59:59.
+  /// The latest time that functions and events support: 3001-01-18 23:59:59 UTC.
   static constexpr int64_t kLastSecond = 32'536'771'199;
 
-  /// Packed datetimes, local to UTC and back; 0 stays 0. False: not from 1970 to `last_second`.
+  /// Converts a packed local datetime to UTC. The zero datetime stays zero. Returns false if the
+  /// Unix time of the result is not between 1 and `last_second`.
   bool LocalToTimestamp(int64_t packed_local, int64_t* packed_utc,
                         int64_t last_second = kLastColumnSecond) const;
+  /// Converts a packed UTC datetime to local time. The zero datetime stays zero.
   int64_t TimestampToLocal(int64_t packed_utc) const;
 };
 
-/// Packed UTC datetime of microseconds since 1970, and back.
+/// Converts microseconds since the Unix epoch to a packed UTC datetime.
 int64_t DatetimeFromUnixMicros(int64_t micros);
+/// Converts a packed UTC datetime to microseconds since the Unix epoch.
 int64_t UnixMicrosOfDatetime(int64_t packed);
 
 }  // namespace sixfold::types

@@ -1,4 +1,4 @@
-// Decoding, encoding and conversion of character sets.
+// Implements decoding, encoding and conversion for all character sets.
 #include "core/types/text/charset.h"
 
 #include <unicode/uchar.h>
@@ -18,7 +18,7 @@
 namespace sixfold::types {
 namespace {
 
-// Both directions of an eight-bit set.
+// The mappings between an eight-bit character set and Unicode, in both directions.
 struct EightBitMap {
   const EightBitSet* set = nullptr;
   std::map<uint32_t, uint8_t> from_unicode;
@@ -29,7 +29,7 @@ constexpr char16_t kHole = 0xFFFF;
 std::unique_ptr<const EightBitMap> BuildEightBitMap(const Charset& charset) {
   auto map = std::make_unique<EightBitMap>();
   map->set = FindEightBitSet(charset.name);
-  CHECK(map->set != nullptr, "no table of {}", charset.name);
+  CHECK(map->set != nullptr, "character set {} has no eight-bit table", charset.name);
   for (int byte = 255; byte >= 0; --byte) {
     const char16_t code_point = map->set->to_unicode[byte];
     if (code_point != kHole) map->from_unicode[code_point] = static_cast<uint8_t>(byte);
@@ -37,7 +37,7 @@ std::unique_ptr<const EightBitMap> BuildEightBitMap(const Charset& charset) {
   return map;
 }
 
-// Built on first use, immutable afterwards.
+// Returns the mappings of `charset`. They are built on first use and immutable afterwards.
 const EightBitMap& MapOf(const Charset& charset) {
   static std::array<std::once_flag, std::size(kCharsets)> once;
   static std::array<std::unique_ptr<const EightBitMap>, std::size(kCharsets)> maps;
@@ -48,7 +48,7 @@ const EightBitMap& MapOf(const Charset& charset) {
 
 bool IsContinuation(unsigned char byte) { return (byte & 0xC0) == 0x80; }
 
-// Zero: ill-formed at p.
+// Decodes the UTF-8 character at `p` and returns its length in bytes, or 0 if it is ill-formed.
 int Utf8Bytes(const unsigned char* p, const unsigned char* end, int longest, uint32_t* code_point) {
   const unsigned char first = p[0];
   if (first < 0x80) {
@@ -76,7 +76,7 @@ int Utf16Bytes(const unsigned char* p, const unsigned char* end, bool little, bo
   };
   if (end - p < 2) return 0;
   const uint32_t high = unit(p);
-  if (!surrogates || high < 0xD800 || high >= 0xE000) {  // ucs2 takes any unit
+  if (!surrogates || high < 0xD800 || high >= 0xE000) {  // ucs2 accepts any 16-bit unit.
     *code_point = high;
     return 2;
   }
@@ -95,7 +95,7 @@ int Utf32Bytes(const unsigned char* p, const unsigned char* end, uint32_t* code_
   return 4;
 }
 
-// The bytes of the character at p, zero where it is ill-formed.
+// Decodes the character at `at` and returns its length in bytes, or 0 if it is ill-formed.
 int CharBytes(const Charset& charset, const char* at, const char* end_at, uint32_t* code_point) {
   const auto* p = reinterpret_cast<const unsigned char*>(at);
   const auto* end = reinterpret_cast<const unsigned char*>(end_at);

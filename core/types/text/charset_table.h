@@ -1,4 +1,5 @@
-// The table of character sets, for the tables that refer to it at compile time.
+// The table of character sets. It is in a header so that other tables can refer to its entries at
+// compile time.
 #pragma once
 
 #include "core/types/text/charset.h"
@@ -51,6 +52,7 @@ inline constexpr Charset kCharsets[] = {
 };
 // clang-format on
 
+/// Returns the character set with exactly this name, or null if there is none.
 inline constexpr const Charset* CharsetNamed(std::string_view name) {
   for (const Charset& charset : kCharsets) {
     if (name == charset.name) return &charset;

@@ -1,4 +1,4 @@
-// The table of collations, and the questions answered from it.
+// Defines the table of collations and the functions that look up its entries.
 #include "core/types/text/collation.h"
 
 #include <array>
@@ -16,7 +16,7 @@ constexpr bool kOther = false;
 constexpr bool kPads = true;
 constexpr bool kNoPad = false;
 
-// id, name, charset, default, pads, sortlen, ops, locale, levels
+// The columns are id, name, charset, is_default, pad_space, sortlen, ops, locale and levels.
 // clang-format off
 constexpr Collation kCollations[] = {
     {32, "armscii8_general_ci", CharsetNamed("armscii8"), kDefault, kPads, 1, &kByteOrderOps, "", 1},

@@ -1,11 +1,14 @@
-// Collations: MySQL's names and ids, comparison, hashes and sort keys of strings.
+// Collations: MySQL's collation names and IDs, and the comparison, hashing and sort keys of
+// strings.
 //
-// A collation turns a string into a sequence of weights; everything is defined by that sequence:
-//   Compare        lexicographic. PAD SPACE: the shorter one goes on with spaces for ever.
-//   Hash           equal strings have equal hashes.
-//   AppendSortKey  memcmp of two keys is Compare of the strings, and no key is a prefix of another,
-//                  so keys can be followed by further columns. Formats in weight_keys.h.
-// Objects are immutable and live for ever; weights are loaded on first use.
+// A collation maps a string to a sequence of weights, which defines all of its operations:
+// - Compare() orders the sequences lexicographically. Under PAD SPACE, the shorter string is
+//   treated as if it were padded with spaces.
+// - Hash() returns the same value for strings that compare equal.
+// - AppendSortKey() produces keys whose memcmp order matches Compare(). No key is a prefix of
+//   another, so further columns can follow a key. weight_keys.h describes the formats.
+//
+// Collation objects are immutable and are never destroyed. Weights are loaded on first use.
 #pragma once
 
 #include <cstdint>
@@ -18,56 +21,69 @@ namespace sixfold::types {
 
 struct CollationOps;
 
+/// The rules for comparing strings of one character set.
 struct Collation {
   uint16_t id;
   const char* name;
   const Charset* charset;
-  bool is_default;  // of its character set
+  bool is_default;  // True for the default collation of its character set.
+  /// True for PAD SPACE, false for NO PAD.
   bool pad_space;
-  uint8_t sortlen;  // as SHOW COLLATION prints it
+  uint8_t sortlen;  // The Sortlen column of SHOW COLLATION.
   const CollationOps* ops;
-  const char* locale;  // of a UCA order: its table of weights, or ICU's name of it
-  uint8_t levels;      // 1: letters, 2: and accents, 3: and case
+  const char* locale;  // For a UCA collation, the name of its weight table or its ICU locale.
+  uint8_t levels;      // The levels compared: 1 for base letters, 2 adds accents, 3 adds case.
 
   bool IsBinary() const { return charset->kind == CharsetKind::kBinary; }
-  /// Equal means equal bytes (but for trailing spaces where pad_space).
+  /// Returns true if strings are equal only when their bytes are equal, apart from trailing spaces
+  /// under PAD SPACE.
   bool ComparesBytes() const;
 
+  /// Returns -1, 0 or 1 if `a` sorts before, equal to or after `b`.
   int Compare(std::string_view a, std::string_view b) const;
   bool Equal(std::string_view a, std::string_view b) const;
   uint64_t Hash(std::string_view text) const;
   void AppendSortKey(std::string_view text, std::string* out) const;
 
-  /// The bare weights, as WEIGHT_STRING shows them.
+  /// Appends the weights of `text` as WEIGHT_STRING returns them, without the framing of a sort
+  /// key.
   void AppendWeights(std::string_view text, std::string* out) const;
-  /// Of those, what a character has at most.
+  /// Returns the maximum number of bytes that AppendWeights() produces per character.
   uint32_t WeightBytes() const;
 
-  /// Whether two characters are alike, as LIKE, INSTR and REPLACE compare them.
+  /// Returns true if two code points are equal in this collation, as LIKE, INSTR and REPLACE
+  /// compare them.
   bool SameChar(uint32_t a, uint32_t b) const;
-  /// text LIKE pattern. escape: a code point, or 0 for none.
+  /// Returns true if `text` matches the LIKE pattern. `escape` is the code point of the escape
+  /// character, or 0 for none.
   bool Like(std::string_view text, std::string_view pattern, uint32_t escape = '\\') const;
-  /// The byte position of the first occurrence at or after `from`; npos when there is none. The
-  /// length of what was found goes to *length (it may differ from needle's where case mapping
-  /// does).
+  /// Returns the byte offset of the first occurrence of `needle` at or after offset `from`, or npos
+  /// if there is none. Sets `*length` to the length of the match in bytes, which can differ from
+  /// the length of `needle` because equal characters can have different encodings.
   size_t Find(std::string_view text, std::string_view needle, size_t from, size_t* length) const;
 };
 
-/// Null when there is none. Names are compared without case; "utf8_..." is "utf8mb3_...".
+/// Returns the named collation, or null if there is none. Ignores letter case and accepts the
+/// prefix "utf8_" as an alias of "utf8mb3_".
 const Collation* FindCollation(std::string_view name);
+/// Returns the collation with this MySQL ID, or null if there is none.
 const Collation* FindCollation(uint16_t id);
-/// The number a definition keeps of a collation: its id, and more where its order changed since.
+/// Returns the ID that the catalog stores for `collation`. It encodes both the MySQL ID and the
+/// version of the sort order (see collation_versions.cc).
 uint32_t StoredCollationId(const Collation& collation);
+/// Returns the collation version for an ID from StoredCollationId(), or null if the ID is unknown.
 const Collation* CollationOfStoredId(uint32_t id);
 const Collation& DefaultCollation(const Charset& charset);
-/// The collation that compares bytes or code points: utf8mb4_bin of utf8mb4.
+/// Returns the collation of `charset` that compares bytes or code points, such as utf8mb4_bin for
+/// utf8mb4.
 const Collation& BinCollation(const Charset& charset);
-/// All of them, by character set and id as SHOW COLLATION lists them.
+/// Returns the array of all collations, grouped by character set as SHOW COLLATION lists them, and
+/// sets `*count` to its length.
 const Collation* AllCollations(size_t* count);
 
 extern const Collation& kUtf8mb4Collation;  // utf8mb4_0900_ai_ci
 extern const Collation& kUtf8mb4Bin;        // utf8mb4_bin
-extern const Collation& kUtf8mb3Collation;  // utf8mb3_general_ci: names and metadata
+extern const Collation& kUtf8mb3Collation;  // utf8mb3_general_ci, used for names and metadata.
 extern const Collation& kBinaryCollation;   // binary
 
 }  // namespace sixfold::types

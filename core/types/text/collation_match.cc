@@ -1,4 +1,4 @@
-// LIKE and substring search under a collation, character by character.
+// Implements LIKE and substring search, which compare one character at a time under a collation.
 #include "core/base/find_bytes.h"
 #include "core/base/work_monitor.h"
 #include "core/types/text/collation.h"
@@ -8,7 +8,7 @@
 namespace sixfold::types {
 namespace {
 
-// Walks a LIKE pattern: characters, and the two wildcards where they are not escaped.
+// Splits a LIKE pattern into literal characters and the unescaped wildcards '_' and '%'.
 class PatternCursor {
  public:
   enum class Token { kEnd, kChar, kOne, kMany };
@@ -47,7 +47,8 @@ std::string LikeBeginning(const Charset& charset, std::string_view pattern, uint
   return beginning;
 }
 
-// All forms of keys (weight_keys.h) have the first level's weights first, and then what ends them.
+// Every sort key format (weight_keys.h) starts with the primary weights and a terminator, so the
+// prefix is the part of the key before that terminator.
 void AppendSortKeyBeginning(const Collation& collation, std::string_view beginning,
                             std::string* out) {
   beginning = BeforeContractions(
@@ -70,7 +71,7 @@ bool Collation::Like(std::string_view text, std::string_view pattern, uint32_t e
   const char* at = text.data();
   const char* end = at + text.size();
   PatternCursor cursor(*charset, pattern, escape);
-  // Where to go on after a mismatch: behind the last '%', one more character given to it.
+  // After a mismatch, matching resumes after the last '%', which then consumes one more character.
   PatternCursor retry_cursor = cursor;
   const char* retry_at = nullptr;
   for (;;) {
@@ -86,7 +87,7 @@ bool Collation::Like(std::string_view text, std::string_view pattern, uint32_t e
       const uint32_t c = DecodeChar(*charset, &at, end);
       matches = token == Token::kOne || ops->same_char(*this, c, cursor.character());
     } else if (token != Token::kEnd) {
-      return false;  // the text is used up: giving '%' more of it cannot help
+      return false;  // The text is exhausted, so letting '%' consume more cannot help.
     }
     if (matches) continue;
     if (retry_at == nullptr || retry_at == end) return false;

@@ -1,4 +1,4 @@
-// How single characters and bytes are ordered by all collations but those of UCA (uca_ops.cc).
+// Implements all collation families except those based on the UCA, which are in uca_ops.cc.
 #include "core/types/text/collation_ops.h"
 
 #include <algorithm>
@@ -21,7 +21,8 @@ constexpr ByteTable MakeAsciiUpperTable() {
   return table;
 }
 
-// The order of latin1_swedish_ci: accents folded, Å Ä Ö behind Z, Ü as Y.
+// Returns the weights of latin1_swedish_ci. It ignores accents, except that Å, Ä and Ö sort after Z
+// and Ü sorts as Y.
 constexpr ByteTable MakeLatin1SwedishTable() {
   constexpr uint8_t kUpperHalf[32] = {'A', 'A', 'A', 'A', '\\', '[', '\\', 'C', 'E', 'E', 'E',
                                       'E', 'I', 'I', 'I', 'I',  'D', 'N',  'O', 'O', 'O', 'O',
@@ -36,7 +37,8 @@ constexpr ByteTable MakeLatin1SwedishTable() {
   return table;
 }
 
-// The first weights of latin1_german2_ci: letters without their accents.
+// Returns the first weight of each byte in latin1_german2_ci, which is the letter without its
+// accent.
 constexpr ByteTable MakeLatin1PhonebookTable() {
   constexpr uint8_t kUpperHalf[32] = {'A', 'A', 'A', 'A', 'A', 'A', '\\', 'C', 'E', 'E', 'E',
                                       'E', 'I', 'I', 'I', 'I', 'D', 'N',  'O', 'O', 'O', 'O',
@@ -51,7 +53,8 @@ constexpr ByteTable MakeLatin1PhonebookTable() {
   return table;
 }
 
-// The order of latin1_general_ci and _cs: accented letters directly behind their plain one.
+// Returns the sort position of a byte in the original latin1_general_ci and latin1_general_cs. An
+// accented letter sorts directly after its base letter.
 constexpr int Latin1GeneralKey(int c, bool case_sensitive) {
   constexpr char kBase[] = "AAAAAAACEEEEIIIIDNOOOOO*OUUUUY*S";
   const bool lower = (c >= 'a' && c <= 'z') || (c >= 0xE0 && c != 0xF7);
@@ -84,7 +87,8 @@ constexpr ByteTable kAsciiUpper = MakeAsciiUpperTable();
 constexpr ByteTable kLatin1Phonebook = MakeLatin1PhonebookTable();
 constexpr ByteTable kLatin1Swedish = MakeLatin1SwedishTable();
 
-// A cursor yields the weights of a string one by one; kBytes is the width of one in a key.
+// Yields the weights of a string one at a time, from a table fixed at compile time. In every cursor
+// class, kBytes is the size of one weight in a sort key.
 
 template <const ByteTable& kTable>
 class TableCursor {
@@ -108,7 +112,7 @@ class TableCursor {
   const char* end_;
 };
 
-// Weights out of a table of the collation's own.
+// Yields weights from the collation's table in eight_bit_orders.cc.
 class ByteOrderCursor {
  public:
   static constexpr int kBytes = 1;
@@ -136,7 +140,7 @@ class ByteOrderCursor {
   const char* end_;
 };
 
-// latin1 as German telephone books have it: ä as ae, ß as ss.
+// Yields the weights of latin1_german2_ci, the German phone book order: ä sorts as ae, and ß as ss.
 class PhonebookCursor {
  public:
   static constexpr int kBytes = 1;
@@ -194,6 +198,7 @@ const UcaWeights& GeneralByIcu() {
   return weights;
 }
 
+/// Yields the weights of the Unicode _general_ci collations, one for each character.
 template <const UcaWeights& (*kWeights)()>
 class GeneralCursor {
  public:
@@ -224,7 +229,8 @@ class GeneralCursor {
     if (code_point < 0x80) return kAsciiUpper[code_point];
     if (code_point > 0xFFFF) return 0xFFFD;
     const auto own = weights.Of(code_point, 0);
-    return own.empty() ? code_point : own[0];  // UCS-2 may hold surrogates
+    // ucs2 may contain surrogates, which have no weights.
+    return own.empty() ? code_point : own[0];
   }
 
   const Charset& charset_;
@@ -233,8 +239,9 @@ class GeneralCursor {
   const char* end_;
 };
 
-// East Asian sets: their bytes are in the standards' order, of which a _ci collation only folds
-// ASCII. GB 18030's four bytes are packed into three, above the pairs.
+// Yields the weights of the East Asian _ci collations. The encodings already follow the order of
+// the national standards, so only the case of ASCII letters is folded. The four-byte characters of
+// GB 18030 are packed into three-byte weights that sort after all two-byte characters.
 class MultiByteCursor {
  public:
   static constexpr int kBytes = 3;
@@ -301,6 +308,7 @@ class ByteCursor {
   const char* end_;
 };
 
+/// Implements the CollationOps of a PAD SPACE collation in terms of its cursor.
 template <typename Cursor>
 struct CursorOps {
   static int Compare(const Collation& collation, std::string_view a, std::string_view b) {
@@ -324,7 +332,7 @@ struct CursorOps {
   }
 };
 
-// Byte order.
+// The following functions implement the collations that compare bytes.
 
 int CompareBytes(const Collation& collation, std::string_view a, std::string_view b) {
   const size_t common = std::min(a.size(), b.size());
@@ -358,7 +366,9 @@ void AppendBytesKey(const Collation& collation, std::string_view text, std::stri
   out->append(2, '\0');
 }
 
-// Unicode is shown by its code points, in as many bytes as the set's last one needs.
+// Appends the WEIGHT_STRING of a binary collation. For PAD SPACE Unicode collations, the weights
+// are code points, in as many bytes as the largest code point of the character set needs. Otherwise
+// they are the bytes of the text.
 void AppendBytes(const Collation& collation, std::string_view text, std::string* out) {
   const Charset& charset = *collation.charset;
   if (charset.kind < CharsetKind::kUtf8mb3 || !collation.pad_space) {
@@ -372,7 +382,7 @@ void AppendBytes(const Collation& collation, std::string_view text, std::string*
     is_basic_plane ? PutWeight<2>(weight, out) : PutWeight<3>(weight, out);
 }
 
-// ASCII as capitals, all else by its own bytes.
+// Appends ASCII characters in upper case and all other characters unchanged.
 void AppendMultiByteWeights(const Collation& collation, std::string_view text, std::string* out) {
   const char* at = text.data();
   const char* const end = at + text.size();

@@ -1,4 +1,4 @@
-// How a family of collations compares, hashes and makes keys: one table of functions per family.
+// The implementations of collations. Each family of collations shares one table of functions.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@ namespace sixfold::types {
 
 struct Collation;
 
+/// The functions that implement the methods of Collation for one family of collations.
 struct CollationOps {
   int (*compare)(const Collation&, std::string_view, std::string_view);
   uint64_t (*hash)(const Collation&, std::string_view);
@@ -17,30 +18,42 @@ struct CollationOps {
   void (*weights)(const Collation&, std::string_view, std::string*);
 };
 
-extern const CollationOps kByteOps;           // bytes decide: binary, *_bin of byte-ordered sets
-extern const CollationOps kCodePointOps;      // *_bin of UTF-16
+/// Compares bytes: binary, and the _bin collations of most character sets.
+extern const CollationOps kByteOps;
+/// Compares code points: the _bin collations of ucs2, utf16, utf16le and utf32.
+extern const CollationOps kCodePointOps;
 extern const CollationOps kAsciiCiOps;        // ascii_general_ci
 extern const CollationOps kLatin1SwedishOps;  // latin1_swedish_ci
 extern const CollationOps kLatin1GeneralCiOps;
 extern const CollationOps kLatin1GeneralCsOps;
+/// Uses a per-collation table with one weight for each byte (see EightBitWeightsOf()).
 extern const CollationOps kByteOrderOps;
+/// latin1_german2_ci
 extern const CollationOps kPhonebookOps;
-extern const CollationOps kGeneralOps;      // *_general_ci of Unicode: capitals without accents
-extern const CollationOps kMultiByteCiOps;  // *_chinese_ci …: ASCII letters alike, bytes decide
-extern const CollationOps kUcaOps;          // UCA, by the table that Collation::locale names
+/// The Unicode _general_ci collations, which compare upper-case letters without accents.
+extern const CollationOps kGeneralOps;
+/// The East Asian _ci collations, which ignore the case of ASCII letters and otherwise compare
+/// bytes.
+extern const CollationOps kMultiByteCiOps;
+/// The Unicode Collation Algorithm (UCA), with the weight table that Collation::locale names.
+extern const CollationOps kUcaOps;
 
-// By ICU's data (weights/weight_source.h).
+// These families take their weights from ICU (core/types/weights/weight_source.h).
 extern const CollationOps kIcuCapitalsOps;
 extern const CollationOps kIcuOps;
-extern const CollationOps kIcuContractingOps;  // with letters of several characters
+extern const CollationOps kIcuContractingOps;  // Also applies contractions.
 
+/// Returns true if `ops` implements the Unicode Collation Algorithm.
 inline bool IsUca(const CollationOps* ops) {
   return ops == &kUcaOps || ops == &kIcuOps || ops == &kIcuContractingOps;
 }
 
-/// Letters of several characters: the weights of a text need not begin with those of its beginning.
+/// Returns true if the collation has contractions: sequences of characters that sort as one letter,
+/// such as Czech "ch". With contractions, the weights of a string do not always start with the
+/// weights of its prefix.
 bool HasContractions(const Collation& collation);
-/// The characters before the first that may be part of one, in any text that begins like this.
+/// Returns the part of `prefix` before the first character that could be part of a contraction in
+/// any string that starts with `prefix`.
 std::string_view BeforeContractions(const Collation& collation, std::string_view beginning);
 
 inline constexpr uint16_t kLastCollationId = 323;

@@ -96,7 +96,8 @@ TEST(CollationTest, AllHaveTheirWeights) {
   }
 }
 
-// Keys order as Compare does, no key is a prefix of another, and equal strings hash alike.
+// Checks that sort keys have the order of Compare(), that no key is a prefix of another, and that
+// equal strings have equal hashes.
 TEST(CollationTest, KeysAndHashesAgreeWithCompare) {
   const char* const pieces[] = {" ", "  ",   "a", "A", "b", "\t", "é",    "E", "ß",
                                 "s", "\x01", "😀", "z", "~", "中", "\xFF", "c", "h"};
@@ -105,7 +106,7 @@ TEST(CollationTest, KeysAndHashesAgreeWithCompare) {
   const Collation* all = AllCollations(&count);
   for (size_t c = 0; c < count; ++c) {
     const Collation& collation = all[c];
-    // A language is the same in each of its sets.
+    // A language uses the same weights in every character set, so test only utf8mb4.
     if (collation.locale[0] != '\0' && collation.charset != &kUtf8mb4Charset) continue;
     std::vector<std::string> texts;
     for (int i = 0; i < 60; ++i) {

@@ -1,4 +1,4 @@
-// Character sets that MySQL means to give up, and what it warns about when one is named.
+// The warnings that MySQL issues when a statement names a deprecated character set or collation.
 #pragma once
 
 #include <string>
@@ -8,13 +8,16 @@
 
 namespace sixfold::types {
 
+/// A deprecation warning.
 struct CharsetWarning {
   ErrorCode code{};
-  std::string message;  // empty: nothing to warn about
+  std::string message;  // Empty if there is no warning.
 };
 
-/// Names are in lower case, as written: utf8 and utf8mb3 differ.
+/// Returns the warning for a character set. `name` must be in lower case with aliases unresolved,
+/// because utf8 and utf8mb3 have different warnings.
 CharsetWarning WarningAboutCharset(std::string_view name);
+/// Returns the warning for a collation. `name` must be in lower case.
 CharsetWarning WarningAboutCollation(std::string_view name);
 
 }  // namespace sixfold::types

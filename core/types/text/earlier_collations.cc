@@ -1,8 +1,9 @@
-// How collations ordered in earlier versions. Keys of indexes are made of a collation's weights, so
-// a column keeps the form that it was made with, until ALTER TABLE … FORCE. A definition has the
-// collation's id plus 1024 for each form that came before its own.
+// The sort orders that collations had in earlier versions of Sixfold. Index keys consist of a
+// collation's weights, so a column keeps the collation version that it was created with until ALTER
+// TABLE ... FORCE rebuilds it. The catalog stores the collation's ID plus 1024 for each version
+// that precedes the column's version.
 //
-// Nothing here may change; a new form is added behind the others of its collation.
+// Existing entries must never change. Add a new version after the other versions of its collation.
 #include <algorithm>
 #include <vector>
 
@@ -14,7 +15,7 @@ namespace {
 
 constexpr uint32_t kNextForm = 1024;
 
-/// Collations of eight-bit sets, before they had tables of their own.
+/// The implementations that the eight-bit collations used before they had their own weight tables.
 constexpr struct {
   std::string_view name;
   const CollationOps* ops;
@@ -58,8 +59,8 @@ constexpr struct {
     {"tis620_thai_ci", &kIcuCapitalsOps},
 };
 
-/// What ICU was asked for before there was a table of weights.
 constexpr bool kContracts = true;
+/// The ICU locales that the UCA collations used before they had weight tables.
 constexpr struct IcuForm {
   std::string_view table;
   const char* locale;
@@ -120,8 +121,9 @@ constexpr struct IcuForm {
     {"mn_cyrl_0900", "mn"},
 };
 
-/// And before letters of several characters, those of older versions of UCA and the order of
-/// scripts counted; null: the same.
+/// Returns the locale of a still earlier ICU-based version, which ignored contractions, the extra
+/// letters of older UCA versions and script reordering. Returns null if it would have the same
+/// order as `version`.
 const char* FirstLocale(const IcuForm& form) {
   const std::string_view locale = form.locale;
   if (locale.starts_with("4:") || locale.starts_with("5:")) return form.locale + 2;
@@ -151,7 +153,7 @@ std::vector<Collation> MakeEarlierForms(const Collation& current) {
   return forms;
 }
 
-/// The oldest first.
+/// Returns the earlier versions of `collation`, oldest first.
 const std::vector<Collation>& EarlierForms(const Collation& collation) {
   static const auto& by_id = *[] {
     auto* all = new std::vector<std::vector<Collation>>(kLastCollationId + 1);

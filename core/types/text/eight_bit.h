@@ -1,4 +1,4 @@
-// Tables of the eight-bit character sets and their collations.
+// The lookup tables of the eight-bit character sets and their collations.
 #pragma once
 
 #include <array>
@@ -7,18 +7,19 @@
 
 namespace sixfold::types {
 
-/// 256 entries each.
+/// The tables of one character set. Each has 256 entries, indexed by byte.
 struct EightBitSet {
   std::string_view charset;
-  const char16_t* to_unicode;  // FFFF: the byte stands for nothing
+  const char16_t* to_unicode;  // The code point, or 0xFFFF if the byte is unassigned.
   const char* upper;
   const char* lower;
 };
 
-/// Null for ascii and for sets of other kinds.
+/// Returns the tables of the named character set, or null for ascii, binary and the multibyte sets.
 const EightBitSet* FindEightBitSet(std::string_view charset);
 
-/// The weight of each byte in a collation, by its id; null where it has no such table.
+/// Returns the 256 byte weights of the collation with this ID, or null if it has no such table. The
+/// ID must not exceed 99.
 const unsigned char* ByteOrderOf(uint16_t collation);
 
 }  // namespace sixfold::types

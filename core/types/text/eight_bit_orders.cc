@@ -1,4 +1,4 @@
-// The orders of the eight-bit collations: the weight of each byte. As the MySQL family has them.
+// The weight of each byte in the eight-bit collations, as defined by MySQL and its forks.
 #include "core/types/text/eight_bit.h"
 
 namespace sixfold::types {

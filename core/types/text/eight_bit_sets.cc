@@ -1,5 +1,6 @@
-// The eight-bit character sets byte by byte: what each stands for, and its letters' other case. As
-// the MySQL family has them; a hole is FFFF. The first half is ASCII's but in swe7.
+// The tables of the eight-bit character sets, as defined by MySQL and its forks. They give the code
+// point and the upper-case and lower-case form of each byte. An unassigned byte has the code point
+// 0xFFFF. The lower half of each set is ASCII, except in swe7.
 #include "core/types/text/eight_bit.h"
 
 namespace sixfold::types {

@@ -1,5 +1,5 @@
-// Upper and lower case of Unicode text. A letter has another case where both letters were there in
-// the version of Unicode the collation was made by.
+// Converts the case of Unicode text. A letter is converted only if both of its forms exist in the
+// Unicode version on which the collation is based.
 #include "core/types/text/letter_case.h"
 
 #include <unicode/uchar.h>
@@ -7,12 +7,12 @@
 namespace sixfold::types {
 namespace {
 
-constexpr uint32_t kLunateSigma = 0x3F2;  // had Sigma as its capital before it got one of its own
+constexpr uint32_t kLunateSigma = 0x3F2;  // Before Unicode 4.0, its upper-case form was Sigma.
 constexpr uint32_t kSigma = 0x3A3;
 constexpr uint32_t kDottedI = 0x130;
 constexpr uint32_t kDotlessI = 0x131;
 
-// Major version times 16 plus minor version.
+// Returns the Unicode version of the collation, encoded as major * 16 + minor.
 int UnicodeOf(const Collation& collation) {
   const std::string_view name = collation.name;
   if (name.find("_0900_") != std::string_view::npos) return 0x90;
@@ -47,8 +47,8 @@ void MapCase(const Collation& collation, std::string_view text, CaseMapping mapp
   if (charset.kind < CharsetKind::kUtf8mb3 || (IsAscii(text) && charset.IsUtf8() && !is_turkish))
     return MapCase(charset, text, mapping, out);
   const int unicode = UnicodeOf(collation);
-  // As in MySQL the result takes no more bytes than the text did: a letter whose other case is
-  // longer ends it.
+  // As in MySQL, the length of the result is limited: usually to that of the input for UTF-8, and
+  // otherwise to twice that. The result is truncated at the first character that exceeds the limit.
   const size_t longest =
       out->size() + (charset.IsUtf8() && !is_turkish ? text.size() : 2 * text.size());
   const char* at = text.data();

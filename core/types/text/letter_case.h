@@ -1,12 +1,13 @@
-// UPPER and LOWER by collation.
+// Collation-dependent case conversion for UPPER and LOWER.
 #pragma once
 
 #include "core/types/text/collation.h"
 
 namespace sixfold::types {
 
-/// As text of the collation has them: the letters its version of Unicode knew, and the Turkish i
-/// where it is Turkish.
+/// Appends `text` in upper or lower case. A Unicode collation converts only the letters that exist
+/// in its version of Unicode. The PAD SPACE Turkish collations apply the rules for dotted and
+/// dotless i.
 void MapCase(const Collation& collation, std::string_view text, CaseMapping mapping,
              std::string* out);
 

@@ -21,18 +21,20 @@ struct ByteRange {
 };
 
 constexpr ByteRange kNoBytes{1, 0};
-constexpr unsigned char kKanaShift = 0x8E;    // EUC-JP: a half-width kana follows
-constexpr unsigned char kTripleShift = 0x8F;  // EUC-JP: JIS X 0212 follows
-constexpr uint32_t kFirstVendorRow = 0xF5;    // EUC-JP
+constexpr unsigned char kKanaShift = 0x8E;    // In EUC-JP, introduces a half-width kana.
+constexpr unsigned char kTripleShift = 0x8F;  // In EUC-JP, introduces a JIS X 0212 character.
+constexpr uint32_t kFirstVendorRow = 0xF5;    // In EUC-JP, the first vendor-defined row.
 constexpr uint32_t kQuadsBelowSupplementary = 39'420;
-constexpr uint32_t kFirstSupplementaryQuad = 189'000;  // 90 30 81 30 is U+10000
+constexpr uint32_t kFirstSupplementaryQuad = 189'000;  // The bytes 90 30 81 30 encode U+10000.
 
-/// ICU has Microsoft's reading of JIS X 0208; `sjis` and `ujis` have the standard's.
+/// ICU uses Microsoft's mapping of JIS X 0208, whereas `sjis` and `ujis` use the standard's. These
+/// are the code points that differ.
 constexpr std::pair<uint32_t, uint32_t> kMicrosoftToJis[] = {{0xFF5E, 0x301C}, {0x2225, 0x2016},
                                                              {0xFF0D, 0x2212}, {0xFFE0, 0xA2},
                                                              {0xFFE1, 0xA3},   {0xFFE2, 0xAC}};
 
-/// Of the places that a set has for one character, whether this is the one that is written.
+/// Returns true if ICU encodes `code_point` as `bytes`. Some characters have several encodings in
+/// one character set.
 bool IsWrittenSo(UConverter* converter, UChar32 code_point, std::string_view bytes) {
   const auto unit = static_cast<UChar>(code_point);
   char written[8];
@@ -43,11 +45,12 @@ bool IsWrittenSo(UConverter* converter, UChar32 code_point, std::string_view byt
 
 }  // namespace
 
+/// The byte ranges that form the characters of one character set.
 struct MultiByteMap::Rule {
   std::string_view charset;
   ByteRange lead[2];
   ByteRange trail[3];
-  ByteRange single;  // above ASCII
+  ByteRange single;  // The single-byte characters outside ASCII.
   bool euc_japanese = false;
   bool quads = false;
 
@@ -74,7 +77,7 @@ const MultiByteMap::Rule& MultiByteMap::RuleOf(const Charset& charset) {
   for (const Rule& rule : kRules) {
     if (rule.charset == charset.name) return rule;
   }
-  CHECK(false, "{} has no rule", charset.name);
+  CHECK(false, "character set {} has no multibyte encoding rule", charset.name);
   return kRules[0];
 }
 
@@ -89,7 +92,7 @@ const MultiByteMap& MultiByteMap::Of(const Charset& charset) {
 MultiByteMap::MultiByteMap(const Charset& charset) : rule_(RuleOf(charset)), pairs_(0x80 * 256) {
   UErrorCode status = U_ZERO_ERROR;
   UConverter* converter = ucnv_open(charset.converter, &status);
-  if (U_FAILURE(status)) return;  // ASCII only, where ICU came without its data
+  if (U_FAILURE(status)) return;  // If ICU lacks the converter's data, only ASCII is supported.
   for (int byte = rule_.single.low; byte <= rule_.single.high; ++byte)
     Add(converter, {static_cast<unsigned char>(byte)}, &singles_[byte]);
   FillPairs(converter);
@@ -112,7 +115,8 @@ void MultiByteMap::Add(void* converter, std::initializer_list<unsigned char> byt
   uint32_t packed = 0;
   for (const unsigned char byte : bytes) packed = packed << 8 | byte;
   const auto [known, is_first] = from_unicode_.emplace(*slot, packed);
-  // What JIS X 0212 has is not written to the rows that vendors added behind JIS X 0208.
+  // If a character has several encodings, prefer JIS X 0212 to the vendor rows at the end of JIS X
+  // 0208. Otherwise, prefer the encoding that ICU produces.
   const bool replaces =
       !is_first && (bytes.size() == 3 ? known->second >> 8 >= kFirstVendorRow
                                       : IsWrittenSo(static_cast<UConverter*>(converter), code_point,

@@ -1,8 +1,9 @@
-// The East Asian character sets: one byte for ASCII, two, three or four for the rest. Their tables
-// are made from ICU's converters on first use and immutable afterwards.
+// The East Asian character sets, which use one byte for ASCII and up to four bytes for other
+// characters. Their tables are built from ICU's converters on first use and are immutable
+// afterwards.
 //
-// As in MySQL the bytes' ranges alone decide what is one character. One that is in range and stands
-// for nothing decodes as kInvalidBase plus its bytes.
+// As in MySQL, the byte ranges alone determine character boundaries. A sequence that is in range
+// but unassigned decodes as kInvalidBase plus a value derived from its bytes.
 #pragma once
 
 #include <array>
@@ -16,13 +17,16 @@ namespace sixfold::types {
 
 struct Charset;
 
+/// Converts between one East Asian character set and Unicode.
 class MultiByteMap {
  public:
+  /// Returns the shared map of a kMultiByte character set. This function is thread-safe.
   static const MultiByteMap& Of(const Charset& charset);
 
-  /// The bytes of the character at p (< end), zero where it is ill-formed.
+  /// Decodes the character at `p` and returns its length in bytes, or 0 if it is ill-formed.
+  /// Requires p < end.
   int Decode(const unsigned char* p, const unsigned char* end, uint32_t* code_point) const;
-  /// Appends the character; false where the set has none.
+  /// Appends the encoding of `code_point`. Returns false if the character set cannot represent it.
   bool Encode(uint32_t code_point, std::string* out) const;
 
  private:
@@ -37,11 +41,14 @@ class MultiByteMap {
   static uint32_t QuadIndex(const unsigned char* p);
 
   const Rule& rule_;
-  std::array<uint32_t, 256> singles_{};  // 0: no character
-  std::vector<uint32_t> pairs_;          // (lead - 0x80) * 256 + trail
-  std::vector<uint32_t> triples_;        // EUC-JP's 8F xx yy: xx * 256 + yy
-  std::vector<uint32_t> quads_;          // GB 18030's, below U+10000, by QuadIndex()
-  std::unordered_map<uint32_t, uint32_t> from_unicode_;  // bytes, the first one highest
+  /// Code points of non-ASCII single bytes. In all four tables, 0 means unassigned.
+  std::array<uint32_t, 256> singles_{};
+  std::vector<uint32_t> pairs_;    // Indexed by (lead - 0x80) * 256 + trail.
+  std::vector<uint32_t> triples_;  // EUC-JP's 8F xx yy, indexed by xx * 256 + yy.
+  /// GB 18030's four-byte characters below U+10000, indexed by QuadIndex().
+  std::vector<uint32_t> quads_;
+  /// Maps a code point to its bytes, packed with the first byte most significant.
+  std::unordered_map<uint32_t, uint32_t> from_unicode_;
 };
 
 }  // namespace sixfold::types

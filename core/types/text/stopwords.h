@@ -1,4 +1,5 @@
-// Words that no FULLTEXT key holds: INFORMATION_SCHEMA.INNODB_FT_DEFAULT_STOPWORD.
+// The default stopwords, which FULLTEXT indexes omit. INFORMATION_SCHEMA.INNODB_FT_DEFAULT_STOPWORD
+// lists them.
 #pragma once
 
 #include <string_view>

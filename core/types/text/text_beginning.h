@@ -1,4 +1,5 @@
-// What all texts that begin alike have in common, so that an index can find them (LIKE 'abc%').
+// Computes the sort key prefix shared by all strings with a given prefix, so that LIKE 'abc%' can
+// use an index range scan.
 #pragma once
 
 #include <string>
@@ -8,11 +9,12 @@
 
 namespace sixfold::types {
 
-/// The characters of a pattern before its first wildcard, without escapes. escape: 0 for none.
+/// Returns the literal characters before the first wildcard of `pattern`, with escapes removed.
+/// `escape` is the code point of the escape character, or 0 for none.
 std::string LikeBeginning(const Charset& charset, std::string_view pattern, uint32_t escape);
 
-/// Appends bytes that the sort keys of all texts begin with whose first characters are those of
-/// `beginning` (as Collation::SameChar sees them). Other texts' keys may begin with them too.
+/// Appends a common prefix of the sort keys of all strings that start with `prefix`, as compared by
+/// Collation::SameChar(). The keys of other strings may also start with these bytes.
 void AppendSortKeyBeginning(const Collation& collation, std::string_view beginning,
                             std::string* out);
 

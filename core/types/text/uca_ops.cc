@@ -1,5 +1,5 @@
-// Collations of the Unicode Collation Algorithm (UTS #10): weights on up to three levels, of single
-// characters or, in some languages, of several.
+// Implements the collations based on the Unicode Collation Algorithm (UTS #10). Each character or
+// contraction has weights on up to three levels.
 #include <algorithm>
 #include <span>
 
@@ -11,7 +11,8 @@
 namespace sixfold::types {
 namespace {
 
-// Collations made before supplementary characters had weights (UCA 5.2.0) give them all one.
+// Returns true if the collation gives all supplementary characters the same weight, as collations
+// older than UCA 5.2.0 do.
 bool FoldsSupplementary(const Collation& collation) {
   return collation.pad_space && collation.sortlen == 8 && collation.locale[0] != '5';
 }
@@ -39,10 +40,11 @@ const UcaWeights& UcaWeightsOf(const Collation& collation) {
   return *weights;
 }
 
+/// Yields the weights of a string on one level, without applying contractions.
 class UcaCursor {
  public:
   static constexpr int kBytes = 2;
-  static constexpr bool kIsPlain = true;  // see UcaWeights::is_plain
+  static constexpr bool kIsPlain = true;  // See UcaWeights::is_plain().
   UcaCursor(const Collation& collation, const UcaWeights& weights, std::string_view text, int level)
       : charset_(collation.charset),
         weights_(&weights),
@@ -74,7 +76,8 @@ class UcaCursor {
   const char* end_;
 };
 
-/// The same for any language, also one that has letters of several characters.
+/// Yields the weights of a string on one level and applies contractions. It works for any collation
+/// but is slower than UcaCursor.
 class ContractingCursor {
  public:
   static constexpr int kBytes = 2;
@@ -123,12 +126,14 @@ class ContractingCursor {
   const Collation& collation_;
   const UcaWeights& weights_;
   const int level_;
-  UcaCursor single_;  // over one character
+  UcaCursor single_;  // Yields the weights of the current single character.
   std::span<const uint16_t> pending_;
   std::string_view rest_;
 };
 
-// Skips over ASCII that is alike on the first level; true when that decided, with the answer.
+// Compares the leading ASCII characters on the primary level. If they determine the order, sets
+// `*order` and returns true. Otherwise, removes the equal prefix from both strings and returns
+// false.
 bool CompareAsciiPrefix(const UcaWeights& weights, std::string_view* a, std::string_view* b,
                         int* order) {
   size_t i = 0;
@@ -223,7 +228,8 @@ bool SameUcaChar(const Collation& collation, uint32_t a, uint32_t b) {
   return UcaWeightsOf(collation).AreAlike(a, b, collation.levels);
 }
 
-/// Calls the one of two functions that suits the collation's weights.
+/// Calls kPlain if the collation's weights are plain (see UcaWeights::is_plain()), and kAny
+/// otherwise.
 template <auto kPlain, auto kAny, typename... Args>
 auto WithWeights(const Collation& collation, Args... args) {
   const UcaWeights& weights = UcaWeightsOf(collation);
@@ -259,7 +265,8 @@ std::string_view BeforeContractions(const Collation& collation, std::string_view
   return beginning;
 }
 
-// They differ in where UcaWeightsOf looks.
+// The three tables are identical. UcaWeightsOf() uses their addresses to select the source of the
+// weights.
 constexpr CollationOps kUcaOps = kAnyUcaOps;
 constexpr CollationOps kIcuOps = kAnyUcaOps;
 constexpr CollationOps kIcuContractingOps = kAnyUcaOps;

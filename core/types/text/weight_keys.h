@@ -1,14 +1,18 @@
-// Comparison, hashes and sort keys over sequences of weights. A cursor gives the weights of a text
-// one after another: `bool Next(uint32_t*)`, each of `kBytes` bytes.
+// Compares and hashes sequences of weights, and encodes them as sort keys. The weights come from a
+// cursor, whose method `bool Next(uint32_t*)` returns the next weight of a string. A weight takes
+// `Cursor::kBytes` bytes (1, 2 or 3) and is stored big-endian.
 //
-// Sort keys, W being the bytes of a weight (1, 2 or 3, big-endian):
-//   NO PAD bytes   each byte, 00 as 00 FF; then 00 00
-//   NO PAD UCA     weights of level 1, 0000, weights of level 2, 0000, ...; weights are never zero
-//   PAD SPACE      each weight; a run of n spaces before a weight x as: space, flag, n (4 bytes)
-//                  with flag 1 where x < space and flag 3 (and ~n) where x > space; the end, with
-//                  all trailing spaces, as: space, 2
-// The run's flag says on which side of "spaces for ever" the string leaves the run; among those
-// that leave to the same side the length decides.
+// There are three sort key formats:
+//
+//   NO PAD bytes  each byte, with 00 escaped as 00 FF; then the terminator 00 00
+//   NO PAD UCA    for each level: its weights, which are never zero, then 0000
+//   PAD SPACE     each weight, with spaces encoded as follows:
+//                   n spaces before a weight below space:  space, 1, n (4 bytes)
+//                   end of string and trailing spaces:     space, 2
+//                   n spaces before a weight above space:  space, 3, ~n (4 bytes)
+//
+// The flag 1, 2 or 3 tells whether the rest of the string sorts before, equal to or after an
+// endless run of spaces. Runs with the same flag are ordered by their length field.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +23,11 @@
 
 namespace sixfold::types {
 
+/// Returns -1, 0 or 1 if `a` is less than, equal to or greater than `b`.
 inline int Sign(uint32_t a, uint32_t b) { return a < b ? -1 : a > b; }
 
+/// Compares two weight sequences and returns -1, 0 or 1. If `pad_space` is true, the shorter
+/// sequence is padded with the weight `space`.
 template <typename Cursor>
 int CompareCursors(Cursor a, Cursor b, bool pad_space, uint32_t space) {
   for (;;) {
@@ -36,7 +43,7 @@ int CompareCursors(Cursor a, Cursor b, bool pad_space, uint32_t space) {
   }
 }
 
-// Mixes weights one at a time; trailing spaces leave no trace where the collation pads.
+// Hashes a sequence of weights incrementally. If `pad_space` is true, it ignores trailing spaces.
 class WeightHash {
  public:
   WeightHash(bool pad_space, uint32_t space) : pad_space_(pad_space), space_(space) {}
@@ -66,6 +73,7 @@ class WeightHash {
   size_t spaces_ = 0;
 };
 
+/// Appends `weight` as kBytes big-endian bytes.
 template <int kBytes>
 void PutWeight(uint32_t weight, std::string* out) {
   if constexpr (kBytes >= 3) out->push_back(static_cast<char>(weight >> 16));
@@ -73,6 +81,7 @@ void PutWeight(uint32_t weight, std::string* out) {
   out->push_back(static_cast<char>(weight));
 }
 
+/// Appends the encoding of `run` spaces that are followed by the weight `next`.
 template <int kBytes>
 void PutSpaceRun(uint32_t space, uint32_t next, uint32_t run, std::string* out) {
   const bool above = next > space;
@@ -81,11 +90,13 @@ void PutSpaceRun(uint32_t space, uint32_t next, uint32_t run, std::string* out) 
   PutBigEndian32(out, above ? ~run : run);
 }
 
+/// Appends all weights of `cursor` without escapes or a terminator.
 template <typename Cursor>
 void AppendBareWeights(Cursor cursor, std::string* out) {
   for (uint32_t weight; cursor.Next(&weight);) PutWeight<Cursor::kBytes>(weight, out);
 }
 
+/// Appends a sort key in the PAD SPACE format.
 template <typename Cursor>
 void AppendPaddedKey(Cursor cursor, uint32_t space, std::string* out) {
   constexpr int kBytes = Cursor::kBytes;
@@ -103,6 +114,7 @@ void AppendPaddedKey(Cursor cursor, uint32_t space, std::string* out) {
   out->push_back(2);
 }
 
+/// Returns `text` without trailing 0x20 bytes.
 inline std::string_view TrimSpaces(std::string_view text) {
   while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
   return text;

@@ -1,11 +1,11 @@
-// Small texts that statements and functions take apart: lists of names, options.
+// Trims whitespace from short strings, such as the names and options in a list.
 #pragma once
 
 #include <string_view>
 
 namespace sixfold::types {
 
-/// Less the ASCII white space at both of its ends.
+/// Returns `text` without leading and trailing ASCII whitespace.
 inline std::string_view WithoutBlanks(std::string_view text) {
   constexpr std::string_view kBlanks = " \t\n\v\f\r";
   const size_t begin = text.find_first_not_of(kBlanks);

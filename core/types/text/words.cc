@@ -20,6 +20,7 @@ bool IsWordCharacter(uint32_t c) {
   return c < kInvalidBase && (U_GET_GC_MASK(static_cast<UChar32>(c)) & kWordCharacters) != 0;
 }
 
+/// Returns true if `text` equals the lower-case string `ascii`, ignoring the case of ASCII letters.
 bool Spells(const Charset& charset, std::string_view text, std::string_view ascii) {
   const char* at = text.data();
   const char* end = at + text.size();
@@ -42,7 +43,7 @@ bool IsStopword(const WordRules& rules, const Word& word) {
          });
 }
 
-/// Anywhere in it.
+/// Returns true if any substring of `word` is a stopword.
 bool HasStopword(const WordRules& rules, Word word) {
   const Charset& charset = *rules.collation->charset;
   for (; word.chars > 0; --word.chars) {

@@ -1,7 +1,7 @@
-// Words of a text, as InnoDB's built-in full-text parser finds them: runs of letters, marks, digits
-// and underscores; or as its ngram parser does: all stretches of so many characters in those runs.
-// Which of them an index would hold (not too short, no stopword), and the key by
-// which two words are the same word in a collation.
+// The tokenizer for full-text search. Like InnoDB's built-in parser, it treats each run of letters,
+// marks, digits and underscores as a word. Like the ngram parser, it can instead return every
+// substring of n characters within those runs. This file also decides which words are indexed, and
+// computes the keys by which words are compared in a collation.
 #pragma once
 
 #include <cstdint>
@@ -14,33 +14,42 @@
 
 namespace sixfold::types {
 
+/// A token that points into the text being read.
 struct Word {
   std::string_view text;
+  /// The length in characters.
   uint32_t chars = 0;
 };
 
-/// innodb_ft_min_token_size, innodb_ft_max_token_size, innodb_ft_enable_stopword.
+/// The tokenizer settings of a full-text index. The first three correspond to
+/// innodb_ft_min_token_size, innodb_ft_max_token_size and innodb_ft_enable_stopword.
 struct WordLimits {
   uint32_t chars_min = 3;
   uint32_t chars_max = 84;
   bool stopwords = true;
-  bool ngrams = false;  // of chars_min characters, which is chars_max
-  /// The keys (WordRules::KeyOf) of the stopwords, in order; null: InnoDB's default ones.
+  /// Use n-grams of `chars_min` characters. `chars_max` must equal `chars_min`.
+  bool ngrams = false;
+  /// The sorted keys (see WordRules::KeyOf()) of the user-defined stopwords, or null to use
+  /// InnoDB's default list.
   std::shared_ptr<const std::vector<std::string>> own_stopwords = nullptr;
 };
 
+/// Decides which words a full-text index contains and how it compares them.
 struct WordRules {
   WordLimits limits;
   const Collation* collation = nullptr;
 
-  /// Words that are not indexed match nothing, but count as neighbours in phrases.
+  /// Returns true if `word` is within the length limits and is not excluded as a stopword. A word
+  /// that is not indexed matches nothing, but still occupies a position in a phrase.
   bool Indexed(const Word& word) const;
-  /// Letters are small ones in the index, unless the collation compares bytes.
+  /// Returns the index key of a word. The word is first converted to lower case, unless the
+  /// collation compares bytes.
   std::string KeyOf(std::string_view text) const;
-  /// The key of a word begins with those of its beginnings.
+  /// Returns true if the key of a word always starts with the key of each of its prefixes.
   bool KeysShareBeginnings() const;
 };
 
+/// Splits a text into words or n-grams, including those that are not indexed.
 class WordReader {
  public:
   WordReader(const WordRules& rules, std::string_view text)
@@ -48,7 +57,7 @@ class WordReader {
         gram_chars_(rules.limits.ngrams ? rules.limits.chars_min : 0),
         at_(text.data()),
         end_(text.data() + text.size()) {}
-  /// The next word; false at the end of the text.
+  /// Reads the next word into `*word`. Returns false at the end of the text.
   bool Next(Word* word) { return gram_chars_ == 0 ? NextRun(word) : NextGram(word); }
 
  private:
@@ -56,10 +65,10 @@ class WordReader {
   bool NextGram(Word* word);
 
   const Charset& charset_;
-  const uint32_t gram_chars_;  // 0: words are whole runs
+  const uint32_t gram_chars_;  // The n-gram length, or 0 to return whole words.
   const char* at_;
   const char* end_;
-  Word rest_;  // of the run that grams are taken from
+  Word rest_;  // The remainder of the word that is being split into n-grams.
 };
 
 }  // namespace sixfold::types

@@ -1,6 +1,6 @@
-# Writes the tables of weights into a source that weight_table_text.h describes. Run by CMake while it configures;
-# who includes it sets `target`, the source.
-set(text "// Made of core/types/weights/tables by embed.cmake.\n")
+# Generates the source file that embeds the weight tables and implements weight_table_text.h. CMake runs this script at
+# configure time. The including file must set `target` to the path of the output file.
+set(text "// Generated from core/types/weights/tables by embed.cmake.\n")
 string(APPEND text "#include \"core/types/weights/weight_table_text.h\"\n\n")
 string(APPEND text "std::string_view sixfold::types::WeightTableText(std::string_view name) {\n")
 string(APPEND text "  using namespace std::string_view_literals;\n")

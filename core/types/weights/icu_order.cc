@@ -1,5 +1,6 @@
-// Weights out of ICU's collation elements and its case and decomposition data: for Japanese and
-// Chinese, and for the earlier forms of all other Unicode collations (earlier_collations.cc).
+// Derives weights from ICU's collation elements and its case and decomposition data. They are used
+// by the Japanese and Chinese collations, and by the earlier versions of other collations
+// (collation_versions.cc).
 #include <unicode/uchar.h>
 #include <unicode/ucol.h>
 #include <unicode/ucoleitr.h>
@@ -16,17 +17,20 @@
 namespace sixfold::types {
 namespace {
 
-// ICU's iterator splits a 64-bit collation element into two orders; the second carries these bits.
+// ICU's iterator splits a 64-bit collation element into two 32-bit values. The second has these
+// bits set.
 constexpr int32_t kContinuationBits = 0xC0;
 constexpr uint16_t kWeightOfSupplementary = 0xFFFD;
 
+/// Returns the _general_ci weight of a character: its upper-case form without accents.
 uint16_t GeneralWeight(uint32_t code_point) {
   constexpr uint32_t kSharpS = 0xDF;
-  constexpr uint32_t kShortI = 0x419;  // MySQL keeps it apart from the letter it decomposes to
+  // MySQL distinguishes this letter from the base letter of its decomposition.
+  constexpr uint32_t kShortI = 0x419;
   if (code_point == kSharpS) return 'S';
   const uint32_t upper = u_toupper(code_point);
   if (upper == kShortI || upper > 0xFFFF) return upper > 0xFFFF ? code_point : upper;
-  if (upper >= 0xAC00 && upper < 0xD7A4) return upper;  // Hangul syllables are letters of their own
+  if (upper >= 0xAC00 && upper < 0xD7A4) return upper;  // Hangul syllables are not decomposed.
   UErrorCode status = U_ZERO_ERROR;
   const UNormalizer2* nfd = unorm2_getNFDInstance(&status);
   UChar decomposition[32];
@@ -35,12 +39,14 @@ uint16_t GeneralWeight(uint32_t code_point) {
   return u_toupper(decomposition[0]);
 }
 
-/// Letters that older versions of UCA kept apart from the ones they are made of.
+/// ICU tailoring rules for the letters that older UCA versions distinguished from their base
+/// letters.
 constexpr std::u16string_view kLettersOfVersion5 =
     u"&а<ӑ<<<Ӑ<ӓ<<<Ӓ&ә<ӛ<<<Ӛ&ԃ<ѓ<<<Ѓ&е<ӗ<<<Ӗ&ж<ӝ<<<Ӝ&ԑ<ӟ<<<Ӟ&ҋ<ӥ<<<Ӥ&і<ї<<<Ї&о<ӧ<<<Ӧ&ө<ӫ<<<Ӫ"
     u"&ћ<ќ<<<Ќ&у<ў<<<Ў<ӱ<<<Ӱ<ӳ<<<Ӳ&ч<ӵ<<<Ӵ&ы<ӹ<<<Ӹ&э<ӭ<<<Ӭ&ѵ<ѷ<<<Ѷ";
 constexpr std::u16string_view kFirstOfVersion4 = u"&o<ø<<<Ø";
-/// Also where today's rules of a language join them.
+/// These rules are applied last, so that they override language rules that treat the letters as
+/// equal.
 constexpr std::u16string_view kLastOfVersion4 = u"&d<đ<<<Đ&ȡ<ð<<<Ð&ƕ<ħ<<<Ħ&l<ŀ<<<Ŀ<ł<<<Ł";
 
 UCollator* OpenCollator(std::string_view locale) {
@@ -59,7 +65,7 @@ UCollator* OpenCollator(std::string_view locale) {
     collator = ucol_openRules(rules.data(), static_cast<int32_t>(rules.size()), UCOL_OFF,
                               UCOL_TERTIARY, nullptr, &status);
   }
-  CHECK(U_SUCCESS(status), "open collator {}: {}", locale, u_errorName(status));
+  CHECK(U_SUCCESS(status), "cannot open ICU collator {}: {}", locale, u_errorName(status));
   return collator;
 }
 
@@ -94,8 +100,8 @@ class IcuWeights final : public WeightSource {
 
   const IcuOrder order_;
   UCollator* const collator_;
-  /// What a language wants read first (Cyrillic) changes places with what stands before it. Lead
-  /// bytes of weights: [latin, cyrillic) and [cyrillic, end); all zero: nothing does.
+  /// The ranges of primary lead bytes to swap if the language sorts Cyrillic first: [latin,
+  /// cyrillic) and [cyrillic, end). All fields are zero if scripts are not reordered.
   struct {
     uint8_t latin = 0, cyrillic = 0, end = 0;
   } swapped_;
@@ -123,7 +129,8 @@ void IcuWeights::AppendWeightsOfText(std::u32string_view text, LevelWeights* out
   ucol_closeElements(elements);
 }
 
-/// ICU applies it to whole keys only.
+/// Determines the script reordering of the locale. ICU applies it only to whole sort keys, not to
+/// collation elements, so this class must apply it.
 void IcuWeights::LoadOrderOfScripts() {
   UErrorCode status = U_ZERO_ERROR;
   int32_t codes[8];
@@ -135,7 +142,7 @@ void IcuWeights::LoadOrderOfScripts() {
     AppendWeightsOfText({&letter, 1}, &weights);
     return static_cast<uint8_t>(weights[0].front() >> 8);
   };
-  // A script has its lead bytes for itself; Glagolitic comes next.
+  // Each script has its own lead bytes, and Glagolitic directly follows Cyrillic.
   const uint8_t latin = lead_of(U'a'), cyrillic = lead_of(U'а'), end = lead_of(U'ⰰ');
   swapped_ = {latin, cyrillic, end};
 }
@@ -148,8 +155,8 @@ uint16_t IcuWeights::InOrderOfScripts(uint16_t weight) const {
   return static_cast<uint16_t>((lead + moved) << 8 | (weight & 0xFF));
 }
 
-/// Those of the tailoring: ICU tells of the root's, too, which are for scripts that are written in
-/// another order than read.
+/// Returns only the contractions that the tailoring adds. ICU also reports those of the root
+/// collation, which serve scripts whose written order differs from their reading order.
 Contractions IcuWeights::ReadContractions() const {
   Contractions contractions;
   if (!order_.contracts) return contractions;
@@ -176,7 +183,8 @@ Contractions IcuWeights::ReadContractions() const {
       U16_NEXT(units, at, length, c);
       text.push_back(static_cast<char32_t>(c));
     }
-    status = U_ZERO_ERROR;  // a longer one than any language has
+    // Skip a string that overflows the buffer; no supported language has one that long.
+    status = U_ZERO_ERROR;
     if (text.size() < 2 || text.size() > kLongestContraction) continue;
     AppendWeightsOfText(text, &contractions[text]);
   }

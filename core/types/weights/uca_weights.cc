@@ -13,7 +13,8 @@ struct WeightsCache {
   std::map<Key, std::unique_ptr<UcaWeights>> weights ABSL_GUARDED_BY(mutex);
 };
 
-/// `key` has to outlive the program.
+/// Returns the cached weights for `key`, calling `open` on first use. Any string that `key` refers
+/// to must remain valid until the program exits.
 template <typename Key, typename Open>
 const UcaWeights& SharedWeights(const Key& key, const Open& open) {
   static auto& cache = *new WeightsCache<Key>;

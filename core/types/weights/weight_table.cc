@@ -1,14 +1,20 @@
-// Weights out of the tables beside this file, which are compiled in. They are what MySQL 8.0 has:
-// the Default Unicode Collation Element Table of the versions 4.0.0 (unicode.txt), 5.2.0
-// (unicode_520.txt) and 9.0.0 (0900.txt), what each language changes of one of them, and
-// general.txt. test/tools/write_weight_tables.py writes them. Keys of indexes are made of these
-// weights, so a table never changes.
+// Reads weights from the files in tables/, which are compiled into the program. They match MySQL
+// 8.0 and consist of:
+// - the Default Unicode Collation Element Table in versions 4.0.0 (unicode.txt), 5.2.0
+//   (unicode_520.txt) and 9.0.0 (0900.txt);
+// - one tailoring of such a table for each language;
+// - general.txt, for the _general_ci collations.
 //
-// A table has lines of these forms, numbers in hexadecimal, code points ascending:
-//   @NAME                  first line: all that is not said here is as in that table
-//   E6 1C47.1CAA 20.20 4   a character, then the weights of each level; "-": none
-//   0=8 - - -              characters that all have these weights
-//   4E00-7FFF FB40.CE00    characters of which each has a last weight of the first level one higher
+// test/tools/write_weight_tables.py generates the files. Index keys consist of these weights, so a
+// table must never change.
+//
+// Each line of a table has one of the following forms. Numbers are hexadecimal, and code points are
+// in ascending order.
+//
+//   @NAME                  first line only: inherit all other entries from table NAME
+//   E6 1C47.1CAA 20.20 4   a character and its weights on each level; "-" means none
+//   0=8 - - -              a range of characters that all have these weights
+//   4E00-7FFF FB40.CE00    a range in which the last primary weight grows by 1 per character
 //   63+68 EE2              a contraction
 #include <algorithm>
 #include <charconv>
@@ -20,7 +26,7 @@
 namespace sixfold::types {
 namespace {
 
-/// Takes what stands before the separator, and that too.
+/// Returns the text before the first `separator`, and removes both from `*text`.
 std::string_view TakeUntil(char separator, std::string_view* text) {
   const std::string_view taken = text->substr(0, text->find(separator));
   text->remove_prefix(std::min(taken.size() + 1, text->size()));
@@ -30,12 +36,12 @@ std::string_view TakeUntil(char separator, std::string_view* text) {
 uint32_t TakeHexadecimal(std::string_view* text) {
   uint32_t number = 0;
   const auto read = std::from_chars(text->data(), text->data() + text->size(), number, 16);
-  CHECK(read.ec == std::errc(), "weight table: no number at '{}'", *text);
+  CHECK(read.ec == std::errc(), "weight table: expected a hexadecimal number at '{}'", *text);
   text->remove_prefix(static_cast<size_t>(read.ptr - text->data()));
   return number;
 }
 
-/// The numbers that `separator` stands between.
+/// Parses hexadecimal numbers delimited by `separator` and appends them to `out`.
 template <typename List>
 void AppendNumbers(std::string_view text, char separator, List* out) {
   while (!text.empty()) {
@@ -55,7 +61,7 @@ class WeightTable final : public WeightSource {
  public:
   explicit WeightTable(std::string_view name) {
     std::string_view text = WeightTableText(name);
-    CHECK(!text.empty(), "no weight table {}", name);
+    CHECK(!text.empty(), "weight table {} does not exist", name);
     if (text.starts_with('@')) base_ = OpenWeightTable(TakeUntil('\n', &text).substr(1));
     if (base_ != nullptr) contractions_ = base_->ReadContractions();
     while (!text.empty()) ReadLine(TakeUntil('\n', &text));
@@ -64,7 +70,7 @@ class WeightTable final : public WeightSource {
   void AppendWeights(char32_t character, LevelWeights* out) const override {
     const auto run = std::ranges::lower_bound(runs_, character, {}, &Run::last);
     if (run == runs_.end() || character < run->first) {
-      CHECK(base_ != nullptr, "no weights of U+{:X}", uint32_t{character});
+      CHECK(base_ != nullptr, "weight table has no entry for U+{:X}", uint32_t{character});
       return base_->AppendWeights(character, out);
     }
     AppendLevels(run->weights, out);
@@ -74,7 +80,7 @@ class WeightTable final : public WeightSource {
   Contractions ReadContractions() const override { return contractions_; }
 
  private:
-  /// Its weights stay text until they are asked for: most never are.
+  /// A range of characters. Its weights are parsed on demand, because most are never needed.
   struct Run {
     char32_t first = 0, last = 0;
     bool counts_up = false;

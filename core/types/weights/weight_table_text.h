@@ -1,11 +1,11 @@
-// The files of core/types/weights/tables, which embed.cmake puts into the program.
+// Provides the files in core/types/weights/tables, which embed.cmake compiles into the program.
 #pragma once
 
 #include <string_view>
 
 namespace sixfold::types {
 
-/// What NAME.txt holds; empty where there is none.
+/// Returns the contents of tables/NAME.txt, or an empty string if there is no such file.
 std::string_view WeightTableText(std::string_view name);
 
 }  // namespace sixfold::types

@@ -20,11 +20,11 @@ bool ContinuesName(char c) {
   return BeginsName(c) || (c >= '0' && c <= '9') || c == '-' || c == '.';
 }
 
-// Inside of '<' … '>'.
+// A token inside a tag.
 struct Token {
   enum class Kind : uint8_t { kEnd, kName, kString, kMark, kUnknown };
   Kind kind = Kind::kEnd;
-  char mark = 0;  // kMark: one of <>/=?!
+  char mark = 0;  // For kMark, one of the characters <>/=?!.
   string_view text;
 
   bool Is(char c) const { return kind == Kind::kMark && mark == c; }
@@ -95,7 +95,8 @@ class XmlReader {
     return true;
   }
 
-  // Behind the mark, searched from at_ + skipped on; the end of all where it is missing.
+  // Returns the offset just past the next `mark`, searching from at_ + skipped. Returns the end of
+  // the input if there is none.
   size_t EndOf(string_view mark, size_t skipped) const {
     const size_t found = xml_.find(mark, at_ + skipped);
     return found == string_view::npos ? xml_.size() : found + mark.size();
@@ -173,7 +174,7 @@ class XmlReader {
     return static_cast<size_t>(token.text.data() - xml_.data());
   }
 
-  // <?xml …?>, <!DOCTYPE … [ … ]>
+  // Skips a processing instruction (<?xml ...?>) or a declaration (<!DOCTYPE ... [ ... ]>).
   bool SkipDeclaration(bool is_instruction) {
     if (is_instruction) {
       const size_t end = xml_.find("?>", at_);

@@ -1,6 +1,6 @@
-// An XML text as a flat list of its nodes, as ExtractValue and UpdateXML read it: each node with
-// the place it has in the text. Comments and declarations are passed over; entities stay as
-// written.
+// Parses XML into a flat list of nodes for ExtractValue and UpdateXML. Each node records its
+// position in the source text. Comments and declarations are skipped, and entities are not
+// expanded.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +10,20 @@
 
 namespace sixfold::types {
 
+/// An element, attribute or text node. The value of an attribute is a child text node.
 struct XmlNode {
   enum class Kind : uint8_t { kElement, kAttribute, kText };
   Kind kind = Kind::kElement;
+  /// The index of the parent node.
   uint32_t parent = 0;
-  std::string_view text;  // the name; of kText the text itself. An attribute's value is its child
-  size_t begin = 0;       // the source from the element's '<' or the attribute's name …
-  size_t end = 0;         // … to behind its end
+  std::string_view text;  // The name, or the content of a text node.
+  size_t begin = 0;  // The source offset of the element's '<', the attribute's name or the text.
+  size_t end = 0;    // The source offset just past the end of the node.
 };
 
-/// nodes[0] is the root, an element without a name that all others are below; parents stand before
-/// their children, in the order of the text. False: *error says what is wrong, and where. The nodes
-/// point into `xml`.
+/// Parses `xml` into `*nodes`, in document order, so that parents precede their children. The first
+/// node is an unnamed root element that contains all others. The nodes point into `xml`. If the XML
+/// is malformed, returns false and sets `*error` to a description and position.
 bool ParseXml(std::string_view xml, std::vector<XmlNode>* nodes, std::string* error);
 
 }  // namespace sixfold::types

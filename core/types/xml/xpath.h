@@ -1,7 +1,10 @@
-// The XPath of ExtractValue and UpdateXML: location paths over the axes ancestor, attribute, child,
-// descendant, parent and self, predicates, operators, and the functions boolean, ceiling, concat,
-// contains, count, false, floor, last, not, number, position, round, string-length, substring, sum
-// and true. What else XPath 1.0 has is a syntax error.
+// Parses and evaluates the subset of XPath 1.0 that ExtractValue and UpdateXML support:
+// - location paths over the axes ancestor, attribute, child, descendant, parent and self;
+// - predicates and operators;
+// - the functions boolean, ceiling, concat, contains, count, false, floor, last, not, number,
+//   position, round, string-length, substring, sum and true.
+//
+// Any other XPath feature is a syntax error.
 #pragma once
 
 #include <functional>
@@ -17,19 +20,20 @@ namespace sixfold::types {
 
 struct Collation;
 
+/// A node in the syntax tree of an XPath expression.
 struct XPathExpression {
   enum class Kind : uint8_t {
     kRoot,
-    kContext,  // the node a predicate is about
-    kStep,     // args[0]: from where; axis, text: the name, "*" for every one
-    kTexts,    // args[0]: of which nodes the texts
-    kFilter,   // args[0]: nodes, args[1]: what must hold, or the number of the node
+    kContext,  // The context node of a predicate.
+    kStep,     // Moves from args[0] along `axis` to nodes named `text`; "*" matches any name.
+    kTexts,    // The text nodes of args[0].
+    kFilter,   // The nodes of args[0] that match args[1], which is a condition or a position.
     kUnion,
     kNumber,
     kText,
-    kVariable,  // text: the name; of a user variable with its @
-    kOperator,  // text: "or", "and", "=", "!=", "<", "<=", ">", ">=", "+", "-", "*", "div", "mod"
-    kCall,      // text: the function
+    kVariable,  // `text` is the name, which starts with '@' for a user variable.
+    kOperator,  // `text` is one of: or, and, =, !=, <, <=, >, >=, +, -, *, div, mod.
+    kCall,      // `text` is the function name.
   };
   enum class Axis : uint8_t {
     kAncestor,
@@ -42,9 +46,10 @@ struct XPathExpression {
     kSelf,
   };
 
-  /// Frees the tree without recursion: a path is as deep as it has steps.
+  /// Frees the tree without recursion, because its depth grows with the number of steps in a path.
   ~XPathExpression();
 
+  /// Returns true if the expression evaluates to a node set.
   bool IsNodes() const { return kind <= Kind::kUnion; }
 
   Kind kind = Kind::kRoot;
@@ -54,25 +59,30 @@ struct XPathExpression {
   std::vector<std::unique_ptr<XPathExpression>> args;
 };
 
-/// `variables`: of the stored program around, which `$name` may name. Throws 1105 with the text
-/// from the mistake on.
+/// Parses an XPath expression. `variables` lists the stored program variables that `$name` may
+/// refer to. Throws ER_UNKNOWN_ERROR (1105) if the expression is invalid; the message quotes the
+/// text from the position of the error.
 std::unique_ptr<XPathExpression> ParseXPath(std::string_view text,
                                             std::span<const std::string_view> variables = {});
-/// What stands behind a `$` in the text, but for user variables; maybe inside a string.
+/// Returns the names that follow a `$` in `text`, except those of user variables. The result may
+/// include names inside string literals.
 std::vector<std::string_view> NamesOfXPathVariables(std::string_view text);
 
-/// The surroundings of an evaluation.
+/// The document and the callbacks needed to evaluate an expression.
 struct XPathContext {
   const std::vector<XmlNode>* nodes;
-  const Collation* collation;  // of utf8mb4: how texts compare
+  const Collation* collation;  // The utf8mb4 collation used to compare strings.
+  /// Returns the value of the named variable as a string.
   std::function<std::string(std::string_view)> variable;
-  /// Of a text, with its warning; whole: of a place or a length.
+  /// Converts a string to a number, with the usual SQL warning if it is invalid. `whole` requests
+  /// an integer, for use as a position or length.
   std::function<double(std::string_view, bool whole)> to_number;
 };
 
-/// The nodes an expression names, by their numbers; it must be one that IsNodes().
+/// Returns the indexes of the nodes that `expression` selects. Requires expression.IsNodes().
 std::vector<uint32_t> FindXPath(const XPathExpression& expression, const XPathContext& context);
-/// Its value as text: of nodes their own texts, with spaces between.
+/// Returns the value of `expression` as a string. For a node set, this is the text directly inside
+/// the nodes, joined with spaces.
 std::string XPathText(const XPathExpression& expression, const XPathContext& context);
 
 }  // namespace sixfold::types

@@ -17,8 +17,8 @@ using Expression = XPathExpression;
 using Kind = Expression::Kind;
 using Axis = Expression::Axis;
 
-// A node of a set: its place among those the same node led to, and inside a predicate how many
-// there are.
+// A member of a node set. `position` is its zero-based position among the nodes reached from the
+// same node. Inside a predicate, `size` is the size of the set that is being filtered.
 struct Selected {
   uint32_t node = 0;
   uint32_t place = 0;
@@ -48,7 +48,7 @@ class XPathEvaluator {
 
   NodeSet Nodes(const Expression& e) {
     RequireStack();
-    CountWork(nodes_.size() / 64 + 1);  // most steps clear one bit for each node
+    CountWork(nodes_.size() / 64 + 1);  // Most steps clear one bit per node.
     switch (e.kind) {
       case Kind::kRoot:
         return {Selected{}};
@@ -129,7 +129,7 @@ class XPathEvaluator {
       };
       if (self_too) add(selected.node);
       if (axis == Axis::kSelf) continue;
-      // What is below a node stands right behind it.
+      // The descendants of a node directly follow it in the list.
       for (uint32_t node = selected.node + 1;
            node < nodes_.size() && nodes_[node].parent >= selected.node; ++node) {
         CountWork();
@@ -226,7 +226,7 @@ class XPathEvaluator {
     }
   }
 
-  // Of nodes one is enough.
+  // Evaluates a comparison. A comparison with a node set is true if it holds for any node.
   bool Compare(const Expression& e) {
     for (const size_t side : {0, 1}) {
       if (!e.args[side]->IsNodes()) continue;
@@ -298,7 +298,8 @@ class XPathEvaluator {
     return e.text == "round" ? std::round(number) : number;
   }
 
-  // MySQL counts the nodes of the whole predicate where the set is its node.
+  // As in MySQL, count() of a predicate's context node returns the size of the set that is being
+  // filtered.
   static double Count(const NodeSet& set) {
     if (set.size() == 1 && set[0].size > 0) return set[0].size;
     return static_cast<double>(set.size());
@@ -318,7 +319,7 @@ class XPathEvaluator {
     const double begin = Whole(*e.args[1]);
     const auto chars = static_cast<double>(CharLength(kUtf8mb4Charset, text));
     const double count = e.args.size() > 2 ? Whole(*e.args[2]) : chars;
-    // As SUBSTRING has it: 0 is no place, and negative ones count from the end.
+    // As in SUBSTRING, position 0 gives an empty result, and negative positions count from the end.
     const double first = begin > 0 ? begin - 1 : chars + begin;
     if (begin == 0 || first < 0 || first >= chars || count < 1) return {};
     const size_t at = PrefixBytes(kUtf8mb4Charset, text, static_cast<size_t>(first));

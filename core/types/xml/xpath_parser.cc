@@ -40,7 +40,7 @@ constexpr Function kFunctions[] = {
     {"sum", 1, 1},     {"substring", 2, 3}, {"true", 0, 0},      {"string-length", 0, 1},
 };
 
-// Binary operators, weakest first.
+// The binary operators, from lowest to highest precedence.
 constexpr std::array<std::array<string_view, 4>, 6> kOperators = {{
     {"or"},
     {"and"},
@@ -88,7 +88,7 @@ class XPathParser {
   }
 
  private:
-  // Errors show no more of the text than this.
+  // The maximum number of bytes of the expression that an error message quotes.
   static constexpr size_t kShown = 32;
 
   [[noreturn]] void Fail(string_view what, size_t at) const {
@@ -122,7 +122,8 @@ class XPathParser {
     if (!Take(mark)) FailHere();
   }
 
-  // A name, with its namespace; empty: there is none.
+  // Consumes and returns a name with its namespace prefix. Returns an empty string if there is no
+  // name.
   string_view TakeName() {
     SkipSpaces();
     size_t end = EndOfName(text_, at_);
@@ -266,7 +267,7 @@ class XPathParser {
     return nodes;
   }
 
-  // Null: a location path begins here.
+  // Returns null if a location path starts here.
   ExpressionPtr ParsePrimary() {
     if (AtEnd()) FailHere();
     const char c = text_[at_];
@@ -328,7 +329,7 @@ class XPathParser {
     }
     const size_t count = call->args.size();
     if (count < function->min_args || count > function->max_args) FailHere();
-    // These are about the node of a predicate.
+    // These functions refer to the context node, so they are valid only in a predicate.
     const bool needs_context =
         function->max_args == 0 ? name == "last" || name == "position" : count == 0;
     if (needs_context && !in_predicate_) FailHere();
