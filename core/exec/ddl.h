@@ -1,5 +1,8 @@
-// DDL and account statements. Each commits implicitly before and after itself; the dispatcher does
-// that around the call, so that definition rows and the statement's other changes are one commit.
+// Entry points for DDL statements, account management statements and SHOW CREATE.
+//
+// DDL and account statements commit implicitly before and after they run. The dispatcher performs
+// both commits around the call, so the catalog changes of a statement and its other changes are
+// committed together.
 #pragma once
 
 #include <span>
@@ -27,44 +30,54 @@ class CatalogView;
 
 namespace sixfold::exec {
 
-/// True for the statements ExecuteDdl takes.
+/// Returns true if `tree` is a statement that ExecuteDdl() accepts.
 bool IsDdl(const sql::Statement& tree);
-/// CREATE and DROP TEMPORARY TABLE, which do not commit.
+/// Returns true for CREATE TEMPORARY TABLE and DROP TEMPORARY TABLE, which do not commit
+/// implicitly.
 bool IsTemporaryDdl(const sql::Statement& tree);
-/// `parameters`: what `?` and a program's variables stand for in CREATE TABLE … SELECT.
+/// Executes a DDL statement whose source is `text`. `parameters` holds the values of the `?`
+/// placeholders and stored program variables in CREATE TABLE ... SELECT. Throws SqlError on
+/// failure.
 StatementResult ExecuteDdl(SessionContext& session, const sql::Statement& tree,
                            std::string_view text, ResultSink& sink,
                            std::span<const Parameter> parameters = {});
 
-/// CREATE USER … REVOKE, SET PASSWORD, SET DEFAULT ROLE.
+/// Returns true if `tree` is a statement that ExecuteAccountStatement() accepts, such as CREATE
+/// USER, GRANT, REVOKE, SET PASSWORD or SET DEFAULT ROLE.
 bool IsAccountStatement(const sql::Statement& tree);
-/// SET PASSWORD and ALTER USER … IDENTIFIED of the session's own account: what everybody may, and
-/// all that one may whose password has expired.
+/// Returns true if `tree` is a SET PASSWORD or ALTER USER ... IDENTIFIED statement that changes
+/// only the session's own account. Every account may run such a statement, even if its password has
+/// expired.
 bool ChangesOwnPasswordOnly(SessionContext& session, const sql::Statement& tree);
-/// Rows come of IDENTIFIED BY RANDOM PASSWORD only.
+/// Executes an account management statement. Sends rows to `sink` only for IDENTIFIED BY RANDOM
+/// PASSWORD. Throws SqlError on failure.
 StatementResult ExecuteAccountStatement(SessionContext& session, const sql::Statement& tree,
                                         ResultSink& sink);
 
-/// The global variable mandatory_roles, taken apart: "`r1`@`%`, r2".
+/// Parses a value of the mandatory_roles variable, such as "`r1`@`%`, r2", into (user, host) pairs.
+/// The host defaults to "%".
 std::vector<std::pair<std::string, std::string>> ParseRoleNames(std::string_view text);
 
-/// What of a session decides how SHOW CREATE … prints.
+/// The session settings that affect the output of SHOW CREATE.
 struct ShowStyle {
   uint64_t sql_mode = 0;
-  bool always_quoted = true;  // else names that can stand bare do
+  bool always_quoted = true;  // If false, identifiers are quoted only where necessary.
 };
 
-/// Text as SHOW CREATE … prints it.
+/// Returns the CREATE TABLE statement that SHOW CREATE TABLE displays.
 std::string ShowCreateTable(const catalog::TableDef& table, uint64_t next_auto_increment,
                             ShowStyle style);
-/// As MySQL shows it to a session whose current database is `current_schema`: without the names of
-/// that database where the view and all it reads are in it.
+/// Returns the CREATE VIEW statement that SHOW CREATE VIEW displays. As in MySQL, database
+/// qualifiers are omitted if the view and all the tables it reads are in `current_schema`.
 std::string ShowCreateView(const catalog::ViewDef& view, std::string_view current_schema,
                            ShowStyle style);
+/// Returns the CREATE TRIGGER statement that SHOW CREATE TRIGGER displays.
 std::string ShowCreateTrigger(const catalog::TableDef& table, const catalog::TriggerDef& trigger);
+/// Returns the CREATE EVENT statement that SHOW CREATE EVENT displays.
 std::string ShowCreateEvent(const catalog::EventDef& event);
-/// As information_schema.VIEWS says it.
+/// Returns true if the view is updatable, as reported by information_schema.VIEWS.IS_UPDATABLE.
 bool IsUpdatableView(const catalog::ViewDef& view, txn::CatalogView& catalog);
+/// Returns the CREATE DATABASE statement that SHOW CREATE DATABASE displays.
 std::string ShowCreateSchema(const catalog::SchemaDef& schema, bool if_not_exists, ShowStyle style);
 
 }  // namespace sixfold::exec

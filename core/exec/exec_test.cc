@@ -1,4 +1,5 @@
-// Statements end to end: parser, binder, operators, transactions, over a volume in memory.
+// Runs statements end to end, through the parser, binder, operators and transactions, on an
+// in-memory volume.
 #include "test/lib/exec_test_support.h"
 
 namespace sixfold::exec {

@@ -1,4 +1,5 @@
-// EXPLAIN of a query or data change: the traditional table, FORMAT=TREE, FORMAT=JSON, ANALYZE.
+// Implements EXPLAIN for queries and DML statements: the traditional table, FORMAT=TREE,
+// FORMAT=JSON and EXPLAIN ANALYZE.
 #include "core/base/clock.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/operators/cursor.h"
@@ -33,7 +34,7 @@ ResultColumn ExplainColumn(std::string name, types::DataType type) {
   return column;
 }
 
-/// Forgets what the statement under EXPLAIN ANALYZE returns; counts it.
+/// Counts and discards the rows of the statement that EXPLAIN ANALYZE runs.
 class CountingSink final : public ResultSink {
  public:
   void BeginRows(std::span<const ResultColumn>) override {}
@@ -65,7 +66,7 @@ class ExplainPlan final : public Plan {
   std::unique_ptr<Plan> inner_;
   sql::ExplainFormat format_ = sql::ExplainFormat::kTraditional;
   bool analyze_ = false;
-  std::string change_;  // INSERT, UPDATE …; empty for queries
+  std::string change_;  // The DML keyword, such as "INSERT". Empty for a query.
 
  private:
   std::vector<const QueryBlock*> Blocks() const {
@@ -109,7 +110,8 @@ class ExplainPlan final : public Plan {
     SendRow(sink, &batch, block, change_, step);
   }
 
-  /// The table that drops what the parts of a set operation have in common.
+  /// Sends the row (such as "UNION RESULT") for the temporary table that removes duplicates from a
+  /// set operation.
   static void SendUnionResult(ResultSink& sink, types::RowBatch* batch, const QueryBlock& last,
                               const std::vector<const QueryBlock*>& blocks) {
     std::string parts = std::to_string(last.union_of);
@@ -167,7 +169,8 @@ class ExplainPlan final : public Plan {
     return text;
   }
 
-  /// Averages over the loops, as MySQL gives them.
+  /// Formats the measurements of EXPLAIN ANALYZE for `node`. As in MySQL, times and row counts are
+  /// averages per loop.
   std::string Actual(const PlanNode& node, const plan::RunProfile& profile) const {
     if (!analyze_) return "";
     const auto found = profile.find(&node);

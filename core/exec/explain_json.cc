@@ -45,7 +45,8 @@ Json TableObject(const ExplainStep& step, double* rows_so_far) {
   return table;
 }
 
-/// The operations above the joins, each around the one it works on.
+/// Nests `tables` inside one object for each operation that follows the joins: grouping or
+/// duplicate removal, then sorting.
 Json Wrapped(const QueryBlock& block, Json tables) {
   const std::string& extra = block.steps[0].extra;
   auto wrap = [&](const char* name, const char* uses) {

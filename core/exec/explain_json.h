@@ -1,4 +1,4 @@
-// EXPLAIN FORMAT=JSON: one object for each query block, with its tables in join order.
+// Formats plans as JSON, for EXPLAIN FORMAT=JSON and the optimizer trace.
 #pragma once
 
 #include <string>
@@ -8,9 +8,11 @@
 
 namespace sixfold::exec {
 
+/// Returns the output of EXPLAIN FORMAT=JSON: one object per query block, with its tables in join
+/// order. The first block is the top-level query; the others are listed as its subqueries.
 std::string ExplainJson(const std::vector<const QueryBlock*>& blocks);
-/// An optimizer trace: one step for each block, in the order they were planned, with the same
-/// object as what was chosen.
+/// Returns an optimizer trace with one step per query block, in planning order. Each step shows the
+/// chosen plan in the format of ExplainJson().
 std::string TraceJson(const std::vector<QueryBlock*>& blocks);
 
 }  // namespace sixfold::exec

@@ -1,4 +1,5 @@
-// docs/functions.md says of every function whether it works: its examples are run here.
+// Runs the examples in docs/reference/functions.md and checks that each function has the documented
+// status.
 #include <filesystem>
 #include <fstream>
 
@@ -12,15 +13,18 @@ struct Row {
   std::string state;
 };
 
-// The checkout the test is run in: its build directory is inside.
+// Finds docs/reference/functions.md by searching upward from the current directory, which is a
+// build directory inside the source tree. Returns an empty path if there is no such file.
 std::filesystem::path DocumentPath() {
   for (auto directory = std::filesystem::current_path();; directory = directory.parent_path()) {
-    if (exists(directory / "docs/functions.md")) return directory / "docs/functions.md";
+    std::filesystem::path path = directory / "docs/reference/functions.md";
+    if (exists(path)) return path;
     if (directory == directory.root_path()) return {};
   }
 }
 
-// "| name | `example` | state |"; a bar inside an example is written \|.
+// Parses table rows of the form "| name | `example` | state |". A vertical bar inside an example is
+// escaped as \|.
 std::vector<Row> ReadRows() {
   std::vector<Row> rows;
   std::ifstream document(DocumentPath());
@@ -35,7 +39,8 @@ std::vector<Row> ReadRows() {
   return rows;
 }
 
-// What an unknown function, unknown syntax and what is refused by design end with.
+// Maps a result to a documented status. The three errors mean an unknown function, a syntax error
+// and an unsupported feature.
 std::string StateOf(const std::string& result) {
   for (const char* error : {"1305", "1064", "1235"}) {
     if (result.starts_with(std::string("ERROR ") + error)) return std::string("error ") + error;

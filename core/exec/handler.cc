@@ -29,7 +29,8 @@ using sql::HandlerStep;
 using types::Value;
 
 constexpr uint32_t kBatchRows = 64;
-constexpr uint32_t kNaturalOrder = UINT32_MAX;  // no index was named: another order than PRIMARY's
+// Marks a READ that names no index. Its position is not shared with reads of PRIMARY.
+constexpr uint32_t kNaturalOrder = UINT32_MAX;
 
 std::string_view NameOf(const sql::HandlerStatement& tree) {
   return tree.alias.empty() ? tree.table.table : tree.alias;
@@ -40,13 +41,13 @@ uint32_t IndexOrdinal(const catalog::TableDef& table, std::string_view name) {
   const catalog::IndexDef* found = table.FindIndex(name);
   if (found == nullptr || !found->stored())
     throw MakeError(ErrorCode::kKeyDoesNotExist, std::string(name), table.name);
-  // The next entry may be the same row's.
+  // A multi-valued index can have several entries for one row.
   if (table.ArrayPart(*found) != nullptr)
     throw MakeError(ErrorCode::kNotSupportedYet, "HANDLER through a multi-valued index");
   return static_cast<uint32_t>(found - table.indexes.data());
 }
 
-/// One READ: a scan from where it is to start, its rows filtered and counted.
+/// Executes one HANDLER ... READ: scans from the start position and applies WHERE and LIMIT.
 class HandlerRead {
  public:
   HandlerRead(SessionContext& session, const sql::HandlerStatement& tree, std::string_view text,
@@ -134,7 +135,7 @@ class HandlerRead {
         SearchKey(work);
         break;
     }
-    // Unless a row is found, the next step begins at the end that this one reached.
+    // If no row is found, the next READ starts from the end of the index that this one reached.
     if (position.side == Side::kNowhere) {
       position.side = request_.backward ? Side::kBeforeAll : Side::kBehindAll;
     }
@@ -142,14 +143,16 @@ class HandlerRead {
     if (!exhausted_) reader_->Open(request_);
   }
 
-  /// From the last entry on; `end`: where there is nothing more in this direction.
+  /// Resumes the scan at the entry that was read last. `end` is the position at which no rows
+  /// remain in the scan direction.
   void GoOn(Side end) {
     exhausted_ = start_.side == end;
     if (start_.side != Side::kAtKey) return;
     SetBound(start_.values, /*inclusive=*/true);
   }
 
-  /// The bound the scan starts from; bounds are in terms of values, not of the key's order.
+  /// Sets the bound at which the scan starts. Bounds refer to the order of values, which is the
+  /// reverse of the index order for a descending key part.
   void SetBound(std::span<const Value> values, bool inclusive) {
     const auto& parts = table_.indexes[index_].parts;
     const bool descending = !values.empty() && parts[values.size() - 1].descending;
@@ -210,7 +213,8 @@ class HandlerRead {
     return entry.append(txn::ClusteredSuffix(clustered));
   }
 
-  /// The scan begins with all entries of the last one's values.
+  /// Returns true if `entry` is at or before the previous position in the scan direction. A resumed
+  /// scan starts at the first entry with the same key values, so it can encounter such entries.
   bool WasRead(std::string_view entry) const {
     if (start_.side != Side::kAtKey || tree_.step == HandlerStep::kKey) return false;
     return request_.backward ? entry >= start_.entry : entry <= start_.entry;
@@ -241,12 +245,13 @@ class HandlerRead {
   Expression* offset_ = nullptr;
   txn::ScanRequest request_;
   std::vector<uint32_t> wanted_;
-  HandlerPosition start_;  // where the last READ ended
+  HandlerPosition start_;  // The position at which the previous READ ended.
   std::unique_ptr<txn::TableReader> reader_;
   bool exhausted_ = false;
 };
 
-/// What SELECT * shows of the table, with the privileges that takes.
+/// Returns the result columns of SELECT * on the table. Throws if the session lacks the privileges
+/// for that query.
 std::vector<ResultColumn> ShownColumns(SessionContext& session, const catalog::TableDef& table) {
   std::string text = "SELECT * FROM ";
   sql::AppendIdentifier(&text, table.schema);
@@ -258,7 +263,8 @@ std::vector<ResultColumn> ShownColumns(SessionContext& session, const catalog::T
   return {prepared->columns().begin(), prepared->columns().end()};
 }
 
-/// At each READ, for they may have been revoked. Keys and WHERE reach invisible columns, too.
+/// Checks the SELECT privilege on all columns. This is repeated for each READ because privileges
+/// can be revoked. Invisible columns are included because keys and WHERE can refer to them.
 void RequireToReadAll(SessionContext& session, const OpenHandler& handler) {
   const catalog::TableDef& table = *handler.table;
   if (!table.temporary)
@@ -266,7 +272,7 @@ void RequireToReadAll(SessionContext& session, const OpenHandler& handler) {
                            /*wildcard=*/true);
 }
 
-/// The table as it is now, at no position.
+/// Points the handler at the given table definition and clears its position.
 void Take(SessionContext& session, const catalog::TablePtr& table, OpenHandler* handler) {
   handler->table = table;
   handler->position = {};
@@ -286,7 +292,7 @@ void Take(SessionContext& session, const catalog::TablePtr& table, OpenHandler* 
 Handlers::Handlers() = default;
 Handlers::~Handlers() = default;
 
-/// What was made for MySQL's CSV engine meets no HANDLER here either.
+/// Opens a handler. As in MySQL, tables that were created with ENGINE=CSV do not support HANDLER.
 void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) {
   const std::string schema(tree.table.schema.empty() ? std::string_view(session.current_schema())
                                                      : tree.table.schema);
@@ -294,7 +300,7 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
   const std::string name = LowerName(NameOf(tree));
   txn::CatalogView& catalog = session.transaction().catalog();
   if (const auto known = open_.find(name); known != open_.end()) {
-    // One whose table is gone, or another by now, is as good as closed.
+    // A handler whose table has been dropped or altered counts as closed.
     const catalog::TableDef& table = *known->second.table;
     const catalog::TablePtr now = catalog.FindTable(table.schema, table.name);
     if (known->second.gave_way || (now != nullptr && now->version == table.version))

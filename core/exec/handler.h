@@ -1,10 +1,14 @@
-// Handlers: the tables a session opened by HANDLER … OPEN, and where it stands in each.
+// Implements the HANDLER statement: tracks the tables that a session has opened with HANDLER ...
+// OPEN and the read position in each.
 //
-// Every READ goes on from the last one by key, in a transaction of its own statement: nothing is
-// kept open between two of them but the table's definition: who wants to change that waits until
-// the session closes the handler, or uses other tables. Then it gives way, and the next READ opens
-// the table anew, at no position. What the session itself changes is closed for good, as in MySQL.
-// One thread: the session's.
+// Each HANDLER ... READ runs in the transaction of its own statement and resumes after the key that
+// was read last. Between reads, a handler holds only a metadata lock on its table. Another session
+// that wants to change the table definition waits until the owner closes the handler or uses other
+// tables. In the second case the handler releases the lock, and the next READ reopens the table
+// with no position. If the owning session changes the table definition itself, the handler is
+// closed permanently, as in MySQL.
+//
+// Only the session's thread uses these classes.
 #pragma once
 
 #include <map>
@@ -25,38 +29,48 @@ class DefinitionHold;
 
 namespace sixfold::exec {
 
-/// Where the next READ … NEXT or PREV goes on.
+/// The position from which the next READ ... NEXT or READ ... PREV continues.
 struct HandlerPosition {
   enum class Side : uint8_t { kNowhere, kAtKey, kBehindAll, kBeforeAll };
 
   Side side = Side::kNowhere;
-  uint32_t index = 0;  // ordinal
-  std::string entry;   // the bytes of the index entry read last, or of the key not found
-  std::vector<types::Value> values;  // of the entry's own key parts; in `arena`
+  uint32_t index = 0;  // The ordinal of the index that the position refers to.
+  /// The encoded index entry that was read last, or the search key that was not found.
+  std::string entry;
+  std::vector<types::Value> values;  // The values of the entry's key parts, stored in `arena`.
   std::shared_ptr<Arena> arena;
 };
 
+/// The state of one table that was opened with HANDLER ... OPEN.
 struct OpenHandler {
   catalog::TablePtr table;
-  std::vector<uint32_t> columns;  // ordinals of those shown
+  std::vector<uint32_t> columns;  // The ordinals of the columns that READ returns.
   std::vector<ResultColumn> shown;
-  std::set<std::string, std::less<>> readable;  // names of those, and of the invisible ones
+  /// The names of the columns that READ can access, including invisible columns.
+  std::set<std::string, std::less<>> readable;
   HandlerPosition position;
   std::unique_ptr<txn::DefinitionHold> hold;
-  bool gave_way = false;  // to another session since the last READ
+  /// True if the metadata lock was released for another session since the last READ.
+  bool gave_way = false;
 };
 
+/// The open handlers of one session.
 class Handlers {
  public:
   Handlers();
   ~Handlers();
-  /// Between BeginStatement and EndStatement. Throws 1066, 1109, 1146, 1176, …
+  /// Executes HANDLER ... OPEN, READ or CLOSE. Must be called between BeginStatement() and
+  /// EndStatement(). Throws SqlError, including ER_NONUNIQ_TABLE (1066) if the alias is already
+  /// open, ER_UNKNOWN_TABLE (1109) if it is not open, ER_NO_SUCH_TABLE (1146) if the table does not
+  /// exist, and ER_KEY_DOES_NOT_EXITS (1176) if the index does not exist.
   StatementResult Run(SessionContext& session, const sql::HandlerStatement& tree,
                       std::string_view text, ResultSink& sink);
-  /// FLUSH TABLES: what is open on the table, or on any where none is named, begins anew.
+  /// Resets the position of every handler on the given table, or of all handlers if `table` is
+  /// empty. FLUSH TABLES calls this.
   void LosePositions(std::string_view schema, std::string_view table);
-  /// Before other statements of the session: lets go of the tables that others wait for, or of all
-  /// where the statement may need one for itself.
+  /// Releases the metadata locks that other sessions are waiting for. Called before the session's
+  /// other statements. If `all` is true, releases every lock, because the statement may itself need
+  /// an exclusive lock on one of the tables.
   void GiveWay(bool all);
   bool empty() const { return open_.empty(); }
 
@@ -65,7 +79,7 @@ class Handlers {
   std::map<std::string, OpenHandler>::iterator Find(SessionContext& session,
                                                     const sql::HandlerStatement& tree);
 
-  std::map<std::string, OpenHandler> open_;  // by alias, lower case
+  std::map<std::string, OpenHandler> open_;  // Keyed by lowercase alias.
 };
 
 }  // namespace sixfold::exec

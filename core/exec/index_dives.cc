@@ -14,7 +14,7 @@
 namespace sixfold::exec {
 namespace {
 
-/// Of more ranges so many are counted, evenly spread.
+/// The maximum number of ranges to probe. If there are more, an evenly spaced sample is used.
 constexpr size_t kMaxDives = 16;
 
 bool HasAllValues(const AccessPath& path, size_t parameter_count) {
@@ -33,7 +33,8 @@ bool HasAllValues(const AccessPath& path, size_t parameter_count) {
 std::optional<double> IndexDives::Rows(const catalog::TableDef& table, const AccessPath& path,
                                        uint32_t constant_count) const {
   if (!HasAllValues(path, parameters_.size())) return std::nullopt;
-  // What is wrong with a bound is told by the run, if that comes to it.
+  // Discard errors and warnings from evaluating the bounds. Execution reports them if it evaluates
+  // the same bounds.
   types::Diagnostics conditions = std::exchange(session_.diagnostics(), {});
   const absl::Cleanup restore = [&] { session_.diagnostics() = std::move(conditions); };
   Execution execution(session_, Subqueries(), parameters_, constant_count, 0);

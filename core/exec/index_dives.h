@@ -1,5 +1,4 @@
-// IndexDives: counts the rows of an access path for the planner. It reads no snapshot of the
-// transaction's, takes no lock and leaves no warning.
+// Index dives, which estimate the number of rows in an access path for the planner.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -8,9 +7,11 @@
 
 namespace sixfold::exec {
 
+/// Estimates row counts by probing the index for each key range. It does not use the transaction's
+/// snapshot, takes no locks and leaves no warnings.
 class IndexDives final : public plan::RangeCounter {
  public:
-  /// `parameters`: none as long as their values are not known.
+  /// `parameters` is empty if the parameter values are not known yet.
   IndexDives(SessionContext& session, std::span<const Parameter> parameters)
       : session_(session), parameters_(parameters) {}
 

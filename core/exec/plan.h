@@ -1,4 +1,4 @@
-// Plan: what Prepare makes of a statement and Execute runs, any number of times. Immutable.
+// Executable statement plans, and the functions that build one for each kind of statement.
 #pragma once
 
 #include <memory>
@@ -19,24 +19,31 @@ struct Statement;
 
 namespace sixfold::exec {
 
+/// The executable form of a statement. Prepare() builds it and Execute() runs it any number of
+/// times. A plan is immutable once it is built; all run-time state is in the Execution.
 class Plan {
  public:
   virtual ~Plan() = default;
+  /// Executes the plan and sends its result rows, if any, to `sink`. Throws SqlError on failure.
   virtual StatementResult Run(Execution& execution, ResultSink& sink) const = 0;
-  /// For EXPLAIN; null: nothing to show.
+  /// Returns the operator tree for EXPLAIN, or null if there is none to show.
   virtual const PlanNode* root() const { return nullptr; }
 
   std::vector<ResultColumn> columns;
   PlanMemory memory;
-  /// memory.used_tables as transactions ask for them: made once, for every execution needs it.
+  /// The contents of `memory.used_tables` in the form that the transaction needs for locking. It is
+  /// computed once because every execution uses it.
   std::vector<txn::Transaction::NamedTable> tables;
-  /// The memory that was allocated for this plan.
+  /// The number of bytes that were allocated for this plan.
   size_t bytes = 0;
-  /// Changes data, without IGNORE: in strict mode it fails where an expression warns.
+  /// True for a DML statement without IGNORE. In strict mode, a warning from one of its expressions
+  /// becomes an error.
   bool strict = false;
 };
 
-/// Throws SqlError.
+/// Binds and optimizes `tree`, whose source is `text`, by calling the function below that matches
+/// the kind of statement. Throws ER_NOT_SUPPORTED_YET (1235) for other kinds, and SqlError if
+/// binding fails.
 std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tree,
                                std::string_view text, const plan::KnownParameters& known);
 

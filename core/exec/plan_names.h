@@ -1,4 +1,4 @@
-// The words of core/plan that execution speaks in.
+// Declares the core/plan types that the executor uses and imports them into its namespace.
 #pragma once
 
 #include "core/plan/expression/function.h"

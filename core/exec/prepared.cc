@@ -1,5 +1,5 @@
-// PreparedStatement: keeps the plan, and makes it anew when a table changed or parameters came with
-// other types than it was made for.
+// Implements PreparedStatement. The plan is cached, and is rebuilt when a definition that it
+// depends on changes or when the parameter types differ from those it was built for.
 #include "core/base/memory_account.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/index_dives.h"
@@ -143,7 +143,8 @@ class PreparedPlan final : public PreparedStatement {
     return plan;
   }
 
-  /// Before anything is read: who changes them, or has the tables locked, is waited for here.
+  /// Acquires metadata locks on the statement's tables and stored functions before anything is
+  /// read. This waits for sessions that are changing the definitions or have locked the tables.
   void AskForDefinitions(SessionContext& session) const {
     if (!needs_transaction()) return;
     txn::Transaction& transaction = session.transaction();
@@ -177,7 +178,7 @@ class PreparedPlan final : public PreparedStatement {
   void Replan(SessionContext& session, std::span<const Parameter> parameters) {
     std::vector<types::DataType> types;
     for (size_t i = 0; i < parameters.size(); i++) {
-      // A NULL says nothing of the type the others will have.
+      // A NULL value carries no type information, so keep the previous type.
       const bool keep = parameters[i].value.is_null() && i < types_.size() &&
                         types_[i].id != types::TypeId::kNull;
       types.push_back(keep ? types_[i] : parameters[i].type);

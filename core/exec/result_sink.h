@@ -1,5 +1,4 @@
-// ResultSink: where the rows of a statement go. core/server's encodes them to the wire as they
-// come.
+// The interface that receives the rows of a statement, and the summary that a statement returns.
 #pragma once
 
 #include <cstdint>
@@ -12,22 +11,28 @@
 
 namespace sixfold::exec {
 
+/// Receives a result set as it is produced. The implementation in core/server encodes the rows for
+/// the client as they arrive.
 class ResultSink {
  public:
   virtual ~ResultSink() = default;
+  /// Starts a result set with the given columns.
   virtual void BeginRows(std::span<const ResultColumn> columns) = 0;
-  /// The batch's first columns.size() columns. The values need not outlive the call.
+  /// Adds the rows of `batch`. Only the first `columns.size()` columns belong to the result. The
+  /// values are valid only during the call.
   virtual void AddRows(const types::RowBatch& batch) = 0;
+  /// Ends the result set.
   virtual void EndRows() = 0;
 };
 
-/// What a statement without rows reports in its OK packet.
+/// The outcome of a statement. A statement without a result set reports it in the OK packet.
 struct StatementResult {
   bool has_rows = false;
-  uint64_t affected_rows = 0;  // with CLIENT_FOUND_ROWS: matched_rows for UPDATE
+  /// Clients that set CLIENT_FOUND_ROWS receive `matched_rows` instead for UPDATE.
+  uint64_t affected_rows = 0;
   uint64_t matched_rows = 0;
   uint64_t insert_id = 0;
-  std::string info;  // "Records: 3  Duplicates: 0  Warnings: 0"
+  std::string info;  // For example, "Records: 3  Duplicates: 0  Warnings: 0".
 };
 
 /// Discards the rows of statements that have no client to send them to.

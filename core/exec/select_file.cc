@@ -17,10 +17,10 @@ namespace sixfold::exec {
 
 namespace {
 
-/// Writes fields so that LOAD DATA with the same FIELDS and LINES reads them back.
+/// Formats fields so that LOAD DATA with the same FIELDS and LINES clauses can read them back.
 class FieldFormatter {
  public:
-  /// `charset`: of the file; null: each column's own.
+  /// `charset` is the character set of the file. If it is null, each column uses its own.
   FieldFormatter(const sql::FileFormat& format, const types::Charset* charset)
       : format_(format), charset_(charset) {}
 
@@ -30,7 +30,7 @@ class FieldFormatter {
                                                  : format_.lines_terminated);
   }
 
-  /// `text` null: NULL.
+  /// Appends one field to `out`. A null `text` stands for SQL NULL.
   void Append(const std::string* text, const types::DataType& type, bool first,
               std::string* out) const {
     if (!first) out->append(format_.fields_terminated);
@@ -104,8 +104,8 @@ class SelectIntoFilePlan final : public Plan {
   std::shared_ptr<BoundQuery> query_;
   std::string path_;
   sql::FileFormat format_;
-  const types::Charset* charset_ = nullptr;  // null: each column's own
-  bool dump_ = false;                        // one row, bytes as they are
+  const types::Charset* charset_ = nullptr;  // If null, each column uses its own character set.
+  bool dump_ = false;  // True for INTO DUMPFILE, which writes one row without formatting.
 
  private:
   void WriteRow(const RowBatch& batch, uint32_t row, Execution& execution,

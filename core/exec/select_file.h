@@ -1,4 +1,4 @@
-// SELECT … INTO OUTFILE and INTO DUMPFILE.
+// Implements SELECT ... INTO OUTFILE and SELECT ... INTO DUMPFILE.
 #pragma once
 
 #include <memory>
@@ -11,6 +11,8 @@ struct QueryExpression;
 
 namespace sixfold::exec {
 
+/// Builds a plan that writes the rows of `query` to the file named in its INTO clause. Throws
+/// SqlError if binding fails or the character set is unknown.
 std::unique_ptr<Plan> PlanSelectIntoFile(SessionContext& session, const sql::QueryExpression& query,
                                          std::string_view text, const plan::KnownParameters& known);
 

@@ -1,4 +1,4 @@
-// SELECT and DO as statements; SELECT … INTO.
+// Plans for SELECT, SELECT ... INTO variables, and DO.
 #include <algorithm>
 
 #include "core/exec/functions/registry.h"
@@ -31,7 +31,8 @@ class SelectPlan final : public Plan {
     return by_point ? RunPoint(execution, sink) : RunOperators(execution, sink);
   }
 
-  /// SELECT columns FROM t WHERE key = …: no operators, no cursors.
+  /// Enables the fast path for SELECT columns FROM t WHERE unique_key = value, which reads the row
+  /// directly without creating cursors.
   void FindPointPlan() {
     const auto* project = dynamic_cast<const plan::Project*>(query_->root);
     if (project == nullptr) return;
@@ -47,8 +48,8 @@ class SelectPlan final : public Plan {
   }
 
   std::shared_ptr<BoundQuery> query_;
-  bool limited_ = false;  // has a LIMIT of its own
-  double examined_ = 0;   // rows of the largest join, as estimated
+  bool limited_ = false;  // True if the query has a LIMIT clause, which overrides sql_select_limit.
+  double examined_ = 0;   // The estimated number of rows that the largest join examines.
 
  private:
   StatementResult RunPoint(Execution& execution, ResultSink& sink) const {
@@ -76,7 +77,8 @@ class SelectPlan final : public Plan {
     return result;
   }
 
-  /// sql_big_selects = OFF: no more rows than max_join_size.
+  /// Throws ER_TOO_BIG_SELECT (1104) if sql_big_selects is OFF and the estimate exceeds
+  /// max_join_size.
   void RequireSmallJoin(SessionContext& session) const {
     if (session.UnsignedVariable("sql_big_selects") != 0) return;
     if (examined_ > static_cast<double>(session.UnsignedVariable("max_join_size")))
@@ -89,7 +91,8 @@ class SelectPlan final : public Plan {
     result.has_rows = true;
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
-    RowBatch* batch = cursor->Next();  // errors of the first rows come before any row
+    // Fetch first, so that an early error is reported before the result set starts.
+    RowBatch* batch = cursor->Next();
     sink.BeginRows(columns);
     uint64_t left =
         limited_ ? UINT64_MAX : execution.session().UnsignedVariable("sql_select_limit");
@@ -110,8 +113,8 @@ class SelectPlan final : public Plan {
   std::vector<uint32_t> point_columns_;
 };
 
-/// SELECT … INTO @a, @b. Where a stored program's variables are among the targets the row goes to
-/// the sink: the program puts its values where they belong.
+/// Executes SELECT ... INTO @a, @b. If any target is a stored program variable, the row is sent to
+/// the sink instead, and the stored program assigns the values.
 class SelectIntoPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink& sink) const override {
@@ -141,7 +144,7 @@ class SelectIntoPlan final : public Plan {
   }
 
   std::shared_ptr<BoundQuery> query_;
-  std::vector<std::string> names_;  // empty when for_program_
+  std::vector<std::string> names_;  // The target user variables. Empty if `for_program_` is set.
   bool for_program_ = false;
 };
 
@@ -184,8 +187,8 @@ std::unique_ptr<Plan> PlanSelectInto(Binder& binder, std::unique_ptr<SelectIntoP
   return plan;
 }
 
-/// Combinations of rows that the largest join looks at. What the server makes up does not count:
-/// SHOW answers whatever max_join_size says.
+/// Estimates the number of row combinations that the largest join examines. Query blocks without
+/// base tables are ignored, so that SHOW statements work regardless of max_join_size.
 double RowsExamined(const BoundQuery& query) {
   double most = 0;
   for (const plan::QueryBlock& block : query.blocks) {
@@ -202,7 +205,7 @@ double RowsExamined(const BoundQuery& query) {
   return most;
 }
 
-/// (SELECT item): DO is a SELECT whose row nobody gets.
+/// Wraps `item` in the subquery (SELECT item). DO behaves like a SELECT whose row is discarded.
 sql::Expression* SelectOf(sql::Expression* item, Arena* arena) {
   auto* select = arena->New<sql::QuerySpecification>();
   select->items.Add(arena, {.expression = item});

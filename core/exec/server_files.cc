@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t kFileBufferBytes = 256 * 1024;
 
-/// False: the variable is NULL.
+/// Reads a global string variable into `text`. Returns false if the variable is NULL.
 bool GlobalText(SessionContext& session, std::string_view name, std::string* text) {
   Arena scratch;
   types::DataType type;
@@ -49,8 +49,8 @@ std::string ServerFilePath(SessionContext& session, std::string_view written) {
   const std::filesystem::path path(written);
   const auto from_data = canonical(data / path);
   if (allowed.empty()) return from_data.string();
-  // MySQL counts from the data directory, a name alone from the current database's there: so does
-  // who has these directories made, within the allowed one.
+  // MySQL resolves a relative path against the data directory, and a bare file name against the
+  // subdirectory of the current database. Do the same if that directory exists and is allowed.
   const auto from_schema = path.has_parent_path() || session.current_schema().empty()
                                ? from_data
                                : canonical(data / (session.current_schema() / path));

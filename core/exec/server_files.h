@@ -1,10 +1,15 @@
-// Files on the server that statements name: SELECT … INTO OUTFILE, LOAD DATA INFILE,
-// LOAD_FILE().
+// Access to files on the server host for SELECT ... INTO OUTFILE, LOAD DATA INFILE and LOAD_FILE().
 //
-// They have to be in the directory of secure_file_priv (empty: anywhere; NULL: nowhere, 1290), and
-// the account needs FILE. Relative paths count from that directory, but where MySQL would look (in
-// the data directory, for a name alone in the current database's there) if it exists and is
-// allowed.
+// The account needs the FILE privilege, and the file must be inside the directory named by
+// secure_file_priv. An empty value allows any location, and NULL allows none.
+//
+// If secure_file_priv is empty, a relative path is resolved against the data directory. Otherwise
+// the following locations are tried in order, and the first that is allowed and whose directory
+// exists is used:
+// 1. The location that MySQL uses: the data directory or, for a bare file name, the subdirectory of
+//    the current database.
+// 2. The secure_file_priv directory.
+// 3. The data directory.
 #pragma once
 
 #include <string>
@@ -14,18 +19,22 @@
 
 namespace sixfold::exec {
 
-/// The path to open. Throws 1290, and what a missing privilege throws.
+/// Resolves the file name `written` in a statement to the path to open. Throws
+/// ER_OPTION_PREVENTS_STATEMENT (1290) if secure_file_priv does not allow it, and an access denied
+/// error if the account lacks the FILE privilege.
 std::string ServerFilePath(SessionContext& session, std::string_view written);
 
+/// Reads a file sequentially in chunks.
 class ServerFileReader {
  public:
-  /// Throws 1017 where there is none.
+  /// Opens the file. Throws ER_FILE_NOT_FOUND (1017) if it cannot be opened.
   explicit ServerFileReader(std::string path);
   ~ServerFileReader();
   ServerFileReader(const ServerFileReader&) = delete;
   ServerFileReader& operator=(const ServerFileReader&) = delete;
 
-  /// The next piece; empty at the end. Throws 1024.
+  /// Returns the next chunk, or an empty string at the end of the file. Throws ER_ERROR_ON_READ
+  /// (1024) if reading fails.
   std::string Next();
 
  private:
@@ -33,17 +42,20 @@ class ServerFileReader {
   int file_ = -1;
 };
 
-/// A file that is written once, from the beginning.
+/// Creates a new file and writes it sequentially. The destructor removes the file unless Finish()
+/// has closed it.
 class NewServerFile {
  public:
-  /// Throws 1086 with the name as written where it exists, 1004 where it cannot be made.
+  /// Creates the file. Throws ER_FILE_EXISTS_ERROR (1086), naming the file as `written` in the
+  /// statement, if it already exists. Throws ER_CANT_CREATE_FILE (1004) on other failures.
   NewServerFile(std::string path, std::string_view written);
   ~NewServerFile();
   NewServerFile(const NewServerFile&) = delete;
   NewServerFile& operator=(const NewServerFile&) = delete;
 
+  /// Appends `bytes` through a buffer. Throws ER_ERROR_ON_WRITE (1026) if writing fails.
   void Write(std::string_view bytes);
-  /// Throws 1026 where something could not be written. Without it the file is removed again.
+  /// Flushes the buffer and closes the file. Throws ER_ERROR_ON_WRITE (1026) if either step fails.
   void Finish();
 
  private:

@@ -1,13 +1,11 @@
-// Prepare once, execute many: the executor's face towards core/server.
+// The executor's interface to core/server: prepare a statement once, then execute it many times.
 //
-//   Prepare()  resolves and plans a parsed SELECT, INSERT, REPLACE, UPDATE, DELETE, DO, LOAD DATA
-//   or
-//              EXPLAIN of one. Tables are checked again at each execution by definition version
-//              (a stale plan re-prepares itself).
-//   Execute()  runs it inside the session's transaction, between BeginStatement and EndStatement,
-//              which the dispatcher calls. Throws SqlError.
+// Prepare() binds and plans a parsed SELECT, INSERT, REPLACE, UPDATE, DELETE, DO or LOAD DATA
+// statement, or an EXPLAIN of one. Every execution checks the versions of the definitions that the
+// plan depends on, and rebuilds a stale plan automatically.
 //
-// DDL and account statements: core/exec/ddl.h. SET, SHOW, USE, KILL, transactions: core/server.
+// DDL and account statements are in core/exec/ddl.h. SET, SHOW, USE, KILL and transaction control
+// statements are in core/server.
 #pragma once
 
 #include <memory>
@@ -30,45 +28,54 @@ struct Statement;
 
 namespace sixfold::exec {
 
+/// A statement with a cached plan. An instance is executed by one session at a time; use Share() to
+/// reuse the plan in another session.
 class PreparedStatement {
  public:
   virtual ~PreparedStatement() = default;
   virtual uint32_t parameter_count() const = 0;
-  /// Empty for statements without rows.
+  /// Returns the result columns, or an empty span if the statement has no result set.
   virtual std::span<const ResultColumn> columns() const = 0;
+  /// Executes the statement in the session's transaction and sends its rows to `sink`. The
+  /// dispatcher calls this between BeginStatement() and EndStatement(). Throws SqlError on failure.
   virtual StatementResult Execute(SessionContext& session, std::span<const Parameter> parameters,
                                   ResultSink& sink) = 0;
-  /// Throws what Execute() would for a privilege that the session lacks.
+  /// Throws the error that Execute() would throw if the session lacks a required privilege.
   virtual void RequirePrivileges(SessionContext& session) const = 0;
-  /// True while every table it uses still has the version it was planned for.
+  /// Returns true if every table, view and stored function that the plan uses still has the version
+  /// it was planned for.
   virtual bool IsCurrent(SessionContext& session) const = 0;
-  /// The temporary table was made after the plan: where the statement means a permanent one of the
-  /// same name, it goes on meaning that.
+  /// Makes IsCurrent() ignore a temporary table that was created after planning. A name that
+  /// referred to a permanent table then continues to do so, even though the temporary table hides
+  /// it.
   virtual void LookPast(TableId made) = 0;
-  /// The tables and views it uses, those under views too; good until it is planned anew.
+  /// Returns the tables and views that the statement uses, including those it uses through views.
+  /// The span is valid until the plan is rebuilt.
   virtual std::span<const txn::Transaction::NamedTable> tables() const = 0;
-  /// Database and name of each that it calls, those that views call too.
+  /// Returns the (database, name) pairs of the stored functions that the statement calls, directly
+  /// or through views.
   virtual std::vector<std::pair<std::string, std::string>> StoredFunctions() const = 0;
-  /// The plan as information_schema.OPTIMIZER_TRACE shows it: JSON.
+  /// Returns the plan as the JSON text shown in information_schema.OPTIMIZER_TRACE.
   virtual std::string Trace() const = 0;
-  /// Plans made so far: grows when an execution had to plan anew.
+  /// Returns the number of plans built so far, including the first.
   virtual uint32_t plans_made() const = 0;
-  /// Returns the approximate size of the current plan, for the bounds of caches.
+  /// Returns the approximate size of the current plan in bytes, for enforcing cache size limits.
   virtual size_t plan_bytes() const = 0;
-  /// Those made because a definition had changed.
+  /// Returns the number of times the plan was rebuilt because a definition had changed.
   virtual uint32_t outdated_plans() const = 0;
-  /// False: it is made of expressions alone, without queries and stored functions, and executes
-  /// outside of a transaction, too.
+  /// Returns false if the statement consists only of expressions, without queries or stored
+  /// functions. Such a statement can also be executed outside a transaction.
   virtual bool needs_transaction() const = 0;
-  /// Another statement over the same plan, for another session; as this one it needs tree and text.
-  /// Null where the plan is good for this session or this execution only. Thread-safe while nobody
-  /// executes this one.
+  /// Returns a new statement that shares this plan, for use by another session. The parse tree and
+  /// text must outlive it too. Returns null if the plan is valid only for this session or for one
+  /// execution. Thread-safe as long as this statement is not being executed.
   virtual std::unique_ptr<PreparedStatement> Share() const = 0;
 };
 
-/// `text` is the statement's source (expressions keep offsets into it); tree and text must outlive
-/// the result. Literals the digest turned into parameters bind like `?`.
-/// `types`: of the parameters, where they are known before the first execution.
+/// Binds and plans `tree`. `text` is the statement's source, which expressions refer to by offset.
+/// Both must outlive the result. Literals that the statement digest replaced with parameters are
+/// bound like `?`. `types` gives the parameter types if they are known before the first execution.
+/// Throws SqlError on failure.
 std::unique_ptr<PreparedStatement> Prepare(SessionContext& session, const sql::Statement& tree,
                                            std::string_view text,
                                            std::span<const types::DataType> types = {});

@@ -1,8 +1,12 @@
-// IN answered by running the subquery's probe (plan::SubqueryProbe) for the values of one row.
+// Evaluates IN (subquery) by index lookup: runs the subquery's probe (plan::SubqueryProbe) with the
+// operand values of one outer row.
 //
-// With one operand the result is true where a row is equal to it; else NULL where the subquery has
-// a NULL, or has any row while the operand is NULL; else false. Of several operands it is only
-// found out whether it is true: these are looked up where NULL is as good as false.
+// With a single operand, the result is true if a row of the subquery equals the operand. Otherwise
+// it is NULL if the subquery contains a NULL, or if the operand is NULL and the subquery is not
+// empty. In all other cases it is false.
+//
+// With several operands, a lookup cannot distinguish NULL from false. It is therefore used only
+// where the two are equivalent, as in a WHERE condition.
 #pragma once
 
 #include <memory>
@@ -14,21 +18,23 @@
 
 namespace sixfold::exec {
 
-/// Compares the pair by a bound comparison of two slots.
+/// Evaluates `compare`, a comparison that is bound to slots 0 and 1, on `left` and `right`.
 Value ComparePair(Expression* compare, const Value& left, const Value& right, EvalContext& context);
 
+/// The lookup state of one IN subquery during one execution.
 class SubqueryLookups {
  public:
-  /// `node` has a probe.
+  /// `node` must have a probe.
   SubqueryLookups(const SubqueryExpr& node, Execution& execution);
 
-  /// Whether In() may be called, and costs less so far than reading the whole subquery.
+  /// Returns true if In() is applicable and worth using: the subquery is correlated, or the lookups
+  /// so far have cost less than reading the whole subquery would.
   bool Pay() const;
-  /// For the context's row.
+  /// Evaluates the IN predicate for the current row of `context`. Returns true, false or NULL.
   Value In(EvalContext& context);
 
  private:
-  /// Whether the subquery has a row like `operands_`, NULL where they are NULL.
+  /// Returns true if the subquery has a row that equals `operands_`. Here NULL matches NULL.
   bool Finds(EvalContext& context);
   bool IsLikeOperands(const RowBatch& rows, uint32_t row, EvalContext& context);
   bool HasNull(EvalContext& context);
@@ -38,7 +44,7 @@ class SubqueryLookups {
   Execution& execution_;
   const bool is_correlated_;
   std::unique_ptr<Cursor> probe_, whole_;
-  std::vector<Value>& operands_;  // which the probe reads
+  std::vector<Value>& operands_;  // The values that the probe searches for.
   double cost_ = 0;
   std::optional<bool> has_null_, has_rows_;
 };

@@ -28,10 +28,10 @@ namespace {
 /// The result of the subquery for one set of outer values.
 struct SubqueryResult {
   bool known = false;
-  // Scalar: the row. EXISTS: exists.
+  // The result of EXISTS, and the row of a scalar subquery.
   bool exists = false;
   std::vector<Value> row;
-  // IN, ANY, ALL: all rows, hashed where possible (rows with a NULL apart).
+  // The rows of an IN, ANY or ALL subquery, with a hash index if they are hashable.
   std::unique_ptr<RowStore> rows;
   std::unique_ptr<HashIndex> index;
   bool has_null_row = false;
@@ -42,7 +42,7 @@ class SubqueryRun final : public RunState {
   SubqueryRun(const SubqueryExpr& node, Execution& execution)
       : node_(node), execution_(execution), cursor_(NewCursor(*node.query().root, execution)) {}
 
-  /// The result for the context's row: remembered, or computed now.
+  /// Returns the result for the current outer row, from the cache if possible.
   SubqueryResult& Result(EvalContext& context) {
     const BoundQuery& query = node_.query();
     if (query.volatile_result) {
@@ -57,7 +57,8 @@ class SubqueryRun final : public RunState {
     return Correlated(context);
   }
 
-  /// IN by look-ups, for as long as they cost less than reading all rows. Nothing: not so.
+  /// Evaluates IN by index lookup while that is cheaper than reading all rows. Returns nullopt if
+  /// the caller must use Result() instead.
   std::optional<Value> LookUp(EvalContext& context) {
     if (node_.probe().root == nullptr || single_.known) return std::nullopt;
     if (!lookups_) lookups_.emplace(node_, execution_);
@@ -90,7 +91,8 @@ class SubqueryRun final : public RunState {
     return at->second;
   }
 
-  /// All outer rows at once, when that costs less than what single runs have cost so far.
+  /// Counts one more run, and returns true if the runs so far have cost more than computing the
+  /// results for all outer rows at once would.
   bool BatchPays() {
     const plan::SubqueryBatch& batch = node_.batch();
     if (batch.query == nullptr || ++runs_ < kSingleRunsMin) return false;
@@ -114,7 +116,7 @@ class SubqueryRun final : public RunState {
       scratch.Reset();
       const types::ConversionContext conversion = execution_.Conversion(&scratch);
       for (uint32_t r = 0; r < rows->rows(); r++) {
-        bool matches = true;  // NULL equals nothing
+        bool matches = true;  // A NULL key matches no outer row.
         row[0] = rows->at(0, r);
         for (uint32_t k = 0; k < keys; k++) {
           matches = matches && !rows->at(k + 1, r).is_null();
@@ -141,7 +143,8 @@ class SubqueryRun final : public RunState {
     const uint32_t found =
         matches ? batch_index_->Find(key.data(), batch_index_->Hash(key.data())) : HashIndex::kNone;
     if (found == HashIndex::kNone) {
-      if (!single_.known) Compute(context, &single_);  // over no rows: alike for all of them
+      // The result over no rows is the same for every unmatched outer row.
+      if (!single_.known) Compute(context, &single_);
       return single_;
     }
     volatile_.exists = true;
@@ -150,7 +153,7 @@ class SubqueryRun final : public RunState {
   }
 
   void AppendKey(EvalContext& context, const OuterReference& reference) {
-    // The query's blocks are one level below the row that is current here.
+    // The subquery's blocks are nested one level deeper than the current row.
     const EvalContext* row = &context;
     for (uint32_t level = node_.query().level - 1; level > reference.level; level--)
       row = row->outer;
@@ -172,7 +175,7 @@ class SubqueryRun final : public RunState {
 
   void Compute(EvalContext& context, SubqueryResult* result) {
     RequireStack();
-    EvalContext outer = context;  // stays while the cursor runs
+    EvalContext outer = context;  // Must remain valid while the cursor runs.
     cursor_->Open(&outer);
     switch (node_.kind()) {
       case plan::SubqueryKind::kExists:
@@ -199,7 +202,8 @@ class SubqueryRun final : public RunState {
     if (cursor_->Next() != nullptr) RefuseRows(result);
   }
 
-  /// More than one row: NULL and a warning under IGNORE.
+  /// Handles a scalar subquery that returned several rows. Throws ER_SUBQUERY_NO_1_ROW (1242) or,
+  /// under IGNORE, adds a warning and sets the result to NULL.
   void RefuseRows(SubqueryResult* result) {
     if (!execution_.ignores_errors) throw MakeError(ErrorCode::kSubqueryNo1Row);
     execution_.session().diagnostics().Warn(ErrorCode::kSubqueryNo1Row);
@@ -254,7 +258,7 @@ class SubqueryRun final : public RunState {
   std::string key_;
   Arena arena_;
   uint64_t runs_ = 0;
-  std::unique_ptr<RowStore> batch_rows_;  // null: single runs
+  std::unique_ptr<RowStore> batch_rows_;  // Null while the subquery runs once per outer row.
   std::unique_ptr<HashIndex> batch_index_;
   std::optional<SubqueryLookups> lookups_;
 };

@@ -1,9 +1,11 @@
-// Running the subqueries of expressions.
+// Executes the subqueries in expressions.
 //
-// One that refers to no outer row runs once per execution and keeps its result. A correlated one
-// runs for each outer row, but remembers results by the values of the outer columns it uses, up to
-// a bound. IN keeps a hash table of the rows when the operands compare as values of one type,
-// unless few rows ask and an index answers them (subquery_lookups.h).
+// An uncorrelated subquery runs once per execution, and its result is cached. A correlated subquery
+// runs for each outer row, but a bounded cache stores its results by the values of the outer
+// columns that it uses.
+//
+// IN builds a hash table of the subquery's rows if both sides can be compared as one type. If there
+// are few outer rows and a suitable index, it uses index lookups instead (see subquery_lookups.h).
 #pragma once
 
 #include <vector>
@@ -13,10 +15,11 @@
 
 namespace sixfold::exec {
 
-/// Has no state of its own: results are kept in the execution.
+/// Returns the shared subquery runner. It is stateless; results are cached in the Execution.
 plan::SubqueryRunner& Subqueries();
 
-/// IN: the values of the subquery's only column, and the type they are kept in.
+/// Returns the values of a single-column IN subquery, and sets `*type` to the type in which they
+/// are stored.
 std::vector<types::Value> InValues(const SubqueryExpr& node, EvalContext& context,
                                    types::DataType* type);
 

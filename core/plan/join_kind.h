@@ -1,7 +1,9 @@
-// JoinKind: which rows a join gives.
+// Defines JoinKind, which specifies the rows that a join returns.
 //
-// kLeft: a left row without match comes out once with NULLs. kSemi, kAnti: left rows only, those
-// with a match and those without.
+// - kInner returns every matching pair of rows.
+// - kLeft also returns each left row that has no match, once, with NULL in the right columns.
+// - kSemi returns the left rows that have a match.
+// - kAnti returns the left rows that have no match.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// What the planner is told of a statement's parameters, and of the rows they lead to.
+// Defines the information about a statement's parameters that is available to the planner: their
+// types, and a way to estimate how many rows their current values select.
 #pragma once
 
 #include <optional>
@@ -14,19 +15,22 @@ namespace sixfold::plan {
 
 struct AccessPath;
 
-/// Looks into an index while a statement is planned (MySQL's "index dives").
+/// Estimates row counts by reading an index while a statement is planned. MySQL calls this an
+/// "index dive".
 class RangeCounter {
  public:
   virtual ~RangeCounter() = default;
-  /// About how many rows the path reads with the parameters' present values. Its bounds are
-  /// constants. Nothing where they, or the table, cannot tell.
+  /// Returns the approximate number of rows that `path` reads with the current parameter values.
+  /// The bounds of `path` must be constants. Returns nullopt if the bounds or the table allow no
+  /// estimate.
   virtual std::optional<double> Rows(const catalog::TableDef& table, const AccessPath& path,
                                      uint32_t constant_count) const = 0;
 };
 
+/// The parameter information that is passed to the binder.
 struct KnownParameters {
-  std::span<const types::DataType> types;  // of the first ones
-  const RangeCounter* counter = nullptr;   // null: rows are guessed
+  std::span<const types::DataType> types;  // The types of the first parameters.
+  const RangeCounter* counter = nullptr;   // If null, row counts come from the cost model.
 };
 
 }  // namespace sixfold::plan

@@ -1,11 +1,11 @@
-// The flags of the variable optimizer_switch that change plans.
+// Reads the flags of the optimizer_switch system variable that affect plans.
 #pragma once
 
 namespace sixfold::plan {
 
 class SessionContext;
 
-/// derived_condition_pushdown
+/// Returns true unless the session has turned off the derived_condition_pushdown flag.
 bool PushesConditionsDown(SessionContext& session);
 
 }  // namespace sixfold::plan

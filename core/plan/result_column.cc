@@ -9,15 +9,15 @@ namespace {
 using types::DataType;
 using types::TypeId;
 
-/// INT where all the characters that an integer can have fit, as MySQL counts them.
+/// Sets the type to INT if its display length is at most `longest_int`, and otherwise to BIGINT.
 void FitInteger(DataType* type, uint32_t longest_int) {
   type->id = type->length <= longest_int ? TypeId::kInt : TypeId::kBigInt;
   type->length = 0;
   type->zerofill = false;
 }
 
-/// Texts that a function gives: CHAR and labels become VARCHAR, and what is long has a column
-/// apart.
+/// Adjusts the string type of a computed value: CHAR, ENUM and SET become VARCHAR, and long strings
+/// become TEXT or BLOB.
 void FitText(DataType* type) {
   constexpr uint32_t kLongestVarchar = 512, kLongestText = 65535;
   if (type->id == TypeId::kEnum || type->id == TypeId::kSet) {
@@ -38,7 +38,7 @@ void FitText(DataType* type) {
   }
 }
 
-/// Of a subquery's TEXT the bytes are counted, not the characters.
+/// Adjusts the TEXT or BLOB type of a subquery, whose length counts bytes rather than characters.
 void FitSubquery(DataType* type) {
   if (type->id == TypeId::kTinyText) type->id = TypeId::kVarchar;
   if (type->id == TypeId::kTinyBlob) type->id = TypeId::kVarbinary;
@@ -52,7 +52,7 @@ types::DataType TypeToStore(const ResultColumn& column) {
   constexpr uint32_t kLongestKeptInt = 9, kLongestInt = 11;
   DataType type = column.type;
   if (column.source == ColumnSource::kStored) return type;
-  if (type.IsTemporal()) {  // the length and collation are those of its text
+  if (type.IsTemporal()) {  // Clear the length and collation, which describe its string form.
     type.length = 0;
     type.collation = nullptr;
   }

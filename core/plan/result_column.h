@@ -1,4 +1,4 @@
-// ResultColumn: what a client is told of a column of a result.
+// Defines ResultColumn, the metadata that a client receives for a column of a result set.
 #pragma once
 
 #include <string>
@@ -7,35 +7,39 @@
 
 namespace sixfold::plan {
 
-/// What the values of a result's column come from: MySQL describes them, and makes columns of a new
-/// table or view for them, each in its own way.
+/// The origin of the values of a result column. MySQL has different rules for each origin, both for
+/// the metadata that it sends and for the column type that it chooses for a new table or view.
 enum class ColumnSource : uint8_t {
-  kStored,  // a column of a table, a view or a derived table, or the rows of a set operation
+  kStored,  // A column of a table, view, derived table or set operation.
   kLiteral,
   kFunction,
-  kIfNull,    // IFNULL, whose integers keep their type
-  kSubquery,  // a scalar one with tables
+  kIfNull,    // A call of IFNULL, which preserves integer types.
+  kSubquery,  // A scalar subquery that reads tables.
   kAggregate,
   kWindow,
 };
 
+/// The metadata of one column of a result set.
 struct ResultColumn {
-  std::string schema, table, original_table;  // table: the alias
-  std::string name, original_name;            // name: the alias or the expression's source text
-  // Where it is read through a view or a derived table, clients are told these as the originals.
+  std::string schema, table, original_table;  // `table` is the alias.
+  /// `name` is the alias, or else the source text of the expression.
+  std::string name, original_name;
+  // If the column is read through a view or derived table, these are sent to the client in place of
+  // `original_table` and `original_name`.
   std::string view, name_in_from;
   types::DataType type;
   ColumnSource source = ColumnSource::kFunction;
-  bool was_kept = false;  // in a temporary table of the query, whose column describes the values
+  /// True if the values pass through an internal temporary table, whose column then describes them.
+  bool was_kept = false;
   bool primary_key = false, unique_key = false, multiple_key = false, auto_increment = false,
-       no_default = false, set_to_now = false;  // a TIMESTAMP with DEFAULT or ON UPDATE
-  bool now_on_update = false;                   // one with ON UPDATE
+       no_default = false, set_to_now = false;  // A TIMESTAMP with DEFAULT or ON UPDATE.
+  bool now_on_update = false;                   // A TIMESTAMP with ON UPDATE.
 
-  /// A table's column, be the table a temporary one of the query.
+  /// Returns true if this is a column of a table, which may be an internal temporary table.
   bool IsOfTable() const { return source == ColumnSource::kStored || was_kept; }
 };
 
-/// The type of a table's or view's column that holds these values.
+/// Returns the type that a new table or view uses for a column that holds the values of `column`.
 types::DataType TypeToStore(const ResultColumn& column);
 
 }  // namespace sixfold::plan

@@ -1,6 +1,8 @@
-// StoredPrograms: how expressions reach stored functions. The binder asks for a function's
-// signature, an evaluation calls it. core/server/programs implements it for a session; where a
-// SessionContext has none, there are no stored functions.
+// Defines StoredPrograms, the interface through which statements call stored functions and
+// triggers. The binder looks up a function's signature, and evaluation calls the function.
+//
+// core/server/programs implements the interface for a session. If a SessionContext does not provide
+// it, no stored functions are available.
 #pragma once
 
 #include <memory>
@@ -25,52 +27,60 @@ namespace sixfold::plan {
 
 struct Parameter;
 
-/// What binding a call needs to know. Immutable.
+/// The information about a stored function that is needed to bind a call. It does not change after
+/// binding.
 struct StoredFunction {
   std::string schema;
   std::string name;
-  uint64_t version = 0;  // of its definition: part of what a plan depends on; 0: the server's own
+  /// The version of the definition, on which the plan depends. It is 0 for a built-in routine.
+  uint64_t version = 0;
   types::DataType returns;
   std::vector<types::DataType> parameters;
   bool deterministic = false;
-  std::string called_as;  // the text of the call, for messages about its result
-  /// The view that calls it, whose definer is its invoker; null: the session is.
+  std::string called_as;  // The source text of the call, for messages about its result.
+  /// The view that contains the call. Its definer is the invoker of the function. If null, the
+  /// session's account is the invoker.
   catalog::ViewPtr called_by;
 };
 
-/// The triggers of a table while one statement changes its rows. Rows are full rows in definition
-/// order.
+/// Runs the triggers of a table while one statement modifies its rows. Every row that is passed in
+/// has all columns, in definition order.
 class RowTriggers {
  public:
   virtual ~RowTriggers() = default;
 
   virtual bool Has(catalog::TriggerTime time, catalog::TriggerEvent event) const = 0;
-  /// A BEFORE trigger of the event gives the column a value: it need not have one before.
+  /// Returns true if a BEFORE trigger for `event` assigns to `column`. The statement then does not
+  /// have to supply a value for that column.
   virtual bool Sets(catalog::TriggerEvent event, uint32_t column) const = 0;
-  /// Runs those of this time and event for one row; INSERT has no old row, DELETE no new one.
-  /// BEFORE triggers may change `new_row`, with values in the arena. Throws what they raise.
+  /// Runs the triggers for `time` and `event` on one row. INSERT has no old row, and DELETE has no
+  /// new row. BEFORE triggers may modify `new_row`, and allocate the new values in `arena`. Throws
+  /// any error that a trigger raises.
   virtual void Run(catalog::TriggerTime time, catalog::TriggerEvent event,
                    std::span<const types::Value> old_row, std::span<types::Value> new_row,
                    Arena* arena) = 0;
 };
 
+/// Gives the statements of a session access to stored functions and triggers.
 class StoredPrograms {
  public:
   virtual ~StoredPrograms() = default;
 
-  /// For a table that has some; it outlives them.
+  /// Returns the triggers of `table`, which must have at least one and must outlive the result.
   virtual std::unique_ptr<RowTriggers> OpenTriggers(const catalog::TableDef& table) = 0;
 
-  /// Null: there is none. An empty schema is the current database. Throws 1370 for one the account
-  /// may not execute. Inside a statement.
+  /// Returns the stored function, or null if it does not exist. An empty `schema` means the current
+  /// database. Throws ER_PROCACCESS_DENIED_ERROR (1370) if the account may not execute the
+  /// function. Must be called within a statement.
   virtual std::shared_ptr<StoredFunction> FindFunction(std::string_view schema,
                                                        std::string_view name) = 0;
-  /// For each run of a plan that calls it; throws 1370.
+  /// Throws ER_PROCACCESS_DENIED_ERROR (1370) if the account may not execute the function. This is
+  /// checked on every execution of a plan that calls the function.
   virtual void RequireExecutable(std::string_view schema, std::string_view function) = 0;
-  /// For ALTER and DROP ROUTINE; throws 1370.
+  /// Throws ER_PROCACCESS_DENIED_ERROR (1370) if the account may not alter or drop the routine.
   virtual void RequireAlterable(const catalog::RoutineDef& routine) = 0;
-  /// Runs the function inside the open statement's transaction. The result has the type
-  /// `function.returns`; its bytes are in the arena.
+  /// Runs the function in the transaction of the current statement and returns its result. The
+  /// result has the type `function.returns`, and its bytes are allocated in `arena`.
   virtual types::Value CallFunction(const StoredFunction& function,
                                     std::span<const Parameter> arguments, Arena* arena) = 0;
 };

@@ -1,5 +1,6 @@
-// Tables whose rows are made when asked for: information_schema, performance_schema, parts of
-// mysql. core/server fills the registry; the executor scans them like any other table (no indexes).
+// Defines virtual tables, whose rows are generated on demand: those of information_schema and
+// performance_schema, and some of the mysql schema. core/server fills the registry. The executor
+// scans a virtual table like any other table, except that it has no indexes.
 #pragma once
 
 #include <functional>
@@ -15,39 +16,44 @@ namespace sixfold::plan {
 
 class SessionContext;
 
-/// Values the planner found for columns in WHERE col = constant: a filler may use them to do less
-/// (schema and table name), the executor filters again anyway.
+/// A value that the planner found for a column in a condition `WHERE column = constant`. Fill() may
+/// use it to generate fewer rows, for example for one schema or table only. The executor still
+/// applies the condition.
 struct VirtualScanHint {
   uint32_t column;
   std::string_view text;
 };
 
-/// Receives one full row in definition order; the values are copied.
+/// Receives one row with all columns in definition order, and copies the values.
 using RowReceiver = std::function<void(std::span<const types::Value>)>;
 
+/// A table whose rows are generated each time that it is scanned.
 class VirtualTable {
  public:
   virtual ~VirtualTable() = default;
   virtual const catalog::TablePtr& definition() const = 0;
-  /// Whether MySQL has a view here, over tables of its dictionary.
+  /// Returns true if MySQL implements this table as a view over its data dictionary.
   virtual bool is_view() const = 0;
-  /// `read`: the ordinals of the columns that are looked at; what the others hold does not matter.
+  /// Generates the rows and passes each to `receive`. `read` lists the ordinals of the columns that
+  /// the statement uses. The other columns may hold any value.
   virtual void Fill(SessionContext& session, std::span<const VirtualScanHint> hints,
                     std::span<const uint32_t> read, const RowReceiver& receive) const = 0;
 };
 
+/// The registry of virtual tables and built-in views.
 class VirtualTables {
  public:
   virtual ~VirtualTables() = default;
-  /// Null: none. Schema and table names compare case-insensitively here, as information_schema's
-  /// do.
+  /// Returns the virtual table, or null if there is none. Schema and table names are compared
+  /// case-insensitively, as they are for information_schema.
   virtual const VirtualTable* Find(std::string_view schema, std::string_view table) const = 0;
   virtual std::vector<const VirtualTable*> List(std::string_view schema) const = 0;
-  /// Views that come with the server (sys); their version is 0. Null: none.
+  /// Returns a built-in view, such as one of the sys schema, or null if there is none. Built-in
+  /// views have version 0.
   virtual catalog::ViewPtr FindView(std::string_view schema, std::string_view view) const = 0;
   virtual std::vector<catalog::ViewPtr> ListViews(std::string_view schema) const = 0;
 
-  /// A table or a view has this name.
+  /// Returns true if a virtual table or built-in view has this name.
   bool Has(std::string_view schema, std::string_view name) const {
     return Find(schema, name) != nullptr || FindView(schema, name) != nullptr;
   }

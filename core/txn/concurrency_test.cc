@@ -1,4 +1,5 @@
-// Transactions of several threads at once, over the real read path of a volume in one process.
+// Tests concurrent transactions on several threads, using the real read path of an in-process
+// volume.
 #include <atomic>
 #include <thread>
 
@@ -128,7 +129,7 @@ TEST_F(ConcurrencyTest, TheBankKeepsItsSum) {
       }
     });
   }
-  // On until enough transfers were seen, however the threads are scheduled.
+  // Continue until enough transfers have committed, regardless of how the threads are scheduled.
   for (int round = 0; round < 150 || transfers < 20; ++round) {
     auto t = Begin();
     int rows = 0;
@@ -152,7 +153,7 @@ TEST_F(ConcurrencyTest, TheBankKeepsItsSum) {
   EXPECT_EQ(manager_->locks().held_locks(), 0u);
 }
 
-// Threads insert the same unique ids; each id must be there once, made by whoever was told so.
+// Several threads insert the same ids. Exactly one insert of each id must succeed.
 TEST_F(ConcurrencyTest, OneInsertOfAnIdWins) {
   constexpr int kIds = 200;
   std::atomic<int> won{0};
@@ -181,7 +182,7 @@ TEST_F(ConcurrencyTest, OneInsertOfAnIdWins) {
   EXPECT_EQ(rows, kAccounts + kIds);
 }
 
-// A locking scan, once done, has the range for itself: counting again gives the same.
+// A locking scan keeps other transactions out of its range, so a second scan counts the same rows.
 TEST_F(ConcurrencyTest, NoPhantomsInALockedRange) {
   std::atomic<bool> stop{false};
   std::vector<std::thread> threads;

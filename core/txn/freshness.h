@@ -1,7 +1,11 @@
-// Freshness: how new a view must be to show what was last committed to a key. A hash table of LSNs
-// written before a transaction gives its locks back and read after a lock was got: a view not older
-// than the key's slot shows the row the previous holder left. Slots are shared by chance, which
-// costs a needless renewal and nothing else.
+// Freshness tracks the LSN that a view needs in order to show the last commit to a key. It is a
+// hash table of LSNs. A committing transaction updates the slots of its keys before it releases its
+// locks, and another transaction reads a key's slot after it has acquired the lock. A view at or
+// above the slot's LSN shows the row that the previous lock holder committed.
+//
+// Different keys may share a slot. A collision only causes an unnecessary renewal of the view.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <array>
@@ -20,16 +24,19 @@ class Freshness {
  public:
   static constexpr size_t kSlots = 1 << 16;
 
+  /// Returns the slot that `key` hashes to.
   static uint32_t SlotOf(std::string_view key) {
     return static_cast<uint32_t>(Checksum64(key) & (kSlots - 1));
   }
 
+  /// Records that a key in `slot` was changed by a commit at `lsn`.
   void Note(uint32_t slot, Lsn lsn) {
     DCHECK(slot < kSlots);
     Raise((*slots_)[slot], lsn);
   }
-  /// Everything may have changed up to here.
+  /// Records that any key may have been changed at or below `lsn`.
   void NoteAll(Lsn lsn) { Raise(floor_, lsn); }
+  /// Returns the lowest LSN at which a view shows all recorded changes to the keys in `slot`.
   Lsn Needed(uint32_t slot) const {
     DCHECK(slot < kSlots);
     const uint64_t slot_lsn = (*slots_)[slot].load(std::memory_order_acquire);

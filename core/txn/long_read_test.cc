@@ -1,5 +1,5 @@
-// How long a transaction's reads of the maps last: statements of any length see their snapshot, or
-// the latest rows, while what they read is let go of in between.
+// Tests that long statements release their LMDB read transactions periodically, and still see their
+// snapshot (or, for locking reads, the latest rows).
 #include <atomic>
 #include <chrono>
 #include <set>
@@ -17,7 +17,7 @@ class SteppedClock final : public Clock {
   uint64_t MonotonicNanos() const override { return now_ns_ += tick_ns_; }
   int64_t WallMicros() const override { return 0; }
   void Step(uint64_t ms) { now_ns_ += ms * 1'000'000; }
-  /// Each look at it takes so long.
+  /// Makes every read of the clock advance it by `ms`.
   void set_tick_ms(uint64_t ms) { tick_ns_ = ms * 1'000'000; }
 
  private:
@@ -72,8 +72,9 @@ class LongReadTest : public testing::Test {
     return transaction;
   }
 
-  /// Overwrites every row but `but`, moves that to the base and lets time pass: what was read
-  /// before lies in pages that are used again. Drains do not wait a second here as a daemon's do.
+  /// Overwrites every row except `but`, checkpoints the changes and advances the clock, so that the
+  /// pages that were read before are reused. Unlike the storage daemon, this volume does not wait a
+  /// second before it checkpoints a change.
   void ChangeAll(uint64_t step_ms = kLongMs, int but = -1) {
     for (int round = 0; round < 2; ++round) {
       auto t = Begin();
@@ -120,13 +121,13 @@ class LongReadTest : public testing::Test {
     }
   }
 
-  /// The statement is old enough to have registered its snapshot.
+  /// Advances the clock until the statement is old enough to register its snapshot.
   void LiveLong(Transaction& t) {
     clock_.Step(kLongMs);
     t.EndOldReads();
   }
 
-  /// One scan of all rows, other transactions changing them between any two batches.
+  /// Scans all rows while other transactions change them between every two batches.
   void ScanWhileAllChanges(Isolation isolation, uint32_t index, bool backward) {
     auto t = Begin(isolation);
     auto reader = t->NewReader(table_);
@@ -198,8 +199,8 @@ TEST_F(LongReadTest, AShortScanIsNotDisturbed) {
   CheckOriginal(batch, 16, 1);
 }
 
-// Drains do not wait for statements that have not registered: one that comes too late to do so
-// reads on in what it has.
+// Checkpoints do not wait for unregistered snapshots. A statement that tries to register too late
+// keeps its view open and continues to read from it.
 TEST_F(LongReadTest, ASnapshotThatCameTooLateIsReadToItsEnd) {
   auto t = Begin(Isolation::kReadCommitted);
   auto reader = t->NewReader(table_);
@@ -230,7 +231,7 @@ TEST_F(LongReadTest, ALockingScanLetsGoToo) {
     EXPECT_EQ(volume_->StaleReads(), 0u);
     CheckOriginal(batch, i, 1);
     batch.Reset();
-    auto other = Begin();  // something that is not locked
+    auto other = Begin();  // commits a change to an unlocked key
     catalog::SchemaDef schema;
     schema.name = "s" + std::to_string(i);
     schema.collation = &types::kUtf8mb4Collation;
@@ -242,7 +243,8 @@ TEST_F(LongReadTest, ALockingScanLetsGoToo) {
   EXPECT_FALSE(reader->Next(&batch));
 }
 
-// A transaction that thinks for long reads its latest view anew, wherever drains have gone.
+// After a long idle period, a transaction reopens its latest view, however far checkpoints have
+// advanced.
 TEST_F(LongReadTest, TheLatestViewOutlivesDrains) {
   auto t = Begin();
   auto reader = t->NewReader(table_);

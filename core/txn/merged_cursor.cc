@@ -8,7 +8,8 @@
 namespace sixfold::txn {
 
 void ThrowStorageError(const Status& status) {
-  // 1105's text is the message itself: which file of which copy failed matters to the operator.
+  // Pass the full status to the client, because the operator needs to know which file of which copy
+  // failed.
   throw SqlError(ErrorCode::kUnknownError, "HY000", "storage: " + ToString(status));
 }
 
@@ -17,7 +18,7 @@ void MustRead(const Status& status) {
   if (!status.ok()) ThrowStorageError(status);
 }
 
-/// A bound that is longer than any key is asked for by a short one between the same keys.
+/// Replaces a bound that is longer than any key with a shorter one that selects the same keys.
 std::string ShortBound(std::string_view bound) {
   return bound.size() > kMaxKeyBytes ? PrefixEnd(bound.substr(0, kMaxKeyBytes))
                                      : std::string(bound);

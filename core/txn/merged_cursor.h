@@ -1,8 +1,9 @@
-// MergedCursor: the rows of a ReadView with a transaction's own changes laid over them, in key
-// order, inside [begin, end). Keys and values are views into the map or the write set; they live
-// until the ReadView moves on or is released. After that, Seek again.
+// MergedCursor iterates over the rows of a ReadView in the key range [begin, end), with a
+// transaction's uncommitted changes applied on top. Keys and values point into the memory map or
+// the write set. They are valid until the ReadView is renewed or released; after that, the caller
+// must seek again.
 //
-// Storage errors are thrown as SqlError (ThrowStorageError).
+// Storage errors are thrown as SqlError (see ThrowStorageError()).
 #pragma once
 
 #include <memory>
@@ -14,17 +15,20 @@
 
 namespace sixfold::txn {
 
-/// Turns what the volume says into the error the client sees.
+/// Throws a storage error as ER_UNKNOWN_ERROR (1105), with `status` in the message.
 [[noreturn]] void ThrowStorageError(const Status& status);
 
 class MergedCursor {
  public:
-  /// `changes` may be null. Versions of statements before `statement_limit` are seen.
+  /// Creates an unpositioned cursor. It sees the changes of statements numbered below
+  /// `statement_limit`. `changes` may be null, and an empty `end` means no upper bound.
   MergedCursor(storage::ReadView& view, const WriteSet* changes, uint32_t statement_limit,
                std::string_view begin, std::string_view end);
 
+  /// Moves to the first row with key >= `target`.
   void SeekForward(std::string_view target);
-  /// To the last row with key < target; "" means the end.
+  /// Moves to the last row with key < `target`, or to the last row of the range if `target` is
+  /// empty.
   void SeekBackward(std::string_view target);
   void Next();
   void Prev();
@@ -32,7 +36,7 @@ class MergedCursor {
   bool Valid() const { return valid_; }
   std::string_view key() const { return from_changes_ ? entry_->key : base_->row().key; }
   std::string_view value() const { return value_; }
-  /// True where the row is the transaction's own and not yet committed.
+  /// Returns true if the current row is an uncommitted change of the transaction.
   bool from_changes() const { return from_changes_; }
 
  private:
@@ -54,7 +58,9 @@ class MergedCursor {
   std::string_view value_;
 };
 
-/// One key as a transaction sees it. False: no row.
+/// Looks up `key` with `changes` (which may be null) applied on top of `view`, and sets `*value`.
+/// Sees the changes of statements numbered below `statement_limit`. Returns false if there is no
+/// such row.
 bool MergedGet(storage::ReadView& view, const WriteSet* changes, uint32_t statement_limit,
                std::string_view key, std::string_view* value);
 

@@ -1,18 +1,23 @@
-// Transactions of one session over the volume.
+// Defines the Transaction interface, through which a session reads and changes the volume.
 //
-// TransactionManager  one per compute process: transaction ids, the lock table, the catalog cache,
-//                     sequences. Thread-safe.
-// Transaction         one at a time per session; one thread at a time. Gathers mutations in a write
-//                     set, takes locks on the way, commits as one record.
+// A session has at most one Transaction at a time, and only one thread at a time may use it. The
+// transaction collects its mutations in a write set, takes locks as it goes, and commits everything
+// as one log record. State that transactions share is in the TransactionManager, of which each
+// compute process has one.
 //
-// Statement bracket: BeginStatement() … then EndStatement() (keeps its changes) or
-// RollbackStatement() (undoes them to the mark; locks stay). Write-set entries carry the
-// statement's number: a scan sees entries of earlier statements only (no Halloween problem); unique
-// and foreign-key checks see all.
+// Each statement runs between BeginStatement() and either EndStatement(), which keeps its changes,
+// or RollbackStatement(), which undoes them but keeps its locks. Every change carries the number of
+// its statement. A scan sees only the changes of earlier statements, which avoids the Halloween
+// problem. Unique and foreign key checks see all changes.
 //
-// Errors are thrown as SqlError: 1205 lock wait timeout, 1213 deadlock (the transaction is already
-// rolled back), 1317 interrupted, 1290 read-only instance, 1836 no write quorum, 1412 definition
-// changed.
+// Errors are thrown as SqlError:
+//
+//   ER_LOCK_WAIT_TIMEOUT (1205)           a lock wait timed out
+//   ER_LOCK_DEADLOCK (1213)               deadlock; the transaction is already rolled back
+//   ER_QUERY_INTERRUPTED (1317)           the statement was killed
+//   ER_OPTION_PREVENTS_STATEMENT (1290)   the instance is read-only
+//   ER_READ_ONLY_MODE (1836)              the volume has no write quorum
+//   ER_TABLE_DEF_CHANGED (1412)           a table's definition changed after it was looked up
 #pragma once
 
 #include <atomic>
@@ -36,18 +41,19 @@ class Value;
 
 namespace sixfold::txn {
 
-class CatalogView;    // core/txn/catalog/catalog_view.h: definitions as this statement sees them
-class CatalogWriter;  // core/txn/catalog/catalog_writer.h: DDL's way to change them
-class TableReader;    // core/txn/table/table_reader.h: scans and point reads as rows
-class TableWriter;    // core/txn/table/table_writer.h: insert, update, delete with all keys
+class CatalogView;    // core/txn/catalog/catalog_view.h
+class CatalogWriter;  // core/txn/catalog/catalog_writer.h
+class TableReader;    // core/txn/table/table_reader.h
+class TableWriter;    // core/txn/table/table_writer.h
 class LockTable;
-class DefinitionHold;  // core/txn/lock/definition_hold.h: a definition kept beyond the transaction
+class DefinitionHold;  // core/txn/lock/definition_hold.h
 class TableLocks;
-class TemporaryTables;  // core/txn/table/temporary_tables.h: the session's own
+class TemporaryTables;  // core/txn/table/temporary_tables.h
 class WordIndex;
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };
-/// The intention modes are for tables: rows of them are locked one by one, shared or exclusively.
+/// The mode of a lock. An intention mode on a table declares that the owner locks individual rows
+/// of that table in shared or exclusive mode.
 enum class LockMode : uint8_t {
   kNone,
   kIntendShared,
@@ -55,9 +61,10 @@ enum class LockMode : uint8_t {
   kShared,
   kExclusive,
 };
+/// The behaviour of a lock request that conflicts: wait, NOWAIT or SKIP LOCKED.
 enum class LockWait : uint8_t { kWait, kNoWait, kSkipLocked };
 
-/// What a session waits for, as the process list tells.
+/// The reason why a session is waiting, as shown in the process list.
 enum class WaitFor : uint8_t {
   kNothing,
   kRow,
@@ -66,21 +73,21 @@ enum class WaitFor : uint8_t {
   kFunctionMetadata,
   kProcedureMetadata,
   kBackupLock,
-  kGlobalReadLock,  // FLUSH TABLES WITH READ LOCK, or changes because of it
-  kCommitLock,      // the same for commits
-  kUserLock,        // GET_LOCK
+  kGlobalReadLock,  // FLUSH TABLES WITH READ LOCK and data changes wait for each other.
+  kCommitLock,      // FLUSH TABLES WITH READ LOCK and commits wait for each other.
+  kUserLock,        // GET_LOCK().
   kSleep,
-  kCommit,  // to be durable
+  kCommit,  // A commit waits to become durable.
 };
 
-/// What the statements of a session do, for who wants to know which are slow, and why.
+/// Counts the work that statements do, for status variables and for the diagnosis of slow queries.
 struct StatementWork {
   uint64_t rows_examined = 0;
-  uint64_t rows_inserted = 0, rows_updated = 0, rows_deleted = 0;  // by foreign keys, too
+  uint64_t rows_inserted = 0, rows_updated = 0, rows_deleted = 0;  // Includes foreign key actions.
   uint64_t lock_wait_us = 0;
-  bool scanned_whole_index = false;  // some table was read from end to end
+  bool scanned_whole_index = false;  // True if a table or index was scanned from end to end.
   uint64_t sorts = 0, sorted_rows = 0, sorts_on_disk = 0;
-  /// Rows kept aside: of groups, of DISTINCT, of derived tables.
+  /// Internal temporary tables, used for GROUP BY, DISTINCT and derived tables.
   uint64_t internal_tables = 0, internal_tables_on_disk = 0;
   uint64_t temporary_files = 0;
   /// Index lookups, and those among them that start at the first or the last entry of an index.
@@ -94,155 +101,194 @@ struct StatementWork {
   void Add(const StatementWork& other);
 };
 
-struct TableUse;
+struct TableUse;  // core/txn/stats/table_uses.h
 
+/// Configures a transaction. The session owns the objects that the raw pointers refer to.
 struct TransactionOptions {
   ConnectionId connection;
   Isolation isolation = Isolation::kRepeatableRead;
   bool read_only = false;
-  /// Only one statement runs in it and it commits right after that: EndStatement() then leaves out
-  /// what only matters if the client may think in between.
+  /// True if the transaction runs one statement and commits immediately. EndStatement() then skips
+  /// the work that is only needed if the client can be idle between statements.
   bool autocommit = false;
   uint64_t lock_wait_timeout_ms = 50'000;
   uint64_t metadata_wait_timeout_ms = 50'000;
-  /// Set by KILL and by shutdown; checked at every wait and between batches. May be null.
+  /// A flag that KILL and shutdown set. It is checked during every wait and between batches. May be
+  /// null.
   const std::atomic<int>* killed = nullptr;
-  /// What lock is waited for, for who watches whether the client is still there. May be null.
+  /// Receives the kind of lock being waited for, so that the server can watch for a client that
+  /// disconnects during the wait. May be null.
   std::atomic<WaitFor>* waiting = nullptr;
-  /// True while SET GLOBAL read_only keeps this session from changing rows: 1290. May be null.
+  /// True while SET GLOBAL read_only applies to this session. Changes then fail with
+  /// ER_OPTION_PREVENTS_STATEMENT (1290). May be null.
   const bool* changes_refused = nullptr;
-  /// Counted up while rows are read and written, for who watches that work goes on. May be null.
+  /// A counter that increases while rows are read and written, for hang detection. May be null.
   std::atomic<uint64_t>* progress = nullptr;
-  /// Added to while a statement runs. May be null.
+  /// The counters of the running statement. May be null.
   StatementWork* work = nullptr;
-  /// The same by table and index, but for temporary tables.
+  /// The row counters of the running statement by table and index, excluding temporary tables. May
+  /// be null.
   std::vector<TableUse>* uses = nullptr;
-  /// The session's temporary tables; null: it has none and can have none (1235).
+  /// The session's temporary tables. If null, creating one fails with ER_NOT_SUPPORTED_YET (1235).
   TemporaryTables* temporary = nullptr;
-  /// Computes the generated columns of a row that a foreign key's action has changed. May be
-  /// null where nobody changes rows of parents.
+  /// Computes the generated columns of a row that a foreign key action has changed. May be null if
+  /// the transaction changes no parent rows.
   std::function<void(const catalog::TablePtr&, std::span<types::Value>, Arena*)> complete_row;
-  /// What the session locked by LOCK TABLES; null: nothing.
+  /// The locks that the session holds through LOCK TABLES or FLUSH TABLES WITH READ LOCK, or null.
   std::shared_ptr<TableLocks> table_locks;
 };
 
+/// The outcome of a commit.
 enum class CommitResult {
   kOk,
-  kRefused,  // 1836; rolled back
-  kUnknown,  // outcome unknown: the server must close the client's connection without an answer
+  kRefused,  // The transaction was rolled back. See CommitRefusedError().
+  /// The commit may or may not be durable. The server must close the client's connection without a
+  /// reply.
+  kUnknown,
 };
 
+/// A transaction of one session. See the top of this file for its life cycle and errors.
 class Transaction {
  public:
-  virtual ~Transaction() = default;  // rolls back what is open
+  virtual ~Transaction() = default;  // Rolls back the transaction if it is still open.
 
   virtual TxnId id() const = 0;
   virtual const TransactionOptions& options() const = 0;
-  /// False: nothing to commit, neither rows nor temporary ones; Rollback() ends it as well.
+  /// Returns true if there are changes to permanent or temporary tables. If there are none,
+  /// Rollback() has the same effect as Commit().
   virtual bool has_changes() const = 0;
-  /// Some of them are to tables that others see.
+  /// Returns true if there are changes to the volume, as opposed to temporary tables.
   virtual bool has_lasting_changes() const = 0;
-  /// SET innodb_lock_wait_timeout counts from the next statement on, also in an open transaction.
+  /// Sets the timeouts for row locks and metadata locks, so that a new innodb_lock_wait_timeout
+  /// also applies to an open transaction.
   virtual void SetWaitTimeouts(uint64_t lock_ms, uint64_t metadata_ms) = 0;
 
-  /// Takes S: per statement under READ COMMITTED, at the first consistent read under REPEATABLE
-  /// READ. Waits (bracketed) until this instance's copy has applied it.
+  /// Begins a statement. The snapshot is taken at the first consistent read of each statement under
+  /// READ COMMITTED, and of the transaction under REPEATABLE READ. That read waits until this
+  /// instance has applied the snapshot's LSN.
   virtual void BeginStatement() = 0;
-  /// Also gives the map read transactions back and registers the snapshot: the client may think.
+  /// Ends the statement and keeps its changes. Because the client may now be idle, it also releases
+  /// the LMDB read transactions and registers the snapshot, except in autocommit mode.
   virtual void EndStatement() = 0;
+  /// Undoes the changes of the statement. Its row locks remain held.
   virtual void RollbackStatement() = 0;
-  /// The same for a statement that a stored function or trigger runs on behalf of the one that is
-  /// open: it sees what that one and those before it in the program changed, and keeps its
-  /// snapshot. What is undone is the inner statement alone. May nest.
+  /// Begins a statement that a stored function or trigger runs on behalf of the open statement. The
+  /// inner statement shares its caller's snapshot, and sees the changes of its caller and of
+  /// earlier inner statements. Inner statements may nest.
   virtual void BeginInnerStatement() = 0;
+  /// Ends the inner statement and keeps its changes.
   virtual void EndInnerStatement() = 0;
+  /// Ends the inner statement and undoes only its own changes.
   virtual void RollbackInnerStatement() = 0;
-  /// While a stored function or trigger runs: its savepoints are its own, and end with it.
+  /// Opens a savepoint level for a stored function or trigger. Existing savepoints are hidden until
+  /// CloseSavepointLevel().
   virtual void OpenSavepointLevel() = 0;
+  /// Discards the savepoints of the current level and returns to the enclosing level.
   virtual void CloseSavepointLevel() = 0;
-  /// START TRANSACTION WITH CONSISTENT SNAPSHOT.
+  /// Takes the snapshot immediately, for START TRANSACTION WITH CONSISTENT SNAPSHOT.
   virtual void TakeSnapshot() = 0;
 
-  /// This statement changes something that others see: FLUSH TABLES WITH READ LOCK waits for its
-  /// end, or it for that; 1223 where the session itself has said that. Writers do it by themselves,
-  /// definition statements before they begin.
+  /// Declares that this statement changes shared data, so that it and FLUSH TABLES WITH READ LOCK
+  /// wait for each other. NewWriter() does this automatically; DDL statements call it before they
+  /// begin. Throws ER_CANT_UPDATE_WITH_READLOCK (1223) if the session itself holds the global read
+  /// lock.
   virtual void AnnounceChanges() = 0;
-  /// The same for the commit, which comes next.
+  /// Declares that the transaction is about to commit, so that the commit and FLUSH TABLES WITH
+  /// READ LOCK wait for each other.
   virtual void AnnounceCommit() = 0;
 
+  /// Sets a savepoint, replacing an earlier one of the same name.
   virtual void Savepoint(std::string_view name) = 0;
-  virtual void RollbackToSavepoint(std::string_view name) = 0;  // 1305 when unknown
+  /// Undoes the changes made after the savepoint. Throws ER_SP_DOES_NOT_EXIST (1305) if it is
+  /// unknown.
+  virtual void RollbackToSavepoint(std::string_view name) = 0;
+  /// Removes the savepoint and all later ones. Throws ER_SP_DOES_NOT_EXIST (1305) if it is unknown.
   virtual void ReleaseSavepoint(std::string_view name) = 0;
 
-  /// Hands the write set over and returns at once; `done` is called exactly once, on another thread
-  /// (or inline where there is nothing to write), and must only queue work. Locks are released and
-  /// the commit is visible to this session's next statement when it is called with kOk.
+  /// Submits the write set and returns immediately. `done` is called exactly once, usually on
+  /// another thread (inline if nothing is submitted), and must only queue work. When it is called
+  /// with kOk, the locks are released and the commit is visible to the session's next statement.
   virtual void Commit(std::function<void(CommitResult)> done) = 0;
   /// Applies the changes to temporary tables. The session calls this after Commit() has reported
   /// kOk, so that a refused commit leaves its temporary tables unchanged too.
   virtual void CommitTemporaryTables() = 0;
+  /// Discards all changes and releases the locks. Does nothing if the transaction has already
+  /// ended.
   virtual void Rollback() = 0;
 
-  /// Definitions as of this statement.
+  /// Returns the definitions that the current statement sees.
   virtual CatalogView& catalog() = 0;
+  /// Returns the interface through which DDL changes definitions.
   virtual CatalogWriter& catalog_writer() = 0;
+  /// Returns a reader for `table`. It must not outlive the transaction.
   virtual std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) = 0;
+  /// Takes the intention lock on `table` and returns a writer for it, which must not outlive the
+  /// transaction. Throws SqlError if the transaction may not write.
   virtual std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) = 0;
-  /// `index`: one of its FULLTEXT keys, which has entries. `newest`: see WordIndex.
+  /// Returns a reader for `index`, which must be a FULLTEXT index of `table` that has entries. See
+  /// FulltextIndex for the meaning of `newest`.
   virtual std::unique_ptr<WordIndex> NewWordIndex(const catalog::TablePtr& table,
                                                   const catalog::IndexDef& index, bool newest) = 0;
 
-  /// Next AUTO_INCREMENT values of the table: reserves `count` consecutive steps, returns the
-  /// first.
+  /// Reserves `count` consecutive AUTO_INCREMENT values of the form offset + n * increment, and
+  /// returns the first.
   virtual uint64_t ReserveAutoIncrement(const catalog::TableDef& table, uint64_t count,
                                         uint64_t increment, uint64_t offset) = 0;
-  /// The last ones reserved, `from` on, were not used: who takes the next finds them, unless others
-  /// took some meanwhile.
+  /// Gives back the unused values from `from` to `reserved_to`, so that the next reservation reuses
+  /// them. Does nothing if other values have been reserved since.
   virtual void ReturnAutoIncrement(const catalog::TableDef& table, uint64_t from,
                                    uint64_t reserved_to) = 0;
-  /// The next one for this row where the table counts in groups (TableDef::GroupsOfNumbers). Until
-  /// the transaction's end nobody else gets any.
+  /// Returns the AUTO_INCREMENT value for `row` in a table that numbers rows per group (see
+  /// table/grouped_auto_increment.h). Other transactions cannot get one for this table until this
+  /// transaction ends.
   virtual uint64_t NextNumberInGroup(const catalog::TablePtr& table,
                                      std::span<const types::Value> row, uint64_t increment,
                                      uint64_t offset) = 0;
-  /// An explicit value was inserted: the counter moves past it.
+  /// Advances the AUTO_INCREMENT counter past a value that was inserted explicitly.
   virtual void NoteAutoIncrement(const catalog::TableDef& table, uint64_t value) = 0;
-  /// A table or view a statement names: `alias` is the name it goes by there, empty where the
-  /// statement does not name it itself (under a view).
+  /// Describes a table or view that a statement uses. `alias` is its name in the statement, or
+  /// empty if the statement uses it only through a view.
   struct NamedTable {
     std::string_view schema, table, alias;
     bool writes = false;
     bool is_view = false;
   };
-  /// True while sessions of this instance hold or await table locks: statements then ask for the
-  /// tables they use before they read the first row. Throws 1100, 1099, 1205.
+  /// Returns true if any session of this instance holds or waits for table locks. Statements must
+  /// then call LockStatementTables() before they read the first row.
   virtual bool AsksForTables() const = 0;
-  /// True for a transaction of several statements on the writer: the tables it uses keep their
-  /// definition until its end, so it asks for them, too.
+  /// Returns true for a multi-statement transaction on the writer. The definitions of the tables it
+  /// uses must not change until it ends, so its statements also call LockStatementTables().
   virtual bool KeepsDefinitions() const = 0;
+  /// Takes metadata locks on the tables of a statement. Throws if a lock wait fails. Under LOCK
+  /// TABLES, also throws ER_TABLE_NOT_LOCKED (1100) or ER_TABLE_NOT_LOCKED_FOR_WRITE (1099).
   virtual void AskForTables(std::span<const NamedTable> tables) = 0;
-  /// The routine, if there is one, stays as it is until the transaction's end, or until it is
-  /// rolled back to a savepoint from before. Throws 1205, 1213, 1317.
+  /// Prevents changes to the routine, if it exists, until the transaction ends or rolls back to an
+  /// earlier savepoint. Throws if the lock wait fails.
   virtual void KeepRoutine(std::string_view schema, catalog::RoutineType type,
                            std::string_view name) = 0;
-  /// The table's definition stays as it is while the object lives; null where nobody else can
-  /// change it, and on readers. Throws 1205, 1213, 1317.
+  /// Returns a metadata lock that prevents changes to the table's definition for as long as the
+  /// returned object exists. Returns null for a temporary table and on a reader instance. Throws if
+  /// the lock wait fails.
   virtual std::unique_ptr<DefinitionHold> HoldTable(std::string_view schema,
                                                     std::string_view table) = 0;
-  /// The same for a routine.
+  /// Returns a metadata lock that prevents changes to the routine for as long as the returned
+  /// object exists. Returns null on a reader instance. Throws if the lock wait fails.
   virtual std::unique_ptr<DefinitionHold> HoldRoutine(std::string_view schema,
                                                       catalog::RoutineType type,
                                                       std::string_view name) = 0;
-  /// This statement reads nothing: the tables are planned with, whoever has them locked.
+  /// Declares that this statement is only planned and reads no rows, so it does not wait for table
+  /// locks.
   virtual void OnlyPlan() = 0;
-  /// What this statement reads decides what it changes: from REPEATABLE READ on, its plain reads
-  /// are of the newest rows and lock them shared.
+  /// Declares that this statement's changes depend on the rows it reads. Under REPEATABLE READ and
+  /// SERIALIZABLE, its plain reads then see the latest rows and take shared locks.
   virtual void ReadForChanges() = 0;
 
-  /// Gives the map read transactions back before a wait; the next read renews them. The statement
-  /// may go on afterwards: its snapshot is registered. Not while a reader or writer is at work.
+  /// Releases the LMDB read transactions before a wait. The snapshot is registered first, so the
+  /// statement can continue afterwards; its next read renews the views. Must not be called from
+  /// inside a TableReader or TableWriter call.
   virtual void ReleaseViews() = 0;
-  /// The same where they have lasted long enough; for whoever comes by between two batches.
+  /// Releases the LMDB read transactions that have been open for too long. Call this between
+  /// batches.
   virtual void EndOldReads() = 0;
 };
 

@@ -1,10 +1,12 @@
-// Ids of transactions, and of values out of row, which share their numbers: the writer's epoch in
-// the upper 24 bits, a counter in the lower 40. So they are unique on the volume without being
-// logged.
+// TransactionIds generates the ids of transactions and of out-of-row values. An id has the writer's
+// epoch in its upper 24 bits and a counter in its lower 40 bits, so ids are unique on the volume
+// without being logged.
 //
-// A counter lasts for a year at 30,000 transactions a second. A writer that has used it up ends
-// itself, with some left for those under way: the next one has a new epoch. Epochs last for ever:
-// one more a minute for 30 years.
+// The counter lasts for a year at 30,000 transactions per second. A writer that exhausts it crashes
+// on purpose, with a margin left for concurrent calls, and the next writer starts a new epoch. The
+// epochs last for 30 years at one new epoch per minute.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -20,6 +22,7 @@ class TransactionIds {
   static constexpr unsigned kCounterBits = 40;
   static constexpr uint64_t kCounterMax = (uint64_t{1} << kCounterBits) - (1 << 20);
 
+  /// Restarts the counter for a new epoch.
   void Begin(Epoch epoch, uint64_t counter = 1) {
     CHECK_LT(epoch.value(), uint64_t{1} << (64 - kCounterBits));
     next_.store(epoch.value() << kCounterBits | counter, std::memory_order_relaxed);

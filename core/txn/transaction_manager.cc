@@ -19,7 +19,7 @@ namespace sixfold::txn {
 namespace {
 
 constexpr uint64_t kWaitSliceUs = 20'000;
-/// Long enough for the largest transaction, which becomes readable all at once.
+/// The timeout must allow for the largest transaction, which becomes readable all at once.
 constexpr uint64_t kApplyStallTimeoutMs = 60'000;
 constexpr uint64_t kRowCountAgeMs = 1000;
 
@@ -47,7 +47,7 @@ TransactionManager::~TransactionManager() {
 
 void TransactionManager::SetWriter(storage::VolumeWriter* writer) {
   if (writer != nullptr) {
-    // Everything the previous writers committed must be readable, definitions above all.
+    // Everything that previous writers committed must be readable, in particular the definitions.
     WaitApplied(writer->durable(), nullptr);
     freshness_.NoteAll(writer->durable());
     ForgetUndecided();
@@ -136,7 +136,7 @@ uint64_t TakeSteps(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t
   CHECK(count > 0 && increment > 0);
   if (offset > increment) offset = 0;  // MySQL ignores such an offset
   const uint64_t base = offset == 0 ? increment : offset;
-  // The smallest base + n * increment above what was taken.
+  // Find the smallest base + n * increment that is greater than `*taken`.
   uint64_t first = base;
   if (*taken >= base) {
     const uint64_t steps = (*taken - base) / increment + 1;
@@ -224,7 +224,7 @@ bool TransactionManager::RowsToPersist(TableId table, int64_t delta, uint64_t* r
   RowCount& count = LoadRows(table);
   const int64_t after = std::max<int64_t>(0, count.rows + delta);
   const int64_t moved = std::abs(after - count.persisted);
-  // Estimates that are off by a sixteenth are good enough.
+  // An estimate that is off by less than a sixteenth is good enough.
   if (moved < std::max<int64_t>(1, count.persisted / 16)) return false;
   count.persisted = after;
   *rows = static_cast<uint64_t>(after);
@@ -237,7 +237,7 @@ void TransactionManager::AddRows(TableId table, int64_t delta) {
   if (it != rows_.end()) it->second.rows += delta;
 }
 
-// ---- ends of commits ----
+// ---- completion of commits ----
 
 void TransactionManager::NoteCommit(Lsn lsn) {
   uint64_t seen = last_commit_.load(std::memory_order_relaxed);
@@ -266,7 +266,7 @@ void TransactionManager::SettleUndecided() {
   storage::VolumeWriter* writer = this->writer();
   if (writer == nullptr) return;
   const Lsn durable = writer->durable();
-  // A large transaction that was given up on before its last part had an LSN is told by name.
+  // A large commit that timed out before its last part got an LSN is reported by transaction id.
   std::map<TxnId, Lsn> told;
   for (const storage::DecidedCommit& commit : writer->TakeDecided()) told[commit.txn] = commit.lsn;
   std::vector<Undecided> decided;

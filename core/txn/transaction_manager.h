@@ -1,15 +1,17 @@
-// TransactionManager: what the transactions of one compute process share: the volume, transaction
-// ids, the lock table, the catalog cache, sequences and row counts.
+// TransactionManager holds the state that the transactions of one compute process share: the
+// volume, transaction ids, the lock table, the catalog cache, sequences and row counts.
 //
-// Roles: without a VolumeWriter the instance is a reader and refuses writes (1290). SetWriter()
-// makes it the writer; SetWriter(nullptr) ends that (fenced): running transactions then fail at
-// their next lock or commit.
+// Without a VolumeWriter, the instance is a reader and refuses writes with
+// ER_OPTION_PREVENTS_STATEMENT (1290). SetWriter() makes it the writer. SetWriter(nullptr) ends
+// that role when the instance is fenced; running transactions then fail at their next lock or
+// commit.
 //
-// Sequences (AUTO_INCREMENT, implicit row ids, ids of definitions) live in memory, are read from
-// the catalog at first use and go into the commit record of whoever took numbers, as "max"
-// mutations: numbers may be lost, never given out twice.
+// Sequences (AUTO_INCREMENT values, implicit row ids and definition ids) are kept in memory and are
+// loaded from the catalog on first use. A transaction that takes numbers logs the highest one in
+// its commit record, as a kMax mutation. Numbers may be skipped, but a committed number is never
+// issued again.
 //
-// Threads: all members thread-safe.
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -40,11 +42,13 @@ class PreparedTransactions;
 struct TransactionCore;
 
 struct TransactionLimits {
-  /// Changes of one transaction kept in memory; more is error 1197.
+  /// The maximum memory for the changes of one transaction. Exceeding it raises ER_TRANS_CACHE_FULL
+  /// (1197).
   uint64_t write_set_bytes = 2ull << 30;
 };
 
-/// Takes `count` AUTO_INCREMENT numbers offset + n * increment above *taken; returns the first.
+/// Takes `count` AUTO_INCREMENT values of the form offset + n * increment that are greater than
+/// `*taken`, and returns the first. Sets `*taken` to the last. Saturates at UINT64_MAX.
 uint64_t TakeSteps(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset);
 
 class TransactionManager {
@@ -54,27 +58,32 @@ class TransactionManager {
   TransactionManager(const TransactionManager&) = delete;
   TransactionManager& operator=(const TransactionManager&) = delete;
 
-  /// At promotion (after the volume is open for writing) and, with null, at fencing. The writer
-  /// must outlive every transaction begun before it was replaced.
+  /// Makes this instance the writer or, if `writer` is null, a reader. Call it at promotion, after
+  /// the volume is open for writing, and at fencing. A writer must outlive every transaction that
+  /// began before it was replaced.
   void SetWriter(storage::VolumeWriter* writer);
   storage::VolumeWriter* writer() const { return writer_.load(std::memory_order_acquire); }
   bool is_writer() const { return writer() != nullptr; }
 
+  /// Begins a transaction. The caller must call BeginStatement() before it reads or writes.
   std::unique_ptr<Transaction> Begin(const TransactionOptions& options);
 
-  /// Accounts for authentication and privilege checks; cheap while the catalog stands still.
+  /// Returns the current accounts, for authentication and privilege checks. The result is cached
+  /// until the catalog changes.
   catalog::AccountSetPtr Accounts() { return catalog_.Accounts(); }
-  /// Changes when definitions or accounts change anywhere: part of plan-cache keys.
+  /// Returns the LSN of the last change to any definition or account. It is part of plan cache
+  /// keys.
   Lsn CatalogLsn() const { return catalog_.CatalogLsn(); }
 
-  /// Next AUTO_INCREMENT value as SHOW CREATE TABLE and information_schema show it.
+  /// Returns the next AUTO_INCREMENT value, as shown by SHOW CREATE TABLE and information_schema.
   uint64_t NextAutoIncrement(const catalog::TableDef& table);
+  /// Returns the estimated number of rows in an unpartitioned table or in one partition.
   uint64_t EstimatedRows(const catalog::TableDef& table);
 
   LockTable& locks() { return locks_; }
   PreparedTransactions& prepared() { return *prepared_; }
   ChangeLogs& change_logs() { return *change_logs_; }
-  /// Sessions that hold or await table locks (core/txn/lock/table_locks.h).
+  /// Returns the number of sessions that hold or wait for table locks (see lock/table_locks.h).
   std::atomic<uint32_t>& table_lockers() { return table_lockers_; }
   CatalogCache& catalog() { return catalog_; }
   Freshness& freshness() { return freshness_; }
@@ -84,38 +93,49 @@ class TransactionManager {
   Clock& clock() { return clock_; }
   const TransactionLimits& limits() const { return limits_; }
 
-  // For VolumeTransaction and the catalog editor.
+  // The remaining functions are for use inside core/txn.
   TxnId NewTransactionId() { return ids_.Next(); }
-  /// The LSN a new snapshot takes: everything acknowledged by anyone this instance knows of.
+  /// Returns the LSN for a new snapshot. It includes every acknowledged commit that this instance
+  /// knows of.
   Lsn SnapshotLsn() const;
-  /// Waits, bracketed, until this instance can read at `lsn`.
+  /// Waits, inside a BlockingScope, until this instance can read at `lsn`. Throws
+  /// ER_QUERY_INTERRUPTED (1317) if `killed` (which may be null) is set, and a storage error if the
+  /// applied LSN stops advancing.
   void WaitApplied(Lsn lsn, const std::atomic<int>* killed);
-  /// Takes `count` numbers; returns the first. `*last` receives what must be logged.
+  /// Takes `count` consecutive numbers from a sequence and returns the first. Sets `*last` to the
+  /// value that the commit must log.
   uint64_t TakeNumbers(SequenceKind kind, uint64_t id, uint64_t count, uint64_t* last);
-  /// AUTO_INCREMENT with increment and offset.
+  /// Takes `count` AUTO_INCREMENT values of the form offset + n * increment and returns the first.
+  /// Sets `*last` to the value that the commit must log.
   uint64_t TakeAutoIncrement(const catalog::TableDef& table, uint64_t count, uint64_t increment,
                              uint64_t offset, uint64_t* last);
-  /// True when the counter moved.
+  /// Raises a sequence to at least `value`. Returns true if it changed.
   bool RaiseSequence(SequenceKind kind, uint64_t id, uint64_t value);
-  /// True when the counter was at `from` still.
+  /// Lowers a sequence to `to` if it is still at `from`. Returns true if it did.
   bool LowerSequence(SequenceKind kind, uint64_t id, uint64_t from, uint64_t to);
+  /// Sets the highest number taken from a sequence, in memory only.
   void SetSequence(SequenceKind kind, uint64_t id, uint64_t last);
-  /// Releases the locks of commits whose outcome was unknown and is known to be durable by now.
-  /// What a writer left undecided is decided by the epoch that follows (SetWriter). Called
-  /// regularly while this instance writes.
+  /// Completes the commits whose outcome was unknown and that have since become durable, which
+  /// releases their locks. The server calls this periodically while the instance is the writer.
+  /// Commits that a writer leaves unresolved are resolved by the next epoch (see SetWriter()).
   void SettleUndecided();
-  /// Called on the volume writer's thread.
+  /// Completes a commit: publishes its effects if it is durable, and releases its locks. If the
+  /// outcome is unknown, the locks stay held until it is resolved. Usually runs on the volume
+  /// writer's thread.
   void Finish(const std::shared_ptr<TransactionCore>& core, storage::CommitOutcome outcome,
               Lsn lsn);
-  /// A commit outside any transaction (index builds) is durable.
+  /// Records that a commit is durable at `lsn`, so that new snapshots include it. Finish() does
+  /// this for transactions; code that commits directly, such as an index build, calls it itself.
   void NoteCommit(Lsn lsn);
+  /// Adds `delta` to the cached row count of `table`, if there is one.
   void AddRows(TableId table, int64_t delta);
-  /// Rows to write down with this commit, when the count moved enough since it last was.
+  /// Returns true if a commit that adds `delta` rows should also store the table's row count,
+  /// because it differs enough from the stored one. Then sets `*rows` to the count to store.
   bool RowsToPersist(TableId table, int64_t delta, uint64_t* rows);
 
  private:
-  /// What earlier writers of this process left undecided became durable or was annulled when the
-  /// epoch was opened: nothing has to be kept from anybody any more.
+  /// Releases the locks of the commits that earlier writers in this process left undecided. Opening
+  /// the new epoch has either made them durable or discarded them.
   void ForgetUndecided();
   struct RowCount {
     int64_t rows = 0;
@@ -135,7 +155,7 @@ class TransactionManager {
   const TransactionLimits limits_;
   std::atomic<storage::VolumeWriter*> writer_{nullptr};
   TransactionIds ids_;
-  std::atomic<uint64_t> last_commit_{0};  // highest LSN acknowledged by this process
+  std::atomic<uint64_t> last_commit_{0};  // The highest LSN acknowledged by this process.
   LockTable locks_;
   std::atomic<uint32_t> table_lockers_{0};
   CatalogCache catalog_;
@@ -145,7 +165,7 @@ class TransactionManager {
 
   Mutex sequences_mutex_;
   std::map<std::pair<SequenceKind, uint64_t>, uint64_t> sequences_
-      ABSL_GUARDED_BY(sequences_mutex_);  // highest number taken
+      ABSL_GUARDED_BY(sequences_mutex_);  // The highest number taken.
   Mutex rows_mutex_;
   std::unordered_map<TableId, RowCount> rows_ ABSL_GUARDED_BY(rows_mutex_);
   Mutex undecided_mutex_;
@@ -153,8 +173,8 @@ class TransactionManager {
     std::shared_ptr<TransactionCore> core;
     Lsn lsn;
   };
-  std::vector<Undecided> undecided_
-      ABSL_GUARDED_BY(undecided_mutex_);  // outcome unknown: locks stay until it is decided
+  /// Commits whose outcome is unknown. They keep their locks.
+  std::vector<Undecided> undecided_ ABSL_GUARDED_BY(undecided_mutex_);
   const std::unique_ptr<PreparedTransactions> prepared_;
   const std::unique_ptr<ChangeLogs> change_logs_;
 };

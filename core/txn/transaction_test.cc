@@ -50,8 +50,8 @@ TEST_F(TxnTest, CatalogFindsWhatWasCreated) {
   EXPECT_EQ(ErrorOf([&] { t->catalog_writer().CreateTable(*table); }), 1050);
 }
 
-/// A volume whose own AZ has fallen behind for good: waits are answered by another one, and views
-/// at the LSN waited for are read there.
+/// Simulates a reader whose own AZ has fallen behind permanently. Another AZ satisfies the waits
+/// and serves the views at the awaited LSN.
 class LaggingReader final : public storage::VolumeReader {
  public:
   explicit LaggingReader(MemoryVolume& volume)
@@ -215,7 +215,7 @@ TEST_F(TxnTest, SnapshotsDoNotChange) {
   }
   EXPECT_EQ(All(*repeatable, table).size(), 1u);
   EXPECT_EQ(All(*committed, table).size(), 2u);
-  // A locking read sees the latest rows even so.
+  // A locking read sees the latest rows regardless of the snapshot.
   EXPECT_TRUE(Get(*repeatable, table, 2, LockMode::kShared));
 }
 
@@ -255,7 +255,7 @@ TEST_F(TxnTest, DuplicatesAreReturnedWithTheRow) {
   EXPECT_FALSE(result.ok);
   EXPECT_EQ(result.duplicate_index, 1);
   EXPECT_EQ(result.existing[0].int_value(), 2);
-  // NULLs do not collide, and nothing of the refused rows is left.
+  // NULLs are not duplicates, and the rejected rows leave nothing behind.
   EXPECT_TRUE(Insert(*t, table, {Value::Int(4), Value::Null(), Value::Null()}).ok);
   EXPECT_TRUE(Insert(*t, table, {Value::Int(5), Value::Null(), Value::Null()}).ok);
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
@@ -344,7 +344,7 @@ TEST_F(TxnTest, RowsOlderThanAColumnHaveItsDefault) {
   EXPECT_EQ((*row)[2].int_value(), 10);
   Insert(*t, wider, {Value::Int(2), Value::Int(5), Value::Int(20), Value::String("c")});
   row = Get(*t, wider, 2);
-  EXPECT_FALSE(row);  // this statement's own
+  EXPECT_FALSE(row);  // A statement does not see its own insert.
   t->EndStatement();
   t->BeginStatement();
   row = Get(*t, wider, 2);
@@ -451,7 +451,7 @@ TEST_F(TxnTest, RefusedCommitsGiveLocksBackAndUnknownOnesKeepThem) {
   auto other = Begin(Isolation::kRepeatableRead, 50);
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
   other.reset();
-  // Undecided still: nothing is released. Decided: its locks go.
+  // The locks are held while the outcome is unknown, and are released once it is known.
   manager_.SettleUndecided();
   other = Begin(Isolation::kRepeatableRead, 50);
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
@@ -471,7 +471,7 @@ TEST_F(TxnTest, UnknownCommitsWithoutAnLsnAreDecidedByName) {
   Insert(*t, table, Row(1, 1, "x"));
   EXPECT_EQ(CommitNow(*t), CommitResult::kUnknown);
   volume_.set_outcome(storage::CommitOutcome::kDurable);
-  InsertRows(table, {7});  // what comes later says nothing about it
+  InsertRows(table, {7});  // A later commit does not reveal the outcome of this one.
   manager_.SettleUndecided();
   auto other = Begin(Isolation::kRepeatableRead, 50);
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
@@ -490,7 +490,7 @@ TEST_F(TxnTest, WhatAWriterLeftUndecidedIsDecidedByTheNextEpoch) {
   Insert(*t, table, Row(1, 1, "x"));
   EXPECT_EQ(CommitNow(*t), CommitResult::kUnknown);
   volume_.set_outcome(storage::CommitOutcome::kDurable);
-  manager_.SetWriter(&volume_);  // opened again, as another epoch
+  manager_.SetWriter(&volume_);  // Reopens the volume, as a new epoch does.
   auto other = Begin(Isolation::kRepeatableRead, 50);
   Insert(*other, table, Row(1, 1, "x"));
 }

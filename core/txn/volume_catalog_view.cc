@@ -13,7 +13,8 @@
 
 namespace sixfold::txn {
 
-/// `cached` asks the cache, `load` reads through a CatalogReader.
+/// Looks up one definition. `cached` reads it from the CatalogCache, and `load` from a
+/// CatalogReader.
 template <typename Ptr, typename Cached, typename Load>
 Ptr VolumeCatalogView::Find(Cached cached, Load load) {
   if (changes_.catalog_changed()) {
@@ -104,7 +105,7 @@ std::vector<catalog::RoutinePtr> VolumeCatalogView::ListRoutines(std::string_vie
 }
 
 geometry::ReferenceSystemPtr VolumeCatalogView::FindReferenceSystem(uint32_t srid) {
-  // The table of built-in ones lasts as long as the process.
+  // Built-in reference systems are static, so the pointer needs no owner.
   if (const geometry::ReferenceSystem* built_in = geometry::FindBuiltinSystem(srid))
     return {std::shared_ptr<void>(), built_in};
   return Find<geometry::ReferenceSystemPtr>(
@@ -134,7 +135,7 @@ double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catal
                                      size_t parts) {
   if (table.temporary || table.merge.active || parts == 0) return 0;
   TransactionManager& manager = context_.manager();
-  if (!table.stores.empty()) {  // the largest partition speaks for all
+  if (!table.stores.empty()) {  // Use the largest partition as a sample of all.
     const auto largest = std::max_element(
         table.stores.begin(), table.stores.end(), [&](const auto& a, const auto& b) {
           return manager.EstimatedRows(*a) < manager.EstimatedRows(*b);

@@ -1,5 +1,6 @@
-// VolumeCatalogView: the definitions one transaction sees: its own changes first, then those of its
-// snapshot where it has one, else the newest.
+// VolumeCatalogView implements CatalogView for one transaction. A transaction that has changed the
+// catalog sees its own changes on top of the newest definitions. Any other transaction sees the
+// definitions of its snapshot if it has one, and otherwise the newest.
 #pragma once
 
 #include "core/txn/catalog/catalog_view.h"

@@ -43,7 +43,7 @@ void VolumeCatalogWriter::LockTable(std::string_view schema, std::string_view ta
     transaction_.metadata_locks.LockSchemaName(schema, LockMode::kExclusive);
     return;
   }
-  // Fixed order (schema, then table) keeps two DDL statements from waiting for each other.
+  // Locking the schema before the table prevents a deadlock between two DDL statements.
   transaction_.metadata_locks.LockSchemaName(schema, LockMode::kIntendExclusive);
   transaction_.metadata_locks.LockTableName(schema, table, LockMode::kExclusive);
 }
@@ -247,7 +247,7 @@ void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   Delete(SequenceKey(SequenceKind::kRowId, table.id.value()));
   Delete(SequenceKey(SequenceKind::kDocumentId, table.id.value()));
   Delete(HistogramsKey(table.id));
-  // Children that stay (foreign_key_checks=0) wait for a new table of this name.
+  // Child tables that remain (foreign_key_checks=0) will refer to the next table of this name.
   for (const auto& [schema, child] : table.referenced_by) {
     if (schema == table.schema && child == table.name) continue;
     Put(AwaitedKey(table.schema, table.name, schema, child), {});
@@ -283,11 +283,11 @@ uint64_t VolumeCatalogWriter::LargestAutoIncrement(const catalog::TableDef& tabl
     if (!index.stored() || index.parts.empty()) continue;
     if (index.parts[0].column != static_cast<uint32_t>(column)) continue;
     const uint32_t wanted = static_cast<uint32_t>(column);
-    // What was acknowledged just now counts as well, wherever this instance's copy is.
+    // Include all acknowledged commits, even if this instance has not applied them yet.
     transaction_.views.NewestView();
     VolumeTableReader reader(transaction_, std::make_shared<const catalog::TableDef>(table));
     reader.set_latest();
-    reader.set_see_all();  // ALTER TABLE may have copied the rows just now
+    reader.set_see_all();  // ALTER TABLE may have copied the rows in this statement.
     ScanRequest request;
     request.index = static_cast<uint32_t>(i);
     request.backward = !index.parts[0].descending;
@@ -316,7 +316,7 @@ void VolumeCatalogWriter::SetAutoIncrement(const catalog::TableDef& table, uint6
   }
   const std::string key = SequenceKey(SequenceKind::kAutoIncrement, table.id.value());
   Put(key, EncodeSequence(last));
-  // Rolled back or not, a lower counter in memory is never below the rows that are there.
+  // Even if the transaction rolls back, the counter in memory is not below any existing row.
   transaction_.context.manager().SetSequence(SequenceKind::kAutoIncrement, table.id.value(), last);
 }
 
@@ -368,7 +368,7 @@ void VolumeCatalogWriter::DropRoutine(const catalog::RoutineDef& routine) {
   Delete(RoutineKey(routine.schema, routine.type, routine.name));
 }
 
-// Under the names that MySQL's dictionary has for them.
+// These two functions lock the names of the corresponding tables in MySQL's data dictionary.
 void VolumeCatalogWriter::LockReferenceSystems() {
   LockTable("mysql", "st_spatial_reference_systems");
 }

@@ -1,7 +1,8 @@
-// VolumeCatalogWriter: DDL's changes as catalog rows of one transaction. See catalog_writer.h.
+// VolumeCatalogWriter implements CatalogWriter by writing catalog rows in one transaction.
 //
-// Index builds and rebuilds commit their keys in chunks of their own before the definition that
-// publishes them: nobody reads under an id no definition names, and ids are never reused.
+// Index builds and table rebuilds commit their keys in separate chunks, before the definition that
+// publishes them. This is safe because no statement reads under an id that no definition refers to,
+// and ids are never reused.
 #pragma once
 
 #include <string>
@@ -60,11 +61,12 @@ class VolumeCatalogWriter final : public CatalogWriter {
   catalog::TablePtr CreateTemporary(catalog::TableDef table);
   catalog::TablePtr PutTemporary(catalog::TableDef table);
   void AssignIds(catalog::TableDef* table);
-  /// `rows`: a table, or a store of one.
+  /// Drops the entries of the indexes of `rows` that `new_table` no longer has. `rows` is a table
+  /// or one store of a partitioned table.
   void DropGoneIndexes(const catalog::TableDef& rows, const catalog::TableDef& new_table);
   void DropRows(const catalog::TableDef& rows);
-  /// Notes the parents this table names that do not exist, and takes in the children that named it
-  /// before it existed.
+  /// Records the foreign key parents of `table` that do not exist yet, and adds to `referenced_by`
+  /// the children that referred to `table` before it existed.
   void MeetRelatives(catalog::TableDef* table);
   void Put(std::string_view key, std::string_view value);
   void Delete(std::string_view key);

@@ -13,7 +13,8 @@ namespace sixfold::txn {
 WriteSet::WriteSet(uint64_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
 int WriteSet::RandomHeight() {
-  // xorshift64; a fixed seed does no harm: heights need only be spread.
+  // This is xorshift64. A fixed seed is harmless, because the heights only need to be well
+  // distributed.
   seed_ ^= seed_ << 13;
   seed_ ^= seed_ >> 7;
   seed_ ^= seed_ << 17;

@@ -1,13 +1,15 @@
-// WriteSet: the changes of one transaction, ordered by key, not yet committed.
+// WriteSet holds the uncommitted changes of one transaction, ordered by key.
 //
-// An entry holds its key's versions, newest first; each carries the number of the statement that
-// made it. A scan of statement n sees versions of statements before n, checks see the newest.
-// Undo() takes back every version pushed after a mark: entries stay, empty ones are skipped.
-// Entries live in a skip list inside an arena: they never move, so cursors stay valid while the set
-// grows.
+// Each entry holds the versions of its key, newest first, and each version carries the number of
+// the statement that wrote it. A scan in statement n sees the versions of statements before n.
+// Constraint checks see the newest version. Undo() removes all versions added after a mark; it
+// leaves the entries in place, and readers skip those that have no version.
 //
-// Memory: an arena that only grows until the transaction ends; more than the limit raises 1197.
-// One thread at a time.
+// Entries are stored in a skip list in an arena. They never move, so cursors stay valid while the
+// set grows. The arena only grows until the transaction ends. A change that would exceed the memory
+// limit throws ER_TRANS_CACHE_FULL (1197).
+//
+// Threads: one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +21,7 @@
 
 namespace sixfold::txn {
 
+/// A statement limit that makes the changes of all statements visible.
 inline constexpr uint32_t kSeeAllStatements = UINT32_MAX;
 
 class WriteSet {
@@ -33,9 +36,9 @@ class WriteSet {
   struct Entry {
     std::string_view key;
     Version* newest = nullptr;
-    Entry* next[1];  // as many as the entry's height
+    Entry* next[1];  // Allocated with one link for each level of the entry.
 
-    /// Newest version of a statement before `limit`; null: none.
+    /// Returns the newest version written by a statement numbered below `limit`, or null.
     const Version* Visible(uint32_t limit) const {
       const Version* v = newest;
       while (v != nullptr && v->statement >= limit) v = v->older;
@@ -51,37 +54,44 @@ class WriteSet {
   uint64_t bytes() const { return bytes_; }
   size_t changes() const { return undo_.size(); }
 
-  /// Both strings are copied.
+  /// Sets the value of `key`. Copies both strings. Like Delete() and Max(), throws ER_TOO_LONG_KEY
+  /// (1071) if the key is too long to store.
   void Put(std::string_view key, std::string_view value, uint32_t statement);
   void Delete(std::string_view key, uint32_t statement);
+  /// Makes the commit raise the value of `key` to at least `value`, in bytewise order.
   void Max(std::string_view key, std::string_view value, uint32_t statement);
-  /// Key prefixes that die with this commit.
+  /// Makes the commit drop all keys that start with `prefix`.
   void DropPrefix(std::string_view prefix);
 
+  /// Returns the current position, for use with Undo().
   size_t Mark() const { return undo_.size(); }
+  /// Undoes all changes made after `mark`.
   void Undo(size_t mark);
 
+  /// Returns the entry for `key`, or null. The entry may have no versions.
   const Entry* Find(std::string_view key) const;
-  /// First entry with key >= target; null: none.
+  /// Returns the first entry with key >= `target`, or null.
   const Entry* LowerBound(std::string_view target) const;
-  /// Last entry with key < target ("" means the end); null: none.
+  /// Returns the last entry with key < `target`, or null. An empty `target` means no upper bound.
   const Entry* Before(std::string_view target) const;
   const Entry* First() const { return head_next_[0]; }
   static const Entry* Next(const Entry* entry) { return entry->next[0]; }
 
-  /// Appends what is left of every entry. Views live as long as the set.
+  /// Appends the newest version of every entry to `request`, and sets its dropped prefixes. The
+  /// mutations point into this set.
   void Collect(storage::CommitRequest* request) const;
   void Clear();
 
  private:
   struct Undone {
-    Entry* entry;  // null: a dropped prefix
+    Entry* entry;  // Null for a DropPrefix() call.
   };
 
   Entry* FindOrInsert(std::string_view key);
   void Push(Entry* entry, storage::MutationKind kind, std::string_view value, uint32_t statement);
   int RandomHeight();
-  /// Fills `before[level]` with the link that leads to the first entry >= key.
+  /// Returns the level-0 link to the first entry >= `key`. If `before` is not null, fills it with
+  /// the corresponding link of each level.
   Entry** FindLinks(std::string_view key, Entry*** before);
 
   Arena arena_;
@@ -90,8 +100,8 @@ class WriteSet {
   uint64_t seed_ = 0x9E3779B97F4A7C15ull;
   int height_ = 1;
   Entry* head_next_[kMaxHeight] = {};
-  /// The entry made last and the links behind it, at all levels: rows mostly come in order, and the
-  /// next one is found there at once.
+  /// The most recently inserted entry, and the links that follow it at each level. Rows usually
+  /// arrive in key order, so these give the position of the next insert without a search.
   Entry* latest_ = nullptr;
   Entry** behind_latest_[kMaxHeight] = {};
   std::vector<Undone> undo_;

@@ -19,7 +19,7 @@ std::vector<std::string> KeysOf(const WriteSet& set) {
   return keys;
 }
 
-/// Runs of neighbours up and down, from places chosen at random, as statements make them.
+/// Inserts ascending and descending runs of adjacent keys from random positions, as statements do.
 TEST(WriteSetTest, KeepsKeysInOrderHoweverTheyCome) {
   std::mt19937 random(7);
   WriteSet set(kPlenty);

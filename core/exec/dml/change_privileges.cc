@@ -7,7 +7,7 @@
 namespace sixfold::exec {
 namespace {
 
-/// What privileges are granted on; none: a derived table.
+/// Returns the schema and name to check privileges on, or nullopt for a derived table.
 std::optional<std::pair<std::string_view, std::string_view>> GrantedName(const FromTable& table) {
   if (table.merged == nullptr) return {{table.ref->schema, table.ref->name}};
   if (table.merged->view == nullptr) return std::nullopt;

@@ -1,6 +1,9 @@
-// The privileges that a change of rows takes. One that goes through views takes them at each step:
-// of the session on the view that it names, of that view's definer on what is behind it, and so on
-// to the table. Else whoever may read a table could change it through a view of their own.
+// Privilege checks for statements that modify rows.
+//
+// A change through a view needs privileges at every level. The session needs them on the view that
+// the statement names, the view's definer needs them on the underlying table or view, and so on
+// down to the base table. Otherwise, any user who can read a table could modify it by creating a
+// view on it.
 #pragma once
 
 #include <span>
@@ -10,25 +13,29 @@
 
 namespace sixfold::exec {
 
-/// UPDATE of a column that stands for a table's.
+/// Requires the UPDATE privilege on `column` and on each underlying column down to the base table.
 void RequireUpdateOf(Binder& binder, const FromColumn& column);
-/// DELETE from a table, or from a view of one table.
+/// Requires the DELETE privilege on `table` and, if it is a single-table view, on each underlying
+/// view and on the base table.
 void RequireDeleteFrom(Binder& binder, const FromTable& table);
 
-/// For INSERT and LOAD DATA, whose target is `table`, behind the views of `through` if it has any.
+/// Requires privileges on the target of INSERT or LOAD DATA: the base table `table` and the views
+/// in `through`, if there are any.
 class TargetPrivileges {
  public:
   TargetPrivileges(Binder& binder, const catalog::TableDef& table, const ViewTarget& through)
       : binder_(binder), table_(table), through_(through) {}
 
+  /// Requires `privilege` at table level on each view and on the base table.
   void RequireOnTable(std::string_view privilege);
-  /// `ordinals`: of the table's columns. `wildcard`: the statement does not name them.
+  /// Requires `privilege` on the given columns of each view and of the base table. `ordinals` are
+  /// column positions in the base table. `wildcard` is true if the statement has no column list.
   void RequireOnColumns(std::string_view privilege, std::span<const uint32_t> ordinals,
                         bool wildcard);
 
  private:
-  /// Calls with the schema, the name and the level (null: the table) of each step, as who needs
-  /// privileges there.
+  /// Calls `require(schema, name, level)` for each view and then for the base table, for which
+  /// `level` is null. Each call runs in the security context that needs privileges at that level.
   template <typename Require>
   void ForEachStep(const Require& require, size_t from = 0);
 

@@ -1,4 +1,4 @@
-// DELETE, from one table or from several of a join.
+// Implements single-table and multiple-table DELETE.
 #include <unordered_set>
 
 #include "core/base/bytes.h"
@@ -41,7 +41,8 @@ class DeletePlan final : public Plan {
   std::deque<ChangeTarget> targets_;
   bool single_ = true;
   bool ignore_ = false;
-  std::string view_without_key_;  // and the statement has a LIMIT
+  // Set if the statement has a LIMIT and its target is a view that omits the table's key.
+  std::string view_without_key_;
   const PlanNode* root_ = nullptr;
   QueryBlock block_;
   uint32_t width_ = 0;
@@ -77,7 +78,8 @@ class DeletePlan final : public Plan {
     }
     uint64_t deleted = 0;
     std::vector<Value> row;
-    std::unordered_set<std::string> seen;  // a table may be a target under two names
+    // Shared by all targets, because a table can be a target under two aliases.
+    std::unordered_set<std::string> seen;
     for (const ChangeTarget& target : targets_) {
       auto writer = NewTargetWriter(target, execution);
       TriggerCalls triggers(execution.session(), *target.table);
@@ -110,7 +112,7 @@ class DeletePlan final : public Plan {
 TableRef* BaseOf(const FromTable& table) {
   if (table.merged == nullptr)
     return table.ref->kind == plan::TableKind::kBase ? table.ref : nullptr;
-  if (table.merged->view == nullptr) return nullptr;  // a derived table is only read
+  if (table.merged->view == nullptr) return nullptr;  // Derived tables are read-only.
   const Scope& inner = *table.merged->scope;
   return inner.tables.size() == 1 ? BaseOf(inner.tables[0]) : nullptr;
 }
@@ -121,8 +123,9 @@ bool IsJoinView(const FromTable& table) {
   return inner.tables.size() > 1 || (!inner.tables.empty() && IsJoinView(inner.tables[0]));
 }
 
-/// Of a DELETE with several tables: an alias, or a table without one. db.t is never an alias, and a
-/// plain t is the current database's.
+/// Finds the table that a target of a multiple-table DELETE refers to: an alias, or a table that
+/// has no alias. A qualified name never matches an alias, and an unqualified table name refers to
+/// the current database.
 const FromTable& FindTarget(const Scope& scope, const sql::TableName& name,
                             std::string_view current_schema) {
   const FromTable* found = nullptr;
@@ -155,7 +158,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   plan->single_ = statement.targets.empty();
   plan->ignore_ = statement.ignore;
   plan->strict = !statement.ignore;
-  std::vector<const FromTable*> names;  // the targets', in the statement
+  std::vector<const FromTable*> names;  // The FROM clause entry of each target.
   auto add_target = [&](const FromTable& table) {
     names.push_back(&table);
     TableRef* ref = BaseOf(table);

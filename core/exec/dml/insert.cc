@@ -1,8 +1,9 @@
-// INSERT and REPLACE.
+// Implements INSERT and REPLACE.
 //
-// Every row goes the same way: defaults, assignments, AUTO_INCREMENT, generated columns, checks,
-// the table's writer. A duplicate key comes back as a value and then is an error, a warning
-// (IGNORE), a replaced row, or ON DUPLICATE KEY UPDATE.
+// Every row passes through the same steps: defaults, assignments, AUTO_INCREMENT, generated
+// columns, constraint checks, and finally the table writer. The writer reports a duplicate key in
+// its return value. Depending on the statement, that leads to an error, a warning (IGNORE), a
+// replaced row or ON DUPLICATE KEY UPDATE.
 #include <algorithm>
 
 #include "core/exec/dml/change_privileges.h"
@@ -31,7 +32,8 @@ namespace sixfold::exec {
 
 namespace {
 
-/// Such a view takes no rows: which value would the column get?
+/// Returns true if the view exposes a base column more than once. Such a view is not insertable,
+/// because the column's value would be ambiguous.
 bool ShowsColumnTwice(const ViewTarget& view) {
   std::vector<uint32_t> ordinals;
   for (const ViewTarget::Column& column : view.columns) ordinals.push_back(column.ordinal);
@@ -57,10 +59,11 @@ class InsertPlan final : public Plan {
   }
 
   InsertTarget target_;
-  std::vector<uint32_t> columns_;               // assigned, in order
-  std::vector<std::vector<Expression*>> rows_;  // null: DEFAULT
+  std::vector<uint32_t> columns_;  // The ordinals of the assigned columns, in statement order.
+  std::vector<std::vector<Expression*>> rows_;  // A null expression stands for DEFAULT.
   std::shared_ptr<BoundQuery> query_;
-  std::vector<std::string> computed_anyway_;  // generated columns that were given values
+  // The generated columns whose explicit values are ignored with a warning.
+  std::vector<std::string> computed_anyway_;
 
  private:
   void RunValues(InsertRun& run) const {
@@ -149,7 +152,7 @@ class InsertBinder {
       target.values_read_columns = !target.program->ref->references.empty();
     }
     BindOnDuplicate(*table);
-    // The rows of a SELECT are collected first where they come from the target.
+    // INSERT ... SELECT may read its target, because the rows are then materialized first.
     if (insert_.query == nullptr)
       RefuseReadsOfTarget(binder_, *table,
                           {"INSERT", insert_.table.table, view_def_.get(),
@@ -196,7 +199,8 @@ class InsertBinder {
     return table;
   }
 
-  /// Of a column that ON DUPLICATE KEY UPDATE sets or takes the new value of.
+  /// Returns the ordinal of a column that ON DUPLICATE KEY UPDATE assigns or passes to VALUES().
+  /// Throws ER_BAD_FIELD_ERROR (1054) if the target has no such column.
   uint32_t TargetColumn(const catalog::TableDef& table, const sql::ColumnReference& name) const {
     const bool own = name.table.empty() || name.table == insert_.table.table;
     const int ordinal = own ? OrdinalOf(table, name.column) : -1;
@@ -205,7 +209,8 @@ class InsertBinder {
     throw MakeError(ErrorCode::kBadFieldError, qualifier + std::string(name.column), "field list");
   }
 
-  /// Of a column under the name it has in the statement's target; -1: none.
+  /// Returns the base table ordinal of the column that the target table or view calls `name`, or -1
+  /// if there is none.
   int OrdinalOf(const catalog::TableDef& table, std::string_view name) const {
     if (view_.table == nullptr) return table.ColumnOrdinal(name);
     for (const ViewTarget::Column& column : view_.columns) {
@@ -215,7 +220,7 @@ class InsertBinder {
   }
 
   void BindColumns(const catalog::TableDef& table) {
-    // VALUES () names no column and gives no value: all defaults.
+    // VALUES () without a column list inserts the default of every column.
     const bool empty_rows =
         insert_.query == nullptr && !insert_.rows.empty() && insert_.rows[0]->items.empty();
     if (insert_.columns.empty() && !empty_rows) {
@@ -258,7 +263,7 @@ class InsertBinder {
       }
       plan_->rows_.push_back(std::move(bound));
     }
-    // Generated columns are computed in any case.
+    // Generated columns are always computed, so drop their values.
     for (size_t i = 0; i < plan_->columns_.size(); i++) {
       if (!table.columns[plan_->columns_[i]].generated) continue;
       for (auto& row : plan_->rows_) row.erase(row.begin() + static_cast<long>(i));
@@ -267,8 +272,9 @@ class InsertBinder {
     }
   }
 
-  /// Without strict mode the value is ignored: mariadb-dump writes values of generated columns, and
-  /// switches the mode off to have them read again.
+  /// Rejects an explicit value for a generated column in strict mode. Otherwise the value is
+  /// ignored with a warning, because mariadb-dump writes such values and disables strict mode for
+  /// the restore.
   void RefuseValueOf(const catalog::ColumnDef& column, const catalog::TableDef& table) {
     if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
       throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, column.name, table.name);
@@ -284,7 +290,8 @@ class InsertBinder {
     return is_number ? binder_.HexToNumber(value) : value;
   }
 
-  /// Names in ON DUPLICATE KEY UPDATE that are not the target's: columns of the SELECT's tables.
+  /// Sorts the column references of an ON DUPLICATE KEY UPDATE expression into columns of the
+  /// target (`own_names_`) and columns of the SELECT's tables (`sources_`).
   void CollectSources(const sql::Expression& expression, const catalog::TableDef& table) {
     if (const auto* name = sql::TryAs<sql::ColumnReference>(&expression)) {
       const bool own = name->table.empty() ? OrdinalOf(table, name->column) >= 0
@@ -296,12 +303,13 @@ class InsertBinder {
                          [&](const sql::Expression& operand) { CollectSources(operand, table); });
   }
 
-  /// INSERT … SELECT … ON DUPLICATE KEY UPDATE a = source.b: the query also gives source.b.
+  /// Returns the query of INSERT ... SELECT, with its select list extended by the source columns
+  /// that ON DUPLICATE KEY UPDATE reads, such as source.b in "a = source.b".
   const sql::QueryExpression* QueryWithSources(const catalog::TableDef& table) {
     for (const sql::Assignment& assignment : insert_.on_duplicate)
       CollectSources(*assignment.value, table);
     const auto* select = sql::TryAs<sql::QuerySpecification>(insert_.query->body);
-    // Of a group there is no single row to take them from.
+    // A grouped query has no single source row to take the values from.
     if (select != nullptr &&
         (!select->group_by.empty() ||
          std::any_of(select->items.begin(), select->items.end(), [](const sql::SelectItem& item) {
@@ -323,7 +331,8 @@ class InsertBinder {
     return query;
   }
 
-  /// A name in ON DUPLICATE KEY UPDATE that the target and the SELECT's tables have: 1052.
+  /// Throws ER_NON_UNIQ_ERROR (1052) if a column name in ON DUPLICATE KEY UPDATE exists both in the
+  /// target and in the SELECT's tables.
   void RefuseNamesOfBoth() const {
     if (plan_->query_->blocks.size() != 1 || plan_->query_->blocks[0].grouped) return;
     for (const sql::ColumnReference* name : own_names_) {
@@ -374,7 +383,7 @@ class InsertBinder {
     binder_.fallback_column = nullptr;
   }
 
-  /// INSERT … VALUES (…) AS new(a, b): the new row under a name.
+  /// Makes the new row accessible under its alias, as in INSERT ... VALUES (...) AS new(a, b).
   void AddRowAlias(const catalog::TableDef& table) {
     RowProgram* program = plan_->target_.program;
     program->inserted->alias = std::string(insert_.row_alias);
@@ -392,7 +401,8 @@ class InsertBinder {
   InsertPlan* plan_;
   Binder& binder_;
   std::vector<const sql::ColumnReference*> sources_;
-  std::vector<const sql::ColumnReference*> own_names_;  // read by ON DUPLICATE KEY UPDATE
+  // The target columns that ON DUPLICATE KEY UPDATE reads.
+  std::vector<const sql::ColumnReference*> own_names_;
   ViewTarget view_;
   catalog::ViewPtr view_def_;
 };

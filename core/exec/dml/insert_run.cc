@@ -56,7 +56,8 @@ void InsertRun::PrepareTriggers() {
 
 void InsertRun::BeginRow() {
   rows_++;
-  // STRICT_TRANS_TABLES: what MyISAM has written of a statement stays, so that it rather goes on.
+  // With STRICT_TRANS_TABLES alone, MySQL adjusts invalid values after the first row of a
+  // nontransactional table, because it cannot roll back the rows it has written.
   if (rows_ == 2 && target_.table->engine != "InnoDB" &&
       (session_.sql_mode() & types::kSqlModeStrictAllTables) == 0) {
     work_.BendValues();
@@ -66,7 +67,8 @@ void InsertRun::BeginRow() {
   for (const uint32_t c : set_by_triggers_) work_.column(c) = Value::Null();
 }
 
-/// They see 0 where a number is still to be generated.
+/// Runs the BEFORE INSERT triggers. They see 0 in an AUTO_INCREMENT column whose value has not been
+/// generated yet.
 void InsertRun::RunBeforeInsert() {
   const int ordinal = target_.program->auto_increment;
   const bool generates = ordinal >= 0 && work_.column(static_cast<uint32_t>(ordinal)).is_null();
@@ -89,7 +91,8 @@ void InsertRun::ReserveNumbers() {
     forced_ = true;
     return;
   }
-  // InnoDB takes as many as the statement has rows, be some of them written already.
+  // InnoDB reserves as many values as the statement has rows, even if some of those rows have
+  // already been written.
   if (first_reserving_row_ == 0) first_reserving_row_ = rows_;
   const uint64_t known =
       expected_rows_ >= rows_ ? expected_rows_ - (rows_ - first_reserving_row_) : 0;
@@ -112,7 +115,7 @@ uint64_t InsertRun::NextAutoIncrement() {
   return value;
 }
 
-/// The next row takes the number this one did not use.
+/// Releases the value generated for the current row, so that the next row uses it.
 void InsertRun::GiveNumberBack() {
   if (generated_ == 0) return;
   generated_ = 0;
@@ -121,7 +124,8 @@ void InsertRun::GiveNumberBack() {
   reserved_left_++;
 }
 
-/// What MyISAM and partitioned tables do: InnoDB's others keep gaps there.
+/// Returns the unused reserved values to the table's counter. MySQL does this for MyISAM and
+/// partitioned tables; other InnoDB tables are left with a gap.
 void InsertRun::ReturnNumbers() {
   if (reserved_left_ == 0 || forced_) return;
   if (target_.table->engine == "InnoDB" && !target_.table->partitioning.active()) return;
@@ -130,7 +134,8 @@ void InsertRun::ReturnNumbers() {
   reserved_left_ = 0;
 }
 
-/// (NULL), (7), (NULL): the last row gets 8, and what the second one has is not unused.
+/// Discards the reserved values up to and including an explicit `value`. With VALUES (NULL), (7),
+/// (NULL), the last row gets 8.
 void InsertRun::SkipNumbersTo(uint64_t value) {
   if (reserved_left_ == 0 || value < reserved_next_) return;
   const uint64_t skipped = std::min(reserved_left_, (value - reserved_next_) / increment_ + 1);
@@ -152,13 +157,13 @@ void InsertRun::AssignAutoIncrement() {
     const uint64_t number = NextAutoIncrement();
     if (number == UINT64_MAX) throw MakeError(ErrorCode::kAutoincReadFailed);
     const uint64_t largest = types::RangeOf(type).high;
-    if (offset_ <= increment_ && offset_ > largest) {  // not even the first one fits
+    if (offset_ <= increment_ && offset_ > largest) {  // Even the first value is out of range.
       throw MakeError(ErrorCode::kWarnDataOutOfRange, target_.table->columns[column].name, rows_);
     }
-    // Beyond the range the last one is given out again, which a unique key refuses.
+    // Once the range is exhausted, the largest value is reused, which a unique key rejects.
     const uint64_t next = std::min(number, largest);
     if (value.is_null() && type.nullable) {
-      // The NULL stays, and uses up a number all the same.
+      // The column remains NULL, but a value is still consumed.
     } else if (type.IsInteger()) {
       work_.AssignValue(
           column, type.is_unsigned ? Value::Uint(next) : Value::Int(static_cast<int64_t>(next)),
@@ -174,7 +179,8 @@ void InsertRun::AssignAutoIncrement() {
   explicit_value_ = brought_ = ToCount(value);
 }
 
-/// The counter passes a row's own number only now: one that was refused has used up nothing.
+/// Accounts for an inserted row. An explicit AUTO_INCREMENT value advances the counter only here,
+/// so that a rejected row does not affect it.
 void InsertRun::CountInserted() {
   inserted_++;
   if (first_generated_ == 0 && target_.shows_auto_increment) first_generated_ = generated_;
@@ -260,7 +266,7 @@ void InsertRun::UpdateExisting(const txn::WriteResult& conflict) {
   }
   if (triggers_.any()) {
     triggers_.Before(catalog::TriggerEvent::kUpdate, existing, work_, false);
-    work_.CheckNulls(false);  // those of INSERT allowed NULL, perhaps
+    work_.CheckNulls(false);  // NULLs may have been allowed for a BEFORE INSERT trigger.
     zero_for_null();
     changed = !SameRow(work_.Row(), existing);
   }

@@ -1,4 +1,4 @@
-// InsertRun: rows on their way into one table, for INSERT, REPLACE and LOAD DATA.
+// Inserts rows into one table on behalf of INSERT, REPLACE and LOAD DATA.
 #pragma once
 
 #include <memory>
@@ -16,34 +16,46 @@ struct WriteResult;
 
 namespace sixfold::exec {
 
+/// The part of a plan that describes the table to insert into and how duplicate keys are handled.
 struct InsertTarget {
   catalog::TablePtr table;
   RowProgram* program = nullptr;
   bool replace = false;
   bool ignore = false;
-  bool values_read_columns = false;  // VALUES (1, a + 1)
-  /// Numbers generated behind a view that does not show them are nobody's LAST_INSERT_ID().
+  bool values_read_columns = false;  // True if a value refers to a column, as in VALUES (1, a + 1).
+  /// False if the target is a view that omits the AUTO_INCREMENT column. Generated values then do
+  /// not affect LAST_INSERT_ID().
   bool shows_auto_increment = true;
-  uint32_t values_functions = 0;  // VALUES(column) written after ON DUPLICATE KEY UPDATE
-  std::vector<bool> assigned;     // by column: gets a value from the statement
-  std::vector<uint32_t> stores;   // PARTITION (…): ordinals; empty: all
+  uint32_t values_functions = 0;  // The number of VALUES(column) calls in ON DUPLICATE KEY UPDATE.
+  std::vector<bool> assigned;     // For each column, true if the statement supplies a value.
+  /// The store ordinals selected by a PARTITION clause. Empty means all.
+  std::vector<uint32_t> stores;
   struct Update {
     uint32_t column = 0;
-    Expression* value = nullptr;  // null: DEFAULT
+    Expression* value = nullptr;  // Null stands for DEFAULT.
   };
-  std::vector<Update> updates;  // ON DUPLICATE KEY UPDATE
+  std::vector<Update> updates;  // The assignments of ON DUPLICATE KEY UPDATE.
 };
 
+/// One execution of an inserting statement. For each row, call BeginRow(), assign the column values
+/// through work(), and call WriteRow(). Call Finish() after the last row.
 class InsertRun {
  public:
   InsertRun(const InsertTarget& target, Execution& execution);
   ~InsertRun();
 
   RowWork& work() { return work_; }
-  /// How many rows are still to come, 0: unknown; sizes the AUTO_INCREMENT reservation.
+  /// Sets the number of rows that the statement will insert, or 0 if it is unknown. This determines
+  /// how many AUTO_INCREMENT values are reserved at a time.
   void ExpectRows(uint64_t rows) { expected_rows_ = rows; }
+  /// Starts a new row and fills in the defaults of the columns that the statement omits.
   void BeginRow();
+  /// Completes the current row, runs its triggers and inserts it, handling a duplicate key as the
+  /// statement specifies. Throws SqlError on failure. Under IGNORE, a row that violates a
+  /// constraint is skipped with a warning.
   void WriteRow();
+  /// Updates LAST_INSERT_ID() and returns the row counts. The result has a "Records: ..." message
+  /// if `with_info` is true, or if there are warnings and sql_warnings is enabled.
   StatementResult Finish(bool with_info);
 
  private:
@@ -65,18 +77,21 @@ class InsertRun {
   RowWork work_;
   std::unique_ptr<txn::TableWriter> writer_;
   TriggerCalls triggers_;
-  /// Columns without a default that BEFORE INSERT triggers set, and those with a value besides.
+  /// The omitted columns that have no default but are set by a BEFORE INSERT trigger.
   std::vector<uint32_t> set_by_triggers_;
+  /// For each column, true if the statement or such a trigger supplies a value.
   std::vector<bool> given_;
   uint64_t rows_ = 0, inserted_ = 0, replaced_ = 0, updated_ = 0, unchanged_ = 0;
   uint64_t expected_rows_ = 1;
   uint64_t reserved_next_ = 0, reserved_left_ = 0, reserve_size_ = 1;
   uint64_t first_reserving_row_ = 0;
   uint64_t first_generated_ = 0, explicit_value_ = 0, updated_value_ = 0;
-  uint64_t generated_ = 0;  // this row's number; 0: it brought one
-  uint64_t brought_ = 0;    // that one; 0: none, or none that the counter goes by
-  bool forced_ = false;     // numbers begin at SET insert_id
-  const bool in_groups_;    // TableDef::GroupsOfNumbers
+  /// The AUTO_INCREMENT value generated for this row, or 0 if there is none.
+  uint64_t generated_ = 0;
+  /// The explicit AUTO_INCREMENT value of this row, or 0 if it has none or it is negative.
+  uint64_t brought_ = 0;
+  bool forced_ = false;   // True if the generated values start at the session's insert_id.
+  const bool in_groups_;  // True if the table uses grouped AUTO_INCREMENT.
   uint64_t last_insert_id_before_ = 0;
   uint64_t increment_ = 1, offset_ = 1;
 };

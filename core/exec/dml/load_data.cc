@@ -1,5 +1,5 @@
-// LOAD DATA and LOAD XML [LOCAL] INFILE: a file of the server or the client, row by row, into a
-// table.
+// Implements LOAD DATA and LOAD XML, which insert the records of a server file or, with LOCAL, a
+// client file into a table.
 #include <algorithm>
 #include <utility>
 
@@ -32,19 +32,20 @@ namespace sixfold::exec {
 
 namespace {
 
-/// The file of LOAD DATA LOCAL, piece by piece.
+/// Reads the client's file for LOAD DATA LOCAL in chunks.
 class ClientFile {
  public:
   ClientFile(SessionContext& session, std::string_view name) : session_(session), name_(name) {}
 
-  /// Empty at the end.
+  /// Returns the next chunk, or an empty string at the end of the file.
   std::string Next() {
-    sending_ = false;  // where reading fails
+    sending_ = false;  // Remains false if the read throws.
     std::string piece = session_.ReadLocalInfile(name_, !std::exchange(asked_, true));
     sending_ = !piece.empty();
     return piece;
   }
-  /// A client hears no answer, not even an error, until it has sent all.
+  /// Discards the rest of the file. The client does not read a reply, even an error, until it has
+  /// sent the whole file.
   void SkipRest() {
     while (sending_) Next();
   }
@@ -109,13 +110,13 @@ class LoadDataPlan final : public Plan {
   bool local_ = true;
   uint64_t ignore_lines_ = 0;
   struct Field {
-    uint32_t column = UINT32_MAX;  // else a user variable
+    uint32_t column = UINT32_MAX;  // UINT32_MAX if the field is read into a user variable.
     std::string variable;
-    std::string name;           // as written: XML names its values
-    Expression* now = nullptr;  // of a TIMESTAMP that cannot be NULL: what it takes instead
+    std::string name;           // The name as written, which LOAD XML matches against the file.
+    Expression* now = nullptr;  // The value that replaces NULL in a TIMESTAMP NOT NULL column.
   };
   std::vector<Field> fields_;
-  std::vector<size_t> widths_;  // of each, where rows are fixed
+  std::vector<size_t> widths_;  // The width of each field in the fixed-row format.
   std::vector<std::pair<uint32_t, Expression*>> assignments_;
   types::DataType text_type_;
 
@@ -131,7 +132,7 @@ class LoadDataPlan final : public Plan {
 
   void SetFields(InsertRun& run, SessionContext& session, const std::vector<LoadField>& fields,
                  uint64_t record) const {
-    std::vector<uint32_t> not_null;  // columns that cannot be what their fields are
+    std::vector<uint32_t> not_null;  // The NOT NULL columns whose fields are NULL or missing.
     for (size_t i = 0; i < fields_.size(); i++) {
       const bool missing = i >= fields.size();
       const bool is_null = missing || fields[i].is_null;
@@ -156,8 +157,9 @@ class LoadDataPlan final : public Plan {
       Object(session, MakeError(ErrorCode::kWarnTooManyRecords, record));
   }
 
-  /// A field that is NULL or, at the end of a line, missing: then a column with a default is empty
-  /// or zero, not NULL nor its default. False: the column should not have it.
+  /// Assigns the column of a field that is NULL or is missing at the end of a line. For a missing
+  /// field, a column that has a default gets its empty or zero value rather than NULL or the
+  /// default. Returns false if the column is NOT NULL and the caller must report that.
   bool SetEmpty(RowWork& work, const Field& field, bool missing) const {
     const catalog::ColumnDef& def = target_.table->columns[field.column];
     if (field.now != nullptr) {
@@ -173,7 +175,8 @@ class LoadDataPlan final : public Plan {
     return def.type.nullable;
   }
 
-  /// An error in strict mode, unless the statement ignores them; else a warning.
+  /// Throws `error` in strict mode, unless the statement ignores errors. Otherwise adds it as a
+  /// warning.
   void Object(SessionContext& session, const SqlError& flaw) const {
     const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
     if (strict && !target_.ignore) throw flaw;
@@ -193,10 +196,12 @@ void FindWidths(LoadDataPlan* plan) {
     if (column == UINT32_MAX) throw MakeError(ErrorCode::kLoadFromFixedSizeRowsToVar);
     row_bytes += plan->widths_[i] = FixedWidthOf(plan->target_.table->columns[column].type);
   }
-  if (row_bytes == 0) throw MakeError(ErrorCode::kWrongFieldTerminators);  // it would never end
+  // Rows of zero bytes would never reach the end of the file.
+  if (row_bytes == 0) throw MakeError(ErrorCode::kWrongFieldTerminators);
 }
 
-/// The table that takes the rows, with the columns that the statement has of it.
+/// Returns the base table to load into, and the columns that the statement can refer to. Sets
+/// `*view` if the statement names a view.
 ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, Binder& binder,
                           catalog::ViewPtr* view) {
   const std::string schema(name.schema.empty() ? std::string_view(session.current_schema())
@@ -238,7 +243,7 @@ void RefuseComputedColumns(const sql::LoadDataStatement& load, const ViewTarget&
     view.RequireStored(assignment.column->column);
 }
 
-/// Gives the columns that can be filled.
+/// Binds the target table or view and returns the columns that can be loaded.
 std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
                                                const sql::LoadDataStatement& load,
                                                LoadDataPlan* plan, Binder& binder) {
@@ -252,7 +257,7 @@ std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
   if (!load.partitions.empty()) plan->target_.stores = plan::StoresOf(*table, load.partitions);
   plan->target_.replace = load.duplicates == sql::DuplicateHandling::kReplace;
   if (plan->target_.replace) privileges.RequireOnTable("DELETE");
-  // LOCAL cannot stop the client half-way.
+  // LOCAL implies IGNORE, because the server cannot stop the client's file transfer.
   plan->target_.ignore =
       !plan->target_.replace && (load.local || load.duplicates == sql::DuplicateHandling::kIgnore);
   plan->target_.program = NewRowProgram(binder, table, found.alias);

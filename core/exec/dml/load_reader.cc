@@ -42,7 +42,8 @@ LoadDataReader::LoadDataReader(const sql::FileFormat& format, const types::Chars
                                std::vector<size_t> widths, std::function<std::string()> more)
     : LoadReader(std::move(more)), format_(format), charset_(charset), widths_(std::move(widths)) {
   if (format_.lines_terminated == format_.fields_terminated) format_.lines_terminated = {};
-  // CSV's way: the quote escapes itself alone, which ReadEnclosed sees to.
+  // As in CSV, a quote that is also the escape character escapes only itself. ReadEnclosed()
+  // handles that.
   if (format_.fields_escaped == format_.fields_enclosed) format_.fields_escaped = {};
 }
 
@@ -79,14 +80,15 @@ bool LoadDataReader::ReadEnclosed(LoadField* field) {
       field->is_null = ReadCharacter(&field->text) && field->text.size() == 1;
       continue;
     }
-    if (!Skip(format_.fields_enclosed)) {  // else it is doubled, and stands for itself
+    if (!Skip(format_.fields_enclosed)) {  // A doubled quote stands for one literal quote.
       if (AtEnd() || Skip(format_.lines_terminated)) return true;
       if (Skip(format_.fields_terminated)) return false;
     }
     field->text += format_.fields_enclosed;
     field->is_null = false;
   }
-  field->text.insert(0, format_.fields_enclosed);  // never closed: it was no quote
+  // The quote was never closed, so it is part of the data.
+  field->text.insert(0, format_.fields_enclosed);
   return true;
 }
 
@@ -109,7 +111,7 @@ void LoadDataReader::ReadFixedRecord(std::vector<LoadField>* fields) {
     while (text.size() < width && goes_on()) ReadCharacter(&text);
   }
   if (format_.lines_terminated.empty()) return;
-  if (goes_on()) fields->emplace_back();  // one too many
+  if (goes_on()) fields->emplace_back();  // Add a field so that the caller reports the extra data.
   SkipRecord();
 }
 

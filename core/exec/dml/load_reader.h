@@ -1,5 +1,4 @@
-// LoadReader: cuts the text of LOAD DATA into records and fields; load_xml_reader.h does LOAD
-// XML's.
+// Splits the input of LOAD DATA into records and fields. See load_xml_reader.h for LOAD XML.
 #pragma once
 
 #include <functional>
@@ -11,27 +10,31 @@
 
 namespace sixfold::exec {
 
+/// One field of an input record, with quotes and escape sequences already processed.
 struct LoadField {
   std::string text;
   bool is_null = false;
 };
 
+/// The base class of the record parsers. It buffers input that arrives in chunks.
 class LoadReader {
  public:
-  /// `more` gives the next piece of the text; empty at its end.
+  /// `more` returns the next chunk of input, or an empty string at the end.
   explicit LoadReader(std::function<std::string()> more) : more_(std::move(more)) {}
   virtual ~LoadReader() = default;
 
-  /// False at the end.
+  /// Reads the next record into `fields`. Returns false at the end of the input.
   virtual bool NextRecord(std::vector<LoadField>* fields) = 0;
-  /// What IGNORE n LINES counts.
+  /// Skips one record, as counted by IGNORE n LINES.
   virtual void SkipRecord() = 0;
 
  protected:
-  /// Makes at least `bytes` bytes of text available, if there are so many.
+  /// Reads input until at least `bytes` unread bytes are buffered. Returns false if the input ends
+  /// first.
   bool Have(size_t bytes);
+  /// Returns true if `mark` is not empty and the unread input starts with it.
   bool At(std::string_view mark);
-  /// Goes past the mark where it is next.
+  /// Consumes `mark` and returns true if the unread input starts with it.
   bool Skip(std::string_view mark);
   bool AtEnd() { return !Have(1); }
 
@@ -43,9 +46,11 @@ class LoadReader {
   bool finished_ = false;
 };
 
+/// Parses delimited or fixed-width text according to the FIELDS and LINES clauses.
 class LoadDataReader final : public LoadReader {
  public:
-  /// `widths`: one for each field of a record; their values count where rows are fixed.
+  /// `widths` has one element per field of a record. Its values are used only for the fixed-row
+  /// format.
   LoadDataReader(const sql::FileFormat& format, const types::Charset& charset,
                  std::vector<size_t> widths, std::function<std::string()> more);
 
@@ -54,14 +59,15 @@ class LoadDataReader final : public LoadReader {
 
  private:
   bool FindLineStart();
-  /// Reads one field; true when the record ends with it.
+  /// Reads one field. Returns true if it is the last field of the record.
   bool ReadField(LoadField* field);
   bool ReadEnclosed(LoadField* field);
   void ReadFixedRecord(std::vector<LoadField>* fields);
-  /// Appends a character, or what an escape stands for; true for that of NULL.
+  /// Reads one character or escape sequence and appends its value to `to`. Returns true if it was
+  /// the escape sequence for NULL (\N).
   bool ReadCharacter(std::string* to);
 
-  sql::FileFormat format_;  // without lines_terminated a record ends with its last field
+  sql::FileFormat format_;  // If `lines_terminated` is empty, a record ends after its last field.
   const types::Charset& charset_;
   const std::vector<size_t> widths_;
 };

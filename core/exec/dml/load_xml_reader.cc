@@ -108,7 +108,7 @@ void LoadXmlReader::ReadAttributes(std::string* element) {
     if (*element == "field" && name == "name") {
       *element = std::move(value);
     } else {
-      // As deep as the elements inside, which are fields too.
+      // Attributes get the same depth as child elements, because both are fields of this element.
       Keep(depth_ + 1, std::move(name), std::move(value));
     }
   }

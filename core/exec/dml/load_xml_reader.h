@@ -1,22 +1,29 @@
-// LoadXmlReader: the records of LOAD XML. A record is an element of one name; a field is found by
-// the name of a column, in any of these forms, and without one it is NULL:
+// Parses the input of LOAD XML.
+//
+// A record is an element with a given name. Its fields are matched to columns by name, and a
+// missing field is NULL. These forms are accepted:
 //
 //   <row id="1" name="a"/>
 //   <row><id>1</id><name>a</name></row>
 //   <row><field name="id">1</field><field name="name">a</field></row>
 //
-// As in MySQL, values that stand before a record in the elements around it are the record's too, of
-// several with one name the last one counts, an empty value is none, and white space before the
-// text of an element is no part of it. No element has to be closed, or closed in order.
+// The parser follows these rules of MySQL:
+// - A record inherits the values that precede it in the enclosing elements.
+// - If several values have the same name, the last one is used.
+// - An empty value counts as missing.
+// - Leading whitespace in the text of an element is ignored.
+// - Elements do not have to be closed, or closed in order.
 #pragma once
 
 #include "core/exec/dml/load_reader.h"
 
 namespace sixfold::exec {
 
+/// A LoadReader for the XML formats described above.
 class LoadXmlReader final : public LoadReader {
  public:
-  /// `row_tag` as written: "<row>". `names`: the fields of a record, in order.
+  /// `row_tag` is the record element including its angle brackets, such as "<row>". `names` lists
+  /// the fields of a record in order.
   LoadXmlReader(std::string_view row_tag, std::vector<std::string> names,
                 std::function<std::string()> more);
 
@@ -29,24 +36,27 @@ class LoadXmlReader final : public LoadReader {
     std::string name, text;
   };
 
-  /// Reads to behind the next record; false where there is none.
+  /// Advances past the end of the next record. Returns false if there are no more records.
   bool FindRecord();
-  /// At a '<' that begins an element or ends one. True when a record ended with it.
+  /// Reads a start or end tag, beginning at its '<'. Returns true if the tag ends a record.
   bool ReadTag();
   bool CloseTag();
   void ReadAttributes(std::string* element);
   void ReadElementText(std::string name);
-  /// Up to one of `ends`, which is left to be read; entities are replaced.
+  /// Reads text up to, but not including, the first character that is in `ends`. Entities are
+  /// replaced by their characters.
   std::string ReadText(std::string_view ends);
   std::string ReadName();
   std::string ReadEntity();
   void SkipSpaces();
   void SkipBehind(std::string_view mark);
-  /// Markup that is no element; false: it is one.
+  /// Skips a comment, CDATA section, processing instruction or declaration. Returns false if the
+  /// input is at an element tag instead.
   bool SkipOtherMarkup();
   void Keep(size_t depth, std::string name, std::string text);
 
-  std::string row_tag_;  // without its brackets; empty: no element has that name
+  /// The name of the record element without brackets. Empty if the tag was malformed.
+  std::string row_tag_;
   std::vector<std::string> names_;
   size_t depth_ = 0;
   std::vector<NamedValue> values_;

@@ -35,7 +35,7 @@ void AddColumns(TableRef* ref, const catalog::TablePtr& table, std::string_view 
   }
 }
 
-/// b'101' as the bits' number; other texts as they are.
+/// Returns an integer literal for a bit-value default such as b'101'.
 Expression* BitDefault(Binder& binder, const std::string& text) {
   uint64_t bits = 0;
   for (char c : text) {
@@ -68,7 +68,7 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
   } else if (column.defaults_to_null()) {
     result.expression = binder.NullLiteral();
   } else if (column.type.id == types::TypeId::kEnum && column.type.labels &&
-             !column.type.labels->empty()) {  // it never lacks a default
+             !column.type.labels->empty()) {  // An ENUM column always has a default.
     result.expression = column.type.nullable
                             ? binder.NullLiteral()
                             : binder.StringLiteral8(types::LabelTexts(column.type)[0]);
@@ -76,17 +76,17 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
   return result;
 }
 
-/// Nothing can stand in for a geometry that is missing.
+/// Returns true for a NOT NULL geometry type, which has no value that could replace a missing one.
 bool HasNoEmptyValue(const types::DataType& type) {
   return type.id == types::TypeId::kGeometry && !type.nullable;
 }
 
-/// What a column without a default gets, beside a warning.
+/// Returns the value that a column without a default gets when the omission is only a warning.
 Value InsteadOfDefault(const types::DataType& type, Arena* arena) {
   return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
 }
 
-/// NOW(), as a TIMESTAMP column keeps it.
+/// Returns NOW(), truncated to the fractional precision of a TIMESTAMP column.
 Value StatementTimestamp(const SessionContext& session, const types::DataType& type) {
   int64_t step_us = 1;
   for (int digits = type.scale; digits < 6; digits++) step_us *= 10;
@@ -252,7 +252,7 @@ Value RowWork::NullFor(uint32_t c, bool several_rows) {
 
 Value RowWork::EmptyValue(uint32_t c) {
   const types::DataType& type = program_.table->columns[c].type;
-  // Its implicit default, for a column that is left out, would be the first label.
+  // The implicit default of an ENUM is its first member, which applies only to omitted columns.
   if (type.id == types::TypeId::kEnum) return types::EnumValue(type, 0);
   return types::ImplicitDefault(type, &arena_);
 }
@@ -317,7 +317,7 @@ bool TryChange(bool ignore, SessionContext& session, const std::function<void()>
     return true;
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
-    // A foreign key, or no partition that takes the row.
+    // IGNORE covers only foreign key violations and rows without a matching partition.
     if (code != ErrorCode::kRowIsReferenced2 && code != ErrorCode::kNoReferencedRow2 &&
         code != ErrorCode::kNoPartitionForGivenValue &&
         code != ErrorCode::kRowDoesNotMatchGivenPartitionSet)

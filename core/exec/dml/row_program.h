@@ -1,10 +1,14 @@
-// RowProgram: what it takes to make a full, valid row of a table: defaults, conversion into the
-// columns' types, generated columns, CHECK constraints, ON UPDATE. Part of a plan, immutable.
+// Builds complete, valid rows for INSERT, UPDATE and LOAD DATA. This covers defaults, conversion to
+// the column types, generated columns, CHECK constraints and ON UPDATE values.
 //
-// RowWork is one run's state of it: a batch of one row, whose slot i is column i. Expressions of
-// assignments, generated columns and constraints are bound to these slots; a second copy of the
-// columns behind them, at slot columns.size() + 1 …, is the row that was to be inserted (VALUES(),
-// row aliases) during ON DUPLICATE KEY UPDATE.
+// RowProgram is the immutable part, which belongs to a plan. RowBuilder is its state during one
+// execution. It holds a batch of one row, and the expressions of assignments, generated columns and
+// constraints are bound to the slots of that row. For a table with n columns, the slots are:
+//
+//   0 to n-1     The columns of the row being built.
+//   n+1 to 2n    During ON DUPLICATE KEY UPDATE, the row that was to be inserted. VALUES() and
+//                row aliases refer to it.
+//   from 2n+1    Extra values from other tables; see `extra_values`.
 #pragma once
 
 #include <memory>
@@ -19,92 +23,122 @@
 
 namespace sixfold::exec {
 
+/// The bound expressions that are needed to build a row of one table.
 struct RowProgram {
   catalog::TablePtr table;
-  QueryBlock* block = nullptr;  // its only table's columns are at slots 0 …
+  QueryBlock* block = nullptr;  // The query block that contains `ref` and `inserted`.
   TableRef* ref = nullptr;
-  TableRef* inserted = nullptr;  // the row that was to be inserted
+  TableRef* inserted = nullptr;  // The row that was to be inserted, for ON DUPLICATE KEY UPDATE.
   Scope* scope = nullptr;
 
   struct Default {
-    Expression* expression = nullptr;  // null: none (error 1364 or 1423)
+    Expression* expression = nullptr;  // Null if the column has no default.
     bool constant = false;
-    bool reads_row = false;  // DEFAULT (other_column + 1): only once the others are set
+    /// True if the default refers to other columns, as in DEFAULT (other_column + 1), and must be
+    /// evaluated after they are set.
+    bool reads_row = false;
   };
-  std::vector<Default> defaults;  // by column
+  std::vector<Default> defaults;  // Indexed by column ordinal.
   struct Computed {
     uint32_t column = 0;
     Expression* expression = nullptr;
   };
-  std::vector<Computed> generated;  // in column order
+  std::vector<Computed> generated;  // The generated columns, in column order.
   std::vector<Computed> on_update;
   struct Check {
     std::string schema, name;
     Expression* expression = nullptr;
   };
   std::vector<Check> checks;
-  std::vector<Check> view_checks;  // WITH CHECK OPTION: must be true
-  catalog::ViewPtr through;        // the view that rows are inserted into
+  /// The WITH CHECK OPTION conditions, which must be true rather than NULL.
+  std::vector<Check> view_checks;
+  catalog::ViewPtr through;  // The view that rows are inserted through, or null.
+  /// The ordinal of the AUTO_INCREMENT column, or -1.
   int auto_increment = -1;
-  uint32_t extra_values = 0;  // behind all else: what assignments read of an INSERT's query
+  /// The number of trailing slots for values from other tables: columns of the query of INSERT ...
+  /// SELECT, or joined columns that the view checks of an UPDATE read.
+  uint32_t extra_values = 0;
 
   uint32_t width() const { return static_cast<uint32_t>(table->columns.size()); }
   uint32_t inserted_begin() const { return width() + 1; }
   uint32_t extra_begin() const { return 2 * width() + 1; }
 };
 
-/// Binds everything; `alias` is the table's name in expressions.
+/// Binds the defaults, generated columns, ON UPDATE values and CHECK constraints of `table`.
+/// `alias` is the table's name in expressions. The result is allocated in the binder's arena.
 RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::string_view alias);
-/// After all expressions over the program's scope were bound.
+/// Assigns slots to the program's column references. Call this after all expressions in the
+/// program's scope have been bound.
 void AssignRowSlots(RowProgram* program);
 
+/// Builds one row at a time according to a RowProgram. If `ignore` is true, most invalid values
+/// produce warnings instead of errors, as the IGNORE keyword requires.
 class RowWork {
  public:
   RowWork(const RowProgram& program, Execution& execution, bool ignore);
 
   types::RowBatch& batch() { return batch_; }
   types::Value& column(uint32_t c) { return batch_.at(c, 0); }
+  /// Returns a mutable pointer to the copy that Row() made last.
   types::Value* row() { return row_.data(); }
-  /// The row as a contiguous span; valid until the next call of it.
+  /// Copies the row into a contiguous array and returns it. The next call overwrites the array.
   std::span<const types::Value> Row();
   Arena* arena() { return &arena_; }
   EvalContext& context() { return context_; }
   bool ignore() const { return ignore_; }
-  /// NULL may stand anywhere until CheckNulls(): a BEFORE trigger may replace it.
+  /// Allows NULL in any column until CheckNulls() is called, because a BEFORE trigger may still
+  /// replace it.
   void AllowNulls() { nulls_allowed_ = true; }
   bool nulls_allowed() const { return nulls_allowed_; }
-  /// The row has its number: NULL asks for no other one in an AUTO_INCREMENT column.
+  /// Marks the current row as already having its AUTO_INCREMENT value, so that assigning NULL to
+  /// that column does not request a new one.
   void KeepNumbers() { numbered_ = true; }
-  /// A column that cannot be NULL warns of the first one alone, as in INSERT.
+  /// Limits the warnings about NULL in a NOT NULL column to one per column, as INSERT requires.
   void WarnOfNullsOnce() { nulls_told_.assign(program_.width(), false); }
+  /// Applies the NOT NULL rules that AllowNulls() deferred. See Assign() for `several_rows`.
   void CheckNulls(bool several_rows);
-  /// Columns without a default or a written value that a BEFORE trigger may set: NULL until then.
+  /// Declares the omitted columns that have no default but may be set by a BEFORE trigger. If one
+  /// is still NULL in CheckNulls(), it is reported as lacking a default.
   void ExpectFromTriggers(std::vector<uint32_t> columns) { expected_ = std::move(columns); }
 
-  /// As without strict mode, for the rows to come: values are made to fit, with warnings.
+  /// Disables strict mode for the remaining rows, so that invalid values are adjusted with a
+  /// warning.
   void BendValues();
 
-  /// Forgets the last row's memory.
+  /// Starts a new row and frees the memory of the previous one. `row_number` is the number that
+  /// errors and warnings report.
   void NextRow(uint64_t row_number);
-  /// `fill`: assigned columns get theirs too, for values that read them before they are set.
+  /// Sets each column that is not `assigned` to its default. If `fill` is true, assigned columns
+  /// also get an initial value, for expressions that read them before they are set.
   void SetDefaults(const std::vector<bool>& assigned, bool fill);
-  /// What the word DEFAULT stands for: each one warns of a column that has none.
+  /// Returns the value of the DEFAULT keyword for column `c`. If the column has no default, throws
+  /// ER_NO_DEFAULT_FOR_FIELD (1364), or ER_NO_DEFAULT_FOR_VIEW_FIELD (1423) through a view. Outside
+  /// strict mode, each call adds that error as a warning instead.
   types::Value DefaultValue(uint32_t c);
-  /// The defaults that SetDefaults() left out because they read other columns.
+  /// Sets the defaults that SetDefaults() skipped because they refer to other columns.
   void SetReadingDefaults(const std::vector<bool>& assigned);
-  /// Converts and checks NULL; several_rows: what one bad NULL does differs (MySQL's rule).
+  /// Evaluates `expression`, converts the result to the type of column `c` and stores it. A NULL
+  /// for a NOT NULL column throws ER_BAD_NULL_ERROR (1048). As in MySQL, this is only a warning
+  /// under IGNORE, or if `several_rows` is true and strict mode is off.
   void Assign(uint32_t c, Expression* expression, bool several_rows);
+  /// Converts `value` from type `from` and stores it in column `c`, following the rules of
+  /// Assign().
   void AssignValue(uint32_t c, const types::Value& value, const types::DataType& from,
                    bool several_rows);
-  /// What a column that cannot be NULL has instead: 0, '' … It is none of an ENUM's labels.
+  /// Returns the value that replaces NULL in the NOT NULL column `c`, such as 0 or ''. For an ENUM,
+  /// this is the error value with index 0.
   types::Value EmptyValue(uint32_t c);
+  /// Computes the generated columns from the current values of the row.
   void ComputeGenerated();
-  /// False: violated under IGNORE (a warning was given); throws 3819 otherwise.
+  /// Evaluates the CHECK constraints and WITH CHECK OPTION conditions, and returns true if the row
+  /// satisfies them. Otherwise throws ER_CHECK_CONSTRAINT_VIOLATED (3819) or ER_VIEW_CHECK_FAILED
+  /// (1369). Under IGNORE, adds a warning and returns false instead.
   bool Check();
 
  private:
   types::Value NullFor(uint32_t c, bool several_rows);
-  /// For a column that the statement leaves out: warns once, not for each row.
+  /// Returns the value for a column that the statement omits. A missing default is reported once
+  /// per statement rather than once per row.
   types::Value OmittedValue(uint32_t c);
   types::Value MissingDefault(uint32_t c);
 
@@ -121,17 +155,21 @@ class RowWork {
   types::StoreContext store_;
   std::vector<types::Value> default_values_;
   std::vector<bool> default_known_;
-  std::vector<bool> nulls_told_;  // empty: each NULL warns
+  /// The columns that have had a NULL warning. If empty, every NULL produces one.
+  std::vector<bool> nulls_told_;
 };
 
-/// Runs a change; under `ignore` a violated foreign key becomes a warning and false.
+/// Calls `change` and returns true if it succeeds. If `ignore` is true, a foreign key violation or
+/// a row without a matching partition becomes a warning, and the result is false. Other errors
+/// propagate.
 bool TryChange(bool ignore, SessionContext& session, const std::function<void()>& change);
 
-/// The same bytes in all columns.
+/// Returns true if the rows have identical values in all columns. Strings are compared as bytes.
 bool SameRow(std::span<const types::Value> a, std::span<const types::Value> b);
-/// 1062 for the row's values in the index.
+/// Throws ER_DUP_ENTRY (1062) for the key of `row` in the index with ordinal `index`.
 [[noreturn]] void RaiseDuplicate(SessionContext& session, const catalog::TableDef& table, int index,
                                  std::span<const types::Value> row);
+/// Returns the ER_DUP_ENTRY (1062) message for the key of `row` in the index with ordinal `index`.
 std::string DuplicateMessage(SessionContext& session, const catalog::TableDef& table, int index,
                              std::span<const types::Value> row);
 

@@ -1,4 +1,5 @@
-// Target tables of UPDATE and DELETE: which columns of the statement's query hold a target's row.
+// The target tables of UPDATE and DELETE: locates a target's row in the output of the statement's
+// query, and performs the checks that both statements share.
 #pragma once
 
 #include <memory>
@@ -15,8 +16,8 @@ class TableWriter;
 
 namespace sixfold::exec {
 
-/// A table whose rows change; its full row stands at columns [begin, begin + column count) of the
-/// query's output, then, for tables without a key, the row id.
+/// A table whose rows are modified. Its full row occupies output columns [begin, begin + width())
+/// of the query. If the table has an implicit row ID, that follows in the next column.
 struct ChangeTarget {
   TableRef* ref = nullptr;
   catalog::TablePtr table;
@@ -24,42 +25,49 @@ struct ChangeTarget {
 
   uint32_t width() const { return static_cast<uint32_t>(table->columns.size()); }
   uint32_t output_width() const { return width() + (table->implicit_row_id ? 1 : 0); }
-  /// Of a row with output_width() values; NULL where the table has a key.
+  /// Returns the row ID from a row of output_width() values, or NULL if the table has no implicit
+  /// row ID.
   types::Value RowIdOf(std::span<const types::Value> full) const {
     return table->implicit_row_id ? full[width()] : types::Value::Null();
   }
 };
 
-/// Makes the table's rows be read whole and locked; adds the row id's pseudo column.
+/// Marks `ref` as a target, so that all its columns are read and its rows are locked exclusively.
+/// Adds the row ID pseudo-column if the table has one.
 void MakeTarget(Binder& binder, TableRef* ref);
-/// Appends the target's columns to the block's output.
+/// Appends the target's columns to the block's output and sets `target->begin`.
 void OutputTarget(Binder& binder, QueryBlock* block, ChangeTarget* target);
-/// The row of an outer join that was not there.
+/// Returns true if `row` is the all-NULL row that an outer join produces when there is no match.
 bool IsNullComplemented(const ChangeTarget& target, const types::Value* row);
-/// Bytes that are the same for the same row of the target.
+/// Appends bytes that uniquely identify `row` within the target table to `key`.
 void AppendRowIdentity(const ChangeTarget& target, const types::Value* row, std::string* key);
 
-/// A target as the statement has it, for messages.
+/// A target as it is named in the statement, for error messages.
 struct NamedTarget {
-  std::string_view operation;     // "UPDATE"
-  std::string_view called;        // there
-  const catalog::ViewDef* view;   // it is changed through; null: none
-  std::string_view only_as = {};  // only what reads the table by this alias is refused
+  std::string_view operation;    // The statement keyword, such as "UPDATE".
+  std::string_view called;       // The target's name or alias in the statement.
+  const catalog::ViewDef* view;  // The view that the table is modified through, or null.
+  /// If not empty, only reads of the table under this alias are rejected.
+  std::string_view only_as = {};
 };
-/// 1093, or 1443 where a view is in between: a subquery reads, in place, the table that the
-/// statement changes.
+/// Throws ER_UPDATE_TABLE_USED (1093) if a subquery reads the target table without materializing
+/// it. If the subquery and the target do not reach the table through the same view, the error is
+/// ER_VIEW_PREVENT_UPDATE (1443).
 void RefuseReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
                          const NamedTarget& target);
 
-/// sql_safe_updates: 1175 where a statement on one table has neither LIMIT nor a condition that a
-/// key serves.
+/// Throws ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE (1175) if sql_safe_updates is enabled and a
+/// single-table statement has neither a LIMIT nor a condition that can use an index.
 void RequireKeyInSafeMode(SessionContext& session, const QueryBlock& block);
 
-/// A statement with LIMIT through a view that lacks the table's key: a note, or 1288 where
-/// updatable_views_with_limit is off. `view`: its name in the statement; "": there is none.
+/// Handles a statement with LIMIT whose target view omits the table's key. Throws
+/// ER_NON_UPDATABLE_TABLE (1288) if updatable_views_with_limit is off, and adds a note otherwise.
+/// `view` is the view's name in the statement. Does nothing if it is empty.
 void CheckLimitWithoutKey(SessionContext& session, std::string_view view,
                           std::string_view statement);
 
+/// Returns a writer for the target that honors its PARTITION clause and the session's
+/// foreign_key_checks setting.
 std::unique_ptr<txn::TableWriter> NewTargetWriter(const ChangeTarget& target, Execution& execution);
 
 }  // namespace sixfold::exec

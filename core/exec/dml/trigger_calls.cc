@@ -35,7 +35,7 @@ void TriggerCalls::BeforeDelete(std::span<const Value> row, Arena* arena) {
 void TriggerCalls::After(TriggerEvent event, std::span<const Value> old_row,
                          std::span<const Value> new_row, Arena* arena) {
   if (!any()) return;
-  // They cannot change it.
+  // The cast is safe because AFTER triggers cannot modify the row.
   const std::span<Value> row(const_cast<Value*>(new_row.data()), new_row.size());
   triggers_->Run(TriggerTime::kAfter, event, old_row, row, arena);
 }

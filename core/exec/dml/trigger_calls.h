@@ -1,5 +1,4 @@
-// TriggerCalls: where a statement that changes rows calls the triggers of their table. Does nothing
-// for a table without any.
+// Invokes the triggers of a table from the statements that modify its rows.
 #pragma once
 
 #include <memory>
@@ -12,24 +11,30 @@ namespace sixfold::exec {
 
 class RowWork;
 
+/// Runs the row triggers of one table during one statement. All calls do nothing if the table has
+/// no triggers.
 class TriggerCalls {
  public:
   TriggerCalls(SessionContext& session, const catalog::TableDef& table);
 
+  /// Returns true if the table has triggers.
   bool any() const { return triggers_ != nullptr; }
   bool HasBefore(catalog::TriggerEvent event) const {
     return any() && triggers_->Has(catalog::TriggerTime::kBefore, event);
   }
+  /// Returns true if a BEFORE trigger for `event` assigns to `column` of the new row.
   bool Sets(catalog::TriggerEvent event, uint32_t column) const {
     return any() && triggers_->Sets(event, column);
   }
 
-  /// BEFORE INSERT or UPDATE of the row in `work`, which they may change; what was allowed to be
-  /// NULL until then is checked.
+  /// Runs the BEFORE INSERT or BEFORE UPDATE triggers, which may modify the row in `work`. Then
+  /// applies the deferred NOT NULL checks and recomputes the generated columns.
   void Before(catalog::TriggerEvent event, std::span<const types::Value> old_row, RowWork& work,
               bool several_rows);
+  /// Runs the BEFORE DELETE triggers for `row`.
   void BeforeDelete(std::span<const types::Value> row, Arena* arena);
-  /// `old_row` is empty for INSERT, `new_row` for DELETE.
+  /// Runs the AFTER triggers for `event`. `old_row` is empty for INSERT, and `new_row` is empty for
+  /// DELETE.
   void After(catalog::TriggerEvent event, std::span<const types::Value> old_row,
              std::span<const types::Value> new_row, Arena* arena);
 

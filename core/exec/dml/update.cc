@@ -1,13 +1,14 @@
-// UPDATE, of one table or of several joined ones.
+// Implements single-table and multiple-table UPDATE.
 //
-// The rows come from a query block whose output is each target's whole row, locked. One table:
-// assignments see each other's results from left to right. Several: their values are computed in
-// the join; every target row is changed once, by the first joined row it is part of, and once under
-// each of its names.
+// The rows come from a query block that outputs, and locks, the full row of each target. In a
+// single-table UPDATE, assignments are evaluated from left to right and see the results of earlier
+// ones. In a multiple-table UPDATE, the new values are computed in the join. Each target row is
+// updated once per alias, using the first joined row that contains it.
 //
-// "… at row 3" in a message counts as MySQL does. One table: the rows read, also those that WHERE
-// rejects; but the rows found where MySQL collects them before it changes the first, for ORDER BY
-// or because the change moves them in the index read. Several: the joined rows.
+// Row numbers in messages ("at row 3") follow MySQL. A single-table UPDATE counts the rows read,
+// including those that WHERE rejects. However, it counts only matching rows where MySQL collects
+// them before updating any: with ORDER BY, or when the update moves rows within the index being
+// read. A multiple-table UPDATE counts joined rows.
 #include <algorithm>
 #include <unordered_map>
 #include <unordered_set>
@@ -45,12 +46,14 @@ struct UpdateTarget {
   RowProgram* program = nullptr;
   struct Assignment {
     uint32_t column = 0;
-    Expression* value = nullptr;  // one table: over the program's row; null: DEFAULT
-    uint32_t output = 0;          // several tables: the query's column
+    // Single-table UPDATE: the value, bound to the program's row. Null stands for DEFAULT.
+    Expression* value = nullptr;
+    uint32_t output = 0;  // Multiple-table UPDATE: the query column that holds the value.
     types::DataType type;
   };
   std::vector<Assignment> assignments;
-  std::vector<uint32_t> read_by_checks;  // outputs that become the program's extra values
+  // The query columns that are copied into the program's extra values.
+  std::vector<uint32_t> read_by_checks;
 };
 
 bool AssignsPartOf(const catalog::IndexDef& index, const UpdateTarget& target) {
@@ -61,7 +64,7 @@ bool AssignsPartOf(const catalog::IndexDef& index, const UpdateTarget& target) {
   return false;
 }
 
-/// To another place of the primary key, or another partition.
+/// Returns true if the update assigns to a primary key column or a partitioning column.
 bool MovesRows(const UpdateTarget& target) {
   const catalog::TableDef& table = *target.change.table;
   const auto& by = table.partitioning.by.columns;
@@ -72,8 +75,8 @@ bool MovesRows(const UpdateTarget& target) {
   });
 }
 
-/// Rows as they are by now, for a table that is changed under two names: the second one finds what
-/// the first has made of them.
+/// Tracks the latest values of rows in a table that is updated under two aliases, so that the
+/// second alias sees the changes made through the first.
 class ChangedRows {
  public:
   explicit ChangedRows(const std::deque<UpdateTarget>& targets) {
@@ -91,7 +94,8 @@ class ChangedRows {
     for (const Value& value : row) kept.push_back(types::CopyValue(value, &arena_));
   }
 
-  /// Puts the columns, without the row id, into *row; nothing where it is as it was read.
+  /// Overwrites the columns of `*row`, but not its row ID, with the recorded values. Does nothing
+  /// if the row has not changed since it was read.
   void Apply(const ChangeTarget& target, const std::string& identity,
              std::vector<Value>* row) const {
     if (rows_.empty()) return;
@@ -137,7 +141,8 @@ class UpdatePlan final : public Plan {
   std::deque<UpdateTarget> targets_;
   bool single_ = true;
   bool ignore_ = false;
-  std::string view_without_key_;  // and the statement has a LIMIT
+  // Set if the statement has a LIMIT and its target is a view that omits the table's key.
+  std::string view_without_key_;
   const PlanNode* root_ = nullptr;
   QueryBlock block_;
   uint32_t width_ = 0;
@@ -180,7 +185,8 @@ class UpdatePlan final : public Plan {
     }
   }
 
-  /// The scan whose rows are counted; null: those that are found are.
+  /// Returns the scan whose rows determine the row numbers in messages, or null if only matching
+  /// rows are counted.
   const PlanNode* NumberedScan() const {
     if (!block_.order_by.empty()) return nullptr;
     using Kind = plan::NodeKind;
@@ -238,7 +244,7 @@ class UpdatePlan final : public Plan {
     }
   }
 
-  /// False: it is gone.
+  /// Rereads the row and loads it into `work`. Returns false if the row no longer exists.
   static bool BeginRow(const UpdateTarget& target, RowWork& work, txn::TableWriter& writer,
                        std::span<Value> old_full, uint64_t number) {
     work.NextRow(number);
@@ -249,7 +255,7 @@ class UpdatePlan final : public Plan {
     return true;
   }
 
-  /// A number set by hand is not given out again.
+  /// Advances the AUTO_INCREMENT counter past an explicitly assigned value.
   static void NoteAutoIncrement(const UpdateTarget& target, RowWork& work,
                                 std::span<const Value> row, std::span<const Value> old_row) {
     const int ordinal = target.program->auto_increment;
@@ -269,7 +275,7 @@ class UpdatePlan final : public Plan {
     }
   }
 
-  /// True when the row is another one now.
+  /// Completes the row, runs its triggers and writes it. Returns true if the row was changed.
   bool WriteRow(const UpdateTarget& target, RowWork& work, std::span<const Value> old_full,
                 txn::TableWriter& writer, TriggerCalls& triggers) const {
     const std::span<const Value> old_row = old_full.first(target.change.width());
@@ -287,7 +293,8 @@ class UpdatePlan final : public Plan {
     return changed;
   }
 
-  /// False under IGNORE: the row stays as it was.
+  /// Checks and writes the new row. Returns false if IGNORE turned an error into a warning and the
+  /// row was left unchanged.
   bool Change(const UpdateTarget& target, RowWork& work, std::span<const Value> old_full,
               txn::TableWriter& writer) const {
     const std::span<const Value> old_row = old_full.first(target.change.width());
@@ -345,7 +352,7 @@ class UpdateBinder {
     RefuseKeyConflicts();
     block->visible = static_cast<uint32_t>(block->output.size());
     BindOrder(scope, block);
-    const FromTable& first = scope->tables[0];  // the one that messages name
+    const FromTable& first = scope->tables[0];  // Error messages name the first table.
     for (const UpdateTarget& target : plan_->targets_)
       RefuseReadsOfTarget(binder_, *target.change.table,
                           {"UPDATE", first.alias, plan::ViewOf(first)});
@@ -355,7 +362,7 @@ class UpdateBinder {
   }
 
  private:
-  /// The base column an assignment's name stands for.
+  /// Returns the base table column that the left side of an assignment refers to.
   FromColumn Resolve(Scope* scope, const sql::ColumnReference& name) {
     FromColumn storage;
     binder_.set_clause(plan::Clause::kSelect);
@@ -365,7 +372,7 @@ class UpdateBinder {
     FromColumn column = *found;
     const std::string& written = column.table->alias;
     while (column.table->merged != nullptr) {
-      // A derived table is only read, also where it is merged.
+      // Derived tables are read-only, even when they are merged.
       if (plan::ViewOf(*column.table) == nullptr)
         throw MakeError(ErrorCode::kNonUpdatableTable, written, "UPDATE");
       if (!FollowBehind(binder_, &column))
@@ -396,7 +403,8 @@ class UpdateBinder {
     }
   }
 
-  /// On the column by the name the statement has for it: a view's, or the table's.
+  /// Requires the UPDATE privilege on the column as the statement names it, in a view or a table.
+  /// Throws ER_VIEW_MULTIUPDATE (1393) if a second base table is modified through the same view.
   void RequireUpdate(Scope* scope, const sql::ColumnReference& name, const FromColumn& behind) {
     FromColumn storage;
     const FromColumn& column = *binder_.FindColumn(*scope, name, &storage);
@@ -438,8 +446,8 @@ class UpdateBinder {
     }
   }
 
-  /// A table under two names, whose rows one of them moves: what the other would change then is
-  /// anyone's guess.
+  /// Throws ER_MULTI_UPDATE_KEY_CONFLICT (1706) if a table is updated under two aliases and one of
+  /// them changes the primary key or partition. The result would be unpredictable.
   void RefuseKeyConflicts() const {
     for (auto a = plan_->targets_.begin(); a != plan_->targets_.end(); ++a) {
       for (auto b = std::next(a); b != plan_->targets_.end(); ++b) {
@@ -472,7 +480,8 @@ class UpdateBinder {
   const sql::UpdateStatement& update_;
   UpdatePlan* plan_;
   Binder& binder_;
-  std::unordered_map<const plan::MergedView*, const TableRef*> changed_by_view_;  // one of each
+  // The one base table that each view modifies.
+  std::unordered_map<const plan::MergedView*, const TableRef*> changed_by_view_;
 };
 
 }  // namespace

@@ -18,7 +18,7 @@ namespace sixfold::exec {
 
 namespace {
 
-/// It has an aggregate or a window function.
+/// Returns true if the expression contains an aggregate or window function.
 bool ReadsOtherRows(const sql::Expression& expression) {
   bool reads = expression.kind == sql::Expression::Kind::kAggregateCall;
   plan::ForEachOperand(expression,
@@ -26,7 +26,8 @@ bool ReadsOtherRows(const sql::Expression& expression) {
   return reads;
 }
 
-/// Adds the view's columns over what it selects from; false: its rows are not those.
+/// Maps the view's select list to the columns of `source` and adds the result to `target`. Returns
+/// false if the select list makes the view non-insertable.
 bool AddViewColumns(const sql::QuerySpecification& select, const ViewTarget& source,
                     const catalog::ViewDef& view, ViewTarget* target) {
   const auto name_of_next = [&](std::string_view own) {
@@ -111,7 +112,7 @@ ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool out
 
 namespace {
 
-/// Tables of a join in which every row could stand alone: outer joins are left out.
+/// Collects the tables of a join. Returns false if an operand is not a named table or view.
 bool AddLeaves(const sql::TableReference& from, std::vector<const sql::BaseTable*>* leaves) {
   if (const auto* join = sql::TryAs<sql::JoinTable>(&from))
     return AddLeaves(*join->left, leaves) && AddLeaves(*join->right, leaves);
@@ -120,7 +121,7 @@ bool AddLeaves(const sql::TableReference& from, std::vector<const sql::BaseTable
   return base != nullptr;
 }
 
-/// What one table of the join offers; table null: it takes no rows.
+/// Resolves one operand of a join view. The result has a null `table` if it is not insertable.
 ViewTarget LeafTarget(Binder& binder, const sql::BaseTable& leaf, const catalog::ViewDef& view,
                       const std::vector<std::string_view>& wanted, int depth) {
   const std::string schema(leaf.name.schema.empty() ? std::string_view(view.schema)
@@ -158,7 +159,7 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
     return none;
   }
   if (wanted.empty()) throw MakeError(ErrorCode::kViewNoInsertFieldList, view->schema, view->name);
-  // The view's columns: which table each is of, and its name there.
+  // For each view column, find the table column that it refers to.
   struct Item {
     std::string name;
     const sql::ColumnReference* column;
@@ -197,7 +198,8 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
     source.columns = std::move(columns);
     source.levels.insert(source.levels.begin(), {view, source.columns});
     source.computed.clear();
-    source.checks.clear();  // they may read the other tables, whose rows are not chosen yet
+    // The checks may read the other tables of the join, whose rows are unknown.
+    source.checks.clear();
     return source;
   }
   return none;
@@ -253,7 +255,8 @@ bool IsBehind(const Scope& scope, const TableRef& table) {
   });
 }
 
-/// The program's row as one table of that name, with these of its columns.
+/// Returns a scope that presents the program's row as one table, with the name and columns of
+/// `named`.
 Scope* ScopeOfNames(Binder& binder, const RowProgram& program, const ViewTarget::Source& named) {
   auto* scope = binder.arena()->New<Scope>();
   scope->block = program.block;
@@ -273,7 +276,8 @@ Scope* ScopeOfNames(Binder& binder, const RowProgram& program, const ViewTarget:
   return scope;
 }
 
-/// The same for the first of `levels`, with what it computes; none is left: for the table.
+/// Returns a scope that presents the program's row as the first view in `levels`, including its
+/// computed columns. If `levels` is empty, the scope presents the base table.
 Scope* ScopeOfLevels(Binder& binder, const RowProgram& program, const ViewTarget::Source& named,
                      std::span<const ViewTarget::Level> levels) {
   Scope* scope = ScopeOfNames(binder, program, named);
@@ -300,7 +304,8 @@ class UpdateChecks {
                std::vector<uint32_t>* read)
       : binder_(binder), block_(*block), target_(target), program_(*program), read_(*read) {}
 
-  /// `called`: the view that the statement names; null: one of those in `scope`.
+  /// Adds the checks of the views in `scope` that contain the target. `called` is the view that the
+  /// statement names, or null at the outermost level.
   void Add(const Scope& scope, const catalog::ViewDef* called, bool cascaded) {
     for (const FromTable& table : scope.tables) {
       if (table.merged == nullptr || !IsBehind(*table.merged->scope, target_)) continue;
@@ -326,7 +331,8 @@ class UpdateChecks {
     if (join->on != nullptr) AddCondition(*join->on, scope, view);
   }
 
-  /// Bound to the joined row, then turned to the program's.
+  /// Binds the condition to the joined row, then redirects its column references to the program's
+  /// slots.
   void AddCondition(const sql::Expression& condition, Scope* scope, const catalog::ViewDef& view) {
     std::vector<size_t> known;
     for (const TableRef& table : block_.tables) known.push_back(table.references.size());

@@ -1,5 +1,5 @@
-// Changes through a view: the base table behind it, what its columns are called there, and the
-// conditions of WITH CHECK OPTION.
+// Resolves changes made through a view: finds the underlying base table, maps the view's columns to
+// it, and binds the conditions of WITH CHECK OPTION.
 #pragma once
 
 #include <string>
@@ -10,76 +10,92 @@
 
 namespace sixfold::exec {
 
+/// Describes how a view maps to the base table that rows are inserted into.
 struct ViewTarget {
-  catalog::TablePtr table;       // null: the view cannot be inserted into
-  std::string alias;             // of the table inside the view
-  std::vector<uint32_t> stores;  // PARTITION (…) there; empty: all
+  catalog::TablePtr table;  // Null if the view is not insertable.
+  std::string alias;        // The alias of the base table in the view definition.
+  /// The store ordinals selected by a PARTITION clause in the view definition. Empty means all.
+  std::vector<uint32_t> stores;
+  /// A column name, and the ordinal of the base table column that it refers to.
   struct Column {
     std::string name;
     uint32_t ordinal = 0;
   };
   std::vector<Column> columns;
-  /// The table or view that a view selects from, as it calls it.
+  /// The table or view that a view selects from, as it is named in the view definition.
   struct Source {
     std::string schema, name;
-    bool aliased = false;  // `name` is not its own
+    bool aliased = false;  // True if `name` is an alias.
     std::vector<Column> columns;
   };
+  /// A view column that is an expression rather than a base table column.
   struct Computed {
     std::string name;
-    const sql::Expression* expression = nullptr;  // in the names of its view's source
+    const sql::Expression* expression = nullptr;  // Refers to the columns of the view's source.
   };
-  /// The views on the way to the table, the outermost first, each with its names of the columns.
+  /// One of the nested views between the statement and the base table, with its column names.
   struct Level {
     catalog::ViewPtr view;
     std::vector<Column> columns;
     std::vector<Computed> computed = {};
-    Source source = {};  // none of a join
+    Source source = {};  // Empty for a join view.
   };
+  /// The nested views, outermost first.
   std::vector<Level> levels;
-  std::vector<Computed> computed;  // its other columns
-  /// A condition of WITH CHECK OPTION, in the names of the table or view it was written over.
+  std::vector<Computed> computed;  // The view's columns that are not in `columns`.
+  /// A WITH CHECK OPTION condition. It refers to the columns of `source`.
   struct Check {
     const sql::Expression* condition = nullptr;
     Source source;
-    catalog::ViewPtr view;  // which has the condition
+    catalog::ViewPtr view;  // The view that defines the condition.
   };
   std::vector<Check> checks;
 
-  /// Throws 1348 where the column is a computed one.
+  /// Throws ER_NONUPDATEABLE_COLUMN (1348) if `column` is a computed column of the view.
   void RequireStored(std::string_view column) const;
 };
 
 struct RowProgram;
 
-/// One step of FollowToTable(), from a column of a merged view.
+/// Replaces a column of a merged view with the column one level below it. Returns false if the view
+/// column is an expression.
 bool FollowBehind(Binder& binder, FromColumn* column);
-/// Follows a view's column to the table's it stands for; false: it is an expression.
+/// Replaces a view column with the base table column that it refers to, through any number of
+/// views. Returns false if it is an expression at any level.
 bool FollowToTable(Binder& binder, FromColumn* column);
 
-/// What is written below COLLATE: a collation does not change what is stored.
+/// Returns the expression without its enclosing COLLATE clauses, which do not affect the stored
+/// value.
 inline const sql::Expression* WithoutCollation(const sql::Expression* written) {
   while (const auto* collate = sql::TryAs<sql::Collate>(written)) written = collate->operand;
   return written;
 }
 
+/// Resolves a single-table view to its base table. The result has a null `table` if the view is not
+/// insertable or selects from a join. `outer_check` is true if an enclosing view has WITH CASCADED
+/// CHECK OPTION. `depth` is the nesting depth, starting at 0.
 ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool outer_check,
                           int depth);
-/// The same for a view over a join: the one table that all of `wanted` (the view's columns) belong
-/// to; 1393 where they are of several, 1394 where none is named.
+/// Resolves a join view to the one base table that contains all the view columns in `wanted`. The
+/// result has a null `table` if the view is not insertable. Throws ER_VIEW_MULTIUPDATE (1393) if
+/// the columns belong to several tables, and ER_VIEW_NO_INSERT_FIELD_LIST (1394) if `wanted` is
+/// empty.
 ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
                               const std::vector<std::string_view>& wanted, int depth);
-/// Binds what WITH CHECK OPTION asks of an UPDATE through the views of `scope`: over the program's
-/// row, which is the target's as it will be, and columns of the tables joined with it. Those are
-/// added to the block's output; `read` is told which, and the program's extra values are for them.
+/// Binds the WITH CHECK OPTION conditions for an UPDATE of `target` through the views in `scope`.
+/// The conditions read the updated row from the program, and may also read columns of joined
+/// tables. Each such column is added to the block's output and gets an extra value slot in the
+/// program, and its output position is appended to `read`.
 void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, const TableRef& target,
                      RowProgram* program, std::vector<uint32_t>* read);
-/// True where nobody could say by the view's columns which rows of the table a LIMIT took.
+/// Returns true if `written` is a view that exposes neither a NOT NULL unique key of `table` nor
+/// all of its columns. The view's columns then cannot identify the rows that a LIMIT selects.
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table);
-/// From here on the program's scope has the view's columns instead of the table's, computed
-/// ones too. Reading one takes SELECT on it.
+/// Replaces the table's columns in the program's scope with the view's columns, including computed
+/// ones. Reading one of them requires the SELECT privilege on it.
 void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program);
-/// Binds the checks of `view`, which `behind` was found for, over the program's row.
+/// Binds the WITH CHECK OPTION conditions in `resolved`, the target that was found for `view`, to
+/// the program's row.
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
                    RowProgram* program);
 

@@ -1,4 +1,5 @@
-// AES_ENCRYPT and AES_DECRYPT: the modes of block_encryption_mode, and keys made by HKDF or PBKDF2.
+// Implements AES_ENCRYPT and AES_DECRYPT. They support the modes of block_encryption_mode and key
+// derivation with HKDF or PBKDF2.
 #include <openssl/evp.h>
 #include <openssl/kdf.h>
 
@@ -29,7 +30,7 @@ const unsigned char* Bytes(string_view text) {
 unsigned char* Bytes(std::string& text) { return reinterpret_cast<unsigned char*>(text.data()); }
 
 struct AesMode {
-  std::string name;  // as OpenSSL writes it: aes-256-cbc
+  std::string name;  // The OpenSSL cipher name, for example "aes-256-cbc".
   size_t key_bytes = 16;
   bool takes_iv = false;
 };
@@ -45,11 +46,13 @@ AesMode CurrentMode(EvalContext& context) {
   std::from_chars(mode.name.data() + 4, mode.name.data() + 7, bits);
   mode.key_bytes = static_cast<size_t>(bits) / 8;
   mode.takes_iv = !mode.name.ends_with("ecb");
-  if (mode.name.ends_with("cfb128")) mode.name.resize(mode.name.size() - 3);  // OpenSSL's name
+  // OpenSSL's name for the cfb128 mode is "cfb".
+  if (mode.name.ends_with("cfb128")) mode.name.resize(mode.name.size() - 3);
   return mode;
 }
 
-/// MySQL's own key: the password's bytes folded by XOR into the key's length.
+/// Derives a key with MySQL's default method, which folds the password into `key_bytes` bytes with
+/// XOR.
 std::string FoldedKey(string_view password, size_t key_bytes) {
   std::string key(key_bytes, '\0');
   for (size_t i = 0; i < password.size(); ++i)
@@ -93,8 +96,9 @@ std::string Pbkdf2Key(string_view password, string_view salt, string_view iterat
   return key;
 }
 
-/// The arguments after the initialization vector: the derivation's name, its salt, and HKDF's info
-/// or PBKDF2's rounds. False: one of them is NULL.
+/// Derives the key from `password` and the arguments that follow the initialization vector: the
+/// name of the key derivation function, the salt, and HKDF's info or PBKDF2's iteration count.
+/// Returns false if one of these arguments is NULL.
 bool MakeKey(const FunctionCall& call, EvalContext& context, string_view password, size_t key_bytes,
              std::string* key) {
   if (call.args().size() < 4) {
@@ -115,7 +119,8 @@ bool MakeKey(const FunctionCall& call, EvalContext& context, string_view passwor
   return true;
 }
 
-/// False: the text is not what the key and the mode made.
+/// Encrypts or decrypts `in`. Returns false if the cipher is unknown or fails, for example because
+/// the input was not encrypted with this key and mode.
 bool RunCipher(bool encrypt, const AesMode& mode, string_view key, string_view iv, string_view in,
                std::string* out) {
   std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> cipher(EVP_CIPHER_CTX_new(),

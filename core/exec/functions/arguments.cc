@@ -36,7 +36,8 @@ types::ConversionContext ConversionOf(EvalContext& context) {
 
 namespace {
 
-// For numbers: MySQL reads those of TEXT columns without warnings.
+// Returns the context for converting `value` to a number. MySQL converts the values of TEXT and
+// BLOB columns without warnings.
 types::ConversionContext NumberConversionOf(const Value& value, const Expression& arg,
                                             std::string_view wanted, EvalContext& context) {
   types::ConversionContext conversion = DocumentConversionOf(value, arg, wanted, context);
@@ -47,7 +48,7 @@ types::ConversionContext NumberConversionOf(const Value& value, const Expression
 }  // namespace
 
 const types::TimeZone& SessionZone(EvalContext& context) {
-  // One look-up for all rows of a statement: zones live for ever.
+  // Cache the last time zone to avoid a lookup for each row. TimeZone objects are never destroyed.
   static thread_local std::string name;
   static thread_local const types::TimeZone* zone = nullptr;
   const std::string& wanted = context.session->time_zone();
@@ -61,7 +62,7 @@ const types::TimeZone& SessionZone(EvalContext& context) {
 
 namespace {
 
-// 3854 for bytes that are no text of the set.
+// Throws ER_CANNOT_CONVERT_STRING (3854) if `bytes` is not well formed in `charset`.
 void RequireText(std::string_view bytes, const types::Charset& charset) {
   if (types::WellFormedBytes(charset, bytes) == bytes.size()) return;
   throw MakeError(ErrorCode::kCannotConvertString, types::HexEscaped(bytes), "binary",
@@ -75,7 +76,7 @@ bool TextArg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
   if (value.is_null()) return false;
   const DataType& type = call.arg(i).type();
   const Collation* wanted = call.type().collation;
-  // Same character set: the bytes as they are.
+  // No conversion is needed if the character sets match or either side has none.
   if (value.is_string() && (wanted == nullptr || type.collation == nullptr ||
                             type.collation->charset == wanted->charset)) {
     *out = value.bytes();
@@ -138,7 +139,7 @@ bool IntArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* o
   const types::ConversionContext conversion =
       NumberConversionOf(value, call.arg(i), "INTEGER", context);
   const types::Integer integer = types::ToInteger(value, call.arg(i).type(), conversion);
-  // Of reals only columns tell.
+  // An out-of-range DECIMAL always causes a warning, but a DOUBLE does so only if it is a column.
   if (value.kind() == types::ValueKind::kDecimal ||
       (value.kind() == types::ValueKind::kDouble && call.arg(i).type().id == TypeId::kDouble &&
        dynamic_cast<const plan::ColumnExpr*>(&call.arg(i)) != nullptr))
@@ -180,7 +181,7 @@ Value KnownValue(const Expression& expression, Arena* arena) {
   none.arena = arena;
   if (dynamic_cast<const LiteralExpr*>(&expression) != nullptr) return expression.Eval(none);
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  // These ask nothing of a session.
+  // Only these functions are evaluated here, because they do not need a session.
   if (call == nullptr || (call->def().name != "unary minus" && call->def().name != "get_format"))
     return Value::Null();
   for (const Expression* arg : call->args()) {
@@ -198,7 +199,7 @@ Value DecimalValue(EvalContext& context, const types::Decimal& decimal) {
 }
 
 Value DecimalResult(EvalContext& context, int64_t units, int units_scale, int scale) {
-  // Through text: the units' point is moved without a division.
+  // Insert the decimal point into the digit string, which avoids a division.
   std::string digits = std::to_string(units < 0 ? -units : units);
   while (static_cast<int>(digits.size()) <= units_scale) digits.insert(digits.begin(), '0');
   digits.insert(digits.size() - static_cast<size_t>(units_scale), ".");
@@ -221,7 +222,7 @@ const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i) {
 }
 
 bool TooLong(const FunctionCall& call, EvalContext& context, uint64_t bytes) {
-  constexpr uint64_t kMinLimit = 1024;  // of the variable
+  constexpr uint64_t kMinLimit = 1024;  // The minimum value of max_allowed_packet.
   if (bytes <= kMinLimit) return false;
   const uint64_t limit = context.session->UnsignedVariable("max_allowed_packet");
   if (bytes <= limit) return false;

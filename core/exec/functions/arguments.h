@@ -1,5 +1,9 @@
-// How functions read their arguments and give results: conversions to the kind a function works
-// with, NULL as a false return, the collation that string arguments agree on, results in the arena.
+// Provides the building blocks of scalar functions: evaluating arguments, constructing result
+// values, and setting a call's result type at bind time.
+//
+// Each `...Arg` function evaluates argument `i` of a call, converts it, stores it in `*out`, and
+// returns false if the argument is NULL. Converted strings and result values are allocated in the
+// arena of the EvalContext.
 #pragma once
 
 #include <cstdint>
@@ -22,118 +26,157 @@ struct Integer;
 
 namespace sixfold::exec {
 
-/// Each evaluates argument i and converts it; false: NULL.
-/// Text is in the character set of the call's collation (or as it is, where that is none).
+/// Reads argument `i` as a string in the character set of the call's result, or unconverted if the
+/// result has no collation. Returns false if it is NULL. Throws ER_CANNOT_CONVERT_STRING (3854) if
+/// it is a binary string that is not valid in that character set.
 bool TextArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
-/// The argument's own bytes, in its own character set.
+/// Reads argument `i` as a string in its own character set. Returns false if it is NULL.
 bool BytesArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
-/// The argument's text in utf8mb4, whatever its own set: for what is read as numbers, dates, names.
+/// Reads argument `i` as a utf8mb4 string, for functions that parse numbers, dates or names.
+/// Returns false if it is NULL.
 bool AsciiArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
-/// ASCII that a function writes into a text of another character set.
+/// Returns the ASCII string `ascii` encoded in `charset`. The result is `ascii` itself if the
+/// character set is ASCII-based, and is otherwise allocated in the arena.
 std::string_view AsciiIn(const types::Charset& charset, std::string_view ascii,
                          EvalContext& context);
-/// Warns of a real or decimal that `integer` is not.
+/// Adds a truncation warning if the DOUBLE or DECIMAL `value` was out of range when it was
+/// converted to `integer`. A DOUBLE is checked against the signed 64-bit range.
 void WarnBeyondInteger(const types::Value& value, const types::DataType& type,
                        const types::Integer& integer, const types::ConversionContext& conversion);
-/// Rounded to an integer; unsigned values beyond INT64_MAX keep their bits and set *is_unsigned
-/// (may be null).
+/// Reads argument `i`, rounded to an integer. Returns false if it is NULL. An unsigned value above
+/// INT64_MAX keeps its bit pattern; `*is_unsigned` reports how to interpret the result.
+/// `is_unsigned` may be null.
 bool IntArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* out,
             bool* is_unsigned = nullptr);
-/// A number of characters or items: what is beyond the signed range is as many as there are.
+/// Reads argument `i` as a count of characters or items. Unsigned values above INT64_MAX are
+/// clamped to INT64_MAX. Returns false if the argument is NULL.
 bool CountArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* out);
+/// Reads argument `i` as a double. Returns false if it is NULL.
 bool DoubleArg(const FunctionCall& call, size_t i, EvalContext& context, double* out);
+/// Reads argument `i` as a decimal. Returns false if it is NULL.
 bool DecimalArg(const FunctionCall& call, size_t i, EvalContext& context, types::Decimal* out);
 
+/// Returns the session's time zone, or the system time zone if the session's is unknown.
 const types::TimeZone& SessionZone(EvalContext& context);
-/// What core/types' conversions need to know, from the evaluation's surroundings.
+/// Returns the settings that the conversions in core/types need: the diagnostics, the arena and, if
+/// there is a session, its SQL mode, time zone and statement time.
 types::ConversionContext ConversionOf(EvalContext& context);
 
-/// The value of a literal, or of a literal with a minus sign, at binding time; NULL for all else:
-/// parameters are constant too, but not known yet.
+/// Returns the value of `expression` if it is known at bind time: a literal, or unary minus or
+/// GET_FORMAT applied to known values. Returns NULL otherwise. This includes parameters, which are
+/// constant but have no value yet.
 types::Value KnownValue(const Expression& expression, Arena* arena);
 
-/// An arena copy as a string value.
+/// Copies `text` into the arena and returns it as a string value.
 types::Value TextResult(EvalContext& context, std::string_view text);
 
+/// Copies `decimal` into the arena and returns it as a DECIMAL value.
 types::Value DecimalValue(EvalContext& context, const types::Decimal& decimal);
-/// units / 10^units_scale as a DECIMAL of `scale` digits.
+/// Returns units / 10^units_scale as a DECIMAL value, truncated to `scale` fractional digits.
 types::Value DecimalResult(EvalContext& context, int64_t units, int units_scale, int scale);
 
+/// Returns the connection's collation, or the default utf8mb4 collation if there is none.
 const types::Collation* ConnectionCollation(BindContext& context);
 
-/// A comparison needs one order; a result may be left with none (coercibility 1).
+/// The purpose of an aggregated collation. A comparison requires a definite collation, whereas a
+/// result may have none (coercibility 1).
 enum class CollationUse : uint8_t { kResult, kComparison };
 
-/// The collation the arguments `from` … agree on by coercibility; 1267, 1270 or 1271 when they do
-/// not. Numbers count as text of the connection's collation.
+/// Returns the common collation of the arguments [from, to) under MySQL's coercibility rules, and
+/// stores its coercibility in `*coercibility`. Numbers count as strings in the connection's
+/// collation.
+///
+/// Throws ER_CANT_AGGREGATE_2COLLATIONS (1267), ER_CANT_AGGREGATE_3COLLATIONS (1270) or
+/// ER_CANT_AGGREGATE_NCOLLATIONS (1271) if the collations conflict.
 const types::Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t to,
                                          BindContext& context, uint8_t* coercibility,
                                          CollationUse use = CollationUse::kResult);
-/// The length of a text result that can be as long as it likes.
+/// The declared length of a string result whose length has no known bound.
 inline constexpr uint64_t kAnyTextLength = 16777216;
-/// The longest text that a function makes of a long one: a little shorter than a LONGTEXT column's,
-/// which IsStoredLargeObject tells it from.
+/// The maximum declared length of a string computed by a function. It is one less than the length
+/// of a LONGTEXT column, which lets IsStoredLargeObject() distinguish the two.
 inline constexpr uint64_t kLongestMadeText = UINT32_MAX - 1;
-/// How long an argument is: ArgLength, or ArgBytes where the result is one of bytes.
+/// A function that returns the maximum length of argument `i`: ArgBytes() if the result is a binary
+/// string, and ArgLength() otherwise.
 using ArgMeasure = uint64_t (*)(const FunctionCall& call, size_t i);
+/// A function that computes the maximum length of a call's result from the lengths of its
+/// arguments.
 using TextMeasure = uint64_t (*)(const FunctionCall& call, ArgMeasure length);
-/// Sets a text result: VARCHAR of `length` characters (TEXT types beyond MySQL's limit) in the
-/// collation all arguments [from, to) agree on. NULL where an argument may be.
+/// Sets the result type to a string of `length` characters in the common collation of the arguments
+/// [from, to). The type is VARCHAR, or a TEXT type above 65,535 bytes. Nullability is set by
+/// SetTextNullability().
 void BindText(FunctionCall& call, BindContext& context, TextMeasure length, size_t from = 0,
               size_t to = SIZE_MAX);
-/// The same of a text that argument `text` alone gives its collation.
+/// Sets the result type to a string of `length` characters in the collation of argument `text`.
+/// Otherwise behaves like BindText().
 void BindTextLike(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
-/// All or some of argument `text`: however long that is.
+/// Sets the result type of a function that returns all or part of argument `text`. Unlike
+/// BindTextLike(), it does not cap `length` at kUnboundedTextLength bytes.
 void BindPartOf(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
-/// A text result that does not depend on string arguments: in the connection's collation. It may be
-/// NULL.
+/// Sets the result type to a nullable string of `length` characters in the connection's collation.
+/// If that collation is not ASCII-based, the function produces utf8mb4 and the binder adds a
+/// conversion.
 void BindPlainText(FunctionCall& call, BindContext& context, uint64_t length);
+/// Sets the result type to a nullable binary string of `length` bytes.
 void BindBinary(FunctionCall& call, uint64_t length);
-/// A name or number of the server's own, in the system's character set.
+/// Sets the result type to a nullable string in the system character set (utf8mb3), for values that
+/// the server itself supplies, such as user names and the version.
 void BindSystemText(FunctionCall& call, uint64_t length);
-/// Functions of text are NULL only where an argument is; in strict mode MySQL says that any may be.
+/// Makes a string result nullable if any argument is nullable. In strict SQL mode it is always
+/// nullable, as in MySQL.
 void SetTextNulls(FunctionCall& call, BindContext& context);
-/// The same of texts about arguments, whatever those are.
+/// Marks a string result as NOT NULL regardless of the arguments, for functions such as CHARSET().
+/// In strict SQL mode it is always nullable, as in MySQL.
 void SetNeverNull(FunctionCall& call, BindContext& context);
+/// Marks the result as nullable.
 void SetNullable(FunctionCall& call);
 
 using BindFunction = void (*)(FunctionCall& call, BindContext& context);
-/// For tables of functions: `bind`, and never NULL but for NULL; or NULL of any argument.
+/// Calls `bind` and then SetTextNullability(). Use it in a function table for a function that
+/// returns NULL only if an argument is NULL.
 template <BindFunction bind>
 void NullOfNull(FunctionCall& call, BindContext& context) {
   bind(call, context);
   SetTextNulls(call, context);
 }
+/// Calls `bind` and then marks the result as nullable. Use it in a function table for a function
+/// that can return NULL for any arguments.
 template <BindFunction bind>
 void NullOfAny(FunctionCall& call, BindContext& context) {
   bind(call, context);
   SetNullable(call);
 }
-/// Integers are BIGINT, of so many characters at most: a table made of them has INT where that is
-/// enough. NULL where an argument may be.
+/// Sets the result type to a BIGINT with a display width of `length`, nullable if any argument is.
+/// A table created from the result uses INT if the width allows it.
 void BindInt(FunctionCall& call, uint32_t length = 10, bool is_unsigned = false);
+/// Sets the result type to a BIGINT of full width, nullable if any argument is.
 void BindBigInt(FunctionCall& call, bool is_unsigned = false);
-/// NULL also of arguments that are not.
+/// Sets the result type to a BIGINT that is nullable even if no argument is.
 void BindNullableInt(FunctionCall& call, uint32_t length, bool is_unsigned = false);
-/// Never NULL, whatever the arguments are.
+/// Sets the result type to a BIGINT that is NOT NULL regardless of the arguments.
 void BindNeverNull(FunctionCall& call, uint32_t length, bool is_unsigned = false);
+/// Sets the result type to a Boolean BIGINT, nullable if any argument is.
 void BindBool(FunctionCall& call);
+/// Sets the result type to a nullable DOUBLE.
 void BindDouble(FunctionCall& call);
-/// Nullable where any argument is.
+/// Returns true if any argument is nullable.
 bool AnyNullable(const FunctionCall& call);
-/// Bits are one, too.
+/// Returns true if argument `i` has a numeric type or the type BIT.
 bool IsNumber(const FunctionCall& call, size_t i);
 
-/// Characters a value of the type has at most when shown as text.
+/// Returns the maximum number of characters in the text form of a value of `type`.
 uint64_t TextLength(const types::DataType& type);
+/// Returns the maximum length of argument `i` in characters.
 uint64_t ArgLength(const FunctionCall& call, size_t i);
-/// The same in bytes of the argument's character set.
+/// Returns the maximum length of argument `i` in bytes of its own character set.
 uint64_t ArgBytes(const FunctionCall& call, size_t i);
 
+/// Returns the character set of the call's result, or utf8mb4 if it has none.
 const types::Charset& CharsetOf(const FunctionCall& call);
-/// The set of the argument's own bytes.
+/// Returns the character set of argument `i`, or utf8mb4 if it has none.
 const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i);
-/// Results longer than max_allowed_packet are NULL with warning 1301.
+/// Returns true and adds the warning ER_WARN_ALLOWED_PACKET_OVERFLOWED (1301) if `bytes` exceeds
+/// max_allowed_packet. The caller must then return NULL.
 bool TooLong(const FunctionCall& call, EvalContext& context, uint64_t bytes);
 
 }  // namespace sixfold::exec

@@ -1,5 +1,5 @@
-// CAST, CONVERT … USING, COLLATE and BINARY. The target type stands in the call's type before it is
-// bound.
+// Implements CAST, CONVERT ... USING, COLLATE and BINARY. The binder stores the target type in the
+// call's type before it calls the bind function.
 #include <cmath>
 
 #include "core/exec/functions/json/plain_documents.h"
@@ -27,12 +27,13 @@ using types::TypeId;
 using types::Value;
 
 constexpr uint32_t kUnlimited = UINT32_MAX;
-constexpr uint32_t kLongestReal = 23, kLongestYear = 5;  // with a sign
+constexpr uint32_t kLongestReal = 23, kLongestYear = 5;  // Both include a sign.
 
-// CAST(x AS CHAR(n)) keeps n apart from the type, whose length is that of the result.
+// Stores the n of CAST(x AS CHAR(n)) or BINARY(n). The length in the call's type is that of the
+// result, and is set even if the cast specifies none.
 struct CastState : CallState {
-  uint32_t limit = kUnlimited;  // characters or bytes
-  bool pads = false;            // BINARY(n) is filled up with zeros
+  uint32_t limit = kUnlimited;  // In characters, or in bytes for BINARY.
+  bool pads = false;            // BINARY(n) is padded with zero bytes.
 };
 
 void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
@@ -41,7 +42,7 @@ void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
   state->limit = type.length;
   state->pads = is_binary && type.length != kUnlimited;
   if (type.length == kUnlimited) {
-    // Bytes are counted where characters were.
+    // A cast to BINARY measures the length in bytes rather than characters.
     const types::Collation* from = call.arg(0).type().collation;
     const uint64_t width = is_binary && from != nullptr ? from->charset->mbmaxlen : 1;
     type.length = static_cast<uint32_t>(std::min(ArgLength(call, 0) * width, kLongestMadeText));
@@ -62,7 +63,7 @@ void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
 
 void BindCast(FunctionCall& call, BindContext& context) {
   DataType type = call.type();
-  // A text may turn out to be no date, so only what cannot fail keeps NOT NULL.
+  // A cast to a temporal type or to JSON can fail, so its result is always nullable.
   type.nullable = call.arg(0).type().nullable || type.IsTemporal() || type.id == TypeId::kJson;
   if (type.IsString()) return BindTextCast(call, context, type);
   if (type.id == TypeId::kFloat || type.id == TypeId::kDouble) type.length = kLongestReal;
@@ -109,7 +110,7 @@ Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& c
   const DataType& from = call.arg(0).type();
   types::Integer number = types::ToInteger(value, from, conversion);
   if (value.kind() == types::ValueKind::kDouble) {
-    // Reals count as signed numbers whatever they are cast to.
+    // Floating-point values are converted as signed numbers, even if the target is unsigned.
     WarnBeyondInteger(value, from, number, conversion);
     if (value.double_value() >= kBeyondSigned) number = {INT64_MAX, false};
   } else if (value.kind() == types::ValueKind::kDecimal) {
@@ -244,7 +245,7 @@ Value EvalCast(const FunctionCall& call, EvalContext& context) {
   }
 }
 
-// CONVERT(x USING charset)
+// Binds CONVERT(x USING charset).
 
 void BindConvertUsing(FunctionCall& call, BindContext& context) {
   DataType type = call.type();
@@ -258,7 +259,7 @@ Value EvalConvertUsing(const FunctionCall& call, EvalContext& context) {
   return value.is_null() ? value : CastToText(call, value, context);
 }
 
-// x COLLATE c
+// Binds `x COLLATE collation`.
 
 void BindCollate(FunctionCall& call, BindContext& context) {
   const types::Collation* collation = call.type().collation;
@@ -286,7 +287,8 @@ void BindBinaryOperator(FunctionCall& call, BindContext& context) {
 
 void BindQuietNumber(FunctionCall& call, BindContext&) { BindDouble(call); }
 
-/// A text as SUM (DISTINCT …) keeps it: what is no number is not told.
+/// Converts a string argument of an aggregate such as SUM(DISTINCT ...) to a DOUBLE, without a
+/// warning if it is not a valid number.
 Value EvalQuietNumber(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;

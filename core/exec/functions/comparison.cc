@@ -22,7 +22,8 @@ bool MayMeanYear(const Expression& expression) {
   return expression.IsConstant() && !type.IsTemporal() && !type.IsHexLiteral();
 }
 
-/// Made of the statement's own literals, also where the plan cache has made parameters of them.
+/// Returns true if `expression` consists only of literals from the statement text, including
+/// literals that the plan cache has replaced with parameters.
 bool IsWrittenOut(const Expression& expression) {
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
     return IsWrittenOut(*constant->inner());
@@ -35,7 +36,8 @@ bool IsWrittenOut(const Expression& expression) {
          });
 }
 
-// The year a constant means beside a YEAR; nothing where it means none.
+// Returns the year that a constant denotes when it is compared with a YEAR value, or nullopt if the
+// constant is not to be interpreted as a year.
 std::optional<int64_t> YearOf(const Value& value, const DataType& type,
                               const types::ConversionContext& conversion) {
   if (value.is_string()) {
@@ -52,7 +54,8 @@ std::optional<int64_t> YearOf(const Value& value, const DataType& type,
   return number + (number < 70 ? 2000 : 1900);
 }
 
-/// Of an exact number, or of a column like FLOAT(5,4); -1: it may have any.
+/// Returns the scale of an exact number or of a column such as FLOAT(5,4). Returns -1 if the number
+/// of decimals is not fixed.
 int FixedDecimals(const Expression& expression) {
   const DataType& type = expression.type();
   if (type.IsInteger() || type.id == TypeId::kDecimal) return type.scale;
@@ -80,8 +83,8 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
     const Expression& text = x_type_->IsString() ? call.arg(a) : call.arg(b);
     strict_dates_ = text.type().IsString() && IsWrittenOut(text);
   }
-  // A TIME that is computed meets a text as a text, and so does a column's unless the text is a
-  // constant.
+  // A computed TIME is compared with a string as a string. A TIME column is too, unless the string
+  // is a constant.
   auto is_computed_time = [](const Expression& e) {
     return e.type().id == TypeId::kTime && dynamic_cast<const FunctionCall*>(&e) != nullptr;
   };
@@ -94,7 +97,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
                                       (is_computed_time(call.arg(b)) && x_type_->IsString()))) {
     kind_ = CompareKind::kString;
   }
-  // A constant number is taken as the date it writes.
+  // A constant number that is compared with a temporal value is interpreted as a date or time.
   auto is_constant_number = [](const Expression& e) {
     return e.type().IsNumeric() && e.IsConstant();
   };
@@ -105,7 +108,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
     if (left || right)
       kind_ = temporal.id == TypeId::kTime ? CompareKind::kTime : CompareKind::kDatetime;
   }
-  // A DECIMAL that varies meets a constant text exactly, as a decimal.
+  // A non-constant DECIMAL is compared with a constant string exactly, as a decimal.
   auto is_decimal_and_text = [](const Expression& decimal, const Expression& text) {
     return decimal.type().id == TypeId::kDecimal && !decimal.IsConstant() &&
            text.type().IsString() && text.IsConstant();
@@ -127,7 +130,8 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   };
   quiet_ = kind_ == CompareKind::kDouble &&
            (is_large_column(call.arg(a)) || is_large_column(call.arg(b)));
-  // Reals of so many decimals are equal where these are: a FLOAT(5,4) holds 1.2345 for all to see.
+  // Floating-point values with a fixed scale are compared at that scale, so that a FLOAT(5,4)
+  // column that displays as 1.2345 equals 1.2345.
   const int decimals = std::min(FixedDecimals(call.arg(a)), FixedDecimals(call.arg(b)));
   if (kind_ == CompareKind::kDouble && decimals >= 0)
     same_below_ = 0.5 * std::pow(10, -std::max(x_type_->scale, y_type_->scale));
@@ -153,7 +157,7 @@ int Comparison::CompareMixed(const Value& x, const Value& y, EvalContext& contex
     if (year) return types::CompareIntegers({x.int_value(), false}, {*year, false});
   }
   if (text_with_integer_) {
-    // A text that is a whole number compares exactly, beyond what a double can tell apart.
+    // A string that holds an integer is compared exactly, because a double could lose precision.
     const Value& text = x.is_string() ? x : y;
     size_t consumed;
     bool overflow;

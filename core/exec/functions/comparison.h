@@ -1,4 +1,4 @@
-// How two expressions are compared: decided once at binding, applied for each row.
+// Provides the comparison of two SQL values under MySQL's type conversion rules.
 #pragma once
 
 #include <optional>
@@ -11,15 +11,22 @@
 
 namespace sixfold::exec {
 
+/// Compares the values of two arguments of a call. The comparison type and collation are chosen
+/// once at bind time and then applied to each row.
 class Comparison {
  public:
   Comparison() = default;
-  /// Arguments a and b of the call; 1267 where their collations clash. `all`: the collation that
-  /// all of the call's arguments share, found by the first comparison that needs it.
+  /// Prepares to compare arguments `a` and `b` of `call`. Throws ER_CANT_AGGREGATE_2COLLATIONS
+  /// (1267) or a related error if they compare as strings and the collations of the call's
+  /// arguments conflict.
+  ///
+  /// If `all` is not null, `*all` caches the common collation of all arguments. It is set by the
+  /// first comparison that needs it.
   Comparison(const FunctionCall& call, size_t a, size_t b, BindContext& context,
              const types::Collation** all = nullptr);
 
-  /// Neither value is NULL.
+  /// Returns a negative number, zero or a positive number if `x` is less than, equal to or greater
+  /// than `y`. Neither value may be NULL.
   int Compare(const types::Value& x, const types::Value& y, EvalContext& context) const {
     const bool integers = x.kind() == types::ValueKind::kInt && y.kind() == types::ValueKind::kInt;
     if (integers && !x_beside_year_ && !y_beside_year_) {
@@ -29,19 +36,22 @@ class Comparison {
       return collation_->Compare(x.bytes(), y.bytes());
     return CompareMixed(x, y, context);
   }
+  /// Returns true if `x` equals `y`. Neither value may be NULL.
   bool Equal(const types::Value& x, const types::Value& y, EvalContext& context) const {
     if (same_charset_ && x.is_string() && y.is_string())
       return collation_->Equal(x.bytes(), y.bytes());
     return Compare(x, y, context) == 0;
   }
-  /// Compares as dates whatever the types say.
+  /// Forces the values to be compared as datetimes, regardless of their types.
   void CompareDates() {
     kind_ = types::CompareKind::kDatetime;
     same_below_ = 0;
     same_charset_ = false;
   }
-  /// A constant text that is no date is warned of and before all dates, where it was an error.
+  /// Makes a constant string that is not a valid date cause a warning instead of an error. Such a
+  /// string sorts before all dates.
   void TakeAnyText() { strict_dates_ = false; }
+  /// Forces the values to be compared as doubles, regardless of their types.
   void CompareNumbers() {
     kind_ = types::CompareKind::kDouble;
     same_below_ = 0;
@@ -59,17 +69,24 @@ class Comparison {
   const types::Collation* collation_ = nullptr;
   const types::DataType* x_type_ = nullptr;
   const types::DataType* y_type_ = nullptr;
-  bool same_charset_ = false;  // compared as strings, and both of the collation's charset
-  bool strict_dates_ = false;  // a literal that sql_mode takes for no date is an error
+  /// True if both sides compare as strings and are already in the collation's character set.
+  bool same_charset_ = false;
+  /// True if a literal that is not a valid date under sql_mode is an error.
+  bool strict_dates_ = false;
   bool text_with_integer_ = false;
-  bool quiet_ = false;     // TEXT and BLOB columns are read as numbers without warnings
-  double same_below_ = 0;  // doubles that differ by less are equal; 0: none
-  // A constant beside a YEAR column, as the year it means: 99 is 1999, '0' is 2000.
+  /// True if conversion warnings are suppressed, as they are when a TEXT or BLOB column is compared
+  /// as a number.
+  bool quiet_ = false;
+  /// Doubles that differ by less than this are equal. Zero means an exact comparison.
+  double same_below_ = 0;
+  // True if the operand is a constant that is compared with a YEAR value. It is then interpreted as
+  // a year: 99 means 1999, and '0' means 2000.
   bool x_beside_year_ = false;
   bool y_beside_year_ = false;
 };
 
-/// The comparisons a call makes: each of its arguments with the first one, unless said otherwise.
+/// The comparisons that a call performs. By default, element i compares the first argument with
+/// argument i + 1.
 struct ComparisonState : CallState {
   std::vector<Comparison> comparisons;
 };

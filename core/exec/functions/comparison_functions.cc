@@ -1,4 +1,5 @@
-// Comparison operators and what is built of them: =, <=>, BETWEEN, IN, LIKE, GREATEST, IS NULL …
+// Implements the comparison operators and related functions, such as =, <=>, BETWEEN, IN, LIKE,
+// GREATEST and IS NULL.
 #include <algorithm>
 
 #include "core/exec/functions/comparison.h"
@@ -28,7 +29,7 @@ const Comparison& ComparisonOf(const FunctionCall& call, size_t i = 0) {
   return static_cast<const ComparisonState*>(call.state())->comparisons[i];
 }
 
-// Compares the first argument with each of the others.
+// Prepares the comparisons of the first argument with each of the others.
 std::unique_ptr<ComparisonState> CompareFirst(const FunctionCall& call, BindContext& context) {
   auto state = std::make_unique<ComparisonState>();
   const Collation* shared = nullptr;
@@ -42,7 +43,8 @@ void BindCompareFirst(FunctionCall& call, BindContext& context) {
   BindBool(call);
 }
 
-// Only the operators of two operands fail for a text that is no date: IN and BETWEEN warn of it.
+// Prepares the comparisons for IN and BETWEEN. For a string that is not a valid date these only
+// warn, whereas the binary operators fail.
 std::unique_ptr<ComparisonState> CompareWithList(const FunctionCall& call, BindContext& context) {
   auto state = CompareFirst(call, context);
   for (Comparison& comparison : state->comparisons) comparison.TakeAnyText();
@@ -104,7 +106,8 @@ Value EvalNullSafeEqual(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(ComparisonOf(call).Equal(x, y, context));
 }
 
-// Beside a date all three are dates; texts beside a number are numbers.
+// Binds BETWEEN. A date makes all three operands compare as dates, provided that the others are
+// dates or constant strings. If there is a number and no date, strings compare as numbers.
 void BindBetween(FunctionCall& call, BindContext& context) {
   bool has_date = false;
   bool all_dates = true;
@@ -130,7 +133,8 @@ void BindBetween(FunctionCall& call, BindContext& context) {
   BindBool(call);
 }
 
-// BETWEEN: false as soon as one bound excludes the value, even where the other is NULL.
+// Evaluates BETWEEN. The result is false if one bound excludes the value, even if the other bound
+// is NULL.
 Value EvalBetween(const FunctionCall& call, EvalContext& context) {
   const Value x = call.EvalArg(0, context);
   if (x.is_null()) return Value::Null();
@@ -158,7 +162,7 @@ Value EvalIn(const FunctionCall& call, EvalContext& context) {
   return saw_null ? Value::Null() : Value::Bool(false);
 }
 
-// IS NULL and IS TRUE: never NULL themselves.
+// Binds predicates such as IS NULL and IS TRUE, which never return NULL.
 
 void BindNotNullBool(FunctionCall& call, BindContext&) {
   BindBool(call);
@@ -180,12 +184,13 @@ Value EvalIsTruth(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(is == positive);
 }
 
-// GREATEST and LEAST compare in the type they give. Where that is text and a date is among the
-// arguments, all are compared as dates, and the one that wins is written as such.
+// The state of GREATEST and LEAST, which compare their arguments in the result type. If that type
+// is a string and one argument is a date, all arguments are compared as dates and the result is
+// formatted as a date.
 
 struct ExtremeState : CallState {
   bool by_date = false;
-  bool has_time = false;  // one of the dates is a datetime
+  bool has_time = false;  // True if one of the dates is a datetime.
   int fsp = 0;
 };
 
@@ -201,7 +206,7 @@ void BindExtreme(FunctionCall& call, BindContext& context) {
     state->by_date = true;
     state->has_time |= arg->type().id != types::TypeId::kDate;
   }
-  state->by_date = state->by_date && !beside_year;  // there a date is a text
+  state->by_date = state->by_date && !beside_year;  // With a YEAR, dates compare as strings.
   types::DataType type = types::CommonType(all);
   type.nullable = AnyNullable(call) || state->by_date;
   if (type.IsString()) {
@@ -241,7 +246,8 @@ Value ExtremeOfType(const FunctionCall& call, int direction, EvalContext& contex
   return best;
 }
 
-// What is no date is before all dates. Where such a one wins, they are compared as texts.
+// Compares the arguments as dates. An invalid date sorts before all valid ones. If the result would
+// be an invalid date, the arguments are compared as strings instead.
 Value ExtremeByDate(const FunctionCall& call, int direction, EvalContext& context) {
   const types::ConversionContext conversion = ConversionOf(context);
   const auto& state = *static_cast<const ExtremeState*>(call.state());
@@ -271,7 +277,8 @@ Value EvalExtreme(const FunctionCall& call, EvalContext& context) {
              : ExtremeOfType(call, direction, context);
 }
 
-// INTERVAL(n, n1, n2 …): how many of the ascending numbers are not above n.
+// Binds INTERVAL(n, n1, n2, ...), which returns how many of the ascending numbers n1, n2, ... are
+// less than or equal to n.
 void BindInterval(FunctionCall& call, BindContext&) {
   BindInt(call, 2);
   types::DataType type = call.type();
@@ -290,8 +297,9 @@ Value EvalInterval(const FunctionCall& call, EvalContext& context) {
   return Value::Int(static_cast<int64_t>(i - 1));
 }
 
-// FIELD(x, a, b …): which of them is equal to x, from 1; 0 for none. Of texts only as texts, of
-// numbers only as numbers, else as reals.
+// Binds FIELD(x, a, b, ...), which returns the 1-based position of the first value equal to x, or 0
+// if there is none. The values compare as strings if all are strings, as numbers if all are
+// numbers, and as doubles otherwise.
 
 void BindField(FunctionCall& call, BindContext& context) {
   BindCompareFirst(call, context);
@@ -325,11 +333,11 @@ Value EvalField(const FunctionCall& call, EvalContext& context) {
   return Value::Int(0);
 }
 
-// LIKE: the collation agreed on by text and pattern, applied to both as texts.
+// The state of LIKE. Both operands are converted to strings in their common collation.
 
 struct LikeState : CallState {
   const Collation* collation;
-  uint32_t escape;  // where none is written; 0: none
+  uint32_t escape;  // The escape character if there is no ESCAPE clause, or 0 for none.
 };
 
 void BindLike(FunctionCall& call, BindContext& context) {
@@ -384,6 +392,9 @@ void BindNumberText(FunctionCall& call, BindContext&) {
   call.set_coercibility(call.arg(0).coercibility());
 }
 
+/// Evaluates the internal functions "number text" and "decimal text", which wrap a constant string
+/// that is used as a number. If converting the string causes a warning, returns the converted
+/// number as a string, so that the warning is not repeated for each row.
 template <bool as_decimal>
 Value EvalNumberText(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);

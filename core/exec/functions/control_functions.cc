@@ -1,5 +1,5 @@
-// CASE, IF, IFNULL, NULLIF, COALESCE: they evaluate only what they need, and convert what they give
-// to the type all their results have in common.
+// Implements CASE, IF, IFNULL, NULLIF and COALESCE. They evaluate only the arguments that they
+// need, and convert the chosen value to the common type of all possible results.
 #include "core/exec/functions/comparison.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/metadata.h"
@@ -10,7 +10,8 @@ namespace {
 
 using types::Value;
 
-// Sets the common type of the results; the others of the call's arguments are conditions.
+// Sets the call's type to the common type of the arguments listed in `results`. The other arguments
+// are conditions.
 void BindResults(FunctionCall& call, BindContext& context, const std::vector<size_t>& results,
                  bool always_nullable) {
   std::vector<const types::DataType*> all;
@@ -19,7 +20,7 @@ void BindResults(FunctionCall& call, BindContext& context, const std::vector<siz
   types::DataType type = types::CommonType(all);
   type.nullable |= always_nullable;
   if (type.IsString()) {
-    // Collations agree over the results alone: a call of just them asks.
+    // Only the results determine the collation, so aggregate over a call that has just those.
     std::vector<Expression*> texts;
     for (const size_t i : results) texts.push_back(&call.arg(i));
     FunctionCall results_only(&call.def(), texts);
@@ -27,7 +28,7 @@ void BindResults(FunctionCall& call, BindContext& context, const std::vector<siz
     const bool has_document = std::any_of(texts.begin(), texts.end(), [](const Expression* text) {
       return text->type().id == types::TypeId::kJson;
     });
-    if (has_document) {  // a VARCHAR longer than there are
+    if (has_document) {  // MySQL reports an oversized VARCHAR.
       type.id = types::TypeId::kVarchar;
       type.length = UINT32_MAX / types::kUtf8mb4Charset.mbmaxlen;
     }
@@ -55,14 +56,14 @@ bool Holds(const FunctionCall& call, size_t i, EvalContext& context) {
   const Value x = call.EvalArg(i, context);
   if (x.kind() == types::ValueKind::kInt) return x.int_value() != 0;
   if (x.kind() ==
-      types::ValueKind::kJson) {  // its number, where AND and its like compare documents
+      types::ValueKind::kJson) {  // Tested as a number, whereas AND and OR compare JSON values.
     double number;
     return DoubleArg(call, i, context, &number) && number != 0;
   }
   return !x.is_null() && types::ToBool(x, call.arg(i).type(), ConversionOf(context));
 }
 
-// when1, then1, when2, then2, … [else]
+// Binds CASE. The arguments are when1, then1, when2, then2, ... and an optional ELSE value.
 void BindCaseWhen(FunctionCall& call, BindContext& context) {
   const size_t count = call.args().size();
   std::vector<size_t> results;
@@ -107,7 +108,7 @@ Value EvalCoalesce(const FunctionCall& call, EvalContext& context) {
 
 void BindNullIf(FunctionCall& call, BindContext& context) {
   BindResults(call, context, {0}, true);
-  if (call.type().IsTemporal()) {  // which MySQL gives as a text
+  if (call.type().IsTemporal()) {  // MySQL returns this as a string.
     call.set_type({.id = types::TypeId::kVarchar,
                    .length = types::DisplayLength(call.type()),
                    .collation = types::FindCollation("latin1_swedish_ci")});

@@ -1,5 +1,6 @@
-// STATEMENT_DIGEST and STATEMENT_DIGEST_TEXT. The digest is the SHA-256 of the digest text: alike
-// for alike statements, but not the number another server has.
+// Implements STATEMENT_DIGEST and STATEMENT_DIGEST_TEXT. The digest is the SHA-256 hash of the
+// normalized statement text. Statements with the same normalized text have the same digest, but it
+// differs from the digest that MySQL computes.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
@@ -23,7 +24,7 @@ bool DigestArg(const FunctionCall& call, EvalContext& context, std::string* out)
     sql::Parse(text, {.sql_mode = mode, .allow_parameters = true}, &arena);
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;
-    // What is wrong with it is told of a text that the statement itself shows.
+    // Disclose the parse error only if the text is a constant in the calling statement.
     if (call.arg(0).IsConstant())
       throw MakeError(ErrorCode::kParseErrorInDigestFn, error.message());
     throw MakeError(ErrorCode::kUndisclosedParseErrorInDigestFn);

@@ -1,4 +1,4 @@
-// Tables of SQL-visible behaviour of the scalar functions: calls over literals.
+// Tests the SQL-visible behaviour of scalar functions by calling them with literal arguments.
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -140,7 +140,8 @@ class FunctionsTest : public ::testing::Test {
     types::AppendText(value, type, *types::TimeZone::Find("+01:00"), &text);
     return text;
   }
-  // The result as text, " !number" for each warning, "error number" for an error.
+  // Calls a function and returns its result as text, followed by " !<number>" for each warning.
+  // Returns "error <number>" if the call throws.
   std::string Call(std::string_view name, std::vector<Expression*> args,
                    const DataType& preset = {}) {
     session_.diagnostics().Clear();

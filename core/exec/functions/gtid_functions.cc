@@ -1,5 +1,5 @@
-// GTID_SUBSET and GTID_SUBTRACT: arithmetic on sets of transaction ids written as
-// "uuid:first-last:…, uuid:…". server_functions.cc has those that wait.
+// Implements GTID_SUBSET and GTID_SUBTRACT, which operate on GTID sets of the form
+// "uuid:first-last:..., uuid:...". The functions that wait for GTIDs are in server_functions.cc.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -16,12 +16,13 @@ namespace {
 
 using types::Value;
 
-// Disjoint, in order, both ends included.
+// A range of transaction numbers, with both ends included. The ranges in a GtidSet are sorted and
+// disjoint.
 struct GtidRange {
   int64_t first, last;
 };
 using GtidRanges = std::vector<GtidRange>;
-using GtidSet = std::map<std::string, GtidRanges>;  // by the server's UUID
+using GtidSet = std::map<std::string, GtidRanges>;  // Keyed by server UUID.
 
 std::string_view TakeUntil(char separator, std::string_view* text) {
   const size_t at = std::min(text->find(separator), text->size());

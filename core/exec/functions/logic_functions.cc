@@ -1,4 +1,4 @@
-// AND, OR, XOR, NOT with three truth values.
+// Implements AND, OR, XOR and NOT with three-valued logic.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/convert.h"

@@ -1,4 +1,4 @@
-// Information, locking, UUID and miscellaneous functions.
+// Implements the information, locking, UUID and miscellaneous functions.
 #include <absl/cleanup/cleanup.h>
 
 #include <map>
@@ -23,7 +23,8 @@ namespace {
 using std::string_view;
 using types::Value;
 
-// Names are system constants in the system's character set, whatever the connection's.
+// Binds a function that returns a name. Names are system constants in the system character set,
+// regardless of the connection's character set.
 template <uint32_t length>
 void BindName(FunctionCall& call, BindContext&) {
   BindSystemText(call, length);
@@ -93,9 +94,9 @@ Value EvalBenchmark(const FunctionCall& call, EvalContext& context) {
   return Value::Int(0);
 }
 
-/// Version 1 in form, as MySQL's: time first, a random node.
+/// Returns a UUID in the version 1 format, like MySQL: a timestamp followed by a random node ID.
 Value EvalUuid(const FunctionCall&, EvalContext& context) {
-  // 100 ns since 1582-10-15.
+  // The timestamp counts 100 ns intervals since 1582-10-15.
   const uint64_t time = static_cast<uint64_t>(context.session->clock().WallMicros()) * 10 +
                         0x01B21DD213814000ull + context.session->random().Uniform(10);
   const uint64_t node = context.session->random().Next64();
@@ -135,7 +136,8 @@ Value EvalIsUuid(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(ParseUuid(text).has_value());
 }
 
-/// Swapping puts the time's high part first, so that values made in sequence sort so.
+/// Swaps the time fields of a binary UUID. The stored form starts with the high part of the
+/// timestamp, so that UUIDs sort in the order in which they were generated.
 std::string SwapUuid(string_view bytes, bool to_stored) {
   std::string swapped;
   if (to_stored) {
@@ -173,7 +175,8 @@ Value EvalBinToUuid(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, uuid.ToString());
 }
 
-/// Named locks of this instance: GET_LOCK and friends. Held by connection, counted per lock.
+/// The user-level locks of this instance, used by GET_LOCK and related functions. A lock is owned
+/// by a connection, which may acquire it several times. This class is thread-safe.
 class NamedLocks {
  public:
   bool TryLock(const std::string& name, uint64_t owner) {
@@ -184,8 +187,9 @@ class NamedLocks {
     ++entry.count;
     return true;
   }
-  /// From here to EndWait(). False, and nothing is noted: the lock's holder waits for `waiter`,
-  /// itself or through others.
+  /// Records that `waiter` waits for the lock `name` until EndWait() is called. Returns false and
+  /// records nothing if waiting would deadlock, because the lock's owner waits for `waiter`
+  /// directly or indirectly.
   bool BeginWait(const std::string& name, uint64_t waiter) {
     MutexLock guard(mutex_);
     const std::string* wanted = &name;
@@ -204,7 +208,8 @@ class NamedLocks {
     MutexLock guard(mutex_);
     waits_.erase(waiter);
   }
-  /// 1 released, 0 somebody else's, -1 nobody's.
+  /// Releases the lock once. Returns 1 on success, 0 if another connection owns the lock, and -1 if
+  /// the lock is not held.
   int Unlock(const std::string& name, uint64_t owner) {
     MutexLock guard(mutex_);
     const auto found = locks_.find(name);
@@ -244,7 +249,7 @@ class NamedLocks {
   };
   Mutex mutex_;
   std::map<std::string, Entry> locks_ ABSL_GUARDED_BY(mutex_);
-  std::map<uint64_t, std::string> waits_ ABSL_GUARDED_BY(mutex_);  // by waiter
+  std::map<uint64_t, std::string> waits_ ABSL_GUARDED_BY(mutex_);  // Keyed by waiter.
 };
 
 NamedLocks& Locks() {
@@ -268,7 +273,7 @@ Value EvalGetLock(const FunctionCall& call, EvalContext& context) {
   LockName(call, context, &name);
   if (!DoubleArg(call, 1, context, &seconds)) seconds = 0;
   const uint64_t owner = context.session->connection_id().value();
-  // A negative timeout waits without end.
+  // A negative timeout means an infinite wait.
   const uint64_t timeout_ms = seconds < 0 ? UINT64_MAX / 2 : static_cast<uint64_t>(seconds * 1000);
   if (Locks().TryLock(name, owner)) return Value::Int(1);
   if (timeout_ms == 0) return Value::Int(0);
@@ -318,7 +323,7 @@ Value EvalNameConst(const FunctionCall& call, EvalContext& context) {
 
 void BindFile(FunctionCall& call, BindContext&) { BindBinary(call, UINT32_MAX); }
 
-/// NULL for whatever cannot be read, for want of the privilege too.
+/// Evaluates LOAD_FILE. Returns NULL if the file cannot be read, including for lack of privileges.
 Value EvalLoadFile(const FunctionCall& call, EvalContext& context) {
   string_view name;
   if (!AsciiArg(call, 0, context, &name)) return Value::Null();

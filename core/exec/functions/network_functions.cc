@@ -1,4 +1,5 @@
-// IPv6 addresses, sort keys of strings, and small things that ask nothing of a session.
+// Implements the IPv6 address functions and several small functions: WEIGHT_STRING, RANDOM_BYTES,
+// FORMAT_BYTES, FORMAT_PICO_TIME, ICU_VERSION and CURRENT_ROLE.
 #include <arpa/inet.h>
 #include <unicode/uvernum.h>
 
@@ -23,7 +24,8 @@ void BindAddress(FunctionCall& call, BindContext&) { BindBinary(call, 16); }
 void BindAddressText(FunctionCall& call, BindContext& context) { BindPlainText(call, context, 39); }
 void BindFlag(FunctionCall& call, BindContext&) { BindBool(call); }
 
-// The 4 or 16 bytes of an address written out; empty where it is none.
+// Parses an IPv4 or IPv6 address into 4 or 16 bytes. Returns an empty string if `text` is not a
+// valid address.
 std::string AddressBytes(std::string_view text) {
   const std::string terminated(text);
   char bytes[16];
@@ -60,7 +62,8 @@ Value EvalIsIpv6(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(AddressBytes(text).size() == 16);
 }
 
-// An IPv6 address whose first 80 bits are zero and the next 16 are `marker` carries an IPv4 one.
+// Returns true if the IPv6 address `bytes` embeds an IPv4 address: its first 80 bits are zero and
+// the next 16 bits equal `marker`.
 bool CarriesIpv4(std::string_view bytes, std::string_view marker) {
   return bytes.size() == 16 &&
          bytes.substr(0, 10) == std::string_view("\0\0\0\0\0\0\0\0\0\0", 10) &&
@@ -76,12 +79,13 @@ Value EvalIsIpv4Compat(const FunctionCall& call, EvalContext& context) {
   std::string_view bytes;
   if (!BytesArg(call, 0, context, &bytes) || !CarriesIpv4(bytes, std::string_view("\0\0", 2)))
     return Value::Bool(false);
-  // ::0 and ::1 are addresses of their own.
+  // The addresses :: and ::1 are not IPv4-compatible addresses.
   return Value::Bool(bytes.substr(12, 3) != std::string_view("\0\0\0", 3) ||
                      static_cast<unsigned char>(bytes[15]) > 1);
 }
 
-// WEIGHT_STRING(value, length or -1, as_binary, bytes of the result or -1)
+// Returns the collation that WEIGHT_STRING uses. The call's arguments are the value, its length or
+// -1, as_binary, and the result size in bytes or -1.
 
 const types::Collation& WeightCollation(const FunctionCall& call) {
   const types::Collation* collation = call.arg(0).type().collation;
@@ -96,12 +100,13 @@ void BindWeightString(FunctionCall& call, BindContext&) {
   const bool as_binary = call.arg(2).Eval(none).int_value() != 0;
   if (bytes >= 0) return BindBinary(call, static_cast<uint64_t>(bytes));
   if (as_binary && length >= 0) return BindBinary(call, static_cast<uint64_t>(length));
-  // MySQL's estimate: each byte may be a character, and CHAR(n) shortens nothing.
+  // Use MySQL's estimate: it counts each byte as a character, and AS CHAR(n) never reduces it.
   const uint64_t chars = std::max<uint64_t>(ArgBytes(call, 0), std::max<int64_t>(length, 0));
   BindBinary(call, std::max(chars * WeightCollation(call).WeightBytes(), kShortest));
 }
 
-// Dates and times by the number their order is that of.
+// Returns the weight string of a date or time: its packed integer form, encoded so that the bytes
+// sort in chronological order.
 Value TemporalWeight(const Value& value, EvalContext& context) {
   int64_t packed = value.int_value();
   if (value.kind() == types::ValueKind::kDate) packed = types::DatetimeFromDate(packed);
@@ -161,10 +166,10 @@ Value EvalRandomBytes(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, context.session->random().Bytes(static_cast<size_t>(count)));
 }
 
-// FORMAT_BYTES: "1.21 MiB"
+// Binds FORMAT_BYTES and FORMAT_PICO_TIME, which return strings such as "1.21 MiB".
 void BindQuantity(FunctionCall& call, BindContext&) { BindSystemText(call, 11); }
 
-/// Two decimals, and an exponent where there are many digits before them.
+/// Formats `value` with two decimals and a unit. Large values use scientific notation.
 std::string QuantityText(double value, const char* unit) {
   constexpr double kLong = 100'000;
   return std::abs(value) >= kLong ? fmt::format("{:.2e} {}", value, unit)

@@ -22,7 +22,7 @@ class Registry final : public plan::FunctionLibrary {
           XmlFunctions(),        NetworkFunctions(),       FulltextFunctions(),
           ServerFunctions(),     SpatialFunctions(),       KeyArrayFunctions()}) {
       for (const FunctionDef& def : table)
-        CHECK(by_name_.emplace(def.name, &def).second, "{} stands twice", def.name);
+        CHECK(by_name_.emplace(def.name, &def).second, "function {} is registered twice", def.name);
     }
   }
 

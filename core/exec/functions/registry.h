@@ -1,11 +1,13 @@
-// The library of scalar functions: the families' tables joined.
+// Provides the registry of built-in scalar functions, which combines the tables of all function
+// families.
 #pragma once
 
 #include "core/plan/expression/function.h"
 
 namespace sixfold::exec {
 
-/// Every built-in function and operator. Immutable, made at the first call.
+/// Returns the library of all built-in functions and operators. It is built on the first call and
+/// is immutable afterwards.
 const plan::FunctionLibrary& BuiltinFunctions();
 
 }  // namespace sixfold::exec

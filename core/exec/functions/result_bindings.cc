@@ -1,5 +1,5 @@
-// The result types that functions give their calls: how long a text can be, in which collation, and
-// whether it may be NULL.
+// Implements the functions in arguments.h that set a call's result type: its maximum length, its
+// collation and its nullability.
 #include <algorithm>
 
 #include "core/exec/functions/arguments.h"
@@ -26,7 +26,8 @@ bool AnyNullable(const FunctionCall& call) {
 
 namespace {
 
-// Lengths that are sums or products end at `most` bytes.
+// Sets a nullable string result type. `length` is capped at `max_bytes` bytes, because a length
+// that was computed as a sum or product can be very large.
 void SetText(FunctionCall& call, const Collation* collation, uint64_t length, uint8_t coercibility,
              uint64_t most = kAnyTextLength) {
   DataType type;

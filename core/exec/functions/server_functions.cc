@@ -1,6 +1,6 @@
-// What only a server can tell: its threads and roles, how strong a password is, and where it is in
-// the log of another server. There is none: replication does not exist here and GTIDs are off, so
-// these answer as MySQL does then.
+// Implements functions that report on the server: thread IDs, the role graph, password strength and
+// the replication position. Binary log replication is not supported and GTIDs are off, so the
+// replication functions behave as they do in MySQL when it is configured that way.
 #include <map>
 
 #include "core/exec/ddl/account/account_work.h"
@@ -29,7 +29,7 @@ void BindGraph(FunctionCall& call, BindContext&) {
                  .collation = &types::kUtf8mb3Collation});
 }
 
-/// As in performance_schema.threads, a connection's number stands for its thread.
+/// Returns the connection ID, which serves as the thread ID, as in performance_schema.threads.
 Value EvalCurrentThread(const FunctionCall&, EvalContext& context) {
   return Value::Uint(context.session->connection_id().value());
 }
@@ -64,7 +64,8 @@ std::string XmlText(std::string_view text) {
   return escaped;
 }
 
-/// Accounts are the nodes, grants of roles the edges; an edge's colour says WITH ADMIN OPTION.
+/// Returns the role graph as GraphML. Accounts are nodes and role grants are edges. An edge's color
+/// is 1 if the role was granted WITH ADMIN OPTION.
 std::string GraphOf(const catalog::AccountSet& accounts) {
   std::map<AccountName, const catalog::Account*> by_name;
   for (const catalog::Account& account : accounts.accounts())
@@ -101,14 +102,14 @@ std::string GraphOf(const catalog::AccountSet& accounts) {
       nodes, edges);
 }
 
-/// Who may not grant roles sees none.
+/// Evaluates ROLES_GRAPHML. The graph is empty for a user without the ROLE_ADMIN privilege.
 Value EvalRolesGraph(const FunctionCall&, EvalContext& context) {
   if (!HasPrivilege(*context.session, "ROLE_ADMIN"))
     return TextResult(context, "<?xml version=\"1.0\" encoding=\"UTF-8\"?><graphml />");
   return TextResult(context, GraphOf(*context.session->transaction().catalog().Accounts()));
 }
 
-/// NULL: nothing is replicated.
+/// Evaluates SOURCE_POS_WAIT. The result is always NULL, because this server is not a replica.
 Value EvalPositionWait(const FunctionCall& call, EvalContext& context) {
   if (call.EvalArg(0, context).is_null()) return Value::Null();
   double timeout = 0;

@@ -1,4 +1,5 @@
-// The families of scalar functions; registry.cc joins their tables.
+// Declares the table of each family of scalar functions, which registry.cc combines, and the
+// session's interface to the locks taken with GET_LOCK.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -6,6 +7,7 @@
 
 namespace sixfold::exec {
 
+/// The definitions of one family of functions. They have static storage duration.
 using FunctionTable = std::span<const FunctionDef>;
 
 FunctionTable ArithmeticFunctions();
@@ -36,8 +38,10 @@ FunctionTable DateArithmeticFunctions();
 FunctionTable DateFormatFunctions();
 FunctionTable XmlFunctions();
 
-/// Gives back what GET_LOCK took; called when a connection ends. Returns how many.
+/// Releases all locks that `connection` acquired with GET_LOCK, for example when the connection
+/// ends. Returns the number released, counting each acquisition of a lock.
 uint64_t ReleaseNamedLocks(uint64_t connection);
+/// Returns true if `connection` holds a lock acquired with GET_LOCK.
 bool HoldsNamedLocks(uint64_t connection);
 
 }  // namespace sixfold::exec

@@ -1,5 +1,7 @@
-// Cursor: one run of a node of a plan. Cursors pull batches from the cursors of the node's
-// children. One thread.
+// The iterator interface of the query operators, and functions for working with row batches.
+//
+// Each cursor pulls batches of rows from the cursors of its plan node's children. A cursor tree is
+// used by one thread.
 #pragma once
 
 #include <memory>
@@ -13,44 +15,48 @@ namespace sixfold::exec {
 using types::RowBatch;
 using types::Value;
 
+/// The run-time state of one plan node.
 class Cursor {
  public:
   virtual ~Cursor() = default;
-  /// Starts from the beginning, again if need be; `outer` is the enclosing block's row.
+  /// Starts or restarts the iteration. `outer` is the current row of the enclosing query block, or
+  /// null at the top level.
   virtual void Open(const EvalContext* outer) = 0;
-  /// The next rows, never none; null at the end. The batch is the cursor's: the caller may change
-  /// its values, and they stay until the next call.
+  /// Returns the next batch, which is never empty, or null at the end. The cursor owns the batch.
+  /// The caller may modify its values, which remain valid until the next call.
   virtual RowBatch* Next() = 0;
 };
 
-/// A cursor over the node and all below it; both must outlive it.
+/// Creates the cursor tree for `node` and its descendants. `node` and `execution` must outlive the
+/// result.
 std::unique_ptr<Cursor> NewCursor(const PlanNode& node, Execution& execution);
 
-/// Grows with each batch, so that the first rows come early and scans run over full vectors.
+/// Returns the capacity for the next batch: four times `capacity`, up to kMaxBatchRows. Starting
+/// small returns the first rows quickly, while long scans still use full batches.
 inline uint32_t NextBatchCapacity(uint32_t capacity) {
   return capacity >= types::kMaxBatchRows      ? types::kMaxBatchRows
          : capacity * 4 > types::kMaxBatchRows ? types::kMaxBatchRows
                                                : capacity * 4;
 }
 
-/// Makes an emptied batch larger, up to the maximum.
+/// Enlarges an empty batch to NextBatchCapacity().
 inline void GrowBatch(RowBatch* batch) {
   const uint32_t capacity = NextBatchCapacity(batch->capacity());
   if (capacity != batch->capacity()) batch->Reserve(capacity);
 }
 
-/// Copies slots [begin, end) of a row.
+/// Copies slots [begin, end) of one row. The copies refer to the same string data as the source.
 inline void CopySlots(const RowBatch& from, uint32_t from_row, RowBatch* to, uint32_t to_row,
                       uint32_t begin, uint32_t end) {
   for (uint32_t s = begin; s < end; s++) to->at(s, to_row) = from.at(s, from_row);
 }
 
-/// Same, with their bytes in the target's arena.
+/// Copies slots [begin, end) of one row, including their string data, into the arena of `to`.
 void DeepCopySlots(const RowBatch& from, uint32_t from_row, RowBatch* to, uint32_t to_row,
                    uint32_t begin, uint32_t end);
 
-/// Keeps the rows of the batch for which all filters are true, moving slots [begin, end) up, and
-/// with them what `numbers` (may be null) has for each row.
+/// Removes the rows for which any filter is not true, by compacting slots [begin, end) of the
+/// batch. If `numbers` is not null, it has one element per row and is compacted too.
 void FilterBatch(const std::vector<Expression*>& filters, EvalContext& context, RowBatch* batch,
                  uint32_t begin, uint32_t end, std::vector<uint64_t>* numbers = nullptr);
 

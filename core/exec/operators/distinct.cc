@@ -1,5 +1,6 @@
-// DISTINCT: rows go on as they come while what was met fits into memory; rows that are new after
-// that are parted on disk, and each part is looked through by itself.
+// Implements DISTINCT. Each new row is returned immediately, as long as the set of rows seen fits
+// in memory. After that, rows that are not in the set are partitioned to disk by hash, and each
+// partition is deduplicated separately.
 #include <numeric>
 
 #include "core/exec/operators/node_cursors.h"
@@ -58,7 +59,7 @@ class DistinctCursor final : public Cursor {
     spilled_ = nullptr;
   }
 
-  /// The child's rows, then those of one part after another.
+  /// Returns the child's batches, followed by those of each spilled partition in turn.
   RowBatch* NextInput() {
     while (true) {
       RowBatch* batch = source_.of == nullptr ? child_->Next() : NextOfPart();
@@ -103,9 +104,9 @@ class DistinctCursor final : public Cursor {
   HashIndex index_;
   std::vector<Value> key_;
   RowBatch batch_;
-  std::shared_ptr<SpillPartitions> spilled_;  // null: all that was met is in memory
+  std::shared_ptr<SpillPartitions> spilled_;  // Null while all rows seen are in memory.
   std::vector<PendingPart> pending_;
-  PendingPart source_;  // of null: the child
+  PendingPart source_;  // The partition being read. Empty while the child is being read.
   uint32_t depth_ = 0;
 };
 

@@ -10,7 +10,7 @@ class FilterCursor final : public Cursor {
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    // Conditions without a row decide at once.
+    // A constant condition that is not true makes it unnecessary to open the child.
     constant_false_ = false;
     EvalContext context = execution_.Context(&scratch_, outer);
     for (Expression* condition : op_.conditions) {

@@ -6,7 +6,8 @@
 
 namespace sixfold::exec {
 
-/// A parameter or a local variable can be below zero.
+/// Converts a LIMIT or OFFSET value to a row count. Throws ER_WRONG_ARGUMENTS (1210) if it is
+/// negative, which a parameter or local variable can be.
 uint64_t RowsOf(const Value& value) {
   const bool negative =
       (value.kind() == types::ValueKind::kInt && value.int_value() < 0) ||

@@ -1,5 +1,5 @@
-// The cursor of each kind of node; NewCursor() chooses among them. Each is in the file named after
-// what it does.
+// Declares a cursor factory for each kind of plan node. NewCursor() dispatches to them. Each is
+// defined in the source file of its operator.
 #pragma once
 
 #include "core/exec/operators/cursor.h"
@@ -12,7 +12,7 @@
 
 namespace sixfold::exec {
 
-/// Without measuring it.
+/// Creates the cursor for `node` without wrapping it in a ProfiledCursor.
 std::unique_ptr<Cursor> NewPlainCursor(const PlanNode& node, Execution& execution);
 
 std::unique_ptr<Cursor> MakeCursor(const plan::SingleRow& node, Execution& execution);
@@ -29,6 +29,7 @@ std::unique_ptr<Cursor> MakeCursor(const plan::LateralJoin& node, Execution& exe
 std::unique_ptr<Cursor> MakeCursor(const plan::HashJoin& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Filter& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Aggregation& node, Execution& execution);
+/// Creates a streaming aggregation cursor, for input that is already ordered by group.
 std::unique_ptr<Cursor> MakeOrderedAggregate(const plan::Aggregation& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Window& node, Execution& execution);
 std::unique_ptr<Cursor> MakeCursor(const plan::Project& node, Execution& execution);

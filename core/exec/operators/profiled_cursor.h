@@ -1,4 +1,4 @@
-// ProfiledCursor: stands before another cursor and counts what it does, for EXPLAIN ANALYZE.
+// Collects the per-operator statistics that EXPLAIN ANALYZE shows.
 #pragma once
 
 #include "core/base/clock.h"
@@ -7,6 +7,7 @@
 
 namespace sixfold::exec {
 
+/// Wraps another cursor and records its loops, rows and elapsed time in the execution's profile.
 class ProfiledCursor final : public Cursor {
  public:
   ProfiledCursor(const PlanNode& node, std::unique_ptr<Cursor> cursor, Execution& execution)
@@ -40,7 +41,7 @@ class ProfiledCursor final : public Cursor {
 
   std::unique_ptr<Cursor> cursor_;
   Clock& clock_;
-  plan::NodeProfile& profile_;  // an unordered_map's elements stay where they are
+  plan::NodeProfile& profile_;  // References into an unordered_map remain valid on insertion.
   bool first_ = true;
 };
 

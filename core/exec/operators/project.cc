@@ -31,7 +31,8 @@ class ProjectCursor final : public Cursor {
     const uint32_t rows = input->rows();
     for (uint32_t row = 0; row < rows; row++) {
       context.row = row;
-      if (outer_ == nullptr) context.diagnostics->set_row(++given_);  // warnings name the row
+      // Warnings report this row number.
+      if (outer_ == nullptr) context.diagnostics->set_row(++given_);
       for (uint32_t c = 0; c < op_.output.size(); c++)
         batch_.at(c, row) = op_.output[c]->Eval(context);
     }
@@ -55,7 +56,7 @@ class ProjectCursor final : public Cursor {
   std::unique_ptr<Cursor> child_;
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
-  uint64_t given_ = 0;  // rows
+  uint64_t given_ = 0;  // The number of rows returned so far.
   bool done_ = false;
 };
 

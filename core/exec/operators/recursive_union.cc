@@ -1,5 +1,6 @@
-// A recursive table: rows go on as they are made, so that a LIMIT ends the recursion. Of them the
-// last round's are kept, and under UNION DISTINCT all, in memory.
+// Implements recursive common table expressions. Rows are returned as they are produced, so that a
+// LIMIT ends the recursion. The rows of the previous iteration are stored as input for the next
+// one. UNION DISTINCT also holds all rows in memory to detect duplicates.
 #include <numeric>
 #include <utility>
 
@@ -73,7 +74,8 @@ class RecursiveUnionCursor final : public Cursor {
     source_->Open(outer_);
   }
 
-  /// Of this round or the next; there is none after a round without rows.
+  /// Starts the next recursive query part, in this iteration or the next. The recursion ends after
+  /// an iteration that produced no rows.
   void BeginNextPart() {
     source_ = nullptr;
     if (next_part_ == parts_.size()) {
@@ -87,7 +89,8 @@ class RecursiveUnionCursor final : public Cursor {
     next_part_++;
   }
 
-  /// Later rows are stored in the columns that the first ones have made: 1406 and its like.
+  /// Converts a value from a recursive part to the column type that the seed query determined. This
+  /// can fail with errors such as ER_DATA_TOO_LONG (1406).
   Value Fitted(const Value& value, uint32_t column) {
     const types::DataType &from = (*source_types_)[column], &to = op_.types[column];
     if (value.is_null() || source_ == seed_.get() || to.id == types::TypeId::kNull) return value;
@@ -125,12 +128,12 @@ class RecursiveUnionCursor final : public Cursor {
   Execution& execution_;
   std::unique_ptr<Cursor> seed_;
   std::vector<std::unique_ptr<Cursor>> parts_;
-  Cursor* source_ = nullptr;  // the seed or a part; null at the end
+  Cursor* source_ = nullptr;  // The seed or a recursive part. Null at the end.
   const std::vector<types::DataType>* source_types_ = nullptr;
   size_t next_part_ = 0;
   uint64_t rounds_ = 0, rounds_max_ = 0;
   WorkingRows* working_ = nullptr;
-  std::unique_ptr<DerivedRows> round_;  // what this one has made so far
+  std::unique_ptr<DerivedRows> round_;  // The rows that the current iteration has produced so far.
   RowStore seen_;
   HashIndex index_;
   std::vector<Value> row_;

@@ -1,3 +1,11 @@
+// Implements UNION, INTERSECT and EXCEPT with a hash table.
+//
+// The DISTINCT forms record the rows they have seen. INTERSECT and EXCEPT first count the rows of
+// the right input. With ALL, each left row then consumes one equal right row; with DISTINCT, it
+// only matters whether one exists. UNION treats the rows of both inputs as left rows.
+//
+// Once the hash table is full, rows that are not in it are partitioned to disk, using the same hash
+// for both inputs. Each partition is then processed separately.
 #include <numeric>
 #include <utility>
 
@@ -10,10 +18,6 @@
 
 namespace sixfold::exec {
 
-// DISTINCT forms keep what was met in a hash table. INTERSECT and EXCEPT first count the right
-// rows; a left row then takes one of its equals (ALL), or needs any (DISTINCT). Rows that are new
-// when the table is full are parted on disk, those of both sides alike, and each part is worked on
-// by itself. Of a UNION all rows are left ones.
 class SetOperationCursor final : public Cursor {
  public:
   SetOperationCursor(const plan::SetOperation& op, Execution& execution)
@@ -50,9 +54,9 @@ class SetOperationCursor final : public Cursor {
   }
 
  private:
-  /// Rows on disk; as a source, one part of them.
+  /// The spilled rows of both inputs. When used as a source, `part` selects one partition.
   struct Parted {
-    std::shared_ptr<SpillPartitions> left, right;  // right null: it has none
+    std::shared_ptr<SpillPartitions> left, right;  // `right` is null if no right rows were spilled.
     uint32_t part = 0;
   };
 
@@ -72,7 +76,7 @@ class SetOperationCursor final : public Cursor {
     spilled_ = {};
   }
 
-  /// Into batch_; false at the end.
+  /// Reads the next left rows into `batch_`. Returns false at the end.
   bool NextLeft() {
     if (source_.left != nullptr) return source_.left->part(source_.part).Next(&batch_);
     if (!on_right_ && Convert(left_->Next(), op_.left_types)) return true;
@@ -97,7 +101,8 @@ class SetOperationCursor final : public Cursor {
     return true;
   }
 
-  /// The side's rows on disk, which begin when the table is full; null: there is room.
+  /// Returns the spill partitions of one input, creating them once the hash table is full. Returns
+  /// null while it has room.
   SpillPartitions* Overflow(std::shared_ptr<SpillPartitions>* side) {
     if (*side != nullptr || rows_.bytes() <= execution_.SpillBytes()) return side->get();
     ++execution_.work().internal_tables_on_disk;
@@ -106,7 +111,8 @@ class SetOperationCursor final : public Cursor {
     return side->get();
   }
 
-  /// Into batch_; false where there are no rows.
+  /// Copies `rows` into `batch_`, converting them to the result types. Returns false if `rows` is
+  /// null.
   bool Convert(const RowBatch* rows, const std::vector<types::DataType>& types) {
     if (rows == nullptr) return false;
     const RowBatch& from = *rows;
@@ -125,7 +131,7 @@ class SetOperationCursor final : public Cursor {
     return true;
   }
 
-  /// Sets key_ to the row of batch_; its hash.
+  /// Sets `key_` to the given row of `batch_` and returns its hash.
   uint64_t TakeKey(uint32_t row) {
     for (uint32_t c = 0; c < Width(); c++)
       key_[c] = AsKey(batch_.at(c, row), op_.types[c], batch_.arena());
@@ -165,9 +171,10 @@ class SetOperationCursor final : public Cursor {
     batch_.set_rows(kept);
   }
 
-  /// False also where its part will decide.
+  /// Returns true if a left row that is not in the hash table belongs in the result. Returns false
+  /// if the row is spilled, because its partition decides that later.
   bool WantsNew(uint64_t hash, uint32_t row) {
-    if (spilled_.right == nullptr) {  // the right side has no such row
+    if (spilled_.right == nullptr) {  // The right input has no such row.
       if (op_.operation == plan::SetOperationKind::kIntersect) return false;
       if (op_.all) return true;
     }
@@ -201,7 +208,7 @@ class SetOperationCursor final : public Cursor {
   std::vector<Value> key_;
   Parted spilled_;
   std::vector<Parted> pending_;
-  Parted source_;  // left null: the children
+  Parted source_;  // `left` is null while the children are being read.
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
   bool on_right_ = false;

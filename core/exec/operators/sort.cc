@@ -1,4 +1,4 @@
-// Sorting: in memory while the rows fit, else in runs on disk that are merged.
+// Implements sorting: in memory if the rows fit, and otherwise as an external merge sort.
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/rows/compare_rows.h"
 #include "core/exec/operators/rows/row_store.h"
@@ -41,7 +41,7 @@ class SortCursor final : public Cursor {
  private:
   static constexpr uint64_t kTopMax = 10'000;
 
-  /// How many rows can come out at most; 0: all.
+  /// Returns LIMIT plus OFFSET if a top-N sort applies, or 0 if all rows must be sorted.
   uint64_t Top(const EvalContext* outer) {
     if (op_.limit == nullptr) return 0;
     Arena scratch;

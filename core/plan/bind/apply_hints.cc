@@ -11,7 +11,7 @@ namespace {
 
 using sql::HintKind;
 
-/// Those of the hint's indexes that there are; all, where it names none.
+/// Returns the existing indexes that the hint names, or all indexes if it names none.
 std::vector<std::string> HintedIndexes(const sql::OptimizerHint& hint,
                                        const catalog::TableDef& table, PlanMemory* memory) {
   std::vector<std::string> indexes;
@@ -36,7 +36,7 @@ void AddHinted(const sql::OptimizerHint& hint, const std::vector<std::string>& i
   list.insert(list.end(), indexes.begin(), indexes.end());
 }
 
-/// The block's tables behind a name in FROM: several where it is a merged view.
+/// Returns the block's tables for a name in FROM. A merged view can stand for several tables.
 TableMask TablesBehind(const FromTable& table) {
   if (table.merged == nullptr) return table.ref->mask();
   TableMask tables = 0;
@@ -44,7 +44,7 @@ TableMask TablesBehind(const FromTable& table) {
   return tables;
 }
 
-/// Groups of tables, each to be read after those before it.
+/// Returns sets of tables in the order in which the hint requires them to be joined.
 std::vector<TableMask> HintedSequence(const sql::OptimizerHint& hint, const Scope& scope) {
   std::vector<TableMask> sequence;
   TableMask others = 0;
@@ -61,7 +61,7 @@ std::vector<TableMask> HintedSequence(const sql::OptimizerHint& hint, const Scop
   return sequence;
 }
 
-/// Leaves the tables as they are where one would have to come after itself.
+/// Adds the ordering constraints of `sequence` to `tables`, unless they would form a cycle.
 void RequireSequence(const std::vector<TableMask>& sequence, std::deque<TableRef>* tables) {
   std::vector<TableMask> after;
   for (const TableRef& table : *tables) after.push_back(table.after);
@@ -113,7 +113,7 @@ void ApplyOrderHints(const sql::OptimizerHints& hints, const Scope& scope, JoinN
 }
 
 bool HintsForbidMerge(const Scope& scope, std::string_view alias) {
-  if (scope.specification == nullptr) return false;  // what is changed has to be merged
+  if (scope.specification == nullptr) return false;  // The target of a data change must be merged.
   const sql::OptimizerHint* hint = sql::FindHint(scope.hints, HintKind::kMerge, alias);
   return hint != nullptr && hint->type->forbids();
 }

@@ -1,6 +1,6 @@
-// What the optimizer hints of a query block (core/sql/ast/hints.h) mean to the planner: which
-// indexes it may take, which table comes before which, what is not merged or made a join. The other
-// hints are about ways of MySQL's that do not exist here. No hint changes a result.
+// Applies the optimizer hints of a query block (core/sql/ast/hints.h). Hints control which indexes
+// may be used, the join order, and whether derived tables are merged and subqueries become joins.
+// The other hints refer to MySQL strategies that Sixfold does not have. No hint changes a result.
 #pragma once
 
 #include <string_view>
@@ -10,20 +10,23 @@
 
 namespace sixfold::plan {
 
-/// [NO_]INDEX, [NO_]JOIN_INDEX and [NO_]ORDER_INDEX, in place of the table's USE, FORCE and IGNORE
-/// INDEX. Indexes that any hint names and the table lacks go to `memory`'s warnings.
+/// Applies the [NO_]INDEX, [NO_]JOIN_INDEX and [NO_]ORDER_INDEX hints, which override the table's
+/// USE, FORCE and IGNORE INDEX clauses. Adds a warning to `memory` for each index that a hint names
+/// and the table does not have.
 void ApplyIndexHints(const sql::OptimizerHints& hints, TableRef* table, PlanMemory* memory);
 
-/// JOIN_FIXED_ORDER, JOIN_ORDER, JOIN_PREFIX and JOIN_SUFFIX, once the scope has its tables. A hint
-/// against an earlier one is left out.
+/// Applies the JOIN_FIXED_ORDER, JOIN_ORDER, JOIN_PREFIX and JOIN_SUFFIX hints. All tables must
+/// already be in `scope`. A hint that conflicts with an earlier one is ignored.
 void ApplyOrderHints(const sql::OptimizerHints& hints, const Scope& scope, JoinNest* nest);
 
-/// NO_MERGE of a view, derived table or common table expression that a SELECT reads.
+/// Returns true if a NO_MERGE hint applies to the view, derived table or common table expression
+/// that a SELECT reads as `alias`.
 bool HintsForbidMerge(const Scope& scope, std::string_view alias);
-/// Of a derived table: as [NO_]DERIVED_CONDITION_PUSHDOWN says, or else optimizer_switch.
+/// Returns true if conditions may be pushed into the derived table `alias`. A
+/// [NO_]DERIVED_CONDITION_PUSHDOWN hint takes precedence over optimizer_switch.
 bool TakesConditions(const Scope& scope, std::string_view alias, SessionContext& session);
 
-/// NO_SEMIJOIN() or SUBQUERY(…) of a subquery.
+/// Returns true if the subquery has a SUBQUERY hint, or a NO_SEMIJOIN hint without strategies.
 bool HintsForbidSemiJoin(const sql::QuerySpecification& select);
 
 }  // namespace sixfold::plan

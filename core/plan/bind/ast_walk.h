@@ -1,4 +1,4 @@
-// The operands of a syntax tree's expression. Subqueries are not entered.
+// Traverses the expressions of a syntax tree.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,7 @@
 
 namespace sixfold::plan {
 
+/// Calls `visit` for each direct operand of `expression`. Does not descend into subqueries.
 void ForEachOperand(const sql::Expression& expression,
                     const std::function<void(const sql::Expression&)>& visit);
 

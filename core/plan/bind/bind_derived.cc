@@ -1,4 +1,5 @@
-// Derived tables and views in FROM: computed first, or merged into the query around them.
+// Binds the derived tables and views of a FROM clause. Each is either materialized or merged into
+// the enclosing query block.
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
@@ -16,8 +17,8 @@ namespace sixfold::plan {
 
 namespace {
 
-// The rows of a derived table have the types of the query, but for integers that are as short as an
-// INT: those a client is told to be one.
+// Returns the type of a derived table's column. It is the type in the query, except that a computed
+// BIGINT that is short enough is reported to clients as INT.
 types::DataType TypeInside(const OutputColumn& column) {
   constexpr uint32_t kShortOfInt = 10;
   types::DataType type = column.type;
@@ -34,7 +35,7 @@ void RequireDerivedWidth(size_t columns) {
   if (columns > kMaxDerivedColumns) throw MakeError(ErrorCode::kTooManyFields);
 }
 
-/// Outside of its subqueries.
+/// Returns true if the expression refers to a column outside of its subqueries.
 bool NamesColumn(const sql::Expression& expression) {
   bool names = expression.kind == sql::Expression::Kind::kColumnReference;
   ForEachOperand(expression,
@@ -89,8 +90,8 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
   nest->tables.push_back(ref);
 }
 
-/// Inside joins the scope's columns are put together only when the join is complete; a LATERAL
-/// table sees all tables before it. Gives back the columns as they were.
+/// Makes the columns of all tables so far visible, and returns the previous column list. A LATERAL
+/// table needs this, because the columns of a join are added to the scope only when it is complete.
 std::vector<FromColumn> Binder::ShowAllTables(Scope* scope) {
   std::vector<FromColumn> joined_so_far = std::move(scope->columns);
   scope->columns.clear();
@@ -128,7 +129,7 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
 
 void Binder::BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                                std::string_view command, Scope* scope, JoinNest* nest) {
-  // Of several tables it is not known yet which are only read.
+  // With several tables, it is not yet known which of them are modified and which are only read.
   changing_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
   const Deeper within(&changed_depth_);
   BindTables(from, hints, scope, nest);
@@ -147,7 +148,8 @@ bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpress
   for (const sql::SelectItem& item : items) {
     if (HasSubqueryOperand(*item.expression) && NamesColumn(*item.expression)) return false;
   }
-  // What a name in a subquery means only binding tells, and a merge cannot be taken back.
+  // Only binding can show whether a subquery is correlated, and a merge cannot be undone. Therefore
+  // the view is bound once on trial with a separate binder.
   PlanMemory memory;
   Binder trial(session_, functions_, memory, {}, view.select_text);
   trial.depth_ = depth_;
@@ -197,7 +199,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     }
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
-    // Of views over views the one is named that the statement names.
+    // With nested views, the error names the outermost view, which is the one in the statement.
     if (code == ErrorCode::kNoSuchTable || code == ErrorCode::kBadDbError ||
         code == ErrorCode::kBadFieldError || code == ErrorCode::kSpDoesNotExist ||
         code == ErrorCode::kViewInvalid) {

@@ -1,4 +1,4 @@
-// FROM: its tables, views and common table expressions by name.
+// Binds the names in a FROM clause to tables, views and common table expressions.
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/binder.h"
@@ -97,7 +97,7 @@ catalog::TablePtr Binder::FindTable(std::string_view schema, std::string_view ta
 }
 
 void Binder::UseView(const catalog::ViewDef& view, std::string_view called) {
-  if (view.version == 0) return;  // the server's own
+  if (view.version == 0) return;  // Built-in views never change.
   txn::Transaction& transaction = session_.transaction();
   if (transaction.AsksForTables()) {
     const txn::Transaction::NamedTable named{view.schema, view.name, called, false, true};
@@ -148,7 +148,8 @@ void Binder::BindTables(const sql::TableReference& from, const sql::OptimizerHin
 }
 
 void Binder::BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest) {
-  const TreeDepth::Scope levels(&depth_, 2);  // a join, and a merged view's column
+  // One level for a join, one for a merged view's column.
+  const TreeDepth::Scope levels(&depth_, 2);
   CountWork();
   switch (from.kind) {
     case sql::TableReference::Kind::kBase:

@@ -1,4 +1,4 @@
-// Joins: their conditions, the columns of USING and NATURAL, and what * stands for.
+// Binds joins: their conditions, the common columns of USING and NATURAL, and the expansion of `*`.
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
 #include "core/plan/expression/nodes.h"
@@ -60,7 +60,7 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
   right_columns.swap(scope->columns);
   if (join.type == sql::JoinType::kStraight) nest->straight = true;
 
-  // Conditions of inner joins inside the null-complemented side belong to its ON.
+  // The conditions of inner joins on the NULL-complemented side belong to the outer join's ON.
   std::vector<Expression*> on;
   if (left || right) {
     auto& conditions = scope->block->conditions;
@@ -128,8 +128,8 @@ void Binder::BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<Fro
   }
   scope_ = saved;
   if (resolved != nullptr && !InView()) resolved->AddJoin(join, equal);
-  // The order of a RIGHT JOIN's columns is that of the LEFT JOIN it stands for only in the common
-  // ones.
+  // The common columns come first, in the order of the left table, or of the right table for a
+  // RIGHT JOIN. The remaining columns of that table follow, and then those of the other table.
   if (join.natural) {
     std::vector<FromColumn> ordered;
     const auto& source = keep_right ? right : left;

@@ -1,4 +1,4 @@
-// JSON_TABLE in FROM: a derived table whose document may name columns of the tables before it.
+// Binds JSON_TABLE, a derived table whose document may refer to columns of the preceding tables.
 #include "core/catalog/type_builder.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
@@ -43,7 +43,7 @@ types::DataType OrdinalityType() {
   return {.id = types::TypeId::kInt, .is_unsigned = true, .length = 10};
 }
 
-// Collects the columns of a path and of those nested in it, in the order written.
+// Collects the columns of a path and of its nested paths, in the order in which they are written.
 class ColumnReader {
  public:
   ColumnReader(const types::Collation* collation, std::vector<OutputColumn>* columns)

@@ -1,4 +1,5 @@
-// Query expressions: set operations, VALUES, common table expressions, ORDER BY and LIMIT around.
+// Binds query expressions: set operations, VALUES, common table expressions, and the ORDER BY and
+// LIMIT clauses that apply to them.
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/recursive.h"
@@ -82,7 +83,7 @@ const sql::SetOperation& WithLastMemberAtRight(Arena* arena, const sql::SetOpera
   return WithLastMemberAtRight(arena, *rotated);
 }
 
-/// SQL_CALC_FOUND_ROWS stands in the first SELECT of a UNION.
+/// Returns true if the first SELECT of `body` has SQL_CALC_FOUND_ROWS.
 bool CountsFoundRows(const sql::QueryBody& body) {
   if (const auto* operation = sql::TryAs<sql::SetOperation>(&body))
     return CountsFoundRows(*operation->left);
@@ -92,7 +93,8 @@ bool CountsFoundRows(const sql::QueryBody& body) {
   return select != nullptr && select->sql_calc_found_rows;
 }
 
-/// What has to see all rows at once cannot work round by round.
+/// Throws if the recursive part of a common table expression refers to the table more than once, or
+/// uses grouping or window functions. These need all rows at once, so they cannot be iterated.
 void CheckRecursivePart(const BoundQuery& part, std::string_view name) {
   for (const QueryBlock& block : part.blocks) {
     int references = 0;
@@ -116,10 +118,12 @@ bool RefersTo(const sql::TableReference& from, std::string_view name) {
   return false;
 }
 
-/// The coercibility of texts whose collations are equally strong.
+/// The coercibility of a string that combines different collations of equal precedence.
 constexpr uint8_t kNoCollationWins = 1;
 
-/// Asked of a whole chain of set operations: a COLLATE in a later query may still decide.
+/// Throws ER_CANT_AGGREGATE_NCOLLATIONS if a column has no definite collation. This is checked
+/// after the whole chain of set operations, because COLLATE in a later member can resolve the
+/// conflict.
 void RequireCollations(const BoundQuery& query) {
   for (const OutputColumn& column : query.columns) {
     if (column.coercibility == kNoCollationWins)
@@ -184,7 +188,7 @@ void Binder::BindBody(const sql::QueryBody& body, const sql::QueryExpression* ow
       query->columns = inner->columns;
       query->root = inner->root;
       query->at_most_one_row = inner->at_most_one_row;
-      arena()->New<std::shared_ptr<BoundQuery>>(std::move(inner));  // keeps its blocks
+      arena()->New<std::shared_ptr<BoundQuery>>(std::move(inner));  // Keeps its blocks alive.
       return;
     }
     case sql::QueryBody::Kind::kTable: {
@@ -202,7 +206,8 @@ void Binder::BindBody(const sql::QueryBody& body, const sql::QueryExpression* ow
   }
 }
 
-/// Texts agree on a collation as those of COALESCE do; 1267 where one would lose characters.
+/// Strings get their collation by the rules of COALESCE, which throws ER_CANT_AGGREGATE_2COLLATIONS
+/// (1267) if a conversion would lose characters.
 types::DataType Binder::SetColumnType(const OutputColumn& left, const OutputColumn& right,
                                       uint8_t* coercibility) {
   *coercibility = std::min(left.coercibility, right.coercibility);
@@ -276,7 +281,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   }
   if (sides[1].blocks.empty()) SetRole(&sides[1], roles[static_cast<int>(kind)]);
   for (BoundQuery& side : sides) {
-    // Blocks hold the tables that expressions point to: they stay where they are.
+    // Expressions point to the tables of these blocks, so the blocks must keep their addresses.
     auto* kept = arena()->New<std::deque<QueryBlock>>(std::move(side.blocks));
     query->side_blocks.push_back(kept);
     query->side_blocks.insert(query->side_blocks.end(), side.side_blocks.begin(),
@@ -325,8 +330,8 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
 
 namespace {
 
-/// An ORDER BY outside of a query sees the result's columns, not its tables or groups. In a
-/// subquery an aggregate may be that of a query around it.
+/// Checks an ORDER BY that follows a set operation or parentheses. It can refer to result columns,
+/// but not to tables or aggregates. In a subquery, an aggregate may belong to an enclosing query.
 void CheckOuterOrder(const sql::QueryExpression& query, bool outermost) {
   const ErrorCode of_aggregate = sql::TryAs<sql::SetOperation>(query.body) != nullptr
                                      ? ErrorCode::kAggregateOrderForUnion
@@ -417,7 +422,8 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   if (!recursive &&
       TryMerge(*entry->cte->query, "", alias, names, scope, entry->scope, entry->outer, nest))
     return;
-  // Its first reader may have been planned, and narrowed it, before this one was known.
+  // The first reference may already have pushed its conditions into the plan, which then cannot be
+  // shared with this reference.
   const bool was_narrowed = entry->bound != nullptr && entry->bound->narrowed;
   if (entry->bound == nullptr || was_narrowed || !entry->bound->outer_references.empty()) {
     const TreeDepth::Scope subtree(&depth_, recursive ? kLevelsPerQuery : 0);
@@ -428,13 +434,13 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
     level_ = saved_level;
     entry->height = subtree.height();
     entry->temporary_id = NewState();
-    if (was_narrowed) entry->bound->readers++;  // so it is computed twice at most
+    if (was_narrowed) entry->bound->readers++;  // Prevents another pushdown and a third copy.
   }
   depth_.AddSubtree(entry->height);
   if (!names.empty() && names.size() != entry->bound->columns.size())
     throw MakeError(ErrorCode::kViewWrongList);
   AddDerived(entry->bound, "", alias, names, scope, nest, false, entry->temporary_id);
-  // Whoever reads it next shares its plan, which can run only once at a time: its rows are kept.
+  // Later references share this plan, which can run only once at a time, so materialize its rows.
   scope->tables.back().ref->shared = true;
   scope->tables.back().names_results = HasRowsOfItsTables(*entry->cte->query);
 }
@@ -443,7 +449,7 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
                                                   const sql::SetOperation& operation,
                                                   uint32_t level) {
   if (BodyRefersTo(*operation.left, entry->cte->name)) {
-    // Several recursive parts: the left ones are bound with the working table as well.
+    // With several recursive parts, the left operand is a set operation that contains some of them.
     if (operation.left->kind != sql::QueryBody::Kind::kSetOperation)
       throw MakeError(ErrorCode::kCteRecursiveRequiresNonrecursiveFirst,
                       std::string(entry->cte->name));

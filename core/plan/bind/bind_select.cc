@@ -1,5 +1,5 @@
-// One SELECT: tables, output, conditions, groups and order, bound in that order: the first mistake
-// of several is the one that MySQL names.
+// Binds one SELECT. The clauses are bound in the order FROM, select list, WHERE, GROUP BY, HAVING
+// and ORDER BY, so that a statement with several errors reports the same one as in MySQL.
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
@@ -24,7 +24,7 @@ const sql::Literal* IntegerLiteral(const sql::Expression& expression) {
   return literal != nullptr && literal->type == sql::LiteralType::kInteger ? literal : nullptr;
 }
 
-/// What the binder was doing, restored when a SELECT inside is done.
+/// The binder state that is restored after a nested SELECT has been bound.
 struct SavedState {
   Scope* scope;
   uint32_t level;
@@ -83,7 +83,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   if (select.having != nullptr)
     BindConjuncts(*select.having, scope, Clause::kHaving, &block->having);
   block->distinct = select.distinct;
-  // In a part of a UNION it is said of the whole.
+  // In a member of a UNION, SQL_CALC_FOUND_ROWS applies to the whole UNION.
   block->calc_found_rows =
       select.sql_calc_found_rows && owner != nullptr && UseOf(owner) == SubqueryUse::kRows;
   if (owner != nullptr) {
@@ -108,7 +108,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
 
 namespace {
 
-/// What a call warns about is under the name of its column.
+/// Makes the warnings of a call name the column alias instead of the source text of the call.
 void NameWritten(const SelectAlias& alias, Expression* bound) {
   auto* call = dynamic_cast<FunctionCall*>(bound);
   if (!alias.is_explicit || call == nullptr) return;
@@ -116,7 +116,7 @@ void NameWritten(const SelectAlias& alias, Expression* bound) {
   call->set_state(std::make_unique<WrittenCall>(alias.name));
 }
 
-/// Null: the item is no column of this query's FROM.
+/// Returns the column of this query's FROM clause that `item` names, or null if it is not one.
 const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const SelectAlias& item,
                                 FromColumn* storage) {
   if (item.expression == nullptr) return &item.column;
@@ -124,13 +124,13 @@ const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const Select
   return name == nullptr ? nullptr : binder.FindColumn(scope, *name, storage);
 }
 
-/// Whether the select list may count for more than the values that are sent.
+/// Returns true if other clauses may depend on the select list, so that EXISTS cannot ignore it.
 bool NamesItsOutput(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
   return !select.group_by.empty() || select.having != nullptr || !owner.order_by.empty() ||
          (select.distinct && owner.has_limit);
 }
 
-/// Whether a subquery in it has an aggregate of the block.
+/// Returns true if a subquery in `item` contains an aggregate that belongs to `block`.
 bool ReadsResultsOf(const QueryBlock& block, Expression* item) {
   bool reads = false;
   WalkExpression(item, [&](Expression* node) {
@@ -149,7 +149,7 @@ bool IsAnyValue(const sql::Expression* written) {
 
 }  // namespace
 
-/// The select list: its names first, which GROUP BY, HAVING and ORDER BY may use.
+/// The names of the items are collected first, because GROUP BY, HAVING and ORDER BY may use them.
 void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                         Scope* scope, BoundQuery* query) {
   QueryBlock* block = scope->block;
@@ -177,7 +177,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   block->grouped_syntax |=
       !select.group_by.empty() || (select.having != nullptr && ContainsAggregate(*select.having));
   if (owner != nullptr) {
-    // Elsewhere it may be an outer query's aggregate.
+    // In a subquery, an aggregate in ORDER BY may belong to an enclosing query.
     const bool outermost = level_ == 0 && open_queries_.size() == 1;
     const bool sorts_rows = outermost && !block->grouped_syntax;
     int position = 0;
@@ -217,8 +217,6 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   block->visible = static_cast<uint32_t>(block->output.size());
 }
 
-/// Whether rows are grouped and how they come out; from here on expressions read the groups. False:
-/// the subquery cannot be bound for all outer rows or for its keys, as was tried.
 bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                    QueryBlock* block, BoundQuery* query) {
   block->grouped = !select.group_by.empty() || !block->aggregates.empty();
@@ -236,13 +234,13 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
     block->order_by.clear();
     block->output.resize(block->visible);
   }
-  const bool defines_view = resolved != nullptr;  // the mode of who reads it will count
+  const bool defines_view = resolved != nullptr;  // A view is checked under its reader's sql_mode.
   if ((session_.sql_mode() & types::kSqlModeOnlyFullGroupBy) != 0 && !defines_view) {
     if (block->grouped) CheckOnlyFullGroupBy(*block);
     if (block->distinct) CheckDistinctOrder(*block);
   }
-  // MySQL sorts the rows to group them where an aggregate needs its rows together. Elsewhere the
-  // order is nobody's; sorted groups are what people expect to see.
+  // MySQL groups by sorting if an aggregate needs the rows of each group together. Otherwise the
+  // order is unspecified, but users expect the groups of the outermost query to be sorted.
   const bool outermost = level_ == 0 && open_queries_.size() == 1;
   block->sorted_groups = outermost && (owner == nullptr || owner->order_by.empty());
   for (const Aggregate& aggregate : block->aggregates) {
@@ -257,7 +255,6 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
   return true;
 }
 
-/// The key, and the output that it is by its ordinal or name; -1: none.
 Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, int* output) {
   const QueryBlock& block = *scope->block;
   const SelectAlias* alias = nullptr;
@@ -272,7 +269,7 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
     alias = FindAlias(*scope, name->column);
     for (const FromColumn& column : scope->columns) {
       if (alias == nullptr || !EqualNames(column.name, name->column)) continue;
-      // The tables' column it is, which may be an item of the list under this name.
+      // The table column takes precedence. The select list may contain it under the same name.
       Expression* key = BindIn(written, scope, Clause::kGroupBy);
       const auto at = static_cast<size_t>(alias - scope->aliases->data());
       if (SameExpression(block.output[at], key)) {
@@ -311,7 +308,6 @@ void Binder::BindGroupBy(const sql::QuerySpecification& select, Scope* scope, Qu
   }
 }
 
-/// Orders by an output that is the same, else by one that nobody sees.
 void Binder::AddOrderKey(Expression* key, bool descending, QueryBlock* block) {
   if (key->IsConstant()) return;
   uint32_t output = 0;
@@ -351,7 +347,6 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
   }
 }
 
-/// The ORDER BY of a derived table or view that is all a plain SELECT reads.
 void Binder::InheritOrder(Scope* scope, QueryBlock* block) {
   if (scope->tables.size() != 1 || scope->tables[0].merged == nullptr) return;
   const MergedView& view = *scope->tables[0].merged;

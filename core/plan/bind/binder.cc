@@ -96,7 +96,7 @@ Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::T
 
 namespace {
 
-/// True when `test` holds for the expression or an operand of it; subqueries are not entered.
+/// Returns true if `test` holds for the expression or any of its operands, ignoring subqueries.
 template <typename Test>
 bool AnyNode(const sql::Expression& root, const Test& test) {
   if (test(root)) return true;
@@ -135,7 +135,7 @@ bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& funct
     const auto* call = sql::TryAs<sql::FunctionCall>(&e);
     if (call == nullptr || eagerly) return false;
     const FunctionDef* def = functions.Find(call->name);
-    return def == nullptr || !def->deterministic;  // stored functions are called once a row
+    return def == nullptr || !def->deterministic;  // A stored function runs once per row.
   });
 }
 

@@ -1,11 +1,16 @@
-// Binder: resolves names and types of one statement and makes its plan. Lives only while a plan is
-// made; what it makes lives in PlanMemory.
+// Defines Binder, which resolves the names and types of one statement and has the optimizer plan
+// each query block. A Binder exists only while the statement is being planned, and one thread uses
+// it. Everything that it creates is owned by a PlanMemory. Errors are thrown as SqlError.
 //
-// Files: bind_expression (operators, literals), bind_call (functions, casts), bind_aggregate,
-// bind_window, bind_name (columns), bind_from (tables, joins, views), bind_select (one SELECT),
-// bind_query (set operations, ORDER BY, LIMIT, CTEs), bind_subquery, semi_join (EXISTS as a join),
-// batch_subquery, subquery_keys, subquery_probe (other ways to run subqueries), locking_clauses,
-// required_privileges.
+// The implementation is divided by the part of the statement:
+//
+//   bind_query.cc           set operations, VALUES and common table expressions
+//   bind_select.cc          the clauses of one SELECT
+//   bind_from.cc            table names; see also bind_join, bind_derived and bind_json_table
+//   expression/             literals, names, operators, calls, aggregates and window functions
+//   subquery/               subqueries, semijoins and other subquery strategies
+//   locking_clauses.cc      FOR UPDATE and FOR SHARE
+//   required_privileges.cc  the privileges that the statement needs
 #pragma once
 
 #include <map>
@@ -33,6 +38,7 @@ struct Parameter;
 struct RecursiveTable;
 struct SubqueryBatch;
 
+/// The clause in which an expression appears. It affects name resolution and error messages.
 enum class Clause : uint8_t {
   kSelect,
   kFrom,
@@ -46,18 +52,21 @@ enum class Clause : uint8_t {
   kSet,
   kLimit
 };
-std::string_view ClauseName(Clause clause);  // as in MySQL's messages: "field list"
+/// Returns the name that MySQL's error messages use for the clause, such as "field list".
+std::string_view ClauseName(Clause clause);
 
-/// What a query around asks of a subquery's rows.
+/// Specifies how the enclosing query uses the rows of a subquery.
 enum class SubqueryUse : uint8_t {
-  kRows,       // all of them, in order
-  kUnordered,  // IN, ANY, ALL, a part of a UNION: ORDER BY without LIMIT means nothing
-  kExistence,  // EXISTS: nor does the select list
+  kRows,       // All rows are used, in order.
+  kUnordered,  // IN, ANY, ALL or a UNION member. ORDER BY without LIMIT has no effect.
+  kExistence,  // EXISTS. The order and the select list have no effect.
 };
 
+/// Turns the syntax tree of one statement into bound expressions and planned query blocks.
 class Binder final : public OptimizerContext {
  public:
-  /// Parameter types beyond `types`' end are not known yet.
+  /// Creates a binder for the statement `text`. Parameters beyond the end of `parameters.types`
+  /// have no known type yet.
   Binder(SessionContext& session, const FunctionLibrary& functions, PlanMemory& memory,
          const KnownParameters& parameters, std::string_view text);
 
@@ -68,93 +77,122 @@ class Binder final : public OptimizerContext {
   std::string_view text() const { return text_; }
 
   // Queries.
+
+  /// Binds and plans a query expression at nesting level `level`. `parent` is the enclosing scope,
+  /// and `ctes` lists the visible common table expressions. Both may be null.
   std::shared_ptr<BoundQuery> BindQuery(const sql::QueryExpression& query, Scope* parent,
                                         uint32_t level, const CteEntry* ctes);
-  /// As a derived table of a statement's top: level 0 without parent.
+  /// Binds and plans a top-level query, which has level 0 and no enclosing scope.
   std::shared_ptr<BoundQuery> BindTopQuery(const sql::QueryExpression& query);
 
-  // Expressions, in the current scope and clause.
+  // Expressions.
+
+  /// Binds an expression in the current scope and clause. The result may be a row.
   Expression* Bind(const sql::Expression& expression);
+  /// Binds an expression in `scope` and `clause`. Throws ER_OPERAND_COLUMNS (1241) if it is a row.
   Expression* BindScalarIn(const sql::Expression& expression, Scope* scope, Clause clause) {
     return Scalar(BindIn(expression, scope, clause));
   }
+  /// Binds an expression in `scope` and `clause`. The result may be a row.
   Expression* BindIn(const sql::Expression& expression, Scope* scope, Clause clause);
-  /// Splits AND; constant-true conjuncts vanish.
+  /// Binds a condition, splits it at AND and appends the conjuncts to `out`. A conjunct that is
+  /// converted to a semijoin is not appended.
   void BindConjuncts(const sql::Expression& expression, Scope* scope, Clause clause,
                      std::vector<Expression*>* out);
   Expression* Call(std::string_view function, std::vector<Expression*> args) override;
   Expression* CallDef(const FunctionDef* def, std::vector<Expression*> args,
                       const types::DataType* type = nullptr) override;
-  /// 1582 under the name the function is called by.
+  /// Returns a string literal with the collation of the connection.
   Expression* StringLiteral(std::string_view text);
-  /// Catalog text: utf8mb4 whatever the connection's character set is.
+  /// Returns a utf8mb4 string literal, whatever the character set of the connection is.
   Expression* StringLiteral8(std::string_view text) override;
   Expression* IntLiteral(int64_t value) override;
   Expression* BoolLiteral(bool value);
   Expression* NullLiteral();
-  /// x'…' where a number is wanted, also as a result of IF or CASE: the number.
+  /// Converts a hexadecimal or bit literal to a number, for use in a numeric context. This includes
+  /// literals that IF or CASE returns. Returns other expressions unchanged.
   Expression* HexToNumber(Expression* expression);
-  /// What date arithmetic makes of a text is a text, and where a number is wanted the date's;
-  /// DAYNAME is WEEKDAY there.
+  /// Adapts a date function that returns a string to a numeric context: date arithmetic yields the
+  /// date as a number, and DAYNAME becomes WEEKDAY. Returns other expressions unchanged.
   Expression* DateTextToNumber(Expression* expression);
   Expression* Conjunction(const std::vector<Expression*>& conjuncts) override;
-  /// Converts to the type as CAST or assignment between expressions would; the same when equal.
+  /// Returns an expression that converts `expression` to `type`, as CAST does.
   Expression* CastTo(Expression* expression, const types::DataType& type);
 
-  /// The column's default, converted; 1364 where there is none.
+  /// Returns the value of DEFAULT(column). The caller converts it to the column's type. Throws
+  /// ER_NO_DEFAULT_FOR_FIELD (1364) if the column has no default, and ER_DEFAULT_AS_VAL_GENERATED
+  /// if the default is an expression other than CURRENT_TIMESTAMP.
   Expression* DefaultOf(const catalog::ColumnDef& column, const catalog::TableDef& table);
-  /// Catalog text (defaults, generated columns, CHECK) in a scope; the tree is kept.
+  /// Parses and binds an expression that is stored in the catalog, such as a default, a generated
+  /// column or a CHECK constraint. The plan owns the syntax tree.
   Expression* BindText(std::string_view text, Scope* scope, Clause clause);
-  /// What a generated column of the table is computed by. Of a multi-valued key's column it is the
-  /// call "cast array", which stands nowhere else.
+  /// Returns the expression that computes a generated column of `table`. For the column of a
+  /// multi-valued index, this is a call of "cast array", which occurs nowhere else.
   Expression* BindGenerated(const catalog::TableDef& table, const catalog::ColumnDef& column,
                             Scope* scope, Clause clause);
   Expression* GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) override;
 
   // Tables.
-  /// The definition of a table that the statement calls `called` (empty: a view names it); null:
-  /// there is none. Table locks of others are waited for before it is looked up, so that what is
-  /// resolved is what they leave behind. Throws 1100, 1205.
+
+  /// Returns the definition of a table, or null if it does not exist. `called` is the name or alias
+  /// in the statement, and is empty if a view refers to the table. Waits for the table locks of
+  /// other sessions first, so that the result reflects their changes. Throws ER_TABLE_NOT_LOCKED
+  /// (1100) or ER_LOCK_WAIT_TIMEOUT (1205).
   catalog::TablePtr FindTable(std::string_view schema, std::string_view table,
                               std::string_view called, bool writes = false);
-  /// The same for a view that was found.
+  /// Waits for table locks on `view` as FindTable() does, and records that the plan depends on it.
   void UseView(const catalog::ViewDef& view, std::string_view called);
+  /// Resolves `name` to a base or virtual table, and adds that table to the block of `scope`.
+  /// Throws if no database is selected or the table does not exist.
   TableRef* AddBaseTable(QueryBlock* block, Scope* scope, const sql::TableName& name,
                          std::string_view alias);
+  /// Makes `ref` visible in `scope` under its alias. If `with_columns` is true, `*` and unqualified
+  /// names also see its columns. Throws ER_NONUNIQ_TABLE (1066) if the alias is already in use.
   FromTable* AddFromTable(Scope* scope, TableRef* ref, bool with_columns);
-  /// Fills the scope and the nest with a block's FROM. `hints` may be null.
+  /// Binds a FROM clause and adds its tables to `scope` and `nest`. `hints` may be null.
   void BindTables(const sql::TableReference& from, const sql::OptimizerHints* hints, Scope* scope,
                   JoinNest* nest);
-  /// The same for the tables of UPDATE and DELETE. To be changed, a view is read as its tables
-  /// even where its select list has subqueries, unless those depend on its rows (as in MySQL).
-  /// `command`: what is denied where the session has no privilege on a table.
+  /// Binds the tables of UPDATE or DELETE, like BindTables(). As in MySQL, a view is merged so that
+  /// it can be modified even if its select list has subqueries, unless they depend on its rows.
+  /// `command` is the operation that is reported as denied if the session has no privilege on a
+  /// table.
   void BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                          std::string_view command, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
+  /// Returns a new expression that reads `column`, and records the SELECT privilege that it needs.
+  /// The column of a merged view is replaced by the expression that defines it.
   Expression* BindFromColumn(const FromColumn& column);
-  /// Null: no such column in this scope (parents are not searched). Throws 1052.
-  /// What the result calls a select item.
+  /// Returns the name of the result column for a select item.
   std::string ResultName(const Scope& scope, const sql::SelectItem& item);
+  /// Returns the column that `name` refers to in `scope`, or null if there is none. Enclosing
+  /// scopes are not searched. The result may point to `*storage`. Throws ER_NON_UNIQ_ERROR (1052)
+  /// if the name is ambiguous.
   const FromColumn* FindColumn(const Scope& scope, const sql::ColumnReference& name,
                                FromColumn* storage);
 
-  /// Throws 1142 at once where the session has no privilege at all on a table that it names: no
-  /// other error tells it whether the table is there, or what columns it has.
+  /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) immediately if the session has no privilege at all
+  /// on the table. This prevents other errors from revealing whether the table or its columns
+  /// exist.
   void RequireSight(std::string_view command, std::string_view schema, std::string_view table);
+  /// Records that the statement needs `privilege` on the whole table. Recorded privileges are
+  /// checked on every execution.
   void RequirePrivilege(std::string_view privilege, std::string_view schema,
                         std::string_view table);
-  /// The privilege on those columns of the table that UseColumn() names.
+  /// Records that the statement needs `privilege` on the columns that are passed to UseColumn().
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table);
-  /// Nothing where the privilege was not required of the table, or is on all of it.
+  /// Adds `column` to the requirement that RequireColumns() recorded. Does nothing if there is no
+  /// such requirement.
   void UseColumn(std::string_view privilege, std::string_view schema, std::string_view table,
                  std::string_view column, bool wildcard = false);
-  /// The table is changed: to read no column of it takes no SELECT.
+  /// Waives the recorded SELECT requirement on a table that is modified, provided that the
+  /// statement reads none of its columns.
   void ReadsOnlyColumns(std::string_view schema, std::string_view table);
-  /// The table takes new rows: SELECT is needed on those of its columns that are named, if any.
+  /// Records that the target table of an INSERT needs SELECT on the columns that are read, if any.
   void MayReadColumns(std::string_view schema, std::string_view table);
 
-  /// While it lives, names are those of the view's text, and privileges those of its definer
-  /// unless it runs with its invoker's. `view` may be null: a derived table, which changes nothing.
+  /// While this object exists, names are resolved as part of the definition of `view`. Privileges
+  /// are required of the view's definer, unless it has SQL SECURITY INVOKER. If `view` is null, as
+  /// it is for a derived table, the object has no effect.
   class BehindView {
    public:
     BehindView(Binder* binder, const catalog::ViewPtr& view);
@@ -165,50 +203,55 @@ class Binder final : public OptimizerContext {
     Binder& binder_;
     catalog::ViewPtr outer_view_, outer_definer_view_;
   };
-  /// A table that a subquery reads in place, not a copy of it as a derived table's rows are.
+  /// A table that a subquery reads directly, rather than through a derived table.
   struct ReadInPlace {
-    uint64_t table;                // its id
-    std::string_view alias;        // its own, within the view
-    const catalog::ViewDef* view;  // by which the statement names it; null: itself
-    std::string_view called;       // that view
+    uint64_t table;                // The table ID.
+    std::string_view alias;        // The table's own alias, which may be inside a view.
+    const catalog::ViewDef* view;  // The view that the statement names, or null if there is none.
+    std::string_view called;       // The name or alias of that view in the statement.
   };
   const std::vector<ReadInPlace>& read_by_subqueries() const { return read_by_subqueries_; }
   void set_scope(Scope* scope) { scope_ = scope; }
   uint32_t level() const override { return level_; }
   void set_level(uint32_t level) override { level_ = level; }
   void set_clause(Clause clause) { clause_ = clause; }
+  /// Puts the common table expressions of a WITH clause in front of the list `outer`, and returns
+  /// the new list. Throws ER_NONUNIQ_TABLE (1066) if a name is repeated.
   const CteEntry* AddCtes(const sql::List<sql::CommonTableExpression*>& with, bool recursive,
                           const CteEntry* outer, Scope* scope);
+  /// Allocates the ID of a new per-execution state (see Execution::state()).
   uint32_t NewState() { return memory_.state_count++; }
   Arena* arena() override { return &memory_.arena; }
-  /// VALUES(column) and DEFAULT of an INSERT are bound through these.
+  /// Binds VALUES(column) in an INSERT statement. If it is not set, VALUES(column) is NULL.
   std::function<Expression*(const sql::ColumnReference&)> values_column;
-  /// Asked for names that no scope knows: source columns in ON DUPLICATE KEY UPDATE.
+  /// Resolves the names that no scope contains, such as source columns in ON DUPLICATE KEY UPDATE.
   std::function<Expression*(const sql::ColumnReference&)> fallback_column;
   bool locking_possible = true;
-  /// Told what the names outside of views are resolved to; null: nobody asks.
+  /// If not null, receives the resolution of every name outside of view definitions.
   ResolvedNames* resolved = nullptr;
-  /// Tables of FROM are read with this lock (UPDATE, DELETE); also asks for all columns and the row
-  /// id.
+  /// The lock mode with which UPDATE and DELETE read the tables of their FROM clause.
   txn::LockMode forced_lock = txn::LockMode::kNone;
 
-  // Used by the files of this directory.
-  /// ORDER BY and LIMIT are the query expression's; null where they belong to something outside.
+  /// Binds and plans one SELECT, and stores the result in `query`. `owner` is the query expression
+  /// whose ORDER BY and LIMIT apply to this SELECT, or null if there is none. Only the files of
+  /// this directory call this.
   void BindSelect(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                   Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query);
 
  private:
   bool InView() const { return inner_view_ != nullptr; }
-  /// Of a table's definition: neither the session's sql_mode nor its privileges count.
+  /// Binds an expression of a table definition, which needs no privileges and ignores SQL modes
+  /// such as PAD_CHAR_TO_FULL_LENGTH.
   Expression* BindDefined(const sql::Expression& tree, Scope* scope, Clause clause);
 
   friend class SelectBinder;
   friend class QueryBinder;
+  /// A query whose binding has begun but not finished.
   struct OpenQuery {
-    uint32_t level;  // of its blocks
+    uint32_t level;  // The nesting level of its blocks.
     BoundQuery* query;
   };
-  /// One level more for as long as this lives.
+  /// Increments a depth counter for the lifetime of this object.
   class Deeper {
    public:
     explicit Deeper(uint32_t* depth) : depth_(depth) { ++*depth_; }
@@ -219,8 +262,8 @@ class Binder final : public OptimizerContext {
     uint32_t* depth_;
   };
 
-  /// While it lives, what is bound was bound before: EXPLAIN does not show it again, nor does it
-  /// name its tables a second time.
+  /// Marks a subquery as being bound a second time. The destructor discards the blocks and tables
+  /// that were recorded meanwhile, so that EXPLAIN and the plan's table list do not repeat them.
   class Rebinding {
    public:
     explicit Rebinding(Binder* binder);
@@ -233,9 +276,9 @@ class Binder final : public OptimizerContext {
     const uint32_t selects_;
   };
 
-  // bind_expression.cc
+  // Literals, operators and variables (expression/).
   Expression* BindLiteral(const sql::Literal& literal);
-  Expression* BindNegatedLiteral(const sql::Literal& literal);  // null: not folded
+  Expression* BindNegatedLiteral(const sql::Literal& literal);  // Null if it is not a number.
   Expression* NumberLiteral(const sql::Literal& literal, bool negative);
   Expression* TextLiteral(const sql::Literal& literal);
   Expression* TemporalLiteral(const sql::Literal& literal);
@@ -249,6 +292,7 @@ class Binder final : public OptimizerContext {
   Expression* BindCase(const sql::Case& node);
   Expression* CompareCase(Expression* operand, Expression* when);
   Expression* BindCollate(const sql::Collate& collate);
+  /// Throws ER_VIEW_SELECT_VARIABLE (1351) if the definition of a new view is being bound.
   void RefuseInView() const;
   Expression* BindUserVariable(const sql::UserVariable& variable);
   Expression* BindAssignment(const sql::UserVariableAssignment& assignment);
@@ -256,17 +300,20 @@ class Binder final : public OptimizerContext {
   Expression* Compare(sql::BinaryOperator op, Expression* left, Expression* right);
   Expression* CompareRows(sql::BinaryOperator op, const std::vector<Expression*>& left,
                           const std::vector<Expression*>& right);
-  /// The items of a row operand; empty when it is no row.
+  /// Returns the items of a row operand, or an empty vector if the operand is a scalar.
   std::vector<Expression*> RowItems(Expression* operand);
-  Expression* Scalar(Expression* operand);  // 1241 for rows
+  /// Returns `operand`. Throws ER_OPERAND_COLUMNS (1241) if it is a row.
+  Expression* Scalar(Expression* operand);
   Expression* BindScalar(const sql::Expression& expression) { return Scalar(Bind(expression)); }
   enum class Warns : uint8_t { kOnce, kEachRow };
+  /// Wraps a constant call or system variable so that it is evaluated once per execution. Returns
+  /// other expressions unchanged.
   Expression* CacheConstant(Expression* expression, Warns warns = Warns::kEachRow);
   void ReadNumbersOnce(const FunctionDef& def, std::vector<Expression*>* args);
 
-  // bind_call.cc
+  // Function calls (expression/bind_call.cc).
   Expression* BindFunction(const sql::FunctionCall& call);
-  Expression* BindStoredFunction(const sql::FunctionCall& call);  // null: there is none
+  Expression* BindStoredFunction(const sql::FunctionCall& call);  // Null if it does not exist.
   Expression* BindCast(const sql::Cast& cast);
   Expression* BindConvertUsing(const sql::ConvertUsing& convert);
   Expression* BindExtract(const sql::Extract& extract);
@@ -280,25 +327,28 @@ class Binder final : public OptimizerContext {
   std::string_view session_function_schema() const;
   types::DataType session_text_type() const;
 
-  // bind_aggregate.cc
+  // Aggregates (expression/bind_aggregate.cc).
   Expression* BindAggregate(const sql::AggregateCall& call);
   Aggregate BindArgumentsOf(const sql::AggregateCall& call);
   void PrepareArguments(Aggregate* aggregate);
-  /// Null: it belongs to the query that it stands in. `may_stay`: its clause can have aggregates.
+  /// Returns the scope of the enclosing query to which the aggregate belongs, or null if it belongs
+  /// to the current query. `may_stay` is true if the current clause allows aggregates.
   Scope* EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay);
   SlotExpr* BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner);
-  /// Its result, as the current query reads it.
+  /// Adds the aggregate to `block` unless it has an equal one, and returns a reference to its
+  /// result for the current query.
   SlotExpr* AddAggregate(Aggregate aggregate, QueryBlock* block);
   Expression* BindAnyValue(const sql::AggregateCall& call);
 
-  // bind_window.cc
+  // Window functions (expression/bind_window.cc).
   Expression* BindWindow(const sql::AggregateCall& call);
   void BindWindowSpecification(const sql::WindowSpecification& over, WindowCall* window, int depth);
   void BindRangeFrame(const sql::WindowSpecification& over, WindowCall* window);
 
-  // bind_name.cc
+  // Column names (expression/bind_name.cc).
   Expression* BindColumn(const sql::ColumnReference& name);
-  /// A CHAR column or variable as the sql_mode PAD_CHAR_TO_FULL_LENGTH has it; others as they are.
+  /// Pads a CHAR column or variable with spaces if the SQL mode PAD_CHAR_TO_FULL_LENGTH is on.
+  /// Returns other expressions unchanged.
   Expression* PadIfAsked(Expression* stored);
   Expression* BindAlias(const Scope& scope, const SelectAlias& alias);
   bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
@@ -308,7 +358,7 @@ class Binder final : public OptimizerContext {
   Expression* GroupKeyOf(const Scope& scope, const SelectAlias& alias);
   const SelectAlias* FindAlias(const Scope& scope, std::string_view name);
 
-  // bind_subquery.cc
+  // Subqueries (subquery/bind_subquery.cc).
   Expression* BindExists(const sql::Exists& exists);
   Expression* BindScalarSubquery(const sql::Subquery& subquery);
   Expression* BindInSubquery(const sql::InSubquery& in);
@@ -317,27 +367,31 @@ class Binder final : public OptimizerContext {
   std::shared_ptr<BoundQuery> BindNested(const sql::QueryExpression& query,
                                          SubqueryUse use = SubqueryUse::kRows);
 
-  // batch_subquery.cc
+  // Decorrelated subqueries (subquery/batch_subquery.cc).
   void AddBatch(const sql::QueryExpression& query, SubqueryExpr* node);
   bool GroupByOuterKeys(QueryBlock* block, BoundQuery* query);
 
-  // subquery_keys.cc
-  /// What follows from a condition of WHERE, bound as `bound`, goes to the block's `implied`.
+  // Conditions that subqueries imply (subquery/subquery_keys.cc).
+
+  /// Adds the conditions that follow from the WHERE conjunct `condition` to QueryBlock::implied.
+  /// `bound` is the bound form of `condition`.
   void AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope);
   void AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
                     QueryBlock* block);
   bool SelectOuterKeys(QueryBlock* block, BoundQuery* query);
 
-  // subquery_probe.cc
+  // Index lookups for IN (subquery/subquery_probe.cc).
   void AddProbe(const sql::QueryExpression& query, SubqueryExpr* node);
 
-  // semi_join.cc
-  /// True where the condition, bound as `bound`, was made a join instead.
+  // Semijoins and antijoins (subquery/semi_join.cc).
+
+  /// Converts `condition`, whose bound form is `bound`, to a join if possible. Returns true if it
+  /// did, in which case the caller drops the condition.
   bool BecomesJoin(const sql::Expression& condition, Expression* bound, Scope* scope);
   void AddSemiJoin(const sql::QuerySpecification& select, const sql::Expression* operand,
                    JoinKind kind, Scope* scope);
 
-  // bind_from.cc
+  // The FROM clause (bind_from.cc, bind_join.cc, bind_derived.cc, bind_json_table.cc).
   void BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest);
   void BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest);
   void BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest);
@@ -350,7 +404,8 @@ class Binder final : public OptimizerContext {
   void BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest);
   void BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
                  std::vector<FromColumn> right, std::vector<Expression*>* on);
-  /// `read`: false where no value of the columns is looked at, which then take no privilege.
+  /// Returns the columns that `*` or `table.*` stands for. If `read` is false, their values are not
+  /// used, so they need no privilege.
   std::vector<FromColumn> ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope,
                                          bool read = true);
   Expression* BindViewItem(const MergedView& merged, const sql::Expression& item);
@@ -360,39 +415,54 @@ class Binder final : public OptimizerContext {
   void AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
                   std::string_view alias, const std::vector<std::string>& names, Scope* scope,
                   JoinNest* nest, bool lateral, uint32_t temporary_id);
+  /// Merges a view, derived table or common table expression into the block of `scope`. Returns
+  /// false, without changing anything, if the query must be materialized instead.
   bool TryMerge(const sql::QueryExpression& query, std::string_view schema, std::string_view alias,
                 const std::vector<std::string>& names, Scope* scope, Scope* inner_parent,
                 const CteEntry* ctes, JoinNest* nest, bool eagerly = false);
-  /// Whether the view is merged in spite of subqueries and of functions that may give another value
-  /// each time, so that the statement changes or locks just the rows it names.
+  /// Returns true if the view must be merged despite subqueries or nondeterministic functions in
+  /// its select list, so that the statement modifies or locks only the rows that it selects.
   bool MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query);
   TableRef* NewTableRef(Scope* scope, TableKind kind);
 
-  // locking_clauses.cc
-  /// Throws 3568, 3569.
+  // FOR UPDATE and FOR SHARE (locking_clauses.cc).
+
+  /// Applies the locking clauses to the tables of `scope`. Throws ER_UNRESOLVED_TABLE_LOCK (3568)
+  /// for an unknown table, and ER_DUPLICATE_TABLE_LOCK (3569) if two clauses cover the same table.
   void ApplyLocks(const Scope& scope);
-  /// The clauses behind a set operation or parentheses are those of its last SELECT.
+  /// Records that the locking clauses after a set operation or parentheses apply to the last
+  /// SELECT.
   void NoteLocksOfLast(const sql::QueryExpression& query);
-  /// Before a view of the scope's FROM is bound: its tables are to be locked with the name.
+  /// Records the locking clause, if any, that covers the view `alias`, so that its underlying
+  /// tables are locked. Must be called before the view is bound.
   void NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
                       const sql::QueryExpression& query);
   void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
 
-  // bind_select.cc, bind_query.cc
+  // SELECT and query expressions (bind_select.cc, bind_query.cc).
   void BindGroupBy(const sql::QuerySpecification& select, Scope* scope, QueryBlock* block);
+  /// Binds one GROUP BY key. Sets `*output` to the index of the select item that it names by
+  /// position or alias, or to -1.
   Expression* BindGroupKey(const sql::Expression& written, Scope* scope, int* output);
   void BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope, QueryBlock* block);
+  /// Adds an ORDER BY key. It reuses an equal output column, or else becomes a hidden one.
   void AddOrderKey(Expression* key, bool descending, QueryBlock* block);
+  /// Adopts the ORDER BY of a merged view or derived table if that is the only table of a SELECT
+  /// without grouping, DISTINCT or window functions.
   void InheritOrder(Scope* scope, QueryBlock* block);
   void BindOutput(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                   Scope* scope, BoundQuery* query);
+  /// Decides how the rows are grouped, and rewrites later expressions to read the grouped layout.
+  /// Returns false if the block is being bound as a batch or for its keys, and that is not
+  /// possible.
   bool Group(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
              QueryBlock* block, BoundQuery* query);
   SubqueryUse UseOf(const sql::QueryExpression* query) const;
   void BindLimit(const sql::Limit& limit, Scope* scope, QueryBlock* block);
   void BindBody(const sql::QueryBody& body, const sql::QueryExpression* owner, Scope* parent,
                 uint32_t level, const CteEntry* ctes, BoundQuery* query);
+  /// Returns the common type of two columns of a set operation, and sets `*coercibility`.
   types::DataType SetColumnType(const OutputColumn& left, const OutputColumn& right,
                                 uint8_t* coercibility);
   void BindSetOperation(const sql::SetOperation& operation, Scope* parent, uint32_t level,
@@ -401,13 +471,13 @@ class Binder final : public OptimizerContext {
                   const CteEntry* ctes, BoundQuery* query);
   std::shared_ptr<BoundQuery> BindRecursive(CteEntry* entry, const sql::SetOperation& operation,
                                             uint32_t level);
-  /// SELECT * FROM (inner) with the owner's ORDER BY and LIMIT.
+  /// Plans `query` as SELECT * FROM (inner) with the ORDER BY and LIMIT of `owner`.
   void WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpression& owner,
                  Scope* parent, uint32_t level, BoundQuery* query);
 
-  /// Conditions of views merged into the inner side of the outer join being bound.
+  /// The conditions of views that were merged into the inner side of the current outer join.
   std::vector<Expression*> pending_inner_conditions_;
-  /// Set while the inner side of an outer join is bound.
+  /// The number of outer joins whose inner side is being bound.
   uint32_t outer_join_depth_ = 0;
 
   SessionContext& session_;
@@ -419,93 +489,112 @@ class Binder final : public OptimizerContext {
 
   /// A query counts as this many levels, because its plan is a stack of several nodes.
   static constexpr size_t kLevelsPerQuery = 24;
-  TreeDepth depth_;  // of the plan with its expressions, and with views expanded
+  TreeDepth depth_;  // The depth of the plan, including expressions and expanded views.
 
   Scope* scope_ = nullptr;
   uint32_t level_ = 0;
   Clause clause_ = Clause::kSelect;
   bool inside_aggregate_ = false;
-  // How often an alias or an aggregate of an enclosing query was bound: an aggregate over one
-  // cannot be that query's as well.
+  // Counts the bound references to an alias or aggregate of an enclosing query. An aggregate over
+  // such a reference cannot belong to that query too.
   uint32_t outer_results_ = 0;
-  bool trusted_ = false;  // inside ANY_VALUE
+  bool trusted_ = false;  // True while the argument of ANY_VALUE is being bound.
   std::map<const sql::QueryExpression*, SubqueryUse> subquery_uses_;
-  std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;  // and whose locks
-  std::map<const sql::QueryBody*, const sql::LockingClause*> locked_views_;    // by their SELECT
-  /// Where conjuncts of the WHERE being bound may become joins; null: nowhere.
+  /// Maps the last SELECT of a query expression to that expression, if it has locking clauses.
+  std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;
+  /// Maps the SELECT of a view to the locking clause that covers the view.
+  std::map<const sql::QueryBody*, const sql::LockingClause*> locked_views_;
+  /// The nest to which the current WHERE clause may add semijoins, or null if it may not.
   JoinNest* semi_joins_ = nullptr;
-  /// The subquery that will be a join if it can.
+  /// The subquery that will be converted to a join if possible.
   const sql::QueryExpression* join_candidate_ = nullptr;
-  /// Set while a subquery is bound for all outer rows at once.
+  /// The batch that is being built, while a subquery is bound for all outer rows at once.
   SubqueryBatch* batch_ = nullptr;
   const sql::QueryExpression* batch_query_ = nullptr;
-  /// The subquery that is being bound for its keys alone.
+  /// The subquery that is being bound again to return only its correlation keys.
   const sql::QueryExpression* keys_query_ = nullptr;
-  /// Subqueries bound once more for a better way to run them; nested ones would be without end.
+  /// The maximum number of times that subqueries are bound again to try another strategy. Without a
+  /// limit, the work would grow exponentially with their nesting depth.
   static constexpr uint32_t kRebindsMax = 96;
   uint32_t rebinds_ = 0;
-  /// The condition being bound, if it is a test of WHERE, alone or joined to others by AND.
+  /// The condition that is being bound, if it is an IS test and a top-level conjunct of WHERE.
   const sql::IsTest* where_test_ = nullptr;
   bool where_test_alone_ = false;
   bool within_and_ = false;
   bool aliases_visible_ = false;
   uint32_t binding_alias_ = 0;
-  uint32_t named_items_ = 0;  // of enclosing queries and merged views, which are being bound
-  std::vector<std::pair<std::string, std::string>> open_views_;  // whose bodies are being bound
-  const catalog::ViewDef* named_view_ = nullptr;                 // the outermost one
+  /// The number of select items of enclosing queries and merged views that are being bound.
+  uint32_t named_items_ = 0;
+  /// The schemas and names of the views whose definitions are being bound, outermost first.
+  std::vector<std::pair<std::string, std::string>> open_views_;
+  const catalog::ViewDef* named_view_ = nullptr;  // The outermost open view.
   std::string_view named_view_alias_;
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
   std::string_view changing_command_;
-  uint32_t changed_depth_ = 0;       // within BindChangedTables()
-  bool has_dependent_item_ = false;  // a subquery of the outermost select list reads its row
+  uint32_t changed_depth_ = 0;       // Nonzero within BindTargetTables().
+  bool has_dependent_item_ = false;  // True if the outermost select list has a correlated subquery.
   std::vector<ReadInPlace> read_by_subqueries_;
-  uint32_t definition_depth_ = 0;  // expressions of a table's definition
-  catalog::ViewPtr inner_view_;    // of the innermost BehindView
-  catalog::ViewPtr definer_view_;  // the innermost that runs with its definer's rights
+  uint32_t definition_depth_ = 0;  // Nonzero within an expression of a table definition.
+  catalog::ViewPtr inner_view_;    // The view of the innermost ScopedViewContext.
+  catalog::ViewPtr definer_view_;  // The innermost view with SQL SECURITY DEFINER.
   uint32_t select_count_ = 0;
   std::vector<OpenQuery> open_queries_;
 };
 
-/// Sets the blocks' select_type where EXPLAIN has nothing better to say.
+/// Sets the select_type that EXPLAIN shows for those blocks of `query` that are still SIMPLE.
 void SetRole(BoundQuery* query, std::string_view role);
-/// The name of a select item: its alias, its column's name, or its source text.
+/// Returns the name of a select item: its alias, its column name or its source text.
 std::string_view ItemName(const sql::SelectItem& item);
-/// Rows that are its tables' rows: MySQL reads such a view or derived table as its tables.
+/// Returns true if `query` is one SELECT with tables and without grouping, HAVING, named windows,
+/// DISTINCT or LIMIT. MySQL merges a view or derived table of this form into the enclosing query.
 bool HasRowsOfItsTables(const sql::QueryExpression& query);
-/// A select item that may be evaluated anywhere and any number of times: no aggregate, window,
-/// variable, nor, unless `eagerly`, a subquery or a function that is stored or not deterministic.
+/// Returns true if a select item can be evaluated anywhere and any number of times. It must not
+/// contain aggregates, window functions or user variables. Unless `eagerly` is true, it must not
+/// contain subqueries, stored functions or nondeterministic functions either.
 bool IsMergeable(const sql::Expression& expression, const FunctionLibrary& functions, bool eagerly);
+/// Returns true if the expression calls an aggregate outside of its subqueries. Window functions
+/// and ANY_VALUE do not count.
 bool ContainsAggregate(const sql::Expression& expression);
+/// Returns true if the expression calls a window function outside of its subqueries.
 bool ContainsWindowCall(const sql::Expression& expression);
+/// Returns the kind of an aggregate function. `star` is true for COUNT(*). Throws
+/// ER_NOT_SUPPORTED_YET (1235) if the function is not an aggregate.
 AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star);
-/// The subquery that the condition consists of, where it might become a join; else null.
+/// Returns the subquery of an EXISTS, NOT EXISTS or IN condition if its syntax allows a conversion
+/// to a join, and otherwise null.
 const sql::QueryExpression* JoinCandidate(const sql::Expression& condition);
-/// Names defined twice, circles, impossible frames: 3579 and up.
+/// Checks the WINDOW clause of `select`. Throws an error such as ER_WINDOW_NO_SUCH_WINDOW (3579)
+/// for unknown or duplicate names, circular references and invalid frames.
 void CheckNamedWindows(const sql::QuerySpecification& select);
-/// 1055 and 1140 for columns of base tables that do not depend on the group's columns.
+/// Throws ER_WRONG_FIELD_WITH_GROUP (1055) if the block uses a column of a base table that is not
+/// functionally dependent on the GROUP BY columns. Without GROUP BY, the error is
+/// ER_MIX_OF_GROUP_FUNC_AND_FIELDS (1140).
 void CheckOnlyFullGroupBy(const QueryBlock& block);
-/// 3065 where DISTINCT leaves open which row's value of an ORDER BY column counts.
+/// Throws ER_FIELD_IN_ORDER_NOT_SELECT (3065) if a DISTINCT block is ordered by a column that is
+/// not in its select list.
 void CheckDistinctOrder(const QueryBlock& block);
-/// Rewrites what comes after grouping to the grouped layout (bind/grouping.cc).
+/// Rewrites the expressions that are evaluated after grouping to read the grouped row layout.
 void RewriteGrouped(Binder& binder, QueryBlock* block);
 
-/// 1582 where the function takes another number of arguments.
+/// Throws ER_WRONG_PARAMCOUNT_TO_NATIVE_FCT (1582) if `def` does not accept `count` arguments.
 void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view written_name);
-/// The column itself where the sql_mode pads it; else the expression.
+/// Returns the expression without the padding call that PAD_CHAR_TO_FULL_LENGTH adds, if any.
 Expression* Unpadded(Expression* expression);
 const Expression* Unpadded(const Expression* expression);
-/// For OutputColumn::any_size.
+/// Returns true if the expression depends on user variables or parameters, so that its length and
+/// scale are not known in advance. See OutputColumn::has_unknown_size.
 bool HasAnySize(Expression* expression);
-/// A result column named as MySQL names it.
+/// Returns the result column metadata that MySQL reports for `expression`.
 ResultColumn ColumnInfo(const Expression& expression);
-/// Says of a result's column that it is this one of FROM: of a table, a view or a derived table.
+/// Records in `info` that the result column comes from `column` of a table, view or derived table.
 void DescribeAs(const FromColumn& column, ResultColumn* info);
-/// Of ANY_VALUE (column), which is bound as the column, but told of as a function.
+/// Clears everything but the type. ANY_VALUE(column) needs this, because it is bound as the column
+/// but reported to clients as a function.
 void ForgetOrigin(ResultColumn* info);
-/// f (…) OVER (…), not an expression with one in it; null: false.
+/// Returns true if `written` itself is a window function call. Returns false if it is null.
 bool IsWindowCall(const sql::Expression* written);
-/// Says of the columns of a SELECT with window functions what MySQL says of them.
+/// Adjusts the result metadata of a SELECT with window functions to match what MySQL reports.
 void DescribeWindowed(const Scope& scope, BoundQuery* query);
 
 }  // namespace sixfold::plan

@@ -1,5 +1,6 @@
-// After grouping, expressions read the grouped layout: group keys, aggregates, then first values of
-// columns that are neither (they are functionally dependent, or ONLY_FULL_GROUP_BY is off).
+// Rewrites the expressions that are evaluated after grouping to read the grouped row layout. The
+// layout holds the group keys, then the aggregates, and then the first value in the group of every
+// other column. Such a column is functionally dependent on the keys, or ONLY_FULL_GROUP_BY is off.
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
@@ -16,7 +17,7 @@ class GroupRewriter {
 
   Expression* Rewrite(Expression* e) {
     if (auto* constant = dynamic_cast<ConstantExpr*>(e)) {
-      // ROLLUP makes NULLs of constant keys: what holds one is constant no more.
+      // ROLLUP can set a constant key to NULL, so an expression over it is no longer constant.
       Expression* inner = Rewrite(constant->inner());
       return inner->IsConstant() ? e : inner;
     }
@@ -39,7 +40,7 @@ class GroupRewriter {
     return e;
   }
 
-  /// The output that GROUP BY named is this key, also where ROLLUP has several that are alike.
+  /// Makes `*output`, which GROUP BY named, read key `k`. With ROLLUP, several keys can be equal.
   void ToKey(uint32_t k, Expression** output) {
     Expression* item = *output;
     auto* column = dynamic_cast<ColumnExpr*>(item);
@@ -92,7 +93,7 @@ class GroupRewriter {
   QueryBlock* block_;
 };
 
-/// GROUPING() tells of keys alone.
+/// Throws if `aggregate` is a call of GROUPING() with an argument that is not a group key.
 void RequireGroupKeys(const QueryBlock& block, const Aggregate& aggregate) {
   if (aggregate.kind != AggregateKind::kGrouping) return;
   for (size_t i = 0; i < aggregate.args.size(); i++) {

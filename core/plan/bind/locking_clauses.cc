@@ -1,6 +1,7 @@
-// FOR UPDATE and FOR SHARE: which tables of a SELECT are read with locks. As in MySQL, they are
-// those of its own FROM and those behind views whose rows are their tables' rows, merged here or
-// not. Not those of derived tables and subqueries, nor those behind a view that groups its rows.
+// Determines the tables that FOR UPDATE and FOR SHARE lock. As in MySQL, these are the tables in
+// the FROM clause of the SELECT and the underlying tables of views that have a mergeable form,
+// whether or not Sixfold merges them. The tables of derived tables, subqueries and views with
+// grouping are not locked.
 #include <algorithm>
 
 #include "core/plan/bind/binder.h"
@@ -45,14 +46,14 @@ const FromTable& TableToLock(const Scope& scope, const sql::TableName& name) {
   return *found;
 }
 
-/// Null: it has no parts.
+/// Returns the right operand of a set operation or the body in parentheses, and otherwise null.
 const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
   if (const auto* operation = sql::TryAs<sql::SetOperation>(&body)) return operation->right;
   const auto* parenthesized = sql::TryAs<sql::ParenthesizedQuery>(&body);
   return parenthesized == nullptr ? nullptr : parenthesized->query->body;
 }
 
-/// The clause of the query, which may be null, that is about this name in its FROM; null: none.
+/// Returns the locking clause of `query` that covers the table, or null. `query` may be null.
 const sql::LockingClause* ClauseAbout(const sql::QueryExpression* query, std::string_view schema,
                                       std::string_view alias) {
   if (query == nullptr) return nullptr;
@@ -92,7 +93,7 @@ void Binder::NoteLocksOfLast(const sql::QueryExpression& query) {
   if (last != query.body && !query.locking.empty()) last_selects_[last] = &query;
 }
 
-// One that is computed first has its plan before ApplyLocks() comes to its name.
+// A materialized view is planned before ApplyLocks() runs, so it must know its clause in advance.
 void Binder::NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
                             const sql::QueryExpression& query) {
   if (!HasRowsOfItsTables(query)) return;

@@ -1,4 +1,4 @@
-// PARTITION (p0, p1): the stores of a partitioned table that a statement names.
+// Resolves a PARTITION (p0, p1) clause to the stores of a partitioned table.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,9 @@
 
 namespace sixfold::plan {
 
-/// Ordinals, ascending, of the partitions and subpartitions named; 1747 where the table has none,
-/// 1735 for an unknown name.
+/// Returns the store ordinals of the named partitions and subpartitions in ascending order. Throws
+/// ER_PARTITION_CLAUSE_ON_NONPARTITIONED (1747) if the table is not partitioned, and
+/// ER_UNKNOWN_PARTITION (1735) if a name is unknown.
 std::vector<uint32_t> StoresOf(const catalog::TableDef& table,
                                const sql::List<std::string_view>& names);
 

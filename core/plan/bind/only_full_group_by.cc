@@ -1,6 +1,7 @@
-// ONLY_FULL_GROUP_BY: what comes after grouping may use a column of a table only where the group's
-// columns determine it: it is one of them, equal to one of them or to a constant, or of a row whose
-// unique key is determined. Derived tables are taken on trust.
+// Implements the SQL mode ONLY_FULL_GROUP_BY. An expression that is evaluated after grouping may
+// use a column only if it is functionally dependent on the GROUP BY columns. That is true if it is
+// one of them, if it equals a dependent column or a constant, or if a unique key of its table is
+// dependent. Columns of derived tables are not checked.
 #include <set>
 
 #include "core/plan/bind/binder.h"
@@ -22,7 +23,7 @@ class DependencyChecker {
       if (const auto* column = dynamic_cast<const ColumnExpr*>(Unpadded(key)))
         known_.insert({column->table(), column->ordinal()});
     }
-    if (!block.rollup) Close();  // the NULL of a total determines nothing
+    if (!block.rollup) Close();  // The NULL keys of a super-aggregate row determine nothing.
   }
 
   void Check(Expression* expression, size_t number, const char* clause) {
@@ -65,7 +66,7 @@ class DependencyChecker {
     return column != nullptr && known_.contains({column->table(), column->ordinal()});
   }
 
-  /// Everything that follows from what is known.
+  /// Extends `known_` to its closure under the block's functional dependencies.
   void Close() {
     for (bool grown = true; grown;) {
       const size_t before = known_.size();

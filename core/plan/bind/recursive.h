@@ -1,4 +1,5 @@
-// The table a recursive common table expression reads of itself: the rows of the last round.
+// Defines the working table, through which a recursive common table expression reads the rows of
+// its previous iteration.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a statement needs to be allowed, gathered while its names are resolved.
+// Collects the privileges that a statement needs while its names are resolved.
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -20,11 +20,11 @@ Binder::BehindView::~BehindView() {
 }
 
 bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) const {
-  // Who writes a row need not be allowed to read it for the table's own expressions.
+  // A user who writes a row needs no SELECT privilege for the table's own expressions.
   if (definition_depth_ > 0) return false;
-  if (definer_view_ != nullptr && definer_view_->version == 0) return false;  // the server's own
+  if (definer_view_ != nullptr && definer_view_->version == 0) return false;  // A built-in view.
   if (InView()) return true;
-  // A temporary table is its session's own.
+  // A session needs no privileges on its own temporary tables.
   const catalog::TablePtr found = session_.transaction().catalog().FindTable(schema, table);
   return found == nullptr || !found->temporary;
 }

@@ -6,7 +6,7 @@ namespace sixfold::plan {
 
 namespace {
 
-/// A table that has an alias is known by nothing else.
+/// Returns the qualified name of a column. A table alias cannot be qualified with a schema.
 sql::PrintedColumn PrintedName(const FromColumn& column) {
   const FromTable& table = *column.table;
   return {table.aliased ? std::string_view() : table.schema, table.alias,

@@ -1,7 +1,8 @@
-// What the columns of a result are called. A column of a table has the name that the query writes,
-// in its letter case; one of a view or derived table that MySQL merges into the query has the name
-// it has there, as the tables of information_schema show: they are views over the dictionary.
-// And what else a client is told of them: where the values come from.
+// Determines the names and origins of result columns, as they are reported to clients.
+//
+// A table column has the name that the query uses, in the same letter case. A column of a view or
+// derived table that MySQL merges has the name from that definition. This also applies to the
+// tables of information_schema, which are views in MySQL.
 #include <algorithm>
 
 #include "core/plan/bind/binder.h"
@@ -45,8 +46,8 @@ std::string Binder::ResultName(const Scope& scope, const sql::SelectItem& item) 
 
 namespace {
 
-/// A date that one of several arguments is, or the greatest of a group: MySQL tells of it as it
-/// does of a text.
+/// Returns true if the expression returns one of several input values, as COALESCE and MAX do.
+/// MySQL reports a collation for such a temporal result, as it does for a string.
 bool GivesArgument(const Expression& expression) {
   constexpr std::string_view kGivers[] = {"any_value", "case",   "coalesce", "greatest",
                                           "if",        "ifnull", "least"};
@@ -57,7 +58,7 @@ bool GivesArgument(const Expression& expression) {
   return call != nullptr && std::ranges::find(kGivers, call->def().name) != std::end(kGivers);
 }
 
-/// The column of a temporary table that keeps values of an expression.
+/// Returns the type of the internal temporary table column that holds values of `type`.
 types::DataType KeptType(types::DataType type) {
   constexpr uint32_t kLongestInt = 9;
   if (type.IsInteger() || type.id == types::TypeId::kYear || type.id == types::TypeId::kBit) {
@@ -142,8 +143,8 @@ bool IsWindowCall(const sql::Expression* written) {
   return call != nullptr && call->over != nullptr;
 }
 
-/// Rows with window functions are kept in a temporary table, whose columns are called as those of
-/// the result; what is the same for all rows, or for all of a group, is not among them.
+/// MySQL evaluates window functions in a temporary table whose columns are named after the result
+/// columns. Constants and expressions over aggregates are not stored in that table.
 void DescribeWindowed(const Scope& scope, BoundQuery* query) {
   const QueryBlock& block = *scope.block;
   if (block.grouped_syntax && block.group_by.empty()) return;

@@ -1,8 +1,8 @@
-// Scope: the names an expression may use. One for each SELECT being bound; the chain of parents is
-// what a subquery may refer to outside.
+// Defines Scope, the set of names that an expression can refer to. Each SELECT has its own scope.
+// The chain of parent scopes holds the outer names that a subquery can refer to.
 //
-// A merged view or derived table has no TableRef of its own: its columns are expressions over the
-// tables of its inner scope, bound again at each use.
+// A merged view or derived table has no TableRef of its own. Its columns are expressions over the
+// tables of its inner scope, and they are bound again at each use.
 #pragma once
 
 #include <deque>
@@ -18,74 +18,83 @@ namespace sixfold::plan {
 struct FromTable;
 struct Scope;
 
+/// A column of a table, view or derived table in a FROM clause.
 struct FromColumn {
   std::string name;
   const FromTable* table = nullptr;
   uint32_t ordinal = 0;
 };
 
+/// A view, derived table or common table expression that is merged into the enclosing block.
 struct MergedView {
   Scope* scope = nullptr;
   struct Item {
-    const sql::Expression* expression = nullptr;  // null: `column`
+    const sql::Expression* expression = nullptr;  // If null, the item is `column`.
     FromColumn column;
   };
   std::vector<Item> items;
-  catalog::ViewPtr view;                                // null: a derived table
-  const sql::List<sql::OrderItem>* order_by = nullptr;  // for who reads nothing else
+  catalog::ViewPtr view;  // Null for a derived table.
+  /// The view's ORDER BY, which a SELECT inherits if it reads no other table.
+  const sql::List<sql::OrderItem>* order_by = nullptr;
 };
 
-/// A name in FROM.
+/// A named table in a FROM clause. Either `ref` or `merged` is set.
 struct FromTable {
   std::string schema;
   std::string alias;
-  bool aliased = false;  // `alias` is not the table's own name
+  bool aliased = false;  // True if `alias` was given in the statement.
   TableRef* ref = nullptr;
   MergedView* merged = nullptr;
-  catalog::ViewPtr view;  // one that is computed as a derived table
+  catalog::ViewPtr view;  // The view, if it is materialized as a derived table.
   std::vector<std::string> column_names;
-  std::vector<bool> invisible;  // empty: none
-  // A result's column is called as it is here, not as the query spells it (result_names.cc).
+  std::vector<bool> invisible;  // One flag per column, or empty if all columns are visible.
+  // True if result columns take their names from `column_names` rather than from the spelling in
+  // the query (see result_names.cc).
   bool names_results = false;
 };
 
-/// The view that a name in FROM stands for, where it is read as its tables; null: none.
+/// Returns the merged view that `table` stands for, or null if it is not a merged view.
 inline const catalog::ViewDef* ViewOf(const FromTable& table) {
   return table.merged == nullptr ? nullptr : table.merged->view.get();
 }
 
-/// A common table expression in reach.
+/// An entry in the linked list of visible common table expressions.
 struct CteEntry {
   const sql::CommonTableExpression* cte = nullptr;
-  const CteEntry* outer = nullptr;  // the ones it may use itself
-  Scope* scope = nullptr;           // where it stands
+  const CteEntry* outer = nullptr;  // The entries that this one may refer to.
+  Scope* scope = nullptr;           // The scope that encloses its definition.
   bool recursive = false;
-  // While its own recursive part is bound, and once it was bound for the first time.
+  // `working` is set while the recursive part is being bound. `bound` and `temporary_id` are set
+  // after the first reference has been bound.
   struct RecursiveTable* working = nullptr;
   std::shared_ptr<BoundQuery> bound;
   uint32_t temporary_id = UINT32_MAX;
   uint32_t uses = 0;
-  size_t height = 0;  // of `bound`, in the levels of TreeDepth
+  size_t height = 0;  // The height of `bound`, in the levels of TreeDepth.
 };
 
+/// A named item of a select list.
 struct SelectAlias {
   std::string name;
-  const sql::Expression* expression = nullptr;  // null: a column of *
+  const sql::Expression* expression = nullptr;  // Null for a column that `*` expanded to.
   FromColumn column;
-  bool is_explicit = false;  // written with AS: found before columns that only have the name
+  /// True for an explicit alias, which takes precedence over column names.
+  bool is_explicit = false;
 };
 
+/// The tables, columns and aliases that are visible in one SELECT.
 struct Scope {
   Scope* parent = nullptr;
   QueryBlock* block = nullptr;
   std::deque<FromTable> tables;
-  size_t tables_begin = 0;          // ON sees the tables of its own join alone
-  std::vector<FromColumn> columns;  // what * and unqualified names see; USING merges columns
+  size_t tables_begin = 0;  // The first visible table. ON sees only the tables of its own join.
+  /// The columns that `*` and unqualified names refer to. USING merges common columns.
+  std::vector<FromColumn> columns;
   const CteEntry* ctes = nullptr;
-  const std::vector<SelectAlias>* aliases = nullptr;       // the select list, once known
-  const sql::QuerySpecification* specification = nullptr;  // named windows
-  const sql::QueryExpression* owner = nullptr;             // locking clauses; null: it has none
-  const sql::OptimizerHints* hints = nullptr;              // about `tables`; null: none
+  const std::vector<SelectAlias>* aliases = nullptr;       // The select list, once it is known.
+  const sql::QuerySpecification* specification = nullptr;  // The source of named windows.
+  const sql::QueryExpression* owner = nullptr;  // The source of locking clauses, or null.
+  const sql::OptimizerHints* hints = nullptr;   // The hints for `tables`, or null.
   bool is_view = false;
 };
 

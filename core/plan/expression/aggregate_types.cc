@@ -77,7 +77,7 @@ DataType GroupConcatType(std::span<Expression* const> args, SessionContext& sess
   return type;
 }
 
-// BIT_AND and its like over bytes; what they hold at most is MySQL's limit.
+// Returns the result type of BIT_AND, BIT_OR and BIT_XOR. The length limit is the one of MySQL.
 DataType BitsType(const DataType& arg) {
   constexpr uint64_t kMaxBytes = 511;
   if (!IsByteString(arg)) return BigInt(true, false);

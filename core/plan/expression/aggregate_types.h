@@ -1,4 +1,4 @@
-// Result types of aggregates and window functions.
+// Computes the result types of aggregates and window functions.
 #pragma once
 
 #include <span>
@@ -10,13 +10,17 @@ namespace sixfold::plan {
 
 class SessionContext;
 
-/// A binary string that is no number written as x'…' or b'…': bit operations take its bytes.
+/// Returns true for a binary string other than a hexadecimal or bit literal. Bit operations treat
+/// such a value as bytes rather than as a number.
 bool IsByteString(const types::DataType& type);
 
+/// Returns the result type of an aggregate. Throws SqlError if it does not accept the arguments.
 types::DataType AggregateType(AggregateKind kind, std::span<Expression* const> args,
                               SessionContext& session);
+/// Returns the result type of a window function that is not an aggregate.
 types::DataType WindowType(sql::AggregateFunction function, std::span<Expression* const> args);
-/// Both would give the same result, so one computation serves both.
+/// Returns true if both aggregates always have the same result, so that one can be computed for
+/// both. Aggregates with ORDER BY are never considered equal.
 bool SameAggregate(const Aggregate& a, const Aggregate& b);
 
 }  // namespace sixfold::plan

@@ -1,11 +1,11 @@
-// Execution: the state of one run of a statement. Plans are immutable and shared; whatever varies
-// between runs hangs here or in cursors.
+// Defines Execution, the state of one execution of a statement. Plans are immutable and shared, so
+// everything that varies between executions is stored here or in cursors:
 //
-//   constants   values of constant subexpressions, evaluated at most once a run (by constant id)
-//   states      results of subqueries, materialised tables … (by state id)
-//   arena       lives as long as the run
+// - The values of constant subexpressions, by constant ID. Each is evaluated at most once.
+// - The states of plan nodes, such as subquery results and materialized tables, by state ID.
+// - An arena that lives as long as the execution.
 //
-// One thread.
+// An Execution is used by one thread.
 #pragma once
 
 #include <cstdint>
@@ -27,13 +27,13 @@ namespace sixfold::plan {
 
 class SubqueryRunner;
 
-/// A value for a `?` of one run.
+/// The value of a `?` parameter for one execution.
 struct Parameter {
   types::Value value;
   types::DataType type;
 };
 
-/// State of one run that belongs to one node of the plan.
+/// The base class for the state that one plan node has during one execution.
 struct RunState {
   virtual ~RunState() = default;
 };
@@ -41,14 +41,15 @@ struct RunState {
 struct Aggregate;
 struct PlanNode;
 
-/// What a node of a plan did in a run, with all below it.
+/// The statistics of a plan node for one execution. The times include those of its children.
 struct NodeProfile {
   uint64_t loops = 0, rows = 0;
-  uint64_t first_ns = 0;  // until the first rows, over all loops
+  uint64_t first_ns = 0;  // The time until the first rows, summed over all loops.
   uint64_t total_ns = 0;
 };
 using RunProfile = std::unordered_map<const PlanNode*, NodeProfile>;
 
+/// Holds the mutable state of one execution of a plan.
 class Execution {
  public:
   Execution(SessionContext& session, SubqueryRunner& subqueries,
@@ -59,25 +60,28 @@ class Execution {
   SubqueryRunner& subqueries() { return subqueries_; }
   std::span<const Parameter> parameters() const { return parameters_; }
   Arena* arena() { return &arena_; }
-  /// For operators to count what they do.
+  /// Returns the counters in which operators record their work.
   txn::StatementWork& work() { return work_; }
-  /// What one operator holds before it puts rows on disk: four times tmp_table_size, since rows are
-  /// wider here than in a table.
+  /// Returns how many bytes one operator may hold before it spills rows to disk. This is four times
+  /// tmp_table_size, because rows are wider in memory than in a table, but at most one eighth of
+  /// the session's memory limit.
   uint64_t SpillBytes();
 
+  /// The cached value of a constant subexpression.
   struct Constant {
     bool known = false;
     types::Value value;
   };
   Constant& constant(uint32_t id) { return constants_[id]; }
 
+  /// Returns the state with the given ID, or null if it has not been set.
   template <typename T>
   T* state(uint32_t id) {
     return static_cast<T*>(states_[id].get());
   }
   void set_state(uint32_t id, std::unique_ptr<RunState> state) { states_[id] = std::move(state); }
 
-  /// The same for a node that has no id, made when it first asks.
+  /// Returns the state of a node that has no state ID, and creates it on first use.
   template <typename T>
   T& StateOf(const void* node) {
     std::unique_ptr<RunState>& state = states_by_node_[node];
@@ -85,29 +89,31 @@ class Execution {
     return static_cast<T&>(*state);
   }
 
-  /// For conversions whose results live in `arena`.
+  /// Returns a context for type conversions that allocate their results in `arena`.
   types::ConversionContext Conversion(Arena* arena);
 
-  /// How lc_time_names calls months and days.
+  /// Returns the names of months and days in the locale that lc_time_names selects.
   const types::LocaleWords& date_words();
 
-  /// A context without a row: for constants, and as the base of cursors' contexts.
+  /// Returns an evaluation context without a current row. It can evaluate constants, and cursors
+  /// use it as the starting point for their own contexts.
   EvalContext Context(Arena* arena, const EvalContext* outer = nullptr);
 
-  /// Run counters reported by EXPLAIN ANALYZE, and FOUND_ROWS of the query.
+  /// The value for FOUND_ROWS(), if the Limit operator has determined it.
   uint64_t found_rows = 0;
   bool found_rows_known = false;
-  /// What each node of the plan did; null: nobody asks (EXPLAIN ANALYZE does).
+  /// If not null, receives the statistics of each plan node, for EXPLAIN ANALYZE.
   RunProfile* profile = nullptr;
-  /// For UPDATE, whose warnings tell how far its scan had come: of each row in the scan's last
-  /// batch, which one it was of those read. Null: nobody asks.
+  /// The position, among all rows read, of each row in the latest batch of `scan`. UPDATE uses it
+  /// for the row numbers in its warnings. If `scan` is null, rows are not numbered.
   struct ReadNumbers {
     const PlanNode* scan = nullptr;
     std::vector<uint64_t> rows;
   } read_numbers;
-  /// Rows in the texts of all groups so far, by GROUP_CONCAT: what its warning calls a row.
+  /// The number of rows that each GROUP_CONCAT has concatenated so far, over all groups. Its
+  /// truncation warning reports this as the row number.
   std::unordered_map<const Aggregate*, uint64_t> concatenated;
-  /// UPDATE IGNORE and its like: errors that IGNORE makes warnings do not end the statement.
+  /// True for a statement with IGNORE, which turns certain errors into warnings.
   bool ignores_errors = false;
 
  private:
@@ -116,9 +122,9 @@ class Execution {
   std::span<const Parameter> parameters_;
   Arena arena_;
   txn::StatementWork& work_;
-  uint64_t spill_bytes_ = 0;  // 0: not asked yet
+  uint64_t spill_bytes_ = 0;  // 0 until it is first needed.
   types::ConversionContext conversion_;
-  const types::LocaleWords* date_words_ = nullptr;  // null: not asked yet
+  const types::LocaleWords* date_words_ = nullptr;  // Null until it is first needed.
   std::vector<Constant> constants_;
   std::vector<std::unique_ptr<RunState>> states_;
   std::unordered_map<const void*, std::unique_ptr<RunState>> states_by_node_;

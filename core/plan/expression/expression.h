@@ -1,5 +1,6 @@
-// Bound expressions: what the binder makes of syntax trees and cursors evaluate. Immutable
-// after binding and shareable between executions; everything that varies stands in the EvalContext.
+// Defines Expression, the base class of bound expressions. The binder creates them from syntax
+// trees, and cursors evaluate them. They are immutable after planning and can be shared between
+// executions, because everything that varies is in the EvalContext.
 #pragma once
 
 #include <cstdint>
@@ -20,34 +21,37 @@ class RowBatch;
 namespace sixfold::plan {
 
 class SessionContext;
-class Execution;  // state of one execution: parameters, subquery results, rand() seeds …
-                  // (core/plan/expression/execution.h)
+class Execution;  // See core/plan/expression/execution.h.
 
-/// The surroundings of one evaluation.
+/// The inputs for evaluating an expression on one row.
 struct EvalContext {
   SessionContext* session = nullptr;
   types::Diagnostics* diagnostics = nullptr;
-  Arena* arena = nullptr;                  // results live at least until the current batch is done
-  const types::RowBatch* batch = nullptr;  // the current row is row `row` of it
+  Arena* arena = nullptr;  // Holds results at least until the current batch is done.
+  const types::RowBatch* batch = nullptr;  // The current row is row `row` of this batch.
   uint32_t row = 0;
-  const EvalContext* outer =
-      nullptr;  // the row of the enclosing query block, for correlated subqueries
+  /// The current row of the enclosing query block, for correlated subqueries.
+  const EvalContext* outer = nullptr;
   Execution* execution = nullptr;
 };
 
+/// A typed expression whose names have been resolved.
 class Expression {
  public:
   explicit Expression(types::DataType type) : type_(std::move(type)) {}
   virtual ~Expression() = default;
+  /// Returns the value for the current row of `context`. Throws SqlError if the evaluation fails.
   virtual types::Value Eval(EvalContext& context) const = 0;
-  /// Same value for every row of an execution (literals, parameters, and functions of those).
+  /// Returns true if the value is the same for every row of an execution, as it is for literals,
+  /// parameters and deterministic functions of those.
   virtual bool IsConstant() const { return false; }
-  /// Visits the operands; the visitor may replace them (only while a plan is being made).
   using ChildVisitor = std::function<void(Expression*&)>;
+  /// Calls `visit` for each operand. The visitor may replace an operand, but only during planning.
   virtual void ForEachChild(const ChildVisitor& visit) {}
 
   const types::DataType& type() const { return type_; }
-  uint8_t coercibility() const { return coercibility_; }  // MySQL's 0 (explicit COLLATE) … 6 (NULL)
+  /// Returns MySQL's collation coercibility, from 0 (explicit COLLATE) to 6 (NULL).
+  uint8_t coercibility() const { return coercibility_; }
   void set_type(types::DataType type) { type_ = std::move(type); }
   void set_coercibility(uint8_t value) { coercibility_ = value; }
 

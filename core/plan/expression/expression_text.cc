@@ -28,7 +28,8 @@ std::string ListText(std::span<Expression* const> items, std::string_view separa
   return text;
 }
 
-/// What a multi-valued key answers, as it was written (optimize/array_conditions.h).
+/// Returns the original form of a condition that was rewritten to use a multi-valued index (see
+/// optimize/array_conditions.h).
 std::string ArrayConditionText(const FunctionCall& call) {
   const std::string array = ExpressionText(*call.args()[0]);
   const std::string searched = ExpressionText(*call.args()[1]);
@@ -58,7 +59,7 @@ std::string CallText(const FunctionCall& call) {
   return fmt::format("{}({})", name, ListText(args, ","));
 }
 
-/// Hidden columns are the expressions they hold.
+/// Returns the qualified name of a column, or the defining expression of a hidden column.
 std::string ColumnText(const TableRef& table, uint32_t ordinal) {
   if (table.table != nullptr && ordinal < table.table->columns.size() &&
       table.table->columns[ordinal].hidden && table.table->columns[ordinal].generated)

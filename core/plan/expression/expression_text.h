@@ -1,4 +1,4 @@
-// Bound expressions as text, the way EXPLAIN shows conditions: (t.a = 3) and (t.b > t.c).
+// Formats bound expressions as EXPLAIN shows them, for example `(t.a = 3) and (t.b > t.c)`.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace sixfold::plan {
 class Expression;
 
 std::string ExpressionText(const Expression& expression);
-/// All of them, joined by "and"; empty for none.
+/// Returns the text of the conjuncts joined by "and", or an empty string if there are none.
 std::string ConditionText(const std::vector<Expression*>& conjuncts);
 
 }  // namespace sixfold::plan

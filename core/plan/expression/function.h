@@ -1,6 +1,7 @@
-// Scalar functions as binding and evaluation see them; core/exec/functions has them.
-// A function has one scalar implementation; it evaluates its own arguments, so IF and COALESCE are
-// lazy without special cases.
+// Defines the interface to built-in scalar functions, which are implemented in core/exec/functions.
+//
+// Each function has one implementation, which works on one row. It evaluates its own arguments, so
+// IF and COALESCE can skip arguments without special support.
 #pragma once
 
 #include <memory>
@@ -15,11 +16,13 @@ namespace sixfold::plan {
 struct FunctionDef;
 struct PlanMemory;
 
-/// Constant data a call keeps from binding on (a compiled pattern, a parsed JSON path).
+/// The base class for constant data that a call prepares during binding, such as a compiled pattern
+/// or a parsed JSON path.
 struct CallState {
   virtual ~CallState() = default;
 };
 
+/// A call of a built-in function or operator.
 class FunctionCall final : public Expression {
  public:
   FunctionCall(const FunctionDef* def, std::vector<Expression*> args);
@@ -40,60 +43,79 @@ class FunctionCall final : public Expression {
 
   const FunctionDef* def_;
   std::vector<Expression*> args_;
-  bool is_constant_;  // cached, because binding asks at every level of a chain of operators
+  bool is_constant_;  // Cached, because binding queries it at every level of an operator chain.
   std::unique_ptr<CallState> state_;
 };
 
-/// How the statement wrote the call, for messages.
+/// The source text of a call, for use in messages.
 struct WrittenCall final : CallState {
   explicit WrittenCall(std::string_view written) : text(written) {}
   std::string text;
 };
 
-/// What binding a call may ask for.
+/// The inputs and outputs of FunctionDef::bind.
 struct BindContext {
   SessionContext* session = nullptr;
   types::Diagnostics* diagnostics = nullptr;
-  /// Set by a function that writes ASCII where its text belongs in a set that is not based on it:
-  /// the binder puts a conversion around the call.
+  /// Set by a function that produces ASCII although its result must be in a character set that is
+  /// not based on ASCII. The binder then wraps the call in a conversion to this collation.
   const types::Collation* converted_to = nullptr;
-  /// Where to note parameters whose values may not fit; may be null.
+  /// The plan in which to record parameters whose values may not be convertible. May be null.
   PlanMemory* memory = nullptr;
-  /// The call is part of a table's definition, which is kept as written without any SQL mode.
+  /// True if the call is part of a table definition, which is stored independently of the SQL mode.
   bool kept = false;
 };
 
+/// The definition of a built-in function or operator.
 struct FunctionDef {
-  std::string_view name;  // lower case
+  std::string_view name;  // In lowercase.
   int min_args = 0;
-  int max_args = 0;  // -1: any number
-  /// Sets the call's result type (and coercibility, state); may throw SqlError.
+  int max_args = 0;  // -1 if there is no limit.
+  /// Sets the result type of the call, and optionally its coercibility and state. May throw
+  /// SqlError.
   void (*bind)(FunctionCall& call, BindContext& context);
   types::Value (*eval)(const FunctionCall& call, EvalContext& context);
-  /// False for RAND, UUID, SLEEP, LAST_INSERT_ID(x) …: evaluated for each row.
+  /// False for functions that must be evaluated for each row, such as RAND, UUID, SLEEP and
+  /// LAST_INSERT_ID(x).
   bool deterministic = true;
 };
 
-/// By lower-case name; null: no such function. Operators are functions too, under their SQL
-/// spelling: "+", "-", "*", "/", "div", "%", "unary minus", "=", "<=>", "<>", "<", "<=", ">", ">=",
-/// "&", "|", "^", "<<", ">>", "~", "not", "and", "or", "xor", "is null", "is not null", "is true",
-/// …, "like", "regexp", "between", "in", "case", "if", "ifnull", "nullif", "coalesce". CASE takes
-/// [operand-less] when1, then1, …, [else]; "cast" keeps its target type in the call's type(), set
-/// before bind. Syntax of its own arrives so (units are integer literals: the ordinal of
-/// sql::IntervalUnit):
-///   "date_add", "date_sub" (date, amount, unit); "extract" (unit, value); "timestampdiff" (unit,
-///   from, to); "trim" (side: 0 both, 1 leading, 2 trailing; text [, remove]); "weight_string"
-///   (value, length or -1, as_binary, bytes of the result or -1); "like" (text, pattern [,
-///   escape]); "in" (operand, items …); "between" (operand, low, high): NOT is a call of "not"
-///   around; "convert using" (text), "collate" (text), "char" (codes …): with the collation in
-///   type(), set before bind (null: none written); "json_value" (document, path, then for ON EMPTY
-///   and ON ERROR each the ordinal of sql::JsonFallbackKind and the DEFAULT); "match"
-///   (sql::MatchMode, state id, text, columns …); "number text" (text):
-///   the number a text begins with, with a warning where there is more; "date text" (text): the
-///   number of the date it is.
+/// The registry of built-in functions.
+///
+/// Operators are functions too, and are named by their SQL spelling: "+", "-", "*", "/", "div",
+/// "%", "unary minus", "=", "<=>", "<>", "<", "<=", ">", ">=", "&", "|", "^", "<<", ">>", "~",
+/// "not", "and", "or", "xor", "is null", "is not null", "is true", "regexp" and so on. NOT LIKE,
+/// NOT IN and NOT BETWEEN are wrapped in a call of "not".
+///
+/// Functions with a special syntax take the following arguments. A unit is an integer literal that
+/// holds the ordinal of an sql::IntervalUnit.
+///
+///   "case"                  when1, then1, ... [, else]; an operand is folded into each WHEN
+///   "like"                  text, pattern [, escape]
+///   "in"                    operand, items...
+///   "between"               operand, low, high
+///   "date_add", "date_sub"  date, amount, unit
+///   "extract"               unit, value
+///   "timestampdiff"         unit, from, to
+///   "trim"                  side (0 both, 1 leading, 2 trailing), text [, remove]
+///   "weight_string"         value, length or -1, as_binary, result bytes or -1
+///   "cast"                  value
+///   "convert using"         text
+///   "collate"               text
+///   "char"                  codes...
+///   "json_value"            document, path, and then for ON EMPTY and for ON ERROR the
+///                           ordinal of an sql::JsonFallbackKind and the DEFAULT value
+///   "match"                 sql::MatchMode, state ID, text, columns...
+///
+/// Before FunctionDef::bind runs, the call's type() holds the target type of "cast", and the
+/// collation of "convert using", "collate" and "char" (null if none was specified).
+///
+/// The binder also inserts internal functions. "number text" (text) yields the number at the start
+/// of a string, and warns if other characters follow. "date text" (text) yields a date as a number.
 class FunctionLibrary {
  public:
   virtual ~FunctionLibrary() = default;
+  /// Returns the function with this lowercase name, or null if there is none.
   virtual const FunctionDef* Find(std::string_view name) const = 0;
 };
 

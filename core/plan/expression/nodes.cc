@@ -44,8 +44,8 @@ types::Value UserVariableExpr::Eval(EvalContext& context) const {
   CountWork();
   types::DataType current;
   types::Value value = context.session->UserVariable(name_, &current);
-  // What the statement assigns does not change the type the variable had at its start (MySQL's
-  // manual, "User-Defined Variables").
+  // An assignment in the statement does not change the type that the variable had at its start (see
+  // "User-Defined Variables" in the MySQL manual).
   if (current.id != type().id && type().id != types::TypeId::kNull &&
       context.execution != nullptr) {
     value = ConvertToType(value, current, type(), context.execution->Conversion(context.arena));
@@ -58,7 +58,7 @@ types::Value UserVariableExpr::Eval(EvalContext& context) const {
           types::ToTextIn(value, current, charset, context.execution->Conversion(context.arena)));
     }
   }
-  return Keep(value, context.arena);  // an assignment in the same row may replace it
+  return Keep(value, context.arena);  // An assignment in the same row may overwrite the variable.
 }
 
 types::Value AssignVariableExpr::Eval(EvalContext& context) const {
@@ -86,7 +86,8 @@ bool RowExpr::IsConstant() const {
 
 namespace {
 
-/// Paths and documents of JSON functions mean the same in every collation.
+/// Returns true if both expressions are the same ASCII string literal, in any collation. The
+/// collation does not matter for the paths and documents of JSON functions.
 bool SameAscii(const Expression* a, const Expression* b) {
   const auto* x = dynamic_cast<const LiteralExpr*>(a);
   const auto* y = dynamic_cast<const LiteralExpr*>(b);

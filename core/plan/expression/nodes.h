@@ -1,5 +1,5 @@
-// The kinds of bound expressions beside FunctionCall: literals, parameters, columns, variables.
-// Subqueries are in subquery_nodes.h.
+// Defines the basic kinds of bound expressions: literals, parameters, columns and variables.
+// Function calls are in function.h, and subqueries are in subquery.h.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ class LiteralExpr final : public Expression {
   types::Value Eval(EvalContext&) const override { return value_; }
   bool IsConstant() const override { return true; }
   const types::Value& value() const { return value_; }
-  /// x'…' and b'…': bytes that are a number where a number is wanted.
+  /// Returns true for x'...' and b'...', which are bytes but act as a number in a numeric context.
   bool is_hex() const { return is_hex_; }
   void set_hex(bool is_hex) { is_hex_ = is_hex; }
 
@@ -28,6 +28,7 @@ class LiteralExpr final : public Expression {
   bool is_hex_ = false;
 };
 
+/// A `?` parameter, or a value that is passed to the plan like one.
 class ParameterExpr final : public Expression {
  public:
   ParameterExpr(uint32_t ordinal, types::DataType type)
@@ -35,7 +36,7 @@ class ParameterExpr final : public Expression {
   types::Value Eval(EvalContext& context) const override;
   bool IsConstant() const override { return true; }
   uint32_t ordinal() const { return ordinal_; }
-  /// A value it had: what estimates are made with. Null: none is known.
+  /// Returns a sample value for selectivity estimates, or null if none is known.
   const LiteralExpr* example() const { return example_; }
   void set_example(const LiteralExpr* example) { example_ = example; }
 
@@ -44,9 +45,9 @@ class ParameterExpr final : public Expression {
   const LiteralExpr* example_ = nullptr;
 };
 
-/// A column of a table of this block (depth 0) or of an enclosing one. The slot is known once the
-/// block that owns the table is planned; grouping may redirect it to the grouped layout before
-/// that.
+/// A column of a table in this block (depth 0) or in an enclosing block. Its slot is assigned when
+/// the block that owns the table is planned. Before that, grouping may redirect it to a slot of the
+/// grouped layout.
 class ColumnExpr final : public Expression {
  public:
   ColumnExpr(TableRef* table, uint32_t ordinal, uint32_t depth, types::DataType type)
@@ -63,7 +64,8 @@ class ColumnExpr final : public Expression {
   uint32_t depth() const { return depth_; }
   uint32_t slot() const { return slot_; }
   void set_slot(uint32_t slot) { slot_ = slot; }
-  /// Reads slot `slot` of another layout of its block from now on (grouped, windowed).
+  /// Makes this node read `slot` of a later row layout of its block, such as the grouped layout.
+  /// After this call, table() returns null.
   void Redirect(uint32_t slot) {
     table_ = nullptr;
     slot_ = slot;
@@ -77,7 +79,8 @@ class ColumnExpr final : public Expression {
   uint32_t slot_ = UINT32_MAX;
 };
 
-/// A slot of the current layout: results of aggregates and windows, rows of set operations.
+/// A slot of the current row layout, such as the result of an aggregate or window function, or a
+/// column of a set operation.
 class SlotExpr final : public Expression {
  public:
   SlotExpr(uint32_t slot, uint32_t depth, types::DataType type)
@@ -96,8 +99,9 @@ class SlotExpr final : public Expression {
   uint32_t depth_;
 };
 
-/// A constant subexpression: evaluated at most once a run. One of a select list that warns does so
-/// for each row, as MySQL's do: `warns_each_row`.
+/// A constant subexpression, which is evaluated at most once per execution. If `warns_each_row` is
+/// true and the evaluation raises a warning, it is repeated for each row instead, as MySQL does in
+/// a select list.
 class ConstantExpr final : public Expression {
  public:
   ConstantExpr(Expression* inner, uint32_t id, bool warns_each_row)
@@ -126,7 +130,7 @@ class UserVariableExpr final : public Expression {
   std::string name_;
 };
 
-/// @name := value
+/// An assignment to a user variable: @name := value.
 class AssignVariableExpr final : public Expression {
  public:
   AssignVariableExpr(std::string name, Expression* value, types::DataType type)
@@ -152,7 +156,8 @@ class SystemVariableExpr final : public Expression {
   uint8_t scope_;
 };
 
-/// ROW(a, b): only an operand of comparisons, which take it apart while binding.
+/// A row constructor such as ROW(a, b). It can only be an operand of a comparison, which the binder
+/// decomposes into scalar comparisons.
 class RowExpr final : public Expression {
  public:
   explicit RowExpr(std::vector<Expression*> items) : Expression({}), items_(std::move(items)) {}
@@ -167,13 +172,15 @@ class RowExpr final : public Expression {
   std::vector<Expression*> items_;
 };
 
-/// True when both compute the same from the same row; used to find group keys and index matches.
+/// Returns true if both expressions compute the same value from the same row. This is used to match
+/// group keys and indexed expressions.
 bool SameExpression(const Expression* a, const Expression* b);
 
-/// Visits an expression and everything below it, subqueries' references to outer rows included.
+/// Calls `visit` for `root` and all of its descendants. Within a subquery, it visits only the
+/// columns that refer to outer rows.
 void WalkExpression(Expression* root, const std::function<void(Expression*)>& visit);
 
-/// True for AND, OR … calls by their SQL spelling.
+/// Returns true if `expression` is a call of the built-in function or operator `name`.
 bool IsCallOf(const Expression* expression, std::string_view name);
 
 }  // namespace sixfold::plan

@@ -1,4 +1,5 @@
-// An operand of IN, as the probe of its subquery reads it (bind/subquery_probe.cc).
+// Defines how the probe plan of an IN subquery reads the left operands of IN (see
+// bind/subquery/subquery_probe.cc).
 #pragma once
 
 #include <vector>
@@ -8,11 +9,13 @@
 
 namespace sixfold::plan {
 
-/// What is being looked up. It is the execution's state of the IN, and set before each run.
+/// The values that are being looked up. This is the per-execution state of the IN expression, and
+/// it is set before each probe.
 struct ProbeOperands final : RunState {
   std::vector<types::Value> values;
 };
 
+/// Reads operand `ordinal` of the IN expression `in` from its ProbeOperands.
 class ProbeOperandExpr final : public Expression {
  public:
   ProbeOperandExpr(const Expression* in, uint32_t ordinal, types::DataType type)

@@ -1,4 +1,4 @@
-// A call of a stored function in an expression.
+// Defines StoredCallExpr, an expression that calls a stored function.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// Subqueries inside expressions: scalar, EXISTS, IN, ANY/ALL. How they are run is the
-// SubqueryRunner's business, which core/exec implements.
+// Defines the expressions for scalar, EXISTS, IN, ANY and ALL subqueries. A SubqueryRunner, which
+// core/exec implements, decides how to execute them.
 #pragma once
 
 #include <vector>
@@ -16,35 +16,37 @@ enum class SubqueryKind : uint8_t { kScalar, kExists, kIn, kQuantified };
 
 class SubqueryExpr;
 
-/// Results are kept in the context's execution, by the node's state id.
+/// Evaluates subqueries. It caches results in the context's Execution under the node's state ID.
 class SubqueryRunner {
  public:
   virtual ~SubqueryRunner() = default;
   virtual types::Value Eval(const SubqueryExpr& node, EvalContext& context) = 0;
 };
 
-/// A correlated subquery for all outer rows at once (bind/batch_subquery.cc): its rows are [result,
-/// keys…], one for each set of keys.
+/// The decorrelated form of a subquery, which computes its result for all outer rows at once (see
+/// bind/subquery/batch_subquery.cc). It returns one row [result, keys...] for each distinct key.
 struct SubqueryBatch {
-  BoundQuery* query = nullptr;         // null: there is no such way
-  std::vector<Expression*> keys;       // of the outer row
-  std::vector<types::DataType> types;  // both sides are converted to them
+  BoundQuery* query = nullptr;         // Null if the subquery cannot be decorrelated.
+  std::vector<Expression*> keys;       // The key expressions over the outer row.
+  std::vector<types::DataType> types;  // The types to which both sides are converted.
 };
 
-/// The subquery of IN for one set of operands (bind/subquery_probe.cc). Among its rows are all that
-/// are equal to them, NULL to NULL as well.
+/// A plan that runs an IN subquery for one set of left operands (see
+/// bind/subquery/subquery_probe.cc). Its result includes every row that equals the operands, where
+/// NULL equals NULL, and may include other rows.
 struct SubqueryProbe {
-  const PlanNode* root = nullptr;  // null: there is no such way
-  double cost = 0;                 // of one run
+  const PlanNode* root = nullptr;  // Null if there is no probe plan.
+  double cost = 0;                 // The cost of one probe.
 };
 
+/// An expression that evaluates a subquery.
 class SubqueryExpr final : public Expression {
  public:
   SubqueryExpr(SubqueryKind kind, BoundQuery* query, types::DataType type, uint32_t state_id)
       : Expression(std::move(type)), kind_(kind), query_(query), state_id_(state_id) {}
 
   types::Value Eval(EvalContext& context) const override;
-  /// The same for every row of an execution where nothing outside is referred to.
+  /// Returns true if the subquery is uncorrelated and deterministic, and its operands are constant.
   bool IsConstant() const override;
   void ForEachChild(const ChildVisitor& visit) override {
     for (Expression*& item : left_) visit(item);
@@ -55,10 +57,10 @@ class SubqueryExpr final : public Expression {
   BoundQuery& query() const { return *query_; }
   const std::vector<Expression*>& left() const { return left_; }
 
-  /// IN and ANY/ALL: the operands left of it, and for each the expression comparing it (SlotExpr 0…
-  /// of the subquery's row against `left` evaluated in the outer row).
+  /// Sets the left operands of IN, ANY or ALL, which are evaluated on the outer row.
   void set_left(std::vector<Expression*> left) { left_ = std::move(left); }
-  /// compares[i](left value in slot 0, subquery's value in slot 1) with the operator wanted.
+  /// Sets one comparison for each left operand. Each reads the operand from slot 0 and the
+  /// subquery's value from slot 1.
   void set_compares(std::vector<Expression*> compares) { compares_ = std::move(compares); }
   void set_hashable(bool hashable) { hashable_ = hashable; }
   void set_all(bool all) { all_ = all; }
@@ -66,10 +68,11 @@ class SubqueryExpr final : public Expression {
   const SubqueryBatch& batch() const { return batch_; }
   void set_probe(SubqueryProbe probe) { probe_ = probe; }
   const SubqueryProbe& probe() const { return probe_; }
-  /// It is a condition by itself, to which NULL is as good as false.
+  /// Marks the subquery as a whole condition, for which NULL and false are equivalent.
   void set_filters() { filters_ = true; }
   bool filters() const { return filters_; }
-  /// A row subquery's column beside the first one: (a, b) = (SELECT …) takes them apart.
+  /// Selects one column of a row subquery. A comparison such as (a, b) = (SELECT ...) is decomposed
+  /// into one node for each column.
   void set_column(uint32_t column) {
     column_ = column;
     is_part_ = true;
@@ -79,9 +82,10 @@ class SubqueryExpr final : public Expression {
   bool all() const { return all_; }
   uint32_t column() const { return column_; }
   uint32_t state_id() const { return state_id_; }
-  /// A subquery of several columns that was not taken apart yet.
+  /// Returns true for a scalar subquery with several columns that has not been decomposed yet.
   bool is_row() const;
-  /// SELECT of an expression and nothing else: MySQL takes it for that expression.
+  /// Returns true if the subquery is a SELECT without tables, conditions, grouping, windows or
+  /// LIMIT. MySQL treats such a subquery as the expression that it selects.
   bool GivesItem() const;
 
  private:
@@ -89,7 +93,7 @@ class SubqueryExpr final : public Expression {
   BoundQuery* query_;
   uint32_t state_id_;
   uint32_t column_ = 0;
-  bool is_part_ = false;  // one column of a row subquery
+  bool is_part_ = false;  // True if this is one column of a row subquery.
   bool hashable_ = false;
   bool all_ = false;
   bool filters_ = false;

@@ -20,7 +20,7 @@ DataType Text(uint64_t length, const types::Collation* collation) {
   const uint64_t bytes = length * collation->charset->mbmaxlen;
   const bool is_binary = collation->IsBinary();
   DataType type{.collation = collation};
-  // A little shorter than a column's, which IsStoredLargeObject tells it from.
+  // Stay just below the maximum length, by which IsStoredLargeObject() recognizes a table column.
   type.length = static_cast<uint32_t>(std::min<uint64_t>(length, UINT32_MAX - 1));
   if (bytes <= kVarcharBytes) {
     type.id = is_binary ? TypeId::kVarbinary : TypeId::kVarchar;

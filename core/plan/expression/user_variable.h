@@ -1,15 +1,17 @@
-// What user variables make of the values they are given: they know integers, reals, decimals and
-// texts, and a date is a text to them.
+// Defines the types of user variables. A variable holds an integer, a floating-point number, a
+// decimal or a string. Temporal values are stored as strings.
 #pragma once
 
 #include "core/types/data_type.h"
 
 namespace sixfold::plan {
 
-/// The type that a value of `type` has once it is a variable's; dates are written in `dates`.
+/// Returns the type that a value of `type` has after it is assigned to a user variable. Temporal
+/// values become strings with the collation `dates`.
 types::DataType VariableType(const types::DataType& type, const types::Collation* dates);
-/// What a client is told of a variable that holds values of `type`: it may be given any other of
-/// the kind before its rows are sent. One that was never set has the connection's collation.
+/// Returns the type that is reported to a client for a variable that currently has `type`. It is
+/// the widest type of the same kind, because the variable may be assigned before the rows are sent.
+/// A variable that was never set is reported as a string with the connection's collation.
 types::DataType AnyOfVariable(const types::DataType& type);
 
 }  // namespace sixfold::plan

@@ -17,7 +17,7 @@ bool Contains(const std::vector<std::string>& names, const std::string& name) {
   return false;
 }
 
-/// Boxes narrow two coordinates, beside what is said of any interval.
+/// An additional selectivity factor for bounding boxes, which restrict two coordinates.
 constexpr double kBoxSelectivity = 0.1;
 
 bool Covers(const AccessQuestion& question, uint32_t index) {
@@ -25,7 +25,7 @@ bool Covers(const AccessQuestion& question, uint32_t index) {
   if (index == 0) return true;
   for (uint32_t column : question.used_columns) {
     bool found = column == table.columns.size();
-    // Keys hold cells, not geometries, and single elements, not arrays.
+    // Index entries hold grid cells rather than geometries, and single elements rather than arrays.
     if (!found && (table.columns[column].type.id == types::TypeId::kGeometry ||
                    table.columns[column].elements))
       return false;
@@ -40,7 +40,7 @@ bool Covers(const AccessQuestion& question, uint32_t index) {
   return true;
 }
 
-/// Rows for equality on the first columns of the index.
+/// Returns the estimated number of rows for an equality on the first `parts` columns of `index`.
 double EqualRows(const AccessQuestion& question, const catalog::IndexDef& index, uint32_t parts,
                  bool unique_key) {
   if (!unique_key && parts > 0 && question.statistics != nullptr) {
@@ -50,7 +50,7 @@ double EqualRows(const AccessQuestion& question, const catalog::IndexDef& index,
   return plan::EqualRows(question.table_rows, parts, unique_key);
 }
 
-/// The conditions on the columns that decide the partition, in their order.
+/// Returns the predicates on the leading partitioning columns, in the order of those columns.
 std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool dependent) {
   const catalog::TableDef& table = *question.table->table;
   std::vector<KeyPartAccess> parts;
@@ -61,7 +61,8 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
     for (const Sarg& sarg : question.sargs) {
       if (sarg.table != question.table || sarg.column != column) continue;
       if ((sarg.depends & ~question.available) != 0 || (sarg.depends != 0 && !dependent)) continue;
-      if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like)) continue;  // no values
+      // LIKE gives no bounds.
+      if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like)) continue;
       part.predicates.push_back(sarg.intervals);
       part.single_value |= sarg.single_equality;
     }
@@ -71,8 +72,8 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
   return parts;
 }
 
-/// Takes the parts of an index one after the other, as long as there are sargs for them and those
-/// before are single values.
+/// Builds an access path by adding the key parts of an index in order. It stops at the first part
+/// that has no sargs, or after the first part that is not restricted to individual values.
 class PathBuilder {
  public:
   PathBuilder(const AccessQuestion& question, uint32_t index, bool dependent)
@@ -108,7 +109,7 @@ class PathBuilder {
            (sarg.intervals[0].meets != nullptr) == (index_.kind == catalog::IndexKind::kSpatial);
   }
 
-  /// False: no further part can be used.
+  /// Adds `part` to the path if it has usable sargs. Returns false if no further part can be used.
   bool Take(const catalog::KeyPart& part) {
     const auto& taken = choice_.path.parts;
     if (std::ranges::count(taken, part.column, &KeyPartAccess::column) > 0) return false;
@@ -129,7 +130,7 @@ class PathBuilder {
       one_element_ |= all_exact_ && is_array;
       return part.prefix_length == 0;
     }
-    // What one element is says nothing of the row's others.
+    // Different conditions may match different elements of an array, so they cannot be intersected.
     if (is_array && !others.empty()) others.resize(1);
     return !others.empty() && TakeIntervals(part, others);
   }
@@ -203,12 +204,12 @@ class PathBuilder {
   const catalog::IndexDef& index_;
   const bool dependent_;
   AccessChoice choice_;
-  double points_ = 1;  // ranges that the parts of single values make
+  double points_ = 1;  // The number of key combinations of the equality parts.
   double selectivity_ = 1;
   double bounds_cost_ = 0;
   uint32_t equal_parts_ = 0;
   bool all_exact_ = true;
-  bool one_element_ = false;  // of a multi-valued key: each row is met once
+  bool one_element_ = false;  // True if one element of a multi-valued index finds each row once.
 };
 
 bool AllowedBy(const IndexHints& hints, const catalog::TableDef& table, uint32_t index) {
@@ -259,7 +260,7 @@ AccessChoice ChooseAccess(const AccessQuestion& question, bool dependent) {
     if (!IndexAllowed(*question.table, i)) continue;
     AccessChoice choice = AccessThrough(question, i, dependent);
     if (choice.path.parts.empty()) {
-      // A whole secondary index is worth reading only where it holds all that is wanted.
+      // A full scan of a secondary index is worthwhile only if the index is covering.
       if (!choice.path.covering || best.path.unique_point || !best.path.parts.empty()) continue;
       const bool is_whole = table.indexes[i].parts.size() >= table.columns.size();
       if (is_whole && !table.implicit_row_id) continue;

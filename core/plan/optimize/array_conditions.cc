@@ -11,7 +11,7 @@
 namespace sixfold::plan {
 namespace {
 
-/// The same for all rows of a run.
+/// Returns true if `value` is the same for all rows of an execution.
 bool IsKnown(Expression* value) {
   bool known = true;
   WalkExpression(value, [&known](Expression* e) {
@@ -25,7 +25,7 @@ bool IsKnown(Expression* value) {
   return known;
 }
 
-/// Whether `value MEMBER OF` means the same to the elements as they are in the key.
+/// Returns true if MEMBER OF has the same meaning for `value` after conversion to the element type.
 bool IsLikeElements(const types::DataType& value, const types::DataType& elements) {
   using types::TypeId;
   if (elements.IsNumeric()) return value.IsNumeric();
@@ -33,7 +33,7 @@ bool IsLikeElements(const types::DataType& value, const types::DataType& element
   return value.id == elements.id || (value.id == TypeId::kDate && elements.id == TypeId::kDatetime);
 }
 
-/// Some key over the column may be used.
+/// Returns true if at least one multi-valued index on the column may be used.
 bool HasAllowedKey(const TableRef& table, uint32_t ordinal) {
   const std::vector<catalog::IndexDef>& indexes = table.table->indexes;
   for (uint32_t i = 1; i < indexes.size(); ++i) {

@@ -1,12 +1,13 @@
-// Conditions that a multi-valued key can answer:
+// Rewrites the conditions that a multi-valued index can evaluate:
 //
 //   KEY ((CAST(j->'$.a' AS UNSIGNED ARRAY)))    WHERE 5 MEMBER OF (j->'$.a')
 //                                               WHERE JSON_CONTAINS(j->'$.a', '[5, 6]')
 //                                               WHERE JSON_OVERLAPS(j->'$.a', '[5, 6]')
 //
-// They ask the key's hidden column instead. As in MySQL the constants then are converted as the
-// key's elements were: DATE'2020-01-01' is found in ["2020-01-01"], which it is not without the
-// key. Below NOT and outside of conditions all stays as written.
+// The rewritten conditions read the hidden column of the index. As in MySQL, their constants are
+// then converted to the element type of the index. For example, DATE'2020-01-01' is found in
+// ["2020-01-01"] with the index, but not without it. Calls under NOT or outside of conditions are
+// not rewritten.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,8 @@ class Expression;
 struct QueryBlock;
 struct TableRef;
 
-/// `document`: what the arrays of the table's column `ordinal` are made of.
+/// Rewrites the conditions of `block` that search `document` to read column `ordinal` of `table`
+/// instead. `document` is the JSON expression from which that column's arrays are computed.
 void AskArrayColumn(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
                     const Expression* document);
 

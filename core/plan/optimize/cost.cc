@@ -16,7 +16,7 @@ double IntervalSelectivity(size_t intervals, bool points, bool both_bounds, doub
     return std::min(1.0, std::max(1.0, table_rows * 0.05) * static_cast<double>(intervals) /
                              std::max(1.0, table_rows));
   const double one = both_bounds ? 0.1 : 0.33;
-  // Many intervals come near to all rows and never reach them.
+  // With more intervals, the fraction approaches 1 but never reaches it.
   return 1.0 - std::pow(1.0 - one, static_cast<double>(intervals));
 }
 

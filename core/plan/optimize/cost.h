@@ -1,5 +1,6 @@
-// The cost model: how many rows a condition leaves and what reading them costs. A cost of 1 is
-// reading one row in key order. Without histograms the guesses are those of MySQL's defaults.
+// Defines the cost model, which estimates how many rows a condition selects and what it costs to
+// read them. A cost of 1 is the cost of reading one row in key order. Without histograms, the
+// estimates follow MySQL's defaults.
 #pragma once
 
 #include <cstddef>
@@ -7,13 +8,15 @@
 
 namespace sixfold::plan {
 
-/// Rows for equality on the first `parts` columns of an index.
+/// Returns the estimated number of rows for an equality on the first `parts` columns of an index.
 double EqualRows(double table_rows, uint32_t parts, bool unique_key);
-/// Part of the rows in `intervals` intervals of one column (points: single values).
+/// Returns the estimated fraction of rows that lie in `intervals` intervals of one column. `points`
+/// is true if every interval is a single value.
 double IntervalSelectivity(size_t intervals, bool points, bool both_bounds, double table_rows);
-/// Reading `rows` rows in `ranges` ranges; not clustered: a look-up for each.
+/// Returns the cost of reading `rows` rows in `ranges` ranges. An index that is neither clustered
+/// nor covering costs an additional lookup for each row.
 double ScanCost(double rows, double ranges, bool clustered_or_covering);
-/// Rows a condition that no index answers leaves.
+/// Returns the estimated fraction of rows that satisfy a condition for which no index is used.
 double FilterSelectivity(bool equality);
 
 }  // namespace sixfold::plan

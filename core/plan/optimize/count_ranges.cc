@@ -1,8 +1,8 @@
-// When guesses will not do: JoinPlanner has the rows of a table's ranges counted.
+// Decides when JoinPlanner counts the rows in index ranges (index dives) instead of estimating.
 //
-// Counts hold for one set of values, so a plan that is chosen by those of parameters is made anew
-// for each run. That is worth it where the guessed plan is expensive and there is a choice, and
-// where a condition has no usual selectivity (Sarg::unpredictable).
+// A count is valid for one set of values only, so a plan that depends on the counts for parameters
+// must be rebuilt for every execution. That is worthwhile if the estimated plan is expensive and
+// there is an alternative, or if a condition has no typical selectivity (Sarg::unpredictable).
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/join_plan.h"
@@ -11,7 +11,7 @@
 namespace sixfold::plan {
 namespace {
 
-/// Reading so many rows takes as long as planning anew and counting.
+/// Reading this many rows takes about as long as planning again and counting.
 constexpr double kRowsWorthCounting = 50;
 
 bool HasConstantBounds(const AccessPath& path) {

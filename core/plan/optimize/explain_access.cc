@@ -1,4 +1,4 @@
-// What EXPLAIN's columns type, possible_keys, key, key_len and ref say of an access path.
+// Computes the EXPLAIN columns type, possible_keys, key, key_len and ref for an access path.
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
 #include "core/types/numeric/decimal.h"
@@ -40,7 +40,7 @@ uint32_t KeyBytes(const types::DataType& type, uint32_t prefix_length) {
     case TypeId::kBit:
       return bytes + (type.length + 7) / 8;
     case TypeId::kGeometry:
-      return bytes + 34;  // as MySQL has it: four doubles and their count
+      return bytes + 34;  // As in MySQL: four doubles and a length.
     default:
       break;
   }

@@ -1,4 +1,5 @@
-// ExtractSargs: what a condition says for certain of single columns, wherever it is true.
+// Implements ExtractSargs(), which derives the restrictions on single columns that hold for every
+// row that satisfies a condition.
 #include <algorithm>
 #include <map>
 
@@ -22,7 +23,7 @@ constexpr uint8_t kColumnCoercibility = 2;
 
 bool IsText(const DataType& type) { return type.IsString() && type.collation != nullptr; }
 
-/// A text column, or one of labels, and a text meet under the column's collation.
+/// Returns true if comparing a string, ENUM or SET column with `other` uses the column's collation.
 bool YieldsToColumn(const DataType& column, const Expression& other) {
   const DataType& type = other.type();
   if (!type.IsString()) return false;
@@ -30,13 +31,13 @@ bool YieldsToColumn(const DataType& column, const Expression& other) {
   if (column.collation == nullptr || !IsText(type) || type.collation->IsBinary()) return false;
   if (other.coercibility() != kColumnCoercibility)
     return other.coercibility() > kColumnCoercibility;
-  // The same id: another form of the collation (earlier_collations.cc).
+  // Collations with the same ID are versions of one collation (see collation_versions.cc).
   return column.collation->id == type.collation->id ||
          (column.collation->charset->kind == types::CharsetKind::kUtf8mb4 &&
           type.collation->charset->kind <= types::CharsetKind::kUtf8mb3);
 }
 
-/// Comparing `other` with the column happens in the order of the column's index.
+/// Returns true if comparing the column with `other` follows the order of an index on the column.
 bool ComparesInOrder(const DataType& column, const Expression& other) {
   const DataType& type = other.type();
   if (type.id == TypeId::kNull) return true;
@@ -52,13 +53,14 @@ bool ComparesInOrder(const DataType& column, const Expression& other) {
   return column.IsString() && YieldsToColumn(column, other);
 }
 
-/// Just the values that the index has as one are equal to `other`.
+/// Returns true if an index lookup finds exactly the values that are equal to `other`.
 bool EqualsAsIndexed(const DataType& column, const Expression& other) {
   return column.id == TypeId::kEnum ? YieldsToColumn(column, other)
                                     : ComparesInOrder(column, other);
 }
 
-/// All that are equal to `other` are among them: the same bytes are the same by any collation.
+/// Returns true if an index lookup finds at least all values that are equal to `other`. This
+/// includes binary comparisons, because identical bytes are equal in every collation.
 bool IndexFindsEqual(const DataType& column, const Expression& other) {
   if (EqualsAsIndexed(column, other)) return true;
   if (!IsText(column) || !IsText(other.type()) || !other.type().collation->IsBinary()) return false;
@@ -67,7 +69,7 @@ bool IndexFindsEqual(const DataType& column, const Expression& other) {
 
 using Suits = bool (*)(const DataType& column, const Expression& other);
 
-/// What holds where a comparison is false; empty: it is none.
+/// Returns the negation of a comparison operator, or an empty string if it is not one.
 std::string_view Opposite(std::string_view comparison) {
   static constexpr std::string_view kPairs[][2] = {{"=", "<>"}, {"<", ">="}, {">", "<="}};
   for (const auto& [one, other] : kPairs) {
@@ -82,14 +84,15 @@ Expression* Zero() {
   return &zero;
 }
 
-/// a >= 1 AND a < 5 as one interval, so that it stays one beside the other branches of an OR.
+/// Combines a lower and an upper bound, as in a >= 1 AND a < 5, into one interval. Otherwise one of
+/// the bounds would be lost when it is merged with the other branches of an OR.
 void JoinBounds(std::vector<Sarg>* sargs) {
   const auto is_open = [](const Sarg& sarg, Expression* IntervalSpec::*has,
                           Expression* IntervalSpec::*lacks) {
     return sarg.intervals.size() == 1 && sarg.intervals[0].*has != nullptr &&
            sarg.intervals[0].*lacks == nullptr;
   };
-  // The upper bounds of each column, the first one last.
+  // The upper bounds of each column, in reverse order.
   std::map<std::pair<const TableRef*, uint32_t>, std::vector<Sarg*>> upper_bounds;
   for (auto high = sargs->rbegin(); high != sargs->rend(); ++high) {
     if (is_open(*high, &IntervalSpec::upper, &IntervalSpec::lower))
@@ -109,7 +112,8 @@ void JoinBounds(std::vector<Sarg>* sargs) {
   std::erase_if(*sargs, [](const Sarg& sarg) { return sarg.intervals.empty(); });
 }
 
-/// Keeps those that the next branch of an OR has one of the same column for, widened by that.
+/// Adds the intervals of the next OR branch to the sargs on the same column. Drops the sargs on
+/// columns that the branch does not restrict.
 void Unite(std::vector<Sarg>* kept, const std::vector<Sarg>& branch) {
   const auto widen = [&](Sarg& sarg) {
     CountWork(branch.size());
@@ -134,7 +138,8 @@ bool DecidesExactly(const DataType& column, const DataType& other) {
   return false;
 }
 
-/// Functions that are false wherever the boxes around both geometries do not meet.
+/// Returns true for the functions that are false unless the minimum bounding rectangles of their
+/// two geometries intersect.
 bool NeedsMeetingBoxes(std::string_view name) {
   static constexpr std::string_view kNames[] = {
       "mbrcontains", "mbrcoveredby",  "mbrcovers",   "mbrequals",   "mbrintersects",
@@ -157,7 +162,7 @@ class SargExtractor {
   }
 
  private:
-  /// `negated`: of where it is false (not NULL).
+  /// Appends the sargs for rows where `condition` is true, or false (not NULL) if `negated` is set.
   void From(Expression* condition, bool negated, std::vector<Sarg>* found) {
     if (ColumnExpr* column = BaseColumn(condition)) return FromTruth(column, negated, found);
     auto* call = dynamic_cast<FunctionCall*>(Unwrap(condition));
@@ -190,7 +195,7 @@ class SargExtractor {
     return column != nullptr && column->table()->kind == TableKind::kBase ? column : nullptr;
   }
 
-  /// A number by itself is true where it is not 0.
+  /// Handles an integer column that is used as a condition, which is true if it is not 0.
   void FromTruth(ColumnExpr* column, bool negated, std::vector<Sarg>* found) {
     if (!column->type().IsInteger()) return;
     Expression* const zero = Zero();
@@ -216,7 +221,7 @@ class SargExtractor {
     for (Expression* value : values) {
       if (!Use(&sarg, *column, value, EqualsAsIndexed)) return;
     }
-    if (sarg.depends != 0) return;  // next to all rows, for each row of the other table
+    if (sarg.depends != 0) return;  // It would read nearly all rows for each outer row.
     sarg.intervals.push_back({.excluded = {values.begin(), values.end()}});
     sarg.unpredictable = true;
     found->push_back(std::move(sarg));
@@ -232,7 +237,7 @@ class SargExtractor {
     found->push_back(std::move(sarg));
   }
 
-  /// See array_conditions.h.
+  /// Handles a condition on a multi-valued index (see array_conditions.h).
   void FromArray(FunctionCall& call, std::vector<Sarg>* found) {
     ColumnExpr* column = ColumnOf(call.args()[0], block_);
     if (column == nullptr) return;
@@ -246,7 +251,8 @@ class SargExtractor {
     found->push_back(std::move(sarg));
   }
 
-  /// Without an SRID for the column its geometries may be of several reference systems.
+  /// Handles a spatial relation. The column must have an SRID, because its geometries could
+  /// otherwise be in different spatial reference systems.
   void FromSpatial(FunctionCall& call, size_t side, std::vector<Sarg>* found) {
     ColumnExpr* column = ColumnOf(call.args()[side], block_);
     Expression* value = call.args()[1 - side];
@@ -262,7 +268,7 @@ class SargExtractor {
     found->push_back(std::move(sarg));
   }
 
-  /// col IN (subquery that needs no row of this block).
+  /// Handles `column IN (subquery)` for an uncorrelated subquery.
   void FromSubquery(SubqueryExpr& subquery) {
     if (subquery.kind() != SubqueryKind::kIn || subquery.left().size() != 1) return;
     ColumnExpr* column = ColumnOf(subquery.left()[0], block_);
@@ -288,7 +294,8 @@ class SargExtractor {
     return sarg;
   }
 
-  /// False: depends on the table itself, or does not suit the column's index.
+  /// Records that `sarg` uses `value` as a bound. Returns false if the value depends on the
+  /// column's own table, or cannot be looked up in an index on the column.
   bool Use(Sarg* sarg, const ColumnExpr& column, Expression* value,
            Suits suits = ComparesInOrder) const {
     const TableMask tables = TablesOf(value, block_);
@@ -364,7 +371,8 @@ class SargExtractor {
     }
   }
 
-  /// Every branch has a condition on one and the same column, or is constant.
+  /// Handles a disjunction. It yields a sarg for each column that all nonconstant branches
+  /// restrict.
   void FromAny(FunctionCall& call, bool negated, std::vector<Sarg>* found) {
     std::optional<std::vector<Sarg>> united;
     std::vector<IntervalSpec> constants;

@@ -1,10 +1,11 @@
-// Whether an expression, or anything below it, is of one of some classes.
+// Provides HasNode(), which searches a bound expression for nodes of certain classes.
 #pragma once
 
 #include "core/plan/expression/nodes.h"
 
 namespace sixfold::plan {
 
+/// Returns true if `root` or any of its descendants is an instance of one of `Classes`.
 template <typename... Classes>
 bool HasNode(Expression* root) {
   bool has = false;

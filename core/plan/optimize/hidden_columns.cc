@@ -57,7 +57,8 @@ class HiddenColumn {
     }
   }
 
-  /// From conditions on the column that a rising function is applied to.
+  /// If `written` is a monotonic function of a column, derives bounds from conditions on the
+  /// column.
   void FollowColumn(const Expression* written) {
     const auto* function = dynamic_cast<const FunctionCall*>(written);
     if (function == nullptr || !Contains(kRising, function->def().name)) return;
@@ -89,7 +90,7 @@ class HiddenColumn {
 
   void AddBound(std::string_view comparison, std::string_view function, Expression* value) {
     if (!value->IsConstant()) return;
-    // Of what is no date nothing follows.
+    // If the value is not a valid date, the function returns NULL and the bound stays open.
     const int64_t open = comparison == ">=" ? std::numeric_limits<int64_t>::min()
                                             : std::numeric_limits<int64_t>::max();
     Expression* bound =

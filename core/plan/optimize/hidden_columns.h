@@ -1,13 +1,13 @@
-// Hidden columns hold the values of expressions: those of functional keys, and the one that decides
-// a row's partition. A condition over such an expression reads the column instead, and so can use
-// the key and leave partitions out.
+// Rewrites conditions to use hidden columns. A hidden column stores the value of an expression: a
+// functional key part, or the partitioning expression. A condition on such an expression is changed
+// to read the column, which enables index access and partition pruning.
 //
-//   KEY ((a + b))                     WHERE a + b = 5               its key
-//   PARTITION BY RANGE (YEAR(d))      WHERE YEAR(d) = 2020          one partition
-//                                     WHERE d >= '2020-05-01'       those from 2020 on
+//   KEY ((a + b))                   WHERE a + b = 5           uses the index
+//   PARTITION BY RANGE (YEAR(d))    WHERE YEAR(d) = 2020      reads one partition
+//                                   WHERE d >= '2020-05-01'   reads the partitions from 2020 on
 //
-// The last one goes for functions that never fall where their argument rises: it is a further
-// condition, implied by the written one. Rows for which the expression is NULL pass it.
+// The last case applies to monotonically nondecreasing functions. It adds a condition that the
+// original one implies. Rows for which the expression is NULL satisfy the added condition.
 #pragma once
 
 namespace sixfold::plan {
@@ -15,6 +15,7 @@ namespace sixfold::plan {
 class OptimizerContext;
 struct QueryBlock;
 
+/// Rewrites the conditions of `block` to use the hidden columns of its base tables.
 void ReadHiddenColumns(OptimizerContext& context, QueryBlock* block);
 
 }  // namespace sixfold::plan

@@ -1,5 +1,5 @@
-// JoinPlanner's ways to answer MIN, MAX and DISTINCT from a few entries of an index: its very first
-// or last one, or those of each group (MySQL's manual, "Loose Index Scan").
+// Lets JoinPlanner compute MIN, MAX and DISTINCT from a few index entries: the first or last entry
+// of the index, or of each group (see "Loose Index Scan" in the MySQL manual).
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
 #include "core/plan/optimize/optimizer_context.h"
@@ -8,25 +8,26 @@
 namespace sixfold::plan {
 namespace {
 
-/// Groups of fewer rows are read faster than sought.
+/// For groups with fewer rows, a sequential read is faster than a seek.
 constexpr double kRowsWorthSeeking = 32;
 
-/// The column of MIN or MAX, where an index orders it as they do; else null.
+/// Returns the column of a MIN or MAX aggregate if an index has the same order, and otherwise null.
 const ColumnExpr* ExtremeColumn(const Aggregate& aggregate, const QueryBlock* block) {
   if (aggregate.kind != AggregateKind::kMin && aggregate.kind != AggregateKind::kMax)
     return nullptr;
   const ColumnExpr* column = ColumnOf(aggregate.args[0], block);
   if (column == nullptr) return nullptr;
-  // Labels are ordered by their texts here, and by their numbers in an index.
+  // MIN and MAX compare ENUM and SET values as strings, but an index orders them by number.
   const types::TypeId type = column->type().id;
   return type == types::TypeId::kEnum || type == types::TypeId::kSet ? nullptr : column;
 }
 
-/// What decides the result of a block to which it is nothing how often a row comes.
+/// The columns that determine the result of a block that is not affected by duplicate rows. The
+/// block needs every distinct value of some columns, and only the minimum or maximum of others.
 struct DecidingColumns {
   std::set<uint32_t> each_value, least, greatest;
 
-  /// Nothing where the block is not of that kind.
+  /// Returns the columns for `block`, or nullopt if it is not such a block.
   static std::optional<DecidingColumns> Of(const QueryBlock* block) {
     DecidingColumns deciding;
     const auto add_all = [&](const std::vector<Expression*>& expressions) {
@@ -52,7 +53,8 @@ struct DecidingColumns {
     return deciding;
   }
 
-  /// With groups of the fewest parts, but no fewer than `used_parts`.
+  /// Returns the loose scan of `index` with the shortest group prefix of at least `used_parts`
+  /// parts. Returns nullopt if the index does not allow a loose scan.
   std::optional<GroupEnds> EndsIn(const catalog::TableDef& table, uint32_t index,
                                   size_t used_parts) const {
     GroupEnds ends;
@@ -83,7 +85,7 @@ bool DecidesAll(const AccessChoice& choice, size_t conjuncts) {
 
 }  // namespace
 
-/// MIN(c) and MAX(c) are the ends of an index whose parts before c have one value each.
+/// MIN(c) or MAX(c) is at one end of an index range if each key part before c has a single value.
 bool JoinPlanner::UseExtreme(Nest* nest) {
   if (!block_->single_group || block_->aggregates.size() != 1) return false;
   const ColumnExpr* column = ExtremeColumn(block_->aggregates[0], block_);

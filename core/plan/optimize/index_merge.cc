@@ -9,7 +9,7 @@ namespace {
 
 constexpr size_t kMergedPathsMax = 16;
 
-/// The conditions of one branch, as an index may answer them.
+/// Returns the sargs of one branch of an OR.
 std::vector<Sarg> SargsOf(Expression* branch, const QueryBlock* block) {
   std::vector<Sarg> sargs;
   ExtractSargs(MakeConjunct(branch, block), 0, block, &sargs);
@@ -47,7 +47,7 @@ void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjun
     AccessChoice merged;
     if (!MergeBranches(question, *static_cast<FunctionCall*>(condition), block, &merged)) continue;
     merged.rows = std::min(merged.rows, question.table_rows);
-    // Branches that one index has are better read as its ranges.
+    // If all branches use the index that is already chosen, a range scan of it is better.
     const auto is_chosen = [&](const AccessPath& path) { return path.index == choice->path.index; };
     if (!choice->path.parts.empty() && std::ranges::all_of(merged.merged, is_chosen)) continue;
     if (merged.cost < choice->cost) *choice = std::move(merged);

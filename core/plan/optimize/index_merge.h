@@ -1,4 +1,5 @@
-// Index merge: a = 1 OR b = 2 through an index for each branch, where no single index helps.
+// Plans an index merge, which evaluates a condition such as a = 1 OR b = 2 with one index for each
+// branch when no single index is useful.
 #pragma once
 
 #include <vector>
@@ -7,8 +8,8 @@
 
 namespace sixfold::plan {
 
-/// Replaces `choice` where an OR among the conditions offers something
-/// cheaper. The condition has to be tested all the same.
+/// Replaces `*choice` with an index merge if an OR among `conjuncts` allows a cheaper one. The
+/// condition must still be evaluated for the rows that are found.
 void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjunct>& conjuncts,
                         const QueryBlock* block, AccessChoice* choice);
 

@@ -1,5 +1,5 @@
-// JoinPlanner's use of the order of an index: in place of a sort, for grouping without a table of
-// groups, and for stopping at a LIMIT before all rows are read.
+// Lets JoinPlanner use the order of an index to avoid a sort, to group without a hash table, and to
+// stop at a LIMIT before all rows are read.
 #include <limits>
 
 #include "core/plan/expression/nodes.h"
@@ -9,7 +9,7 @@
 
 namespace sixfold::plan {
 
-/// Columns of one table that the joined rows had better be sorted by.
+/// The columns of one table by which the joined rows should be ordered.
 struct JoinPlanner::WantedOrder {
   struct Column {
     uint32_t ordinal;
@@ -17,20 +17,21 @@ struct JoinPlanner::WantedOrder {
   };
   TableRef* table = nullptr;
   std::vector<Column> columns;
-  bool is_final = false;  // nothing sorts the result once more
+  bool is_final = false;  // True if the result needs no further sort.
 
-  /// False: it is no column of the same table.
+  /// Appends a sort key. Returns false if it is not an orderable column of the same base table.
   bool Add(Expression* key, bool descending, const QueryBlock* block) {
     const ColumnExpr* column = ColumnOf(key, block);
     if (column == nullptr || column->table()->kind != TableKind::kBase) return false;
     if (table != nullptr && column->table() != table) return false;
-    if (column->type().id == types::TypeId::kGeometry) return false;  // keys hold cells
+    // The index orders grid cells.
+    if (column->type().id == types::TypeId::kGeometry) return false;
     table = column->table();
     columns.push_back({column->ordinal(), descending});
     return true;
   }
 
-  /// Whether the path gives it, and in which direction it has to be read for that.
+  /// Returns true if `path` produces this order, and sets `*backward` to the scan direction.
   bool IsProvidedBy(const AccessPath& path, bool* backward) const {
     const auto is_constant = [&](uint32_t column) {
       return std::ranges::any_of(path.parts, [&](const KeyPartAccess& part) {
@@ -56,13 +57,13 @@ struct JoinPlanner::WantedOrder {
 
 namespace {
 
-/// Of a row, beside reading it.
+/// The cost of sorting one row, in addition to reading it.
 constexpr double kSortCost = 0.5;
 constexpr double kRowsOfGroup = 10;
-/// The rows that match are seldom spread evenly over an index.
+/// A safety factor, because matching rows are seldom spread evenly over an index.
 constexpr double kUnevenness = 2;
 
-/// ORDER BY names the first keys of GROUP BY, or nothing.
+/// Returns true if ORDER BY is empty or is a prefix of the GROUP BY keys.
 bool OrdersByFirstGroupKeys(const QueryBlock& block) {
   for (uint32_t k = 0; k < block.order_by.size(); k++) {
     const auto* key = dynamic_cast<const ColumnExpr*>(block.output[block.order_by[k].output]);
@@ -140,7 +141,7 @@ bool JoinPlanner::ReadInOrder(Nest* nest, const WantedOrder& wanted, double part
   const Step before = nest->steps[0];
   const bool is_full_scan =
       before.table == &table && before.access.path.parts.empty() && IsPlainAccess(before.access);
-  // Also where the limit is not reached: it may be, and the sort's memory is saved.
+  // Any LIMIT counts, even one above the estimate: it may be reached, and no sort memory is used.
   const bool is_limited = block_->limit != nullptr && wanted.is_final;
   if (!(is_limited || forced) || !MayComeFirst(*nest, table)) return false;
   const bool anyway = is_full_scan && (forced || !block_->grouped);
@@ -174,7 +175,7 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
       return;
     }
     if (path.match != nullptr && block_->order_by.empty()) {
-      // The best come first where nobody asks for another order.
+      // Without ORDER BY, a full-text search returns the most relevant rows first.
       ordered_ = path.ordered = first.table->lock == txn::LockMode::kNone;
       return;
     }
@@ -187,7 +188,7 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
   const bool is_provided = wanted->table == first.table && IsPlainAccess(first.access) &&
                            wanted->IsProvidedBy(path, &backward);
   if (path.group_ends && (!is_provided || backward)) return;
-  // Without a limit, joins that keep the order cost more than a table of groups.
+  // Without a limit, joins that preserve the order cost more than grouping with a hash table.
   if (block_->grouped && nest->steps.size() > 1 && part == 1) return;
   if (is_provided) {
     path.backward = backward;

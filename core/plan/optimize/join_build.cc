@@ -1,4 +1,4 @@
-// Plan nodes of the joins that were chosen: leaves, joins, filters above outer joins.
+// Builds the plan nodes for the chosen join order: scans, joins and the filters above outer joins.
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/join_plan.h"
@@ -249,7 +249,7 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
       left->estimated_cost + (right == nullptr ? left->estimated_rows * step.access.cost
                                                : right->estimated_cost + joined->estimated_rows);
   if (!outer) return joined;
-  // Conditions of WHERE on the null-complemented rows.
+  // Apply the WHERE conditions that must see the NULL-complemented rows.
   std::vector<Expression*> above;
   for (Conjunct& conjunct : nest->conjuncts) {
     if (conjunct.applied || conjunct.is_volatile || (conjunct.tables & ~(before | step.mask)) != 0)
@@ -271,7 +271,7 @@ const PlanNode* JoinPlanner::Build(Nest* nest) {
                                                  [](const Conjunct& c) { return !c.applied; });
   Explain(nest, first, conditions_before > 0);
   if (first.table->lateral) {
-    // Its plan expects the row of this block as its outer row, be it an empty one.
+    // A lateral plan expects a row of this block as its outer row, even if that row is empty.
     const PlanNode* scan = LateralScan(*first.table);
     JoinLayout layout;
     layout.width = block_->joined_width;

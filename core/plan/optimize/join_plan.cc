@@ -26,9 +26,9 @@ namespace sixfold::plan {
 
 namespace {
 
-/// Part of the rows that a semi-join or anti-join is guessed to leave.
+/// The estimated fraction of rows that pass a semijoin or antijoin.
 constexpr double kSemiJoinKeeps = 0.5;
-/// Joins of so many tables are planned from each of them.
+/// In a join of up to this many tables, every table is tried as the first one.
 constexpr size_t kMaxStarts = 10;
 
 TableMask LateralTables(const TableRef& table) {
@@ -77,7 +77,7 @@ std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
   for (JoinNest::Outer& outer : from.outer_joins) {
     std::vector<Conjunct> on;
     for (Expression* e : outer.on) on.push_back(MakeConjunct(e, block_));
-    // WHERE decides first for what is inside, then each ON for what is inside it.
+    // The ON conditions are the ones that can simplify the outer joins inside this one.
     std::vector<Conjunct> visible = *conjuncts;
     visible.insert(visible.end(), on.begin(), on.end());
     auto inner = Simplify(*outer.inner, &on);
@@ -105,7 +105,7 @@ std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
   return nest;
 }
 
-/// a = 5 AND a = b gives b = 5 too.
+/// Propagates constants through equalities: a = 5 AND a = b implies b = 5.
 void JoinPlanner::AddConstantsThroughEquality(Nest* nest) {
   for (int round = 0; round < 3; round++) {
     const size_t count = nest->conjuncts.size();
@@ -160,7 +160,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   const JoinVariables variables(*block_);
   for (Expression* e : block_->conditions) {
     Conjunct conjunct = MakeConjunct(e, block_);
-    // Conditions on such variables are tested last, together, for one row after the other.
+    // Conditions on variables that the join assigns are evaluated last, together and row by row.
     if ((conjunct.tables == 0 && !conjunct.is_volatile) || variables.UsedBy(e)) {
       rest->push_back(e);
       continue;
@@ -223,7 +223,6 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
   OrderFrom(nest, outside, best);
 }
 
-/// Greedily, beginning with `start` (null: with any). Gives the cost.
 double JoinPlanner::OrderFrom(Nest* nest, TableMask outside, const TableRef* start) {
   nest->steps.clear();
   nest->outer_of_step.clear();
@@ -261,7 +260,8 @@ double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
   return std::max(selectivity, 0.0005);
 }
 
-/// Of a column: what its table's size or an index that begins with it says; else a guess.
+/// Estimates the number of distinct values of a column from the table size and the indexes that
+/// begin with the column. Returns a default for other expressions.
 double JoinPlanner::DistinctValues(Expression* side) const {
   constexpr double kGuess = 10;
   const ColumnExpr* column = ColumnOf(side, block_);
@@ -296,13 +296,13 @@ JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<c
     ConsiderMatch(*table, conjuncts, &leaf);
   }
   const bool first = available == 0;
-  std::set<size_t> equalities;  // that a hash join takes
+  std::set<size_t> equalities;  // The conjuncts that become hash keys.
   step.access = leaf;
   if (first) {
     *cost = leaf.cost;
     *fanout = leaf.rows;
   } else {
-    double matches = 1;  // part of the pairs that the equalities leave
+    double matches = 1;  // The fraction of row pairs that satisfy the equalities.
     for (size_t i = 0; i < conjuncts.size(); ++i) {
       HashJoin::Key key;
       if (!HashSides(conjuncts[i].expression, block_, available, table->mask(), &key)) continue;
@@ -329,7 +329,7 @@ JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<c
   return step;
 }
 
-/// Tables that no condition connects with what is joined already pair all rows: they come last.
+/// Returns true if no condition connects `table` with the joined tables. Such tables come last.
 bool JoinPlanner::PairsAllRows(const Nest& nest, TableMask available, const TableRef& table) {
   const auto is_one_row = [](const Step& step) { return step.access.path.unique_point; };
   if (available == 0 || std::all_of(nest.steps.begin(), nest.steps.end(), is_one_row)) return false;
@@ -338,8 +338,8 @@ bool JoinPlanner::PairsAllRows(const Nest& nest, TableMask available, const Tabl
   });
 }
 
-/// Hints want another inner table of the nest read first. Lateral tables have an order of their
-/// own, which hints might make impossible.
+/// Returns true if hints require another table of the nest to be read first. Hints are ignored if
+/// the block has lateral tables, because they could conflict with the order that those require.
 bool JoinPlanner::HintedLater(const Nest& nest, TableMask available, const TableRef& table) const {
   const TableMask awaited = table.after & ~available;
   if (awaited == 0) return false;
@@ -404,7 +404,7 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     }
   }
   if (!found) {
-    // Laterals that refer to each other's right, or outer joins whose tables come later: in order.
+    // No table can come next, because a lateral table or ON condition refers to a later table.
     for (TableRef* table : nest->tables) {
       if ((available & table->mask()) == 0)
         throw MakeError(ErrorCode::kBadFieldError, table->alias, "from clause");

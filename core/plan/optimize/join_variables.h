@@ -1,5 +1,6 @@
-// JoinVariables: the user variables that a SELECT assigns while its tables are joined: in its
-// conditions, or in a table like (SELECT @n := 0). No index can be searched by their values.
+// Defines JoinVariables, the user variables that a SELECT assigns while its tables are joined,
+// either in its conditions or in a derived table such as (SELECT @n := 0). Their values change
+// during the join, so they cannot be used for index lookups.
 #pragma once
 
 #include <string_view>
@@ -14,13 +15,14 @@ class JoinVariables {
  public:
   explicit JoinVariables(const QueryBlock& block);
 
-  /// Whether the expression reads or assigns one of them.
+  /// Returns true if the set is not empty and the expression reads one of these variables or
+  /// assigns any variable.
   bool UsedBy(Expression* expression) const;
 
  private:
   void AddAssigned(Expression* expression);
 
-  std::vector<std::string_view> names_;  // the plan's
+  std::vector<std::string_view> names_;  // The plan owns the strings.
 };
 
 }  // namespace sixfold::plan

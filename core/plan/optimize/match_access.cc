@@ -10,7 +10,7 @@
 namespace sixfold::plan {
 namespace {
 
-/// The MATCH that must find a row for the condition to be true; null: there is none.
+/// Returns the MATCH call that a row must match for `condition` to be true, or null if none.
 const FunctionCall* MatchIn(Expression* condition) {
   condition = Unwrap(condition);
   if (IsCallOf(condition, "match")) return static_cast<const FunctionCall*>(condition);
@@ -20,12 +20,13 @@ const FunctionCall* MatchIn(Expression* condition) {
   const auto* limit = dynamic_cast<const LiteralExpr*>(args[1]);
   if (limit == nullptr || !limit->type().IsNumeric() || limit->value().is_null()) return nullptr;
   const double least = types::ToDouble(limit->value(), limit->type(), {});
-  const bool excludes_zero = above ? least >= 0 : least > 0;  // the rank of rows not found
+  const bool excludes_zero = above ? least >= 0 : least > 0;  // Rows that do not match rank 0.
   return excludes_zero && IsCallOf(args[0], "match") ? static_cast<const FunctionCall*>(args[0])
                                                      : nullptr;
 }
 
-/// Of the table; null: it has no entries, or another table is searched.
+/// Returns the FULLTEXT index of `table` for `match`. Returns null if the call searches another
+/// table, or if there is no such index with entries.
 const catalog::IndexDef* KeyOf(const FunctionCall& match, const TableRef& table) {
   std::vector<uint32_t> columns;
   for (const Expression* argument : match.args()) {
@@ -48,7 +49,7 @@ bool IsBooleanSearch(const FunctionCall& match) {
 
 void ConsiderMatch(const TableRef& table, const std::vector<Conjunct>& conjuncts,
                    AccessChoice* choice) {
-  constexpr double kFound = 0.05;  // of the table's rows
+  constexpr double kFound = 0.05;  // The estimated fraction of the table's rows.
   if (choice->path.unique_point) return;
   for (const Conjunct& conjunct : conjuncts) {
     const FunctionCall* match = MatchIn(conjunct.expression);

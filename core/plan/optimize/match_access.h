@@ -1,4 +1,4 @@
-// MATCH … AGAINST as a condition: its rows are found by a FULLTEXT key.
+// Plans access through a FULLTEXT index for a MATCH ... AGAINST condition.
 #pragma once
 
 #include <vector>
@@ -7,11 +7,12 @@
 
 namespace sixfold::plan {
 
-/// As in MySQL it comes before all but a single row, whatever the cost.
+/// Replaces `*choice` with a full-text search if one of `conjuncts` allows it. As in MySQL, the
+/// search is preferred to everything but a single-row lookup, regardless of cost.
 void ConsiderMatch(const TableRef& table, const std::vector<Conjunct>& conjuncts,
                    AccessChoice* choice);
 
-/// IN BOOLEAN MODE.
+/// Returns true if the MATCH call specifies IN BOOLEAN MODE.
 bool IsBooleanSearch(const FunctionCall& match);
 
 }  // namespace sixfold::plan

@@ -1,5 +1,6 @@
-// Conditions that mean the same wherever their columns' values are at hand: comparisons, BETWEEN,
-// IN lists, LIKE and tests for NULL between columns and constants, and NOT, AND and OR of such.
+// Identifies and copies movable conditions, which have the same meaning wherever the values of
+// their columns are available. These are comparisons, BETWEEN, IN lists, LIKE and NULL tests over
+// columns and constants, and their combinations with NOT, AND and OR.
 #pragma once
 
 #include <functional>
@@ -11,21 +12,23 @@ namespace sixfold::plan {
 class OptimizerContext;
 class ColumnExpr;
 
-/// Texts have to be compared by their column's collation, so that but for LIKE the condition holds
-/// for all of the values that are equal to each other, or for none.
+/// Returns true if `condition` is movable. Strings must be compared in their column's collation, so
+/// that, except for LIKE, the condition has the same result for all values that are equal.
 bool IsMovable(Expression* condition);
 
-/// Whether it may hold for one of two equal values alone: 'a' and 'a ' are not alike to LIKE.
+/// Returns true if the condition can have different results for equal values. For example, LIKE
+/// distinguishes 'a' from 'a '.
 bool TellsEqualsApart(Expression* movable);
 
-/// A value of the one type is the same in the other, and is compared in the same way.
+/// Returns true if a value is represented and compared in the same way in both types.
 bool HoldSameValues(const types::DataType& a, const types::DataType& b);
 
-/// A new node that stands for a column in another place; null: nothing does.
+/// Returns a new node that replaces a column in another place, or null if there is no replacement.
 using ColumnSubstitute = std::function<Expression*(const ColumnExpr&)>;
 
-/// A copy of the condition about other columns, which shares its constants. Null where a column has
-/// no substitute that holds the same values.
+/// Returns a copy of the condition with each column replaced by its substitute. The copy shares the
+/// constants of the original. Returns null if a column has no substitute that holds the same
+/// values.
 Expression* Moved(OptimizerContext& context, Expression* movable,
                   const ColumnSubstitute& substitute);
 

@@ -1,7 +1,8 @@
-// The inner side of an outer join that has several tables: a LEFT JOIN (b JOIN c) ON b.k = a.k.
+// Plans an outer join whose inner side has several tables: a LEFT JOIN (b JOIN c) ON b.k = a.k.
 //
-// It is joined once and hashed, or joined anew for each row of a, beginning with an index on b.k.
-// ON is tested on what comes out in both cases; within the side it only narrows ranges.
+// The inner side is either joined once and hashed, or joined again for each row of a, starting with
+// an index lookup on b.k. In both cases, the ON conditions that involve a are evaluated on the
+// output of the inner side. Within that side, they only restrict index ranges.
 #include <algorithm>
 
 #include "core/plan/optimize/join_plan.h"
@@ -9,19 +10,21 @@
 namespace sixfold::plan {
 namespace {
 
-/// Of starting the side's plan, in rows read.
+/// The cost of starting the plan of the inner side, in rows read.
 constexpr double kNestStartCost = 2;
-/// Part of the side's rows that one row is guessed to match where no index tells.
+/// The estimated fraction of the inner side that matches one outer row if no index applies.
 constexpr double kNestMatches = 0.1;
 
-/// Only these can be read again and again at the cost of what is read.
+/// Returns true if all of `tables` are base tables. Only these can be read repeatedly at a cost
+/// that is proportional to the rows read.
 bool AreBaseTables(const QueryBlock& block, TableMask tables) {
   return std::ranges::all_of(block.tables, [&](const TableRef& table) {
     return (table.mask() & tables) == 0 || table.kind == TableKind::kBase;
   });
 }
 
-/// Appends what ON offers to the side's tables. Gives the tables in front that it depends on.
+/// Appends the sargs that ON provides for the tables of `side`. Returns the preceding tables on
+/// which they depend.
 TableMask AddSargsOfOn(std::span<const Conjunct> on, TableMask side, const QueryBlock* block,
                        std::vector<Sarg>* out) {
   std::vector<Sarg> sargs;
@@ -84,7 +87,7 @@ void JoinPlanner::AdoptLookups(Nest* nest) {
 }
 
 const PlanNode* JoinPlanner::BuildLookup(Nest* nest, const LeftRow* start, TableMask before) {
-  nest->slot_begin = start->layout.left_begin;  // its rows have the left one's slots, too
+  nest->slot_begin = start->layout.left_begin;  // Its rows also contain the slots of the left row.
   const PlanNode* root = start;
   for (size_t s = 0; s < nest->steps.size(); s++) {
     root = BuildStep(nest, s, root, before);

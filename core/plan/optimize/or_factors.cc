@@ -16,7 +16,7 @@ void Flatten(Expression* expression, std::string_view name, std::vector<Expressi
   for (Expression* arg : static_cast<FunctionCall*>(bare)->args()) Flatten(arg, name, out);
 }
 
-/// The same condition, also with the sides of = swapped.
+/// Returns true if the conditions are the same, or differ only in the order of the operands of =.
 bool SameCondition(const Expression* a, const Expression* b) {
   if (SameExpression(a, b)) return true;
   if (!IsCallOf(a, "=") || !IsCallOf(b, "=")) return false;
@@ -47,13 +47,14 @@ class FactorFinder {
     for (Expression* factor : common) {
       if (Expression* copy = Copy(factor)) out->push_back(MakeConjunct(copy, block_));
     }
-    if ((tables & (tables - 1)) == 0) return;  // of one table: tested there as it is
+    // An OR on one table is evaluated in its scan anyway.
+    if ((tables & (tables - 1)) == 0) return;
     for (TableMask rest = tables; rest != 0; rest &= rest - 1)
       AddShare(branches, rest & ~(rest - 1), out);
   }
 
  private:
-  /// Removes what all branches have, and gives it back.
+  /// Removes the conditions that all branches have in common, and returns them.
   static std::vector<Expression*> TakeCommon(Branches* branches) {
     std::vector<Expression*> common;
     for (Expression* factor : (*branches)[0]) {
@@ -66,7 +67,7 @@ class FactorFinder {
     return common;
   }
 
-  /// What the branches say of one table; nothing where one of them is silent.
+  /// Adds the OR of the conditions that each branch has on `table`, unless some branch has none.
   void AddShare(const Branches& branches, TableMask table, std::vector<Conjunct>* out) {
     std::vector<Expression*> shares;
     for (const std::vector<Expression*>& branch : branches) {
@@ -81,14 +82,15 @@ class FactorFinder {
     out->push_back(MakeConjunct(context_.Call("or", std::move(shares)), block_));
   }
 
-  /// Columns are nodes of their own for each use; null: it cannot be copied.
+  /// Returns a copy of `e`, or null if it cannot be copied. Each use of a column needs its own
+  /// node.
   Expression* Copy(Expression* e) {
     if (e->IsConstant()) return e;
     if (ColumnExpr* column = ColumnOf(e, block_))
       return context_.NewColumn(column->table(), column->ordinal());
     auto* call = dynamic_cast<FunctionCall*>(e);
     if (call == nullptr || !call->def().deterministic) return nullptr;
-    if (call->def().name == "cast") return nullptr;  // its type is not what it was bound with
+    if (call->def().name == "cast") return nullptr;  // Binding changed its target type.
     std::vector<Expression*> args;
     for (Expression* arg : call->args()) {
       args.push_back(Copy(arg));

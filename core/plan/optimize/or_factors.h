@@ -1,9 +1,9 @@
-// What an OR of ANDs says for certain, as conditions of their own:
+// Derives the conditions that an OR of ANDs implies, and adds them as separate conjuncts.
 //
-//   (a = b AND c = 1) OR (a = b AND c = 2)   a = b, which can be a hash key, and c = 1 OR c = 2,
-//                                            which can be tested before the join
+//   (a = b AND c = 1) OR (a = b AND c = 2)
 //
-// The OR itself stays.
+// This implies a = b, which can be a hash key, and c = 1 OR c = 2, which can be evaluated before
+// the join. The original OR is still evaluated.
 #pragma once
 
 #include <vector>
@@ -14,6 +14,7 @@ namespace sixfold::plan {
 
 class OptimizerContext;
 
+/// Appends the conditions that each OR in `*conjuncts` implies.
 void AddOrFactors(OptimizerContext& context, const QueryBlock* block,
                   std::vector<Conjunct>* conjuncts);
 

@@ -1,4 +1,4 @@
-// From a bound SELECT to the nodes of its plan: joins, grouping, windows, output, order, limit.
+// Builds the plan of a bound SELECT: joins, grouping, windows, projection, sorting and LIMIT.
 #include "core/plan/optimize/plan_block.h"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace sixfold::plan {
 
 namespace {
 
-/// The child's estimates, times a factor.
+/// Creates a node above `child`, with the child's cost and `factor` times its estimated rows.
 template <typename T, typename... Args>
 const PlanNode* Stack(Arena* arena, const PlanNode* child, double factor, Args&&... args) {
   T* op = arena->New<T>(child, std::forward<Args>(args)...);
@@ -77,13 +77,15 @@ const PlanNode* PlanOrder(Arena* arena, const PlanNode* root, QueryBlock* block,
   return PlanLimit(arena, root, block);
 }
 
-/// It matters when, and for which rows, it is evaluated.
+/// Returns true if the expression may have side effects, so that it matters when and for which rows
+/// it is evaluated.
 bool HasEffects(Expression* expression) {
   return HasNode<AssignVariableExpr, StoredCallExpr>(expression);
 }
 
-/// MySQL sorts plain rows before it evaluates their select list, and `SELECT @n := @n + 1 … ORDER
-/// BY …` relies on it. Without such effects it is cheaper to sort just the output.
+/// Returns true if the rows must be sorted before the select list is evaluated. MySQL does this,
+/// and `SELECT @n := @n + 1 ... ORDER BY ...` relies on it. Without side effects, it is cheaper to
+/// sort only the output columns.
 bool SortsBeforeOutput(const QueryBlock& block) {
   if (block.grouped || block.distinct || !block.windows.empty()) return false;
   const auto uses_variables = [&](const QueryBlock::OrderColumn& order) {
@@ -93,8 +95,8 @@ bool SortsBeforeOutput(const QueryBlock& block) {
          std::ranges::none_of(block.order_by, uses_variables);
 }
 
-/// Sorts the rows, `width` slots with their keys behind them, and makes the output of those that
-/// LIMIT leaves.
+/// Appends the sort keys to the rows, which have `width` slots, and sorts them. Then evaluates the
+/// select list for the rows that pass LIMIT.
 const PlanNode* PlanOrderThenOutput(Arena* arena, const PlanNode* root, const QueryBlock* block,
                                     uint32_t width) {
   std::vector<Expression*> keyed, output = block->output;
@@ -137,7 +139,7 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
   if (!block->having.empty()) root = Stack<Filter>(arena, root, 0.5, block->having, 0, width);
   root = PlanWindows(arena, root, block, &width);
   NoteExtras(block, planner);
-  // Of rows that LIMIT leaves out nothing is computed: it may take long, or change something.
+  // Do not evaluate the select list for rows that LIMIT skips. It may be slow or have side effects.
   const bool ends_early =
       root != nullptr && !block->distinct && (block->order_by.empty() || planner.ordered());
   if (root != nullptr && !ends_early && SortsBeforeOutput(*block))

@@ -14,14 +14,14 @@
 namespace sixfold::plan {
 namespace {
 
-/// A column of a query's result, in a condition on its way into that query.
+/// Returns a placeholder for result column `ordinal` of the query that a condition is pushed into.
 Expression* ResultColumnExpr(OptimizerContext& context, uint32_t ordinal,
                              const types::DataType& type) {
   return context.arena()->New<ColumnExpr>(nullptr, ordinal, 0, type);
 }
 
-/// What the expression, which stands behind the block's grouping, is in front of it. Null: it is
-/// neither a table's column by which rows are grouped, if they are, nor a literal.
+/// Translates an expression that is evaluated after grouping to one that is evaluated before it.
+/// Returns null unless it is a literal or a table column, which must be a key in a grouped block.
 Expression* BeforeGrouping(OptimizerContext& context, const QueryBlock& block,
                            const Expression* expression) {
   if (const auto* literal = dynamic_cast<const LiteralExpr*>(expression))
@@ -42,7 +42,7 @@ bool PartitionsAllWindows(const QueryBlock& block, const Expression* output) {
          });
 }
 
-/// False: it is null, or the block has it already.
+/// Adds `condition` to WHERE. Returns false if it is null or the block already has it.
 bool AddToWhere(Expression* condition, QueryBlock* block) {
   const auto is_same = [&](const Expression* other) { return SameExpression(other, condition); };
   if (condition == nullptr || std::ranges::any_of(block->conditions, is_same)) return false;
@@ -92,7 +92,7 @@ const PlanNode* NarrowedSetOperation(OptimizerContext& context, const SetOperati
                                             operation.types);
 }
 
-/// The table's column that one of the conjuncts makes equal to `column`; null: there is none.
+/// Returns the column of `table` that a conjunct equates with `column`, or null if there is none.
 const ColumnExpr* EqualColumnOf(const TableRef& table, const ColumnExpr& column,
                                 std::span<const Conjunct> conjuncts) {
   for (const Conjunct& conjunct : conjuncts) {

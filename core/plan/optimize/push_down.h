@@ -1,16 +1,17 @@
-// Conditions copied to where rows are read, so that indexes can answer them: from HAVING to WHERE,
-// and into derived tables, views and common table expressions that are computed by themselves
-// (MySQL's manual, "Derived Condition Pushdown Optimization").
+// Pushes conditions down to where rows are read, so that indexes can evaluate them. Conditions are
+// copied from HAVING to WHERE, and into materialized derived tables, views and common table
+// expressions (see "Derived Condition Pushdown Optimization" in the MySQL manual).
 //
-//   1. A condition also stays where it was. So a copy may go into some parts of a set operation and
-//      not into others; it only has to leave the rows that fulfil it as they were.
-//   2. It takes away whole groups and whole partitions of every window, or nothing, and passes
-//      neither LIMIT nor ROLLUP.
-//   3. A query that has variables, stored functions or others that are not deterministic gets none,
-//      nor does one with several readers or a recursive one.
+// 1. The original condition stays in place. A copy may therefore go into only some members of a set
+//    operation. It only has to preserve the rows that satisfy the condition.
+// 2. A copy removes only whole groups and whole partitions of every window. It is never pushed
+//    below LIMIT or ROLLUP.
+// 3. Nothing is pushed into a query that uses user variables, stored functions or nondeterministic
+//    functions, that is referenced more than once, or that is recursive.
 //
-// Blocks are planned as soon as they are bound, before the conditions around them are known: one
-// that gets a condition is planned again. No name is resolved anew, so privileges stay as they are.
+// A block is planned as soon as it is bound, before the conditions of the enclosing query are
+// known. A block that receives a condition is therefore planned again. No name is resolved a second
+// time, so the required privileges do not change.
 #pragma once
 
 #include <span>
@@ -21,18 +22,21 @@ namespace sixfold::plan {
 
 class OptimizerContext;
 
-/// Gives a derived table those of its join's conditions (`own`) that are about it alone, and what
-/// follows for it through the equalities among them, also from conditions that are tested after
-/// its outer join (`later`). Does nothing to other kinds of tables.
+/// Pushes conditions into `table` if it is a derived table. `own` holds the conditions of its join.
+/// Those that use only this table are pushed, as are conditions on other tables that the equalities
+/// in `own` transfer to it. `later` holds the conditions that are evaluated after its outer join,
+/// which are pushed only through such equalities.
 void PushIntoDerived(OptimizerContext& context, const TableRef& table,
                      std::span<const Conjunct> own, std::span<const Conjunct> later);
 
-/// Before the block is planned, and after RewriteGrouped().
+/// Copies the HAVING conditions that can be evaluated before grouping to WHERE. Must be called
+/// after RewriteGrouped() and before the block is planned.
 void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block);
 
-/// A plan in place of `root`, which must not be run any more, with all of its rows that fulfil the
-/// conditions and maybe others. These are movable (movable_condition.h), and the ordinals of their
-/// columns are those of the plan's result.
+/// Returns a plan that replaces `root`, which must not be run afterwards. The new plan returns all
+/// rows of `root` that satisfy `conditions`, and possibly others. The conditions must be movable
+/// (movable_condition.h), and the ordinals of their columns refer to the result columns of the
+/// plan.
 const PlanNode* Narrowed(OptimizerContext& context, const PlanNode* root,
                          std::span<Expression* const> conditions);
 

@@ -10,7 +10,8 @@ namespace sixfold::plan {
 
 namespace {
 
-/// Its answer is another in another run, but the same for all rows of one.
+/// Returns true if the call returns session information, which can differ between executions but is
+/// the same for all rows of one execution.
 bool TellsOfSession(const FunctionCall& call) {
   static constexpr std::string_view kNames[] = {
       "connection_id", "current_user", "database",    "last_insert_id", "ps_current_thread_id",
@@ -26,7 +27,7 @@ Expression* Unwrap(Expression* expression) {
 }
 
 ColumnExpr* ColumnOf(Expression* expression, const QueryBlock* block) {
-  CountWork();  // nearly every loop of the optimizer over conditions passes through here
+  CountWork();  // Nearly every loop of the optimizer over conditions passes through here.
   auto* column = dynamic_cast<ColumnExpr*>(expression);
   if (column == nullptr || column->depth() != 0 || column->table() == nullptr) return nullptr;
   return column->table()->block == block ? column : nullptr;
@@ -57,7 +58,7 @@ Conjunct MakeConjunct(Expression* expression, const QueryBlock* block) {
 
 namespace {
 
-/// NULL whenever the tables' columns are: built from them by operators that are.
+/// Returns true if the expression is NULL whenever the columns of `tables` are NULL.
 bool IsNullWith(Expression* expression, const QueryBlock* block, TableMask tables) {
   if (ColumnExpr* column = ColumnOf(expression, block))
     return (column->table()->mask() & tables) != 0;

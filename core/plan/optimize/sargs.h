@@ -1,5 +1,6 @@
-// Sargs: conditions that an index can answer: column against something known before the table is
-// read (constants, outer rows, tables joined earlier).
+// Defines sargs (search arguments), the conditions that an index can evaluate. A sarg compares a
+// column with values that are known before the table is read: constants, outer references and
+// columns of tables that are joined earlier.
 #pragma once
 
 #include <vector>
@@ -13,38 +14,44 @@ namespace sixfold::plan {
 /// A conjunct of WHERE or ON.
 struct Conjunct {
   Expression* expression = nullptr;
-  TableMask tables = 0;  // of this block
+  TableMask tables = 0;  // The tables of this block that it reads.
+  /// True if it is nondeterministic or assigns a variable.
   bool is_volatile = false;
+  /// True once the plan enforces it.
   bool applied = false;
 };
 
-/// For Sarg::conjunct: it follows from conditions that are tested in another place.
+/// The value of Sarg::conjunct for a sarg that is implied by conditions evaluated elsewhere.
 inline constexpr size_t kNoConjunct = SIZE_MAX;
 
+/// A restriction of one column to the union of `intervals`.
 struct Sarg {
   const TableRef* table = nullptr;
   uint32_t column = 0;
   std::vector<IntervalSpec> intervals;
-  TableMask depends = 0;  // other tables of the block
+  TableMask depends = 0;  // The other tables of the block that the bounds read.
+  /// The index of the conjunct that it was derived from.
   size_t conjunct = 0;
   bool single_equality = false;
-  double points = 0;   // IN (subquery): how many values are expected
-  double cost = 0;     // of finding these values, where nothing else needs them
-  bool exact = false;  // the ranges decide alone: the conjunct needs no test
-  /// It may leave next to all rows or next to none, by its values: LIKE, <>, an optional filter.
+  double points = 0;   // For IN (subquery), the estimated number of values.
+  double cost = 0;     // The cost of computing those values if nothing else needs them.
+  bool exact = false;  // True if the ranges fully enforce the conjunct.
+  /// True if the selectivity can be anywhere from almost all rows to almost none, depending on the
+  /// values. Examples are LIKE, <> and an OR with a constant branch.
   bool unpredictable = false;
 };
 
-/// Tables of the block an expression reads, subqueries included.
+/// Returns the tables of `block` that the expression reads, including those read in its subqueries.
 TableMask TablesOf(Expression* expression, const QueryBlock* block);
 Conjunct MakeConjunct(Expression* expression, const QueryBlock* block);
-/// Appends what the conjunct offers for each table it names.
+/// Appends the sargs that `conjunct` provides for each table. `ordinal` is the conjunct's index.
 void ExtractSargs(const Conjunct& conjunct, size_t ordinal, const QueryBlock* block,
                   std::vector<Sarg>* out);
-/// True when a row in which all of `tables` are NULL cannot satisfy it.
+/// Returns true if the condition cannot be true for a row in which all of `tables` are NULL.
 bool RejectsNulls(Expression* expression, const QueryBlock* block, TableMask tables);
-/// The column itself, where the expression is one of the block's columns at depth 0.
+/// Returns the expression as a column if it is a column of a table of `block`, and otherwise null.
 ColumnExpr* ColumnOf(Expression* expression, const QueryBlock* block);
+/// Returns the expression inside a ConstantExpr, or else `expression` itself.
 Expression* Unwrap(Expression* expression);
 
 }  // namespace sixfold::plan

@@ -26,7 +26,7 @@ class HistogramGuess {
   HistogramGuess(OptimizerContext& context, const QueryBlock* block, const TableRef& table)
       : context_(context), block_(block), table_(table) {}
 
-  /// Nothing where the histogram cannot tell.
+  /// Returns the selectivity of `call`, or nullopt if no histogram applies.
   std::optional<double> Of(const FunctionCall& call) {
     const std::string_view name = call.def().name;
     const auto args = call.args();
@@ -118,7 +118,7 @@ class HistogramGuess {
 
 double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
                             const TableRef& table, Expression* condition) {
-  constexpr double kLeast = 0.0001;  // a histogram may be outdated
+  constexpr double kLeast = 0.0001;  // A histogram may be out of date.
   const auto* call = dynamic_cast<const FunctionCall*>(Unwrap(condition));
   if (call != nullptr && table.kind == TableKind::kBase) {
     if (const auto part = HistogramGuess(context, block, table).Of(*call))

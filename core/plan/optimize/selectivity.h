@@ -1,5 +1,4 @@
-// Which part of a table's rows a condition leaves: by the column's histogram where there is one and
-// the value is known, else a guess (cost.h).
+// Estimates the selectivity of conditions.
 #pragma once
 
 namespace sixfold::plan {
@@ -9,6 +8,9 @@ class Expression;
 struct QueryBlock;
 struct TableRef;
 
+/// Returns the estimated fraction of the rows of `table` that satisfy `condition`. Uses the
+/// column's histogram if there is one and the compared value is known, and otherwise the defaults
+/// of cost.h.
 double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
                             const TableRef& table, Expression* condition);
 

@@ -1,16 +1,16 @@
-// Which side of a semi-join leads: whether a table's rows are found by the values of a subquery, or
-// the subquery is asked about rows that were found otherwise.
+// Chooses the driving side of a semijoin. Either the values of the subquery are used to look up the
+// table's rows, or the rows are found in another way and the subquery is evaluated for each.
 #include "core/plan/expression/subquery.h"
 #include "core/plan/optimize/join_plan.h"
 
 namespace sixfold::plan {
 namespace {
 
-/// Of asking a subquery about one row, if an index answers.
+/// The cost of evaluating a subquery for one row with an index lookup.
 constexpr double kRowTestCost = 2;
 
-/// Of testing one row in place of using the sarg. Nothing where its subquery, if it has one, is run
-/// as a whole in either case.
+/// Returns the cost of evaluating the condition for one row instead of using the sarg. Returns
+/// nullopt if the sarg has no subquery, or if the whole subquery is executed in either case.
 std::optional<double> CostOfTesting(const Sarg& sarg) {
   const SubqueryExpr* subquery = sarg.intervals[0].in_subquery;
   if (subquery == nullptr) return std::nullopt;

@@ -1,4 +1,4 @@
-// The nodes' lines in EXPLAIN FORMAT=TREE, worded as MySQL 8.0 words them.
+// Formats plan nodes for EXPLAIN FORMAT=TREE, with the wording of MySQL 8.0.
 #include "core/plan/expression/expression_text.h"
 #include "core/plan/physical/joins.h"
 #include "core/plan/physical/row_nodes.h"

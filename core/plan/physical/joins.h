@@ -1,5 +1,5 @@
-// Joins of the rows so far (left, slots [left_begin, left_end)) with one more table or nest
-// (right, slots [right_begin, right_end)).
+// Defines the plan nodes for joins. Each joins the rows produced so far (the left side) with one
+// more table or nest of tables (the right side).
 #pragma once
 
 #include <string>
@@ -12,13 +12,16 @@
 
 namespace sixfold::plan {
 
+/// The slots of a join's rows, which are `width` slots wide. The left side occupies [left_begin,
+/// left_end), and the right side occupies [right_begin, right_end).
 struct JoinLayout {
   uint32_t width = 0;
   uint32_t left_begin = 0, left_end = 0;
   uint32_t right_begin = 0, right_end = 0;
 };
 
-/// Opens a table access for each left row: the key depends on it.
+/// An index nested-loop join, which reads the right table for each left row with a key that depends
+/// on that row.
 struct IndexJoin final : PlanNode {
   IndexJoin(const PlanNode* rows, TableAccess right, JoinKind join_kind, JoinLayout slots,
             std::vector<Expression*> on)
@@ -40,16 +43,18 @@ struct IndexJoin final : PlanNode {
   std::vector<Expression*> conditions;
 };
 
-/// The one row for which a LateralJoin has just opened the plan that begins with this node.
+/// Returns the single left row for which a LateralJoin has opened the plan that contains this node.
 struct LeftRow final : PlanNode {
   explicit LeftRow(JoinLayout slots) : PlanNode(NodeKind::kLeftRow), layout(slots) {}
   std::string Describe() const override { return "Current row of the outer join"; }
 
-  JoinLayout layout;  // of that join
+  JoinLayout layout;  // The layout of that join.
 };
 
-/// Opens a whole plan for each left row. That is its outer row, or else, where the plan is a nest
-/// of the same block, what `start` gives. The plan's columns go to right_begin ….
+/// A nested-loop join that runs the plan `right` for each left row. If `start` is null, the left
+/// row is the outer row of that plan. Otherwise the plan is a nest of the same block, and receives
+/// the left row from `start`. The columns of the plan are stored in the slots from
+/// `layout.right_begin`.
 struct LateralJoin final : PlanNode {
   LateralJoin(const PlanNode* rows, const PlanNode* plan, JoinKind join_kind, JoinLayout slots,
               std::vector<Expression*> on)
@@ -73,15 +78,15 @@ struct LateralJoin final : PlanNode {
   std::vector<Expression*> conditions;
 };
 
-/// Keeps one side's rows in a hash table by the keys; without keys every pair is tested. A short
-/// left side is kept and the right one passes by it, so that pairs come in the order of the right
-/// rows, unless `in_order` asks for the order of the left ones.
+/// A hash join. Without keys, it tests every pair of rows. If the left side is small, it becomes
+/// the build side, and the output follows the order of the right rows. `keeps_left_order` prevents
+/// this and preserves the order of the left rows.
 struct HashJoin final : PlanNode {
   struct Key {
     Expression* left;
     Expression* right;
-    types::DataType type;    // both are converted to it
-    bool null_safe = false;  // NULL matches NULL
+    types::DataType type;    // The type to which both sides are converted.
+    bool null_safe = false;  // True if NULL matches NULL.
   };
   HashJoin(const PlanNode* rows, const PlanNode* kept, JoinKind join_kind, JoinLayout slots,
            std::vector<Key> on_keys, std::vector<Expression*> on, bool in_order)

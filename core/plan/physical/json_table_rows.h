@@ -1,7 +1,7 @@
-// The rows of a JSON_TABLE. Its paths form a tree: each value the root path names in the document
-// is a row, and nested paths go on from there. Of several nested paths beside each other one after
-// the other gives its rows while the columns of the others are NULL; where none gives any, the row
-// above stands once.
+// Defines the plan node for JSON_TABLE. Its paths form a tree. Each value that the root path
+// matches in the document produces a row, and nested paths are evaluated relative to that value.
+// Sibling nested paths produce their rows one after another, while the columns of the other
+// siblings are NULL. If no nested path matches, the parent row is returned once.
 #pragma once
 
 #include <string>
@@ -13,17 +13,18 @@
 
 namespace sixfold::plan {
 
+/// A column of JSON_TABLE: FOR ORDINALITY, PATH or EXISTS PATH.
 struct JsonTableColumn {
   enum class Kind : uint8_t { kOrdinality, kPath, kExists };
-  /// What stands there when the path names nothing, or what it names is no value of the type.
+  /// The action if the path matches nothing (ON EMPTY) or the value cannot be converted (ON ERROR).
   struct Fallback {
     enum class Kind : uint8_t { kNull, kError, kDefault };
     Kind kind = Kind::kNull;
-    types::Json value;  // kDefault
+    types::Json value;  // The value for kDefault.
   };
 
   Kind kind = Kind::kPath;
-  uint32_t output = 0;  // ordinal in the rows
+  uint32_t output = 0;  // The ordinal of the column in the output rows.
   std::string name;
   types::DataType type;
   types::JsonPath path;
@@ -31,12 +32,14 @@ struct JsonTableColumn {
   Fallback on_error;
 };
 
+/// A row path with its columns and its NESTED PATH clauses.
 struct JsonTablePath {
   types::JsonPath path;
   std::vector<JsonTableColumn> columns;
   std::vector<JsonTablePath> nested;
 };
 
+/// Produces the rows of JSON_TABLE, each with `width` columns, from `document`.
 struct JsonTableRows final : PlanNode {
   JsonTableRows(Expression* source, JsonTablePath tree, uint32_t columns)
       : PlanNode(NodeKind::kJsonTable), document(source), root(std::move(tree)), width(columns) {}

@@ -1,10 +1,10 @@
-// PlanNode: a step of a physical plan. A plan is an immutable tree of nodes that says what is to be
-// done and nothing of how: core/exec opens a cursor over each node for a run, and any number of
-// runs share the tree.
+// Defines PlanNode, one step of a physical plan. A plan is an immutable tree of nodes that holds no
+// execution state. For each execution, core/exec opens a cursor on each node, so any number of
+// executions can share the tree.
 //
-// Rows inside a query block are as wide as the block: each table's used columns have their slots
-// [begin, end) in join order, and a node fills the slots of the tables below it only. Grouping,
-// windows and projection start new layouts (query/block.h).
+// All joined rows of a query block have the same width. The used columns of each table occupy a
+// range of slots [begin, end), in join order, and a node fills only the slots of the tables below
+// it. Grouping, windows and projection start new layouts (see query/block.h).
 #pragma once
 
 #include <cstdint>
@@ -39,20 +39,22 @@ enum class NodeKind : uint8_t {
   kRecursiveUnion,
 };
 
+/// The base class of all plan nodes. `kind` identifies the derived class.
 struct PlanNode {
   explicit PlanNode(NodeKind node_kind) : kind(node_kind) {}
   virtual ~PlanNode() = default;
-  /// The node's line in EXPLAIN FORMAT=TREE; empty: it has none.
+  /// Returns the node's line in EXPLAIN FORMAT=TREE, or an empty string if it has none.
   virtual std::string Describe() const = 0;
   virtual std::vector<const PlanNode*> children() const { return {}; }
-  /// What rows must fulfil to leave it, as EXPLAIN's line above the node says; empty: nothing.
+  /// Returns the text of the node's filter condition, which EXPLAIN shows on the line above the
+  /// node. Returns an empty string if there is no condition.
   virtual std::string Condition() const { return {}; }
-  /// Lines of EXPLAIN for what the node reads itself.
+  /// Returns the EXPLAIN lines for the table accesses that the node performs without a child node.
   virtual std::vector<std::string> inner_notes() const { return {}; }
 
   const NodeKind kind;
   double estimated_rows = 1;
-  double estimated_cost = 0;  // core/plan/optimize/cost.h
+  double estimated_cost = 0;  // In the units of core/plan/optimize/cost.h.
 };
 
 }  // namespace sixfold::plan

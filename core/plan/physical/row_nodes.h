@@ -1,5 +1,5 @@
-// What happens to the rows of a block after its joins: filtered, grouped, numbered by windows,
-// projected, made distinct, sorted, limited.
+// Defines the plan nodes that process the rows of a block after its joins: filtering, grouping,
+// window functions, projection, DISTINCT, sorting and LIMIT.
 #pragma once
 
 #include <string>
@@ -12,9 +12,9 @@ namespace sixfold::plan {
 
 struct QueryBlock;
 
-/// The rows for which all conditions are true.
+/// Returns the rows for which all conditions are true.
 struct Filter final : PlanNode {
-  /// `from`, `to`: the slots the rows have.
+  /// The input rows occupy the slots [from, to).
   Filter(const PlanNode* rows, std::vector<Expression*> all, uint32_t from, uint32_t to)
       : PlanNode(NodeKind::kFilter),
         child(rows),
@@ -30,10 +30,12 @@ struct Filter final : PlanNode {
   uint32_t begin, end;
 };
 
-/// One output row a group: keys, aggregates, first values. Groups come out in the order in which
-/// they were met. WITH ROLLUP: groups come out sorted, each followed by its totals.
+/// Returns one row for each group: its keys, its aggregates and the first values of other columns.
+/// Groups are returned in the order of their first rows, unless QueryBlock::sorted_groups is set.
+/// WITH ROLLUP, groups are sorted and are followed by their super-aggregate rows.
 struct Aggregation final : PlanNode {
-  /// `whole`: without GROUP BY, one row even for no input. `of` keeps the expressions.
+  /// `of` holds the expressions. `whole` is true if there is no GROUP BY, in which case the node
+  /// returns one row even for empty input.
   Aggregation(const PlanNode* rows, const QueryBlock* of, bool whole, bool sorted_input)
       : PlanNode(NodeKind::kAggregate),
         child(rows),
@@ -49,12 +51,12 @@ struct Aggregation final : PlanNode {
   const PlanNode* child;
   const QueryBlock* block;
   bool single;
-  bool in_order;  // the rows of a group come one after the other
+  bool in_order;  // True if the input rows of each group are adjacent.
 };
 
 /// Appends one slot for each window function of the block.
 struct Window final : PlanNode {
-  /// `layout`: slots of the layout before.
+  /// `layout` is the number of slots in the input rows.
   Window(const PlanNode* rows, const QueryBlock* of, uint32_t layout)
       : PlanNode(NodeKind::kWindow), child(rows), block(of), width(layout) {}
   std::string Describe() const override { return "Window aggregate with buffering"; }
@@ -65,8 +67,8 @@ struct Window final : PlanNode {
   uint32_t width;
 };
 
-/// A row of output expressions for each row. A null child stands for one row without columns
-/// (SELECT without FROM).
+/// Evaluates the output expressions for each row. A null child stands for one row without columns,
+/// as in a SELECT without FROM.
 struct Project final : PlanNode {
   Project(const PlanNode* rows, std::vector<Expression*> items)
       : PlanNode(NodeKind::kProject), child(rows), output(std::move(items)) {}
@@ -81,9 +83,9 @@ struct Project final : PlanNode {
   std::vector<Expression*> output;
 };
 
-/// The first row of each set of rows alike in the columns that `types` are of.
+/// Returns the first of each set of rows that are equal in their leading `types.size()` columns.
 struct Distinct final : PlanNode {
-  /// `in_order`: the rows come sorted and have to stay so.
+  /// `in_order` is true if the input is sorted and the output must preserve that order.
   Distinct(const PlanNode* rows, uint32_t columns, std::vector<types::DataType> visible,
            bool in_order)
       : PlanNode(NodeKind::kDistinct),
@@ -106,10 +108,10 @@ struct SortColumn {
   types::DataType type;
 };
 
-/// Rows ordered by some of their columns; rows that tie keep their order. With a limit only the
-/// best rows need be kept.
+/// Sorts rows by some of their columns. The sort is stable. With a limit, only the first rows of
+/// the order have to be retained.
 struct Sort final : PlanNode {
-  /// `count` and `skip` may be null; the limit itself is applied above.
+  /// `count` and `skip` may be null. A Limit node above this one applies the limit itself.
   Sort(const PlanNode* rows, uint32_t slots, std::vector<SortColumn> by, Expression* count,
        Expression* skip)
       : PlanNode(NodeKind::kSort),
@@ -128,9 +130,9 @@ struct Sort final : PlanNode {
   Expression* offset;
 };
 
-/// Rows [offset, offset + count).
+/// Returns the rows at the positions [offset, offset + count).
 struct Limit final : PlanNode {
-  /// `count_all`: rows beyond are counted for FOUND_ROWS (SQL_CALC_FOUND_ROWS).
+  /// If `count_all` is true, the remaining rows are counted for FOUND_ROWS() (SQL_CALC_FOUND_ROWS).
   Limit(const PlanNode* rows, Expression* take, Expression* skip, bool count_all)
       : PlanNode(NodeKind::kLimit),
         child(rows),

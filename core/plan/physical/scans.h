@@ -1,7 +1,7 @@
-// Where rows come from: tables, tables made when asked for, derived tables, VALUES.
+// Defines the plan nodes that produce rows: scans of base, virtual and derived tables, and VALUES.
 //
-// The nodes that read tables put the columns used into the slots from slot_begin of rows `width`
-// wide, and let through what all their filters hold for.
+// A node that reads a table produces rows of `width` slots, and stores the used columns in the
+// slots from `slot_begin`. It returns only the rows that satisfy all of its filters.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ namespace sixfold::plan {
 
 class VirtualTable;
 
-/// Rows of one table through one index: whole, by ranges, or by key.
+/// Reads one table through one index, by a full scan, a range scan or a key lookup.
 struct TableScan final : PlanNode {
   TableScan(TableAccess read, std::vector<Expression*> conditions)
       : PlanNode(NodeKind::kTableScan), access(std::move(read)), filters(std::move(conditions)) {}
@@ -26,8 +26,8 @@ struct TableScan final : PlanNode {
   std::vector<Expression*> filters;
 };
 
-/// Rows of one table through several indexes, each row once. All parts read the same columns, which
-/// hold the primary key.
+/// Reads one table through several indexes and returns each row once. All parts read the same
+/// columns, which include the primary key.
 struct IndexMerge final : PlanNode {
   IndexMerge(std::vector<TableAccess> reads, std::vector<Expression*> conditions)
       : PlanNode(NodeKind::kIndexMerge), parts(std::move(reads)), filters(std::move(conditions)) {}
@@ -37,20 +37,20 @@ struct IndexMerge final : PlanNode {
 
   std::vector<TableAccess> parts;
   std::vector<Expression*> filters;
-  std::vector<uint32_t> key_columns;  // where the primary key stands among the columns read
+  std::vector<uint32_t> key_columns;  // The positions of the primary key among the columns read.
   std::vector<types::DataType> key_types;
 };
 
-/// Where a scan puts what it reads.
+/// Specifies the columns that a scan reads, the slots in which it stores them, and its filters.
 struct ScanOutput {
   std::string alias;
-  std::vector<uint32_t> columns;  // ordinals wanted; into slots slot_begin …
+  std::vector<uint32_t> columns;  // The ordinals to read into the slots from `slot_begin`.
   uint32_t slot_begin = 0;
-  uint32_t width = 0;  // of the block's rows
+  uint32_t width = 0;  // The number of slots in the block's rows.
   std::vector<Expression*> filters;
 };
 
-/// Rows of a table made when asked for (information_schema …).
+/// Reads a virtual table, such as one of information_schema.
 struct VirtualScan final : PlanNode {
   struct Hint {
     uint32_t column;
@@ -69,10 +69,11 @@ struct VirtualScan final : PlanNode {
   std::vector<Hint> hints;
 };
 
-/// The rows of a derived table. Passed through where they are read once; kept for the whole
-/// execution, in state `state_id`, where several places read them (common table expressions).
+/// Reads a derived table. Rows that are read once are streamed. Rows that are read repeatedly, such
+/// as those of a common table expression, are materialized in state `state_id` for the whole
+/// execution.
 struct DerivedScan final : PlanNode {
-  /// state_id UINT32_MAX: not kept.
+  /// If `state` is UINT32_MAX, the rows are not materialized.
   DerivedScan(const PlanNode* inner, uint32_t inner_width, ScanOutput to, uint32_t state)
       : PlanNode(NodeKind::kDerivedScan),
         plan(inner),
@@ -87,7 +88,8 @@ struct DerivedScan final : PlanNode {
   uint32_t plan_width;
   ScanOutput output;
   uint32_t state_id;
-  /// A quotient carries more digits than its type shows. In a table's column it does not.
+  /// A DECIMAL slot that must be rounded to its scale. A quotient carries more digits than its type
+  /// declares, but a table column does not.
   struct DecimalSlot {
     uint32_t slot;
     int scale;
@@ -95,7 +97,8 @@ struct DerivedScan final : PlanNode {
   std::vector<DecimalSlot> decimals;
 };
 
-/// The last round's rows of a recursive common table expression, kept in state `state_id`.
+/// Reads the rows of the previous iteration of a recursive common table expression from state
+/// `state_id`.
 struct WorkingScan final : PlanNode {
   WorkingScan(ScanOutput to, uint32_t state)
       : PlanNode(NodeKind::kWorkingScan), output(std::move(to)), state_id(state) {}
@@ -105,7 +108,7 @@ struct WorkingScan final : PlanNode {
   uint32_t state_id;
 };
 
-/// VALUES ROW(…), …: converted to the types.
+/// Returns the rows of a VALUES ROW(...), ... statement, converted to `types`.
 struct ValuesRows final : PlanNode {
   ValuesRows(std::vector<std::vector<Expression*>> items, std::vector<types::DataType> columns)
       : PlanNode(NodeKind::kValues), rows(std::move(items)), types(std::move(columns)) {}
@@ -115,7 +118,7 @@ struct ValuesRows final : PlanNode {
   std::vector<types::DataType> types;
 };
 
-/// One row without columns: what a SELECT without tables reads.
+/// Returns one row without columns. This is the input of a SELECT without tables.
 struct SingleRow final : PlanNode {
   SingleRow() : PlanNode(NodeKind::kSingleRow) {}
   std::string Describe() const override { return "Rows fetched before execution"; }

@@ -1,5 +1,5 @@
-// Rows of several query blocks together: set operations and recursive common table expressions.
-// Values are converted to the common types.
+// Defines the plan nodes that combine the rows of several query blocks: set operations and
+// recursive common table expressions. Both convert the values to the common column types.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace sixfold::plan {
 
 enum class SetOperationKind : uint8_t { kUnion, kIntersect, kExcept };
 
-/// UNION, INTERSECT and EXCEPT, each DISTINCT or ALL.
+/// Computes UNION, INTERSECT or EXCEPT, with either DISTINCT or ALL.
 struct SetOperation final : PlanNode {
   SetOperation(SetOperationKind what, bool keep_all, const PlanNode* first, const PlanNode* second,
                std::vector<types::DataType> first_types, std::vector<types::DataType> second_types,
@@ -39,8 +39,9 @@ struct SetOperation final : PlanNode {
   std::vector<types::DataType> left_types, right_types, types;
 };
 
-/// The seed's rows, then, round by round, what the recursive parts make of the last round's rows,
-/// which WorkingScan reads from state `state_id`.
+/// Computes a recursive common table expression. It returns the rows of `seed`, and then repeatedly
+/// runs `parts` on the rows of the previous iteration, which a WorkingScan reads from state
+/// `state_id`.
 struct RecursiveUnion final : PlanNode {
   RecursiveUnion(const PlanNode* first, std::vector<const PlanNode*> recursive,
                  std::vector<std::vector<types::DataType>> recursive_types,
@@ -62,10 +63,10 @@ struct RecursiveUnion final : PlanNode {
   const PlanNode* seed;
   std::vector<const PlanNode*> parts;
   std::vector<std::vector<types::DataType>> part_types;
-  std::vector<types::DataType> types;  // the seed's
+  std::vector<types::DataType> types;  // The column types of the seed.
   struct Column {
-    std::string name;  // for errors
-    bool any_size;     // as in OutputColumn
+    std::string name;  // Used in error messages.
+    bool any_size;     // See OutputColumn::has_unknown_size.
   };
   std::vector<Column> columns;
   bool distinct;

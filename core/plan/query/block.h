@@ -1,15 +1,17 @@
-// What binding makes of a query, before and after planning.
+// Defines the bound form of a query, which the binder creates and the optimizer completes.
 //
-// BoundQuery   a query expression: its result columns and its plan.
-// QueryBlock   one SELECT: its tables, join tree, conditions and output expressions.
+// - A BoundQuery is a query expression, with its result columns and its plan.
+// - A QueryBlock is one SELECT, with its tables, join tree, conditions and output expressions.
 //
-// Layouts of a block's rows, in the order of the pipeline:
-//   joined    slots of every used column of its tables, tables in join order
-//   grouped   group keys, aggregates, then first values of other columns     (grouped blocks only)
-//   windowed  the layout before, then one slot a window function             (with windows only)
-//   output    visible items, then hidden sort keys
-// Expressions after grouping were rewritten to the grouped layout; each ColumnExpr is a node of its
-// own, so a rewrite changes it in place, also where a subquery holds it.
+// The rows of a block pass through the following layouts, in this order:
+//
+//   joined    one slot for each used column, with the tables in join order
+//   grouped   group keys, aggregates, first values of other columns  (grouped blocks only)
+//   windowed  the previous layout, one slot for each window function (blocks with windows only)
+//   output    visible items, hidden sort keys
+//
+// Expressions that are evaluated after grouping are rewritten to read the grouped layout. Each use
+// of a column is a separate ColumnExpr, so a rewrite can change it in place, even in a subquery.
 #pragma once
 
 #include <cstdint>
@@ -36,99 +38,107 @@ class VirtualTable;
 struct QueryBlock;
 struct Scope;
 
+/// A set of the tables of one block, with one bit for each TableRef::ordinal.
 using TableMask = uint64_t;
 inline constexpr uint32_t kMaxTablesPerBlock = 61;
 
+/// A result column of a query, or a column of a table in FROM.
 struct OutputColumn {
   ResultColumn info;
   types::DataType type;
-  uint8_t coercibility = 2;        // of the expression behind it
-  Expression* constant = nullptr;  // that expression, where it is one
-  /// It is made of variables or parameters: the length and scale of its type are only those of the
-  /// values that they had at planning.
+  uint8_t coercibility = 2;        // The coercibility of the underlying expression.
+  Expression* constant = nullptr;  // The underlying expression, if it is constant.
+  /// True if the value depends on user variables or parameters. The length and scale of `type` then
+  /// describe only the values that these had during planning.
   bool any_size = false;
 };
 
-/// A use of an enclosing block's row: its slot (column or aggregate) and that block's level.
+/// A reference to the current row of an enclosing block: either a column or the slot of an
+/// aggregate. `level` is the nesting level of that block.
 struct OuterReference {
   ColumnExpr* column = nullptr;
   const SlotExpr* slot = nullptr;
   uint32_t level = 0;
-  /// ONLY_FULL_GROUP_BY asks nothing of the column: it is in ANY_VALUE, or a part of an item that
-  /// is named, and may be a key of the groups as a whole.
+  /// True if ONLY_FULL_GROUP_BY does not check the column. This applies inside ANY_VALUE, and
+  /// inside an item that is referenced by name, because that item as a whole may be a group key.
   bool trusted = false;
 };
 
+/// A bound and planned query expression.
 struct BoundQuery {
   std::vector<OutputColumn> columns;
   const PlanNode* root = nullptr;
-  uint32_t level = 0;  // of its blocks
-  /// References out of this query; empty: uncorrelated.
+  uint32_t level = 0;  // The nesting level of its blocks.
+  /// The references to enclosing queries. This is empty if the query is uncorrelated.
   std::vector<OuterReference> outer_references;
-  /// Calls RAND(), assigns variables …: never cached.
+  /// True if the result must never be cached, for example because the query calls RAND() or assigns
+  /// variables.
   bool volatile_result = false;
   bool at_most_one_row = false;
-  std::deque<QueryBlock> blocks;                     // of this query, for EXPLAIN
-  std::vector<std::deque<QueryBlock>*> side_blocks;  // of the sides of a set operation
+  std::deque<QueryBlock> blocks;                     // The blocks of this query, for EXPLAIN.
+  std::vector<std::deque<QueryBlock>*> side_blocks;  // The blocks of set operation operands.
   uint32_t select_number = 0;
-  uint32_t readers = 0;   // places in FROM that name it: several of a common table expression
-  bool narrowed = false;  // by its only reader's conditions (optimize/push_down.h)
+  /// The number of references in FROM. A common table expression can have several.
+  uint32_t readers = 0;
+  bool narrowed = false;  // True if conditions were pushed into the plan (optimize/push_down.h).
 };
 
 enum class TableKind : uint8_t { kBase, kVirtual, kDerived, kRecursive };
 
+/// The index names of a table's USE INDEX, FORCE INDEX and IGNORE INDEX hints.
 struct IndexHints {
   std::vector<std::string> use, force, ignore;
   bool has_use = false;
 };
 
-/// A table of a block's FROM that has rows of its own (merged views have none).
+/// A table in a block's FROM clause that produces rows. A merged view has no TableRef of its own.
 struct TableRef {
   TableKind kind = TableKind::kBase;
-  uint32_t ordinal = 0;  // in QueryBlock::tables; its bit in masks
+  uint32_t ordinal = 0;  // The index in QueryBlock::tables, and the bit in a TableMask.
   std::string schema;
   std::string name;
   std::string alias;
   QueryBlock* block = nullptr;
-  catalog::TablePtr table;  // base and virtual
+  catalog::TablePtr table;  // Set for base and virtual tables.
   const VirtualTable* virtual_table = nullptr;
-  std::shared_ptr<BoundQuery> derived;  // derived tables, CTEs, unmerged views
-  uint32_t temporary_id = UINT32_MAX;   // state id of the materialised rows
+  std::shared_ptr<BoundQuery> derived;  // Set for derived tables, CTEs and unmerged views.
+  uint32_t temporary_id = UINT32_MAX;   // The state ID of the materialized rows.
   bool lateral = false;
-  bool takes_conditions = true;       // a derived one: hints and switches allow push-down
-  std::vector<OutputColumn> columns;  // what it offers, by ordinal
-  bool inner_of_outer_join = false;   // may be null-complemented
-  bool shared = false;                // a common table expression used more than once
-  bool read_all = false;              // UPDATE and DELETE: every column, and the row id
+  bool takes_conditions = true;       // True if hints and optimizer_switch allow pushdown.
+  std::vector<OutputColumn> columns;  // All columns, by ordinal.
+  bool inner_of_outer_join = false;   // True if its rows may be NULL-complemented.
+  bool shared = false;                // True for a CTE, whose plan other references may share.
+  bool read_all = false;              // True if UPDATE or DELETE needs all columns and the row ID.
   txn::LockMode lock = txn::LockMode::kNone;
   txn::LockWait wait = txn::LockWait::kWait;
-  bool semi_consistent = false;  // see TableAccess
-  IndexHints hints;              // for finding rows
-  IndexHints order_hints;        // for reading them in the order of ORDER BY
-  TableMask after = 0;           // tables that hints want read before it
-  std::vector<uint32_t> stores;  // PARTITION (…): ordinals; empty: all
+  bool semi_consistent = false;  // See TableAccess::semi_consistent.
+  IndexHints hints;              // The hints for finding rows.
+  IndexHints order_hints;        // The hints for reading rows in ORDER BY order.
+  TableMask after = 0;           // The tables that hints require to be read first.
+  std::vector<uint32_t> stores;  // The ordinals that PARTITION (...) selects, or empty for all.
 
-  // Planning.
-  std::vector<ColumnExpr*> references;  // every use of a column of it
-  std::vector<uint32_t> used;           // ordinals, ascending
+  // The remaining members are used by the optimizer.
+  std::vector<ColumnExpr*> references;  // Every reference to one of its columns.
+  std::vector<uint32_t> used;           // The ordinals of the columns read, in ascending order.
   uint32_t slot_begin = 0, slot_end = 0;
 
   TableMask mask() const { return TableMask{1} << ordinal; }
-  /// Valid after slots were assigned.
+  /// Returns the slot of a column in the joined layout. The column must be in `used`, and slots
+  /// must have been assigned.
   uint32_t SlotOf(uint32_t column_ordinal) const;
 };
 
-/// Joined tables: inner members in any order, then the outer-joined ones. EXISTS in WHERE is a
-/// join, too: kSemi, or kAnti for NOT EXISTS.
+/// A join tree: inner-joined tables, which may be reordered, and the outer joins that follow them.
+/// EXISTS in WHERE can also be such a join, with kind kSemi, or kAnti for NOT EXISTS.
 struct JoinNest {
   struct Outer {
     std::unique_ptr<JoinNest> inner;
-    std::vector<Expression*> on;  // conjuncts
+    std::vector<Expression*> on;  // The conjuncts of the join condition.
     JoinKind kind = JoinKind::kLeft;
   };
   std::vector<TableRef*> tables;
   std::vector<Outer> outer_joins;
-  bool straight = false;  // tables in the order given
+  bool straight = false;  // True if the tables must be joined in the given order.
 };
 
 enum class AggregateKind : uint8_t {
@@ -158,18 +168,20 @@ struct SortKey {
   bool descending = false;
 };
 
+/// A bound call of an aggregate function.
 struct Aggregate {
   AggregateKind kind = AggregateKind::kCount;
   bool distinct = false;
   std::vector<Expression*> args;
-  std::vector<SortKey> order_by;  // GROUP_CONCAT
+  std::vector<SortKey> order_by;  // Used by GROUP_CONCAT only.
   std::string separator;
   types::DataType type;
-  std::vector<SlotExpr*> references;  // patched to its slot
+  std::vector<SlotExpr*> references;  // The readers of the result, which get its final slot.
 };
 
+/// A bound call of a window function, with its window.
 struct WindowCall {
-  std::string name;  // of its window, for errors
+  std::string name;  // The name of the window, for error messages.
   sql::AggregateFunction function = sql::AggregateFunction::kRowNumber;
   AggregateKind aggregate = AggregateKind::kCount;
   bool is_aggregate = false;
@@ -179,8 +191,9 @@ struct WindowCall {
   const sql::WindowSpecification* frame_source = nullptr;
   Expression* frame_start_offset = nullptr;
   Expression* frame_end_offset = nullptr;
-  // RANGE with offsets: the edge from the order key in slot 0; key in slot 0 against edge in
-  // slot 1.
+  // The following expressions are set for RANGE frames with offsets. `range_start` and `range_end`
+  // compute a frame boundary from the ORDER BY key in slot 0. The others compare a key in slot 0
+  // with a boundary in slot 1.
   Expression* range_start = nullptr;
   Expression* range_end = nullptr;
   Expression* range_start_less = nullptr;
@@ -191,47 +204,55 @@ struct WindowCall {
   std::vector<SlotExpr*> references;
 };
 
-/// What EXPLAIN says of one table of a block.
+/// The EXPLAIN row for one table of a block.
 struct ExplainStep {
   std::string table;
-  std::string access;  // "const", "eq_ref", "ref", "range", "index", "ALL"
+  std::string access;  // The type column, such as "const", "eq_ref", "ref", "range" or "ALL".
   std::string possible_keys, key, key_length, ref;
   double rows = 1;
   double filtered = 100;
   std::string extra;
 };
 
+/// One bound SELECT.
 struct QueryBlock {
-  std::string role = "SIMPLE";  // select_type
+  std::string role = "SIMPLE";  // The select_type in EXPLAIN.
   std::vector<ExplainStep> steps;
-  uint32_t level = 0;  // nesting: depth of a reference = level of its use - level of its table
+  /// The nesting level. The depth of a column reference is the level at which it is used minus the
+  /// level of its table.
+  uint32_t level = 0;
   uint32_t select_number = 1;
-  uint32_t union_of = 0;  // first select of the set operation that drops duplicates; 0: none
+  /// For an operand of a set operation that removes duplicates, the number of the operation's first
+  /// SELECT. Otherwise 0.
+  uint32_t union_of = 0;
   std::deque<TableRef> tables;
-  const Scope* scope = nullptr;  // of a SELECT: the names in its FROM
+  const Scope* scope = nullptr;  // For a SELECT, the names in its FROM clause.
   JoinNest joins;
-  std::vector<Expression*> conditions;  // conjuncts of WHERE and inner ON
-  /// Of the form `column IN (subquery)`. They follow from WHERE, and so are never tested: they are
-  /// there to find rows by (bind/subquery_keys.cc).
+  /// The conjuncts of WHERE and of the ON clauses of inner joins.
+  std::vector<Expression*> conditions;
+  /// Conditions of the form `column IN (subquery)` that WHERE implies. They are used only for index
+  /// lookups and are never evaluated as filters (see bind/subquery/subquery_keys.cc).
   std::vector<Expression*> implied;
 
-  bool grouped_syntax = false;  // has GROUP BY, or aggregates by syntax
-  /// It is a SELECT whose list, HAVING or ORDER BY is being bound, outside of its aggregates.
+  bool grouped_syntax = false;  // True if the text has GROUP BY or an aggregate call.
+  /// True while the select list, HAVING or ORDER BY of a SELECT is being bound, except inside the
+  /// arguments of an aggregate.
   bool aggregates_allowed = false;
-  bool windows_allowed = false;  // its rows are a query's, not those of an UPDATE or a single one
+  bool windows_allowed = false;  // True for a query, but not for UPDATE or a standalone expression.
   bool grouped = false;
   bool rollup = false;
   std::vector<Expression*> group_by;
   std::vector<bool> group_descending;
-  std::vector<int> group_outputs;  // the output a key was named by; -1: none
-  bool sorted_groups = false;      // groups come out in the order of their keys
+  std::vector<int> group_outputs;  // For each key, the output column that GROUP BY named, or -1.
+  bool sorted_groups = false;      // True if groups are returned in key order.
   std::deque<Aggregate> aggregates;
-  std::vector<ColumnExpr*> first_values;  // one a slot after the aggregates (a reference each)
-  std::vector<Expression*> having;        // conjuncts
+  /// The columns whose first value in each group is stored in the slots after the aggregates.
+  std::vector<ColumnExpr*> first_values;
+  std::vector<Expression*> having;  // The conjuncts of HAVING.
   std::deque<WindowCall> windows;
-  std::vector<const Expression*> any_values;  // arguments of ANY_VALUE
+  std::vector<const Expression*> any_values;  // The arguments of ANY_VALUE calls.
 
-  std::vector<Expression*> output;  // visible, then hidden
+  std::vector<Expression*> output;  // The `visible` select items, and then the hidden sort keys.
   uint32_t visible = 0;
   bool distinct = false;
   struct OrderColumn {
@@ -243,9 +264,9 @@ struct QueryBlock {
   Expression* offset = nullptr;
   bool calc_found_rows = false;
 
-  const PlanNode* root = nullptr;  // of its plan; null: there is none yet
+  const PlanNode* root = nullptr;  // The root of its plan, or null before planning.
   uint32_t joined_width = 0;
-  bool single_group = false;  // aggregates without GROUP BY
+  bool single_group = false;  // True if there are aggregates but no GROUP BY.
 };
 
 }  // namespace sixfold::plan

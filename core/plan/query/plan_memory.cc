@@ -49,7 +49,7 @@ void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
 }
 
 void PlanMemory::RequirePrivileges(SessionContext& session) const {
-  // Becoming a definer costs more than a check: it is done once for those that follow each other.
+  // Switching to a definer costs more than a check, so consecutive checks share one switch.
   for (auto next = privileges.begin(); next != privileges.end();) {
     const catalog::ViewDef* const view = next->of_view.get();
     if (view == nullptr) {

@@ -1,6 +1,6 @@
-// PlanMemory: owns everything a plan is made of (expressions, nodes, copied syntax trees of
-// views) and counts the ids its runs need. Also what must be checked at each run: the versions of
-// the tables and the privileges.
+// Defines PlanMemory, which owns everything that a plan consists of: expressions, plan nodes and
+// the syntax trees of views. It also counts the IDs that an execution needs, and lists what must be
+// checked before each execution: the versions of the tables, and the privileges.
 #pragma once
 
 #include <cstdint>
@@ -23,25 +23,29 @@ namespace sixfold::plan {
 class SessionContext;
 struct QueryBlock;
 
-/// Does `work` as the view's definer; null: as the session. What is denied to a definer is told as
-/// 1356, which names nothing behind the view.
+/// Runs `work` as the definer of `view`, or as the session's account if `view` is null. If the
+/// definer is denied access, throws ER_VIEW_INVALID (1356), which does not reveal the underlying
+/// objects of the view.
 void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
                     const std::function<void()>& work);
 
+/// Owns the memory of one plan and records its dependencies.
 struct PlanMemory {
   Arena arena;
   uint32_t constant_count = 0;
   uint32_t state_count = 0;
   uint32_t parameter_count = 0;
 
+  /// A table or view on whose definition the plan depends.
   struct UsedTable {
     std::string schema, name;
     uint64_t version = 0;
     bool is_view = false;
-    std::string alias;  // what the statement calls it; empty under a view
+    std::string alias;  // The name or alias in the statement. It is empty inside a view.
     bool writes = false;
   };
   std::vector<UsedTable> used_tables;
+  /// Records that the plan depends on the current version of `table`.
   void UseTable(std::string_view schema, std::string_view name, const catalog::TableDef& table,
                 std::string_view alias, bool writes = false) {
     used_tables.push_back(
@@ -49,35 +53,46 @@ struct PlanMemory {
     session_only |= table.temporary;
   }
 
+  /// A stored function on whose definition the plan depends.
   struct UsedFunction {
     std::string schema, name;
-    uint64_t version = 0;      // 0: it comes with the server
-    catalog::ViewPtr of_view;  // whose definer needs EXECUTE; null: the session does
+    uint64_t version = 0;  // 0 for a built-in routine.
+    /// The view whose definer needs EXECUTE, or null if the session's account needs it.
+    catalog::ViewPtr of_view;
   };
-  std::vector<UsedFunction> used_functions;  // stored ones
+  std::vector<UsedFunction> used_functions;
 
-  /// In place of a privilege's name: what SELECT … FOR UPDATE takes beside SELECT.
+  /// A pseudo-privilege that stands for the privileges that SELECT ... FOR UPDATE needs in addition
+  /// to SELECT.
   static constexpr std::string_view kLockRows = "SELECT with locking clause";
+  /// A privilege that the statement needs on a table or view.
   struct Privilege {
     std::string_view privilege;
     std::string schema, table;
-    /// A grant on the columns used will do, where none on the table is.
+    /// True if grants on `columns` are sufficient when there is no grant on the table.
     bool by_column = false;
-    bool needs_column = true;  // without columns: one on any of them, or none at all
-    bool wildcard = false;     // columns were not named one by one
+    /// Applies if `columns` is empty. If true, a grant on some column is needed. If false, none is.
+    bool needs_column = true;
+    bool wildcard = false;  // True if columns were selected by `*`.
     std::set<std::string, std::less<>> columns;
-    catalog::ViewPtr of_view;  // whose definer needs it; null: the session does
+    /// The view whose definer needs the privilege, or null if the session's account needs it.
+    catalog::ViewPtr of_view;
   };
   std::vector<Privilege> privileges;
-  /// The plan is shown, and with it what views hide: that takes SHOW VIEW, and the session's own
-  /// privileges on what is behind them.
+  /// True if the plan is for EXPLAIN, which reveals the contents of views. This requires SHOW VIEW,
+  /// and the session's own account must have the privileges on the underlying tables.
   bool shown = false;
-  /// Throws 1142, 1143, 1370; for what a view's definer lacks 1356, or 1449; for a plan that is
-  /// shown 1345.
+  /// Checks all recorded privileges. Throws one of the following errors:
+  ///
+  /// - ER_TABLEACCESS_DENIED_ERROR (1142), ER_COLUMNACCESS_DENIED_ERROR (1143) or
+  ///   ER_PROCACCESS_DENIED_ERROR (1370) if the session's account lacks a privilege.
+  /// - ER_VIEW_INVALID (1356) if the definer of a view lacks a privilege.
+  /// - ER_NO_SUCH_USER (1449) if the definer of a view does not exist.
+  /// - ER_VIEW_NO_EXPLAIN (1345) if the account may not see the plan of a view.
   void RequirePrivileges(SessionContext& session) const;
 
-  /// A text parameter that meets texts of another set, and the error (1267 …) for a value with
-  /// characters which that set lacks.
+  /// A string parameter that must be converted to `charset`. If a value has characters that
+  /// `charset` lacks, execution throws `refusal`, such as ER_CANT_AGGREGATE_2COLLATIONS (1267).
   struct NarrowParameter {
     uint32_t ordinal = 0;
     const types::Charset* charset = nullptr;
@@ -85,14 +100,17 @@ struct PlanMemory {
   };
   std::vector<NarrowParameter> narrow_parameters;
 
-  /// Texts of warning 3128, for each run: hints name indexes that are not there.
+  /// The messages of the ER_UNRESOLVED_HINT_NAME (3128) warnings that each execution raises for
+  /// hints that name unknown indexes.
   std::vector<std::string> unresolved_hints;
 
-  std::vector<QueryBlock*> blocks;  // all of the statement, as they were planned
+  std::vector<QueryBlock*> blocks;  // All blocks of the statement, in planning order.
 
-  /// Depends on more than definitions (information_schema …): never kept by a plan cache.
+  /// True if the plan depends on more than table definitions, for example on virtual tables, and
+  /// must not be cached.
   bool volatile_plan = false;
-  /// Made of what only this session has (temporary tables, its variables): not for others.
+  /// True if the plan depends on this session's temporary tables or variables, and must not be
+  /// shared with other sessions.
   bool session_only = false;
 };
 

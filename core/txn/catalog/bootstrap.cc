@@ -24,7 +24,8 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
   if (const auto version = reader.Fact(kVersionFact); version.has_value()) {
     if (*version == kCatalogVersion) return false;
     throw SqlError(ErrorCode::kUnknownError, "HY000",
-                   "catalog: the volume has format " + *version + ", this program knows " +
+                   "catalog: the volume has catalog format " + *version +
+                       ", but this version of Sixfold supports only format " +
                        std::string(kCatalogVersion));
   }
   CatalogWriter& writer = transaction.catalog_writer();

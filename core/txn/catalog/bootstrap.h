@@ -1,5 +1,5 @@
-// What a new volume's catalog begins with: the schemas mysql and sys, the master account and the
-// format version. Done once, by the first writer.
+// Initializes the catalog of a new volume with the schemas mysql and sys, the master account and
+// the format version. The first writer does this once.
 #pragma once
 
 #include "core/catalog/accounts.h"
@@ -8,8 +8,8 @@ namespace sixfold::txn {
 
 class TransactionManager;
 
-/// Returns true when the catalog was empty and is now written; false when it was there. Waits for
-/// the commit. Throws SqlError: a catalog of a newer format, or no write quorum.
+/// Writes the initial catalog and waits for the commit. Returns false, and does nothing, if the
+/// catalog already exists. Throws SqlError if its format is not supported or if the commit fails.
 bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master);
 
 }  // namespace sixfold::txn

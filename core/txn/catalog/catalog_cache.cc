@@ -31,11 +31,14 @@ std::unique_ptr<storage::ReadView> CatalogCache::OpenFreshView() {
   if (progress.applied < catalog) {
     BlockingScope blocking;
     if (!reader_.WaitApplied(catalog, kApplyTimeoutUs)) {
-      throw SqlError(ErrorCode::kUnknownError, "HY000", "storage: this copy does not follow");
+      throw SqlError(ErrorCode::kUnknownError, "HY000",
+                     "storage: cannot read the catalog: timed out waiting for this instance to "
+                     "apply the latest catalog change");
     }
     progress = reader_.Progress();
   }
-  // Another AZ may have had it: then a view at that very LSN goes there, wherever Progress() looks.
+  // The wait may have been satisfied by a different AZ than the one that Progress() describes. A
+  // view at the awaited LSN then opens in that AZ.
   auto view = reader_.OpenView(std::max(progress.applied, catalog));
   if (!view.ok()) ThrowStorageError(view.status());
   return std::move(view).value();
@@ -65,10 +68,10 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
   CatalogReader reader(*view, nullptr);
   CachedDefinition<T> loaded;
   loaded.definition = load(reader, &loaded.written);
-  // Newer than the generation's LSN is fine to hand out, but it may already be outdated.
+  // If the catalog has changed during the load, return the definition but do not cache it.
   if (CatalogLsn() == generation->catalog) {
     MutexLock lock(generation->mutex);
-    // Clients can ask for any number of names that do not exist.
+    // Limit the cached misses, because clients can look up any number of names that do not exist.
     constexpr size_t kMaxEntriesWithMisses = 20'000, kMaxMissKeyBytes = 512;
     Definitions<T>& definitions = (*generation).*map;
     if (loaded.definition != nullptr ||
@@ -86,8 +89,8 @@ CachedDefinition<catalog::SchemaPtr> CatalogCache::Schema(std::string_view schem
 }
 
 namespace {
-/// schema NUL name, valid until the thread's next call: every statement asks, so nothing is
-/// allocated.
+/// Returns `schema`, a zero byte and `name`. Every statement calls this, so it reuses a buffer: the
+/// result is valid until the thread's next call.
 std::string_view JoinNames(std::string_view schema, std::string_view name) {
   thread_local std::string buffer;
   buffer.assign(schema).push_back('\0');

@@ -1,9 +1,10 @@
-// CatalogCache: the newest definitions, shared by all sessions of a process and valid while the
-// LSN of the last catalog change stands. Loaded one by one as they are asked for.
+// CatalogCache caches the newest definitions for all sessions of a process. Definitions are loaded
+// on demand, and any catalog change invalidates the whole cache.
 //
-// An entry remembers the LSN of its row, so that a transaction with an older snapshot notices that
-// the definition is younger and reads its own from the snapshot.
-// Threads: all members thread-safe.
+// Each entry records the LSN of its catalog row. A transaction with an older snapshot can therefore
+// detect that the definition is too new, and read it from the snapshot instead.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -24,36 +25,41 @@ namespace sixfold::txn {
 
 template <typename T>
 struct CachedDefinition {
-  T definition;  // null: there is none
-  Lsn written;   // of its row; zero where there is none
+  T definition;  // Null if the object does not exist.
+  Lsn written;   // The LSN of the catalog row, or zero if there is none.
 };
 
 class CatalogCache {
  public:
   explicit CatalogCache(storage::VolumeReader& reader) : reader_(reader) {}
 
-  /// LSN of the newest catalog change known here.
+  /// Returns the LSN of the newest catalog change that this instance knows of.
   Lsn CatalogLsn() const;
-  /// A change of this process is durable at `lsn`.
+  /// Records that a catalog change made by this process is durable at `lsn`.
   void NoteChange(Lsn lsn);
 
+  /// Each lookup by name loads the definition if it is not cached. It throws SqlError if the volume
+  /// cannot be read.
   CachedDefinition<catalog::SchemaPtr> Schema(std::string_view schema);
   CachedDefinition<catalog::TablePtr> Table(std::string_view schema, std::string_view table);
-  /// The one with the rows of this id, if it is at hand; reads nothing.
+  /// Returns the cached table that has this id or a partition with this id, or null. Never reads
+  /// the volume.
   catalog::TablePtr KnownTable(TableId id);
   CachedDefinition<catalog::ViewPtr> View(std::string_view schema, std::string_view view);
   CachedDefinition<catalog::RoutinePtr> Routine(std::string_view schema, catalog::RoutineType type,
                                                 std::string_view name);
   CachedDefinition<geometry::ReferenceSystemPtr> ReferenceSystem(uint32_t srid);
+  /// Returns all accounts and roles. Never returns null.
   catalog::AccountSetPtr Accounts();
 
-  /// A view not older than the newest catalog change. Waits until this instance has applied it.
+  /// Opens a view that includes the newest catalog change, after waiting until this instance has
+  /// applied it. Throws ER_UNKNOWN_ERROR (1105) if the wait times out or storage fails.
   std::unique_ptr<storage::ReadView> OpenFreshView();
 
  private:
   template <typename T>
   using Definitions = std::unordered_map<std::string, CachedDefinition<T>, StringHash, StringEq>;
-  /// What was loaded while one catalog LSN stood.
+  /// Holds the definitions that were loaded at one catalog LSN.
   struct Generation {
     Lsn catalog;
     Mutex mutex;

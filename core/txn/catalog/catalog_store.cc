@@ -49,7 +49,8 @@ std::string NameKey(std::string prefix, std::string_view a, std::string_view b) 
 
 [[noreturn]] void ThrowBadDefinition(std::string_view key) {
   throw SqlError(ErrorCode::kUnknownError, "HY000",
-                 "catalog: a definition does not decode: key " + ToHex(key));
+                 "catalog: cannot decode the row with key " + ToHex(key) +
+                     "; it is corrupt or was written by a newer version of Sixfold");
 }
 
 template <typename T>
@@ -166,7 +167,7 @@ std::optional<LockedName> NameOfLock(std::string_view key) {
   if (!of_routine && kind == kSchemaLocks) return name;
   name.type = "TABLE";
   name.name = key.substr(end + 1, key.size() - end - 2);
-  if (of_routine) {  // its name has a letter before it
+  if (of_routine) {  // A routine's name is prefixed with a letter for its type.
     name.type = name.name.starts_with('f') ? "FUNCTION" : "PROCEDURE";
     name.name.erase(0, 1);
   }

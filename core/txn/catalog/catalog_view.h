@@ -1,6 +1,9 @@
-// CatalogView: schemas, tables and views as the current statement sees them (definitions at S;
-// cached while the volume's catalog LSN stands). Names compare as MySQL with
-// lower_case_table_names=0 does: case-sensitively.
+// CatalogView gives a statement read access to the definitions of schemas, tables, views and other
+// objects, as of its snapshot. Definitions are cached until the catalog changes. Schema and table
+// names are case-sensitive, as in MySQL with lower_case_table_names=0.
+//
+// The Find functions return null if the object does not exist. The List functions return objects
+// sorted by name, unless stated otherwise.
 #pragma once
 
 #include <optional>
@@ -19,43 +22,46 @@ struct KeyBound;
 class CatalogView {
  public:
   virtual ~CatalogView() = default;
-  virtual catalog::SchemaPtr FindSchema(std::string_view schema) = 0;  // null: none
-  virtual catalog::TablePtr FindTable(
-      std::string_view schema, std::string_view table) = 0;  // null: none; temporary ones first
-  /// The same without temporary ones: what views read.
+  virtual catalog::SchemaPtr FindSchema(std::string_view schema) = 0;
+  /// Returns the session's temporary table of this name if there is one, otherwise the permanent
+  /// table.
+  virtual catalog::TablePtr FindTable(std::string_view schema, std::string_view table) = 0;
+  /// Finds a table, ignoring temporary tables. Views and foreign keys resolve names this way.
   virtual catalog::TablePtr FindPermanentTable(std::string_view schema, std::string_view table) {
     return FindTable(schema, table);
   }
-  virtual catalog::ViewPtr FindView(std::string_view schema,
-                                    std::string_view view) = 0;  // null: none
+  virtual catalog::ViewPtr FindView(std::string_view schema, std::string_view view) = 0;
   virtual catalog::RoutinePtr FindRoutine(std::string_view schema, catalog::RoutineType type,
-                                          std::string_view name) = 0;              // null: none
-  virtual std::vector<catalog::SchemaPtr> ListSchemas() = 0;                       // by name
-  virtual std::vector<catalog::TablePtr> ListTables(std::string_view schema) = 0;  // by name
-  virtual std::vector<catalog::ViewPtr> ListViews(std::string_view schema) = 0;    // by name
-  virtual std::vector<catalog::EventPtr> ListEvents(std::string_view schema) = 0;  // by name
-  /// When the event last ran (µs since 1970); 0: never.
+                                          std::string_view name) = 0;
+  virtual std::vector<catalog::SchemaPtr> ListSchemas() = 0;
+  virtual std::vector<catalog::TablePtr> ListTables(std::string_view schema) = 0;
+  virtual std::vector<catalog::ViewPtr> ListViews(std::string_view schema) = 0;
+  virtual std::vector<catalog::EventPtr> ListEvents(std::string_view schema) = 0;
+  /// Returns the time of the event's last run in microseconds since 1970, or 0 if it never ran.
   virtual int64_t EventRun(const catalog::EventDef& event) = 0;
+  /// Returns the schema's functions, followed by its procedures.
   virtual std::vector<catalog::RoutinePtr> ListRoutines(std::string_view schema) = 0;
-  /// Built-in ones and those that statements defined; null: none.
+  /// Finds a built-in or user-defined spatial reference system.
   virtual geometry::ReferenceSystemPtr FindReferenceSystem(uint32_t srid) = 0;
-  /// Those that statements defined, by SRID.
+  /// Returns the user-defined spatial reference systems, sorted by SRID.
   virtual std::vector<geometry::ReferenceSystemPtr> ListReferenceSystems() = 0;
-  virtual catalog::TablespacePtr FindTablespace(std::string_view name) = 0;  // null: none
-  virtual std::vector<catalog::TablespacePtr> ListTablespaces() = 0;         // by name
-  /// All accounts and roles at the latest LSN (privileges are never read from an old snapshot).
-  /// Never null.
+  virtual catalog::TablespacePtr FindTablespace(std::string_view name) = 0;
+  virtual std::vector<catalog::TablespacePtr> ListTablespaces() = 0;
+  /// Returns all accounts and roles at the latest LSN, because privileges are never read from an
+  /// old snapshot. Never returns null.
   virtual catalog::AccountSetPtr Accounts() = 0;
-  /// Estimated rows of a table, for the planner and information_schema.
+  /// Returns the estimated number of rows in a table, for the planner and information_schema.
   virtual uint64_t EstimatedRows(const catalog::TableDef& table) = 0;
-  /// Estimated rows that are equal in the first `parts` columns of an index; 0: unknown.
+  /// Returns the estimated number of rows that share a value of the first `parts` columns of an
+  /// index, or 0 if it is unknown.
   virtual double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                             size_t parts) = 0;
-  /// Estimated entries of an index (its ordinal) between the bounds; nothing: unknown.
+  /// Returns the estimated number of entries between the bounds in the index with ordinal `index`,
+  /// or nullopt if it is unknown.
   virtual std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
                                             const KeyBound& lower, const KeyBound& upper) = 0;
-  /// How the column's values spread; null: nobody has asked for it, or the column has another type
-  /// since.
+  /// Returns the column's histogram. Returns null if it has none, or if the column's type or
+  /// collation has changed since the histogram was built.
   virtual std::shared_ptr<const catalog::Histogram> Histogram(const catalog::TableDef& table,
                                                               const catalog::ColumnDef& column) = 0;
 };

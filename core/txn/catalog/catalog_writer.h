@@ -1,7 +1,10 @@
-// CatalogWriter: changes definitions inside a transaction. core/exec/ddl builds the definitions
-// from statements and checks them; this allocates ids and versions, writes the definition rows,
-// takes the metadata locks and knows which stored rows die. All becomes visible with the commit
-// (CommitRequest::changes_catalog), nothing before it.
+// CatalogWriter changes definitions inside a transaction. The code in core/exec/ddl builds and
+// validates the definitions. This interface assigns ids and versions, takes the metadata locks,
+// writes the catalog rows and drops the stored rows that are no longer needed. All changes become
+// visible together when the transaction commits (see CommitRequest::changes_catalog).
+//
+// A function that takes a metadata lock throws ER_LOCK_WAIT_TIMEOUT (1205) if it has waited for
+// lock_wait_timeout.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +23,13 @@ namespace sixfold::txn {
 
 class RowConversion;
 
-/// What others may do while indexes are built, or a table is rebuilt.
+/// Controls concurrent access to a table during an index build or a table rebuild.
 struct BuildOptions {
-  /// The table's metadata lock meanwhile. kIntendExclusive: they read and change rows; kShared:
-  /// they read.
+  /// The mode of the table's metadata lock during the build. Other transactions can read and change
+  /// rows under kIntendExclusive, and only read them under kShared.
   LockMode lock = LockMode::kExclusive;
-  /// For the keys of the rows they change; beyond it the build fails (1799).
+  /// The maximum size of the log of concurrent changes. If it is exceeded, the build fails with
+  /// ER_INNODB_ONLINE_LOG_TOO_BIG (1799).
   uint64_t log_bytes_max = 0;
 };
 
@@ -33,80 +37,91 @@ class CatalogWriter {
  public:
   virtual ~CatalogWriter() = default;
 
-  /// Exclusive metadata lock: waits for transactions that use the table (or view) on this instance;
-  /// 1205 after lock_wait_timeout. Taken before the definition is read for a change. With an empty
-  /// `table` it is the schema that is locked.
+  /// Takes the exclusive metadata lock on a table or view, waiting for the transactions that use it
+  /// on this instance. Call this before reading a definition in order to change it. If `table` is
+  /// empty, locks the schema.
   virtual void LockTable(std::string_view schema, std::string_view table) = 0;
-  /// Keeps others from changing the table's definition, not its rows; 1205 as above.
+  /// Takes a metadata lock that prevents other transactions from changing the table's definition.
+  /// They can still change its rows.
   virtual void KeepTable(std::string_view schema, std::string_view table) = 0;
-  /// As LockTable(), for a routine.
+  /// Takes the exclusive metadata lock on a routine.
   virtual void LockRoutine(std::string_view schema, catalog::RoutineType type,
                            std::string_view name) = 0;
 
+  /// Creates a schema and assigns its id. Throws ER_DB_CREATE_EXISTS (1007) if it exists.
   virtual catalog::SchemaPtr CreateSchema(catalog::SchemaDef schema) = 0;
   virtual void AlterSchema(const catalog::SchemaDef& schema) = 0;
-  /// The schema's tables and views were dropped before.
+  /// Drops a schema. The caller must have dropped its tables and views.
   virtual void DropSchema(const catalog::SchemaDef& schema) = 0;
 
-  /// Assigns the table id, index ids (where 0), storage ids (where 0) and the version.
+  /// Creates a table. Assigns its id and version, and the index ids and column storage ids that are
+  /// 0. Throws ER_TABLE_EXISTS_ERROR (1050) if the name is in use.
   virtual catalog::TablePtr CreateTable(catalog::TableDef table) = 0;
-  /// Replaces the definition, keeping the table id: new columns and indexes (id 0) get ids, indexes
-  /// that are gone lose their entries, schema and name may differ (rename). No stored row changes.
+  /// Replaces a table's definition, keeping its id, without rewriting any row. New columns and
+  /// indexes (those with id 0) get ids. The entries of removed indexes and the rows of removed
+  /// partitions are dropped. A different schema or name renames the table.
   virtual catalog::TablePtr ReplaceTable(const catalog::TableDef& old_table,
                                          catalog::TableDef new_table) = 0;
-  /// Gives the new stores of a partitioned table (id 0) their ids ahead of ReplaceTable(), so that
-  /// rows can be written to them first.
+  /// Assigns ids to the new stores (those with id 0) of a partitioned table before ReplaceTable(),
+  /// so that rows can be written to them first.
   virtual catalog::TablePtr PrepareStores(catalog::TableDef table) = 0;
-  /// Fills indexes of `table` (ordinals) from its stored rows; 1062 where a unique one has
-  /// duplicates. The table is this transaction's alone before and, unless it throws, afterwards.
+  /// Builds the indexes with the given ordinals from the rows of `table`. Throws ER_DUP_ENTRY
+  /// (1062) if a unique index would have duplicates. The transaction holds the table's metadata
+  /// lock exclusively before the call and, unless it throws, after it.
   virtual void BuildIndexes(const catalog::TablePtr& table, std::span<const uint32_t> indexes,
                             const BuildOptions& options) = 0;
-  /// Fills `to`, which this transaction has created, with the converted rows of `from`; how many
-  /// they are. Neither is temporary or a MERGE table; foreign keys are not checked. `from` is this
-  /// transaction's alone before and, unless it throws, afterwards. Where others may change rows
-  /// meanwhile, the conversion must give the same for the same row each time.
+  /// Copies the converted rows of `from` into `to`, which this transaction has created, and returns
+  /// the number of rows. Neither table may be a temporary or MERGE table. Foreign keys are not
+  /// checked. The transaction holds the metadata lock on `from` exclusively before the call and,
+  /// unless it throws, after it. If `options` allows concurrent changes, `conversion` must be
+  /// deterministic.
   virtual uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
                            RowConversion& conversion, const BuildOptions& options) = 0;
-  /// Around a long copy of a locked table's rows: between the two calls its metadata lock is one of
-  /// `mode`. The second waits as LockTable() does; who is in a deadlock with it loses.
+  /// Reduces the exclusive metadata lock on a table to `mode` for the duration of a long copy.
   virtual void LetOthersIn(const catalog::TableDef& table, LockMode mode) = 0;
+  /// Makes the lock exclusive again after DowngradeMetadataLock(), waiting as LockTable() does. If
+  /// this causes a deadlock, the other transaction is the victim.
   virtual void ShutOthersOut(const catalog::TableDef& table) = 0;
-  /// Definition and rows; AUTO_INCREMENT state too.
+  /// Drops a table's definition, rows, statistics and AUTO_INCREMENT counter.
   virtual void DropTable(const catalog::TableDef& table) = 0;
-  /// AUTO_INCREMENT continues at `next` (never below what rows hold). Nothing without such a
-  /// column.
+  /// Sets the next AUTO_INCREMENT value to `next`, or to the largest value in the table plus one if
+  /// that is higher. Does nothing if the table has no AUTO_INCREMENT column.
   virtual void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) = 0;
-  /// The value the next row would get; 0 when the table has no such column.
+  /// Returns the next AUTO_INCREMENT value without taking it, or 0 if the table has no such column.
   virtual uint64_t PeekAutoIncrement(const catalog::TableDef& table) = 0;
 
-  /// Also replaces one of that name.
+  /// Creates a view, or replaces the one of the same name.
   virtual void PutView(catalog::ViewDef view) = 0;
   virtual void DropView(const catalog::ViewDef& view) = 0;
 
-  /// Also replaces one of that name.
+  /// Creates an event, or replaces the one of the same name.
   virtual void PutEvent(catalog::EventDef event) = 0;
   virtual void DropEvent(const catalog::EventDef& event) = 0;
-  /// It ran at this time. No definition changes.
+  /// Records that the event ran at `ran_us` (microseconds since 1970). This does not count as a
+  /// catalog change, so cached definitions stay valid.
   virtual void NoteEventRun(const catalog::EventDef& event, int64_t ran_us) = 0;
+  /// Creates a routine, or replaces the one of the same name and type.
   virtual void PutRoutine(catalog::RoutineDef routine) = 0;
   virtual void DropRoutine(const catalog::RoutineDef& routine) = 0;
 
-  /// Keeps others from defining, changing or dropping reference systems, and tablespaces; 1205 as
-  /// above. Whoever makes a table that names one holds it as well.
+  /// Prevents other transactions from creating, changing or dropping spatial reference systems. A
+  /// statement that creates a table which refers to one also takes this lock.
   virtual void LockReferenceSystems() = 0;
+  /// Prevents other transactions from creating, changing or dropping tablespaces. A statement that
+  /// creates a table which refers to one also takes this lock.
   virtual void LockTablespaces() = 0;
-  /// Both also replace.
+  /// Creates a spatial reference system, or replaces the one with the same SRID.
   virtual void PutReferenceSystem(const geometry::ReferenceSystem& system) = 0;
   virtual void DropReferenceSystem(uint32_t srid) = 0;
-  /// Assigns the id where it is 0.
+  /// Creates a tablespace, or replaces the one of the same name. Assigns its id if that is 0.
   virtual void PutTablespace(catalog::TablespaceDef tablespace) = 0;
   virtual void DropTablespace(std::string_view name) = 0;
-  /// Replaces what is known of how the column's values spread (catalog::EncodeHistogram); empty:
-  /// nothing is.
+  /// Stores a column's histogram, as encoded by catalog::EncodeHistogram(). An empty `histogram`
+  /// removes it.
   virtual void PutHistogram(const catalog::TableDef& table, const catalog::ColumnDef& column,
                             std::string_view histogram) = 0;
 
-  /// Adds the account, or replaces the one of that user and host.
+  /// Creates an account, or replaces the one with the same user and host.
   virtual void PutAccount(const catalog::Account& account) = 0;
   virtual void DropAccount(const catalog::Account& account) = 0;
 };

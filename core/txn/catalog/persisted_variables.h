@@ -1,7 +1,7 @@
-// What SET PERSIST keeps: system variables as rows of the catalog, so that every instance of the
-// cluster finds them, wherever it starts.
+// Stores the system variables set by SET PERSIST as catalog rows, so that every instance of the
+// cluster sees them, on whichever host it starts.
 //
-// Each change is a transaction of its own, whatever the session has open.
+// Each change runs in its own transaction, independently of the session's transaction.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,22 @@ class TransactionManager;
 
 struct PersistedVariable {
   std::string name;
-  std::string value;  // as SHOW VARIABLES prints it
-  std::string user, host;
-  int64_t set_us = 0;  // wall clock
+  std::string value;       // The value as SHOW VARIABLES prints it.
+  std::string user, host;  // The account that set the variable.
+  int64_t set_us = 0;      // The time of the change, in microseconds since 1970.
 
   bool operator==(const PersistedVariable&) const = default;
 };
 
-/// By name; everything committed that this instance knows of. Throws SqlError for a row that does
-/// not decode and where the volume cannot be read.
+/// Returns the persisted variables, sorted by name, including every committed change that this
+/// instance knows of. Throws SqlError if the volume cannot be read or a row cannot be decoded.
 std::vector<PersistedVariable> ReadPersistedVariables(TransactionManager& manager);
-/// Durable when they return. Throw 1290 on readers, 1836 without a write quorum.
+/// Stores a variable. The change is durable when the call returns. Throws
+/// ER_OPTION_PREVENTS_STATEMENT (1290) on a reader instance, the error of CommitRefusedError() if
+/// the commit is refused, and ER_ERROR_DURING_COMMIT (1180) if its outcome is unknown.
 void WritePersistedVariable(TransactionManager& manager, const PersistedVariable& variable);
+/// Removes the variables in one transaction. Durability and errors are as for
+/// WritePersistedVariable().
 void RemovePersistedVariables(TransactionManager& manager,
                               const std::vector<PersistedVariable>& variables);
 

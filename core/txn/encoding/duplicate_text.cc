@@ -13,7 +13,7 @@
 namespace sixfold::txn {
 namespace {
 
-// Bytes as messages show them: what is not printable as \xNN.
+// Appends `bytes`, writing non-printable bytes as \xNN.
 void AppendBytes(std::string_view bytes, std::string* out) {
   for (const char byte : bytes) {
     const auto c = static_cast<unsigned char>(byte);
@@ -51,7 +51,7 @@ void AppendDuplicateValue(const types::Value& value, const types::DataType& type
     out->append(text);
     return;
   }
-  // BINARY fills up with zeros: they say nothing.
+  // Omit the zero bytes with which BINARY values are padded.
   if (type.id == types::TypeId::kBinary) text = text.substr(0, text.find_last_not_of('\0') + 1);
   AppendBytes(text, out);
 }

@@ -1,4 +1,4 @@
-// The key values of a row as error 1062 shows them: "a-1".
+// Formats the key values of a row for the message of ER_DUP_ENTRY (1062).
 #pragma once
 
 #include <span>
@@ -13,7 +13,8 @@ class TimeZone;
 
 namespace sixfold::txn {
 
-/// `zone`: in which TIMESTAMPs are shown; null: UTC.
+/// Returns the values that `row` has in `index`, joined by dashes, such as "a-1". TIMESTAMP values
+/// are shown in `zone`, or in UTC if it is null.
 std::string DuplicateText(const catalog::TableDef& table, const catalog::IndexDef& index,
                           std::span<const types::Value> row, const types::TimeZone* zone = nullptr);
 

@@ -1,6 +1,9 @@
-// Values out of row: chunks of kBlobChunkBytes under index id 0 of their table. Chunks are rows
-// like any other, with versions of their own: a value that changes keeps its id, and only the
-// chunks that differ are written. So they must be read as the row that names them was.
+// Reads out-of-row values. Such a value is stored as chunks of kBlobChunkBytes under index id 0 of
+// its table.
+//
+// Chunks are ordinary rows with their own versions. A value keeps its id when it changes, and only
+// the chunks that differ are rewritten. The chunks must therefore be read with the same view and
+// statement limit as the row that refers to them.
 #pragma once
 
 #include <string_view>
@@ -12,7 +15,8 @@
 
 namespace sixfold::txn {
 
-/// The whole value, in the arena. Changes of statements before `statement_limit` are seen.
+/// Returns the complete value, allocated in `arena`. Sees the changes of statements numbered below
+/// `statement_limit`. Throws ER_NOT_KEYFILE (1034) if a chunk is missing or has an invalid size.
 types::Value ReadExternal(storage::ReadView& view, const WriteSet& changes,
                           uint32_t statement_limit, TableId table, const types::DataType& type,
                           const ExternalCell& cell, Arena* arena);

@@ -43,7 +43,7 @@ void AppendUnsigned(std::string* out, uint64_t v) {
 }
 
 void AppendSigned(std::string* out, int64_t v) {
-  // The fewest bytes whose sign extension gives the value back.
+  // Use the fewest bytes whose sign extension restores the value.
   const uint64_t folded = static_cast<uint64_t>(v < 0 ? ~v : v);
   const int bytes = v == 0 ? 0 : (folded == 0 ? 1 : (65 - __builtin_clzll(folded) + 7) / 8);
   out->append(reinterpret_cast<const char*>(&v), bytes);
@@ -257,7 +257,7 @@ void EncodeRow(std::string* out, const catalog::TableDef& table, std::span<const
     }
   };
 
-  // Columns mostly stand in storage order; only after ALTER … FIRST/AFTER they do not.
+  // Columns are in storage order unless ALTER TABLE has moved one with FIRST or AFTER.
   uint32_t cell = 0;
   bool ordered = true;
   for (size_t i = 0; i < row.size() && ordered; ++i) {

@@ -1,20 +1,27 @@
-// Rows as stored values (docs/formats/rows.md). Cells are found by the column's storage id, so a
-// row written before ADD COLUMN or after DROP COLUMN reads without being rewritten, and one column
-// is decoded without touching the others.
+// Encodes and decodes stored rows (see docs/internals/formats/rows.md). A cell is located by its
+// column's storage id. A row therefore stays readable after ADD COLUMN or DROP COLUMN without being
+// rewritten, and one column can be decoded without touching the others.
 //
-//   u8      low 4 bits: format version (1, 2); kWideOffsets: offsets are u32; kHasExternal
-//   varint  n: cells; cell i belongs to storage id i + 1
-//   bits    n null flags (1: NULL or dropped), whole bytes
-//   bits    n external flags, whole bytes, only with kHasExternal
-//   u16/u32 n end offsets into the cells' bytes
-//   bytes   the cells
+//   u8       format version (1 or 2) in the low 4 bits; flags kWideOffsets and kHasExternal
+//   varint   n, the number of cells; cell i belongs to storage id i + 1
+//   bits     n null flags (1 means NULL or dropped), padded to whole bytes
+//   bits     n external flags, padded to whole bytes; present only with kHasExternal
+//   u16/u32  n end offsets into the cell data; u32 with kWideOffsets
+//   bytes    the cell data
 //
-// A cell: integers and temporals as the fewest little-endian bytes that keep the value (0: none),
-// FLOAT 4 bytes, DOUBLE 8, DECIMAL as types::Decimal encodes it, ENUM its index and SET its bits
-// as unsigned integers, JSON in binary form (in version 1 as text), everything else its bytes. An
-// external cell is {varint blob id, varint length}: its bytes stand in chunks under index id 0.
+// A cell is encoded according to its column's type:
 //
-// Bytes from disk are input: a row that does not parse raises SqlError 1034 (ER_NOT_KEYFILE).
+//   integer, temporal   the fewest little-endian bytes that hold the value; none for 0
+//   FLOAT, DOUBLE       4 and 8 bytes
+//   DECIMAL             as encoded by types::Decimal
+//   ENUM, SET           the member index or the bit mask, as an unsigned integer
+//   JSON                the binary form; in version 1, the text
+//   other types         the bytes of the value
+//
+// An external cell holds a varint blob id and a varint length. Its value is stored out of row, in
+// chunks under index id 0.
+//
+// Stored bytes are untrusted input. A row that cannot be parsed raises ER_NOT_KEYFILE (1034).
 #pragma once
 
 #include <cstdint>
@@ -36,28 +43,32 @@ struct DataType;
 namespace sixfold::txn {
 
 inline constexpr uint8_t kRowFormatVersion = 1;
-/// Of rows with a JSON value, so that a release that would take it for text refuses them.
+/// The version of rows that contain a JSON value. A release that would misread binary JSON as text
+/// rejects these rows.
 inline constexpr uint8_t kRowFormatWithBinaryJson = 2;
-/// Longer cells of BLOB-like types live out of row.
+/// The maximum size of a string or JSON value inside a row. Longer values are stored out of row.
 inline constexpr size_t kMaxInlineBytes = 16 * 1024;
 inline constexpr size_t kBlobChunkBytes = 64 * 1024;
 
+/// Refers to a value that is stored out of row.
 struct ExternalCell {
   uint64_t blob = 0;
   uint64_t length = 0;
 };
 
-/// A stored row, parsed as far as its header. Views into the stored bytes.
+/// Parses the header of a stored row and locates its cells. It points into the stored bytes, which
+/// must outlive it.
 class RowDecoder {
  public:
   explicit RowDecoder(std::string_view stored);
 
   struct Cell {
-    bool present = false;  // false: the row is older than the column
+    bool present = false;  // False if the row was written before the column was added.
     bool null = false;
     bool external = false;
     std::string_view bytes;
   };
+  /// Returns the cell of the column with this storage id.
   Cell Find(uint32_t storage_id) const;
   bool has_external() const { return external_ != nullptr; }
 
@@ -72,18 +83,22 @@ class RowDecoder {
 
 ExternalCell ParseExternalCell(std::string_view cell);
 
-/// Value of an inline cell. Strings point into `cell`; decimals and SET labels into the arena.
+/// Decodes an inline cell. Strings point into `cell`. Decimals, SET values and JSON converted from
+/// text are allocated in `arena`.
 types::Value DecodeCell(std::string_view cell, const types::DataType& type, Arena* arena);
-/// What rows older than the column hold.
+/// Returns the column's value for rows that were written before the column was added.
 types::Value DecodeInstantDefault(const catalog::ColumnDef& column, Arena* arena);
 
+/// Appends the inline encoding of `value`.
 void AppendCell(std::string* out, const types::Value& value, const types::DataType& type);
 
-/// External columns are given by `external[i].length != 0` (empty span: none).
+/// Appends the encoding of a full row. Column i is stored as an external cell if
+/// `external[i].length` is not 0. `external` may be empty if there are no such columns.
 void EncodeRow(std::string* out, const catalog::TableDef& table, std::span<const types::Value> row,
                std::span<const ExternalCell> external);
-/// True when some value must go out of row.
+/// Returns true if any value of `row` must be stored out of row.
 bool NeedsExternal(const catalog::TableDef& table, std::span<const types::Value> row);
+/// Returns true if `value` must be stored out of row.
 bool IsExternalValue(const types::DataType& type, const types::Value& value);
 
 }  // namespace sixfold::txn

@@ -1,4 +1,4 @@
-// Small things readers and writers do with the values of rows.
+// Compares and decodes column values for table readers and writers.
 #pragma once
 
 #include <bit>
@@ -14,7 +14,8 @@
 
 namespace sixfold::txn {
 
-/// The same kind and the same bytes: stricter than SQL's equality.
+/// Returns true if both values have the same kind and representation. This is stricter than SQL
+/// equality.
 inline bool IdenticalValues(const types::Value& a, const types::Value& b) {
   if (a.kind() != b.kind()) return false;
   switch (a.kind()) {
@@ -35,7 +36,7 @@ inline bool IdenticalValues(const types::Value& a, const types::Value& b) {
   }
 }
 
-/// Values of such columns may be too long for the row.
+/// Returns true if a value of this type can be long enough to be stored out of row.
 inline bool CanBeExternal(const types::DataType& type) {
   switch (type.id) {
     case types::TypeId::kText:
@@ -52,6 +53,8 @@ inline bool CanBeExternal(const types::DataType& type) {
   }
 }
 
+/// Decodes one column of a stored row. An out-of-row value is read from `view`, with all of
+/// `changes` applied on top.
 inline types::Value DecodeColumn(storage::ReadView& view, const WriteSet& changes,
                                  const catalog::TableDef& table, const catalog::ColumnDef& column,
                                  const RowDecoder& row, Arena* arena) {

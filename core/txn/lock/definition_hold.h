@@ -1,8 +1,9 @@
-// DefinitionHold: keeps the definition of a table or routine as it is, beyond statements and
-// transactions. HANDLER has one for each table it opened, CALL one for its procedure.
+// DefinitionHold is a metadata lock that keeps the definition of a table or routine unchanged
+// across statements and transactions. HANDLER holds one for each open table, and CALL holds one for
+// its procedure.
 //
-// It is the metadata lock with an owner of its own. Who has it gives it up before doing what needs
-// the definition for itself: sessions wait for each other, never for themselves.
+// The lock has its own LockOwner. A session must release it before it locks the same object
+// exclusively, or the session would wait for itself.
 #pragma once
 
 #include <string_view>
@@ -15,17 +16,17 @@ class TransactionManager;
 
 class DefinitionHold {
  public:
-  /// Waits for who changes the definition. `transaction`: what the session holds besides, so that a
-  /// deadlock is found. Throws 1205, 1213, 1317.
+  /// Acquires the lock, waiting for any DDL on the object. `transaction` owns the session's other
+  /// locks, and is needed to detect deadlocks. Throws the errors of RequireHeld().
   DefinitionHold(TransactionManager& manager, LockOwner* transaction, std::string_view lock_key,
                  LockMode mode, const LockPatience& patience);
   ~DefinitionHold();
   DefinitionHold(const DefinitionHold&) = delete;
   DefinitionHold& operator=(const DefinitionHold&) = delete;
 
-  /// The definition may be another one than before.
+  /// Returns true if the constructor had to wait, in which case the definition may have changed.
   bool waited() const { return waited_; }
-  /// Somebody waits for it to go.
+  /// Returns true if another lock request is waiting for this lock.
   bool IsAwaited() const { return locks_.IsAwaited(owner_); }
 
  private:

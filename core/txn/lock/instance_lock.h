@@ -1,9 +1,13 @@
-// InstanceLock: a lock on something of the instance as a whole, with an owner of its own.
+// InstanceLock holds instance-wide metadata locks under its own LockOwner, until it is destroyed.
 //
-//   definitions   LOCK INSTANCE FOR BACKUP takes them shared; every change of definitions or
-//                 accounts takes them as an intention, so that neither waits for its own kind
-//   commits       FLUSH TABLES WITH READ LOCK takes them shared (table_locks.h), every commit as an
-//                 intention: that of a transaction by itself, those of prepared ones by this
+// - The definitions lock. LOCK INSTANCE FOR BACKUP takes it in shared mode, and every change to
+//   definitions or accounts takes it in intention mode. Backups and DDL therefore exclude each
+//   other, but neither excludes others of its own kind.
+// - The commit lock. FLUSH TABLES WITH READ LOCK takes it in shared mode (see table_locks.h), and
+//   every commit takes it in intention mode. An ordinary transaction takes it itself; the commit of
+//   a prepared XA branch uses this class.
+//
+// The Lock functions throw the errors of RequireHeld() if the wait fails.
 #pragma once
 
 #include "core/txn/lock/lock_table.h"
@@ -20,9 +24,11 @@ class InstanceLock {
   InstanceLock(const InstanceLock&) = delete;
   InstanceLock& operator=(const InstanceLock&) = delete;
 
-  /// Throws 1205, 1213, 1317.
+  /// Takes the definitions lock in shared mode, which blocks DDL.
   void ForBackup(const LockPatience& patience);
+  /// Takes the definitions lock in intention mode, before DDL.
   void ForChange(const LockPatience& patience);
+  /// Takes the commit lock in intention mode, before a commit.
   void ForCommit(const LockPatience& patience);
 
  private:

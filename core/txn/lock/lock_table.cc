@@ -16,7 +16,7 @@
 namespace sixfold::txn {
 namespace {
 
-/// How often a waiter looks whether it was killed.
+/// The interval at which a waiter checks whether it was killed.
 constexpr uint64_t kKillPollMs = 20;
 
 bool Conflict(LockMode a, LockMode b) {
@@ -31,13 +31,13 @@ bool Covers(LockMode held, LockMode wanted) {
          (wanted == LockMode::kIntendShared && held != LockMode::kNone);
 }
 
-/// Metadata locks, not rows'.
+/// Returns true if `prefix` is under table id 0, which holds metadata locks.
 bool IsOfDefinitions(std::string_view prefix) {
   uint64_t table = 1;
   return TakeOrderedVarint(&prefix, &table) && table == 0;
 }
 
-/// The weakest mode that covers both.
+/// Returns the weakest mode that covers both `a` and `b`.
 LockMode Join(LockMode a, LockMode b) {
   if (Covers(a, b)) return a;
   return Covers(b, a) ? b : LockMode::kExclusive;
@@ -69,10 +69,10 @@ struct LockTable::RecordLock {
   RecordLock* next_in_queue;
   RecordLock* next_of_owner;
   RecordLock* prev_of_owner;
-  LockMode weaker = LockMode::kNone;  // what it was before it became `mode`
+  LockMode weaker = LockMode::kNone;  // The mode before the last upgrade.
 };
 
-/// (low, high) or, when closed, (low, high]. mode kNone: gap only.
+/// Locks the interval (low, high), or (low, high] if it is closed. Mode kNone locks only the gap.
 struct LockTable::RangeLock {
   LockOwner* owner;
   IndexLocks* index;
@@ -220,13 +220,13 @@ LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
   if (request.state == Request::State::kGranted) return LockOutcome::kWaited;
   if (request.state == Request::State::kVictim) outcome = LockOutcome::kDeadlock;
   request.index->waiters.remove(&request);
-  // Those who queued behind this request may go on.
+  // Requests that were queued behind this one may now be grantable.
   GrantWaiters(*request.index);
   return outcome;
 }
 
 bool LockTable::HeldAlready(const Request& request) const {
-  if (request.kind == Request::Kind::kInsert) return false;  // its gap must be looked at
+  if (request.kind == Request::Kind::kInsert) return false;  // An insert must always check its gap.
   for (const RangeLock* range : request.owner->ranges_) {
     if (range->index != request.index) continue;
     if (!request.IsRange()) {
@@ -253,12 +253,13 @@ bool LockTable::HeldAlready(const Request& request) const {
   return false;
 }
 
-/// Calls visit(owner) for whoever stands in the request's way until it returns true.
+/// Calls visit(owner) for each owner that blocks `request`, until a call returns true. Returns true
+/// if one did.
 template <typename Visit>
 bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
   const IndexLocks& index = *request.index;
-  bool holds_record = false;        // in a mode that covers the request's
-  LockMode held = LockMode::kNone;  // of the record
+  bool holds_record = false;        // The owner's own locks cover the request.
+  LockMode held = LockMode::kNone;  // The owner's own mode on the record.
   const auto note_own = [&](LockMode mode) {
     holds_record |= Covers(mode, request.mode);
     held = held == LockMode::kNone ? mode : Join(held, mode);
@@ -358,13 +359,13 @@ void LockTable::AddRange(LockOwner& owner, IndexLocks& index, std::string_view l
                          std::string_view high, bool closed, LockMode mode) {
   for (RangeLock* range : owner.ranges_) {
     if (range->index != &index || range->mode != mode) continue;
-    // Going up: the new interval starts where this one ends with its record.
+    // In a forward scan, the new interval starts at the record that ends this one.
     if (range->closed && !low.empty() && range->high == low) {
       range->high = high;
       range->closed = closed;
       return;
     }
-    // Going down: the new one ends with the record this one starts after.
+    // In a backward scan, the new interval ends at the record after which this one starts.
     if (closed && !range->low.empty() && range->low == high) {
       range->low = low;
       return;
@@ -595,7 +596,8 @@ ShownLock LockTable::Show(const Request& request) const {
   return shown;
 }
 
-/// Of the index a range is in; a range without ends does not tell it.
+/// Returns the key prefix of `index`. `key` is one end of a range in it, or empty if the range is
+/// unbounded, in which case the prefix has to be searched for.
 std::string LockTable::PrefixOf(const IndexLocks& index, std::string_view key) const {
   if (!key.empty()) return std::string(IndexPrefixOf(key));
   for (const auto& [prefix, locks] : indexes_) {

@@ -1,37 +1,44 @@
-// LockTable: the locks of all running transactions of this writer, ordered by key bytes.
+// LockTable holds the locks of all running transactions on the writer, ordered by key.
 //
-// Kinds (InnoDB's):
-//   record            one key, shared or exclusive; the key need not have a row
-//   gap               an open interval between two keys; conflicts with nothing but inserts into it
-//   next-key          an interval with its records, closed at the key scanned
-//   insert intention  asked for together with the new key's exclusive record lock; held as that
+// It provides the same kinds of locks as InnoDB:
 //
-// An interval is kept as bytes, not tied to rows, so rows that come and go inside it need no
-// inheriting of locks. Intervals of one owner that touch and have the same mode become one, so a
-// scan of any length holds one interval.
+//   record             one key, shared or exclusive; the key does not need to have a row
+//   gap                an open interval between two keys; blocks only inserts into it
+//   next-key           an interval and its records, closed at the scanned key
+//   insert intention   requested together with the exclusive record lock on the new key, and
+//                      then held as that record lock
 //
-// A next-key request waits for the record locks other owners hold inside its interval: those are
-// rows inserted or deleted and not yet committed. Requests for one record are granted in the order
-// they came, except that an owner passes those who wait for what it has of the record itself: one
-// that has it shared and wants it exclusive goes first, as in InnoDB. Of metadata locks only
-// who has one and wants it exclusive passes, and passes all, as in MySQL.
-// Whenever a request starts to wait the graph of who waits for whom is searched; of a cycle the
-// owner with the least weight loses.
+// Intervals are stored as key bytes and are not attached to rows, so locks do not have to be
+// inherited when rows are inserted or deleted. Adjacent intervals with the same owner and mode are
+// merged, so a scan of any length holds one interval.
 //
-// Metadata locks are record locks under table id 0. A table's has intention modes, too: who changes
-// rows or locks them intends so there, LOCK TABLES and DDL take the table as a whole.
+// A next-key request waits for the record locks that other owners hold inside its interval, because
+// they may stand for uncommitted inserts and deletes.
 //
-//                    holds  IS  IX  S   X
-//   asks IS                 +   +   +   -
-//   asks IX                 +   +   -   -
-//   asks S                  +   -   +   -
-//   asks X                  -   -   -   -
+// Requests for one record are granted in arrival order, with two exceptions. For a row lock, a
+// request overtakes the waiters that its owner's existing lock on the record blocks; an upgrade
+// from shared to exclusive therefore goes first, as in InnoDB. For a metadata lock, only an upgrade
+// to exclusive overtakes, and it overtakes all waiters, as in MySQL.
 //
-// A session's table locks have an owner of their own, which never waits while a transaction of the
-// session does; who waits for that owner waits for the transaction before it.
+// Whenever a request starts to wait, the wait-for graph is searched for cycles. The owner with the
+// lowest weight in a cycle becomes the deadlock victim.
 //
-// Threads: all members thread-safe; one mutex guards everything (its sections take well under a
-// microsecond). An owner asks for one lock at a time.
+// Metadata locks are record locks under table id 0. A table's metadata lock also has intention
+// modes: a transaction takes one before it locks or changes rows, whereas LOCK TABLES and DDL lock
+// the whole table. The modes marked + are compatible:
+//
+//                  held:  IS  IX  S   X
+//   requested IS          +   +   +   -
+//   requested IX          +   +   -   -
+//   requested S           +   -   +   -
+//   requested X           -   -   -   -
+//
+// A session's LOCK TABLES locks have their own owner, which never waits at the same time as the
+// session's transaction. For deadlock detection, waiting for that owner counts as waiting for the
+// transaction.
+//
+// Threads: all members are thread-safe. One mutex guards everything, and is typically held for well
+// under a microsecond. An owner requests one lock at a time.
 #pragma once
 
 #include <atomic>
@@ -55,66 +62,71 @@ class Clock;
 
 namespace sixfold::txn {
 
+/// The result of a lock request.
 enum class LockOutcome : uint8_t {
-  kGranted,      // at once
-  kAlreadyHeld,  // by this owner, in this mode or a stronger one
-  kWaited,       // granted after a wait: what was read before is stale
+  kGranted,      // Granted without waiting.
+  kAlreadyHeld,  // The owner already holds the lock in this mode or a stronger one.
+  kWaited,       // Granted after a wait, so data read before the request may be stale.
   kTimeout,
   kDeadlock,
-  kUnavailable,  // LockWait::kNoWait or kSkipLocked
+  kUnavailable,  // The lock conflicts, and the request used LockWait::kNoWait or kSkipLocked.
   kKilled,
 };
 
+/// Returns true if `outcome` means that the owner now holds the lock.
 inline bool Holds(LockOutcome outcome) { return outcome <= LockOutcome::kWaited; }
-/// Throws what it means that a lock was waited for in vain: 1205, 1213, 1317.
+/// Returns if the lock is held. Otherwise throws ER_LOCK_WAIT_TIMEOUT (1205), ER_LOCK_DEADLOCK
+/// (1213) or ER_QUERY_INTERRUPTED (1317).
 void RequireHeld(LockOutcome outcome);
 
-/// Who asks for a lock may let go of something before it waits.
+/// Lets the requester of a lock release resources before it starts to wait.
 class LockWaiter {
  public:
   virtual ~LockWaiter() = default;
   virtual void BeforeWait() = 0;
 };
 
-/// How long a request may wait.
+/// Controls whether and how long a lock request waits. All pointers may be null.
 struct LockPatience {
   LockWait wait = LockWait::kWait;
   uint64_t timeout_ms = 50'000;
-  const std::atomic<int>* killed = nullptr;
-  std::atomic<WaitFor>* waiting = nullptr;  // holds `what` meanwhile
+  const std::atomic<int>* killed = nullptr;  // Ends the wait when it becomes nonzero.
+  std::atomic<WaitFor>* waiting = nullptr;   // Set to `what` during the wait.
   LockWaiter* waiter = nullptr;
-  uint64_t* waited_us = nullptr;  // grows by the time it took
+  uint64_t* waited_us = nullptr;  // Incremented by the duration of the wait.
   WaitFor what = WaitFor::kTableMetadata;
 };
 
 class LockOwner;
 
-/// A lock as it can be kept beyond this process.
+/// Describes a lock independently of the lock table, so that it can be displayed or persisted.
 struct HeldLock {
-  bool range = false;  // (low, high), with `closed` (low, high]; else the record `low`
-  bool closed = false;
+  bool range = false;   // True for the interval (low, high), false for the record `low`.
+  bool closed = false;  // True if the interval includes `high`.
   LockMode mode = LockMode::kNone;
-  std::string index;  // its prefix
+  std::string index;  // The key prefix of the index.
   std::string low, high;
 };
 
-/// A lock for who wants to see them all: held, or waited for.
+/// Describes a granted or waiting lock, for monitoring.
 struct ShownLock {
   HeldLock lock;
   TxnId owner;
   ConnectionId connection;
   bool waiting = false;
-  bool inserts = false;             // waits to insert the record `lock.low`
-  std::vector<TxnId> blocked_by{};  // while it waits; each once
+  bool inserts = false;             // True if the request waits to insert the record `lock.low`.
+  std::vector<TxnId> blocked_by{};  // The distinct owners that a waiting request waits for.
 };
 
-/// Transactions that wait for each other in a circle: each for the next one, the last for the
+/// Describes a cycle of transactions. Each member waits for the next, and the last waits for the
 /// first.
 struct Deadlock {
   struct Member {
     ShownLock wanted;
-    HeldLock held;  // what the one before waits for; index "": the place ahead of it in a queue
-    uint64_t locks = 0;  // on rows and gaps, all in all
+    /// The lock that the previous member waits for. Its `index` is empty if this member is only
+    /// ahead of the previous one in the wait queue.
+    HeldLock held;
+    uint64_t locks = 0;  // The total number of locks that the member holds.
     bool is_victim = false;
   };
   std::vector<Member> members;
@@ -127,48 +139,56 @@ class LockTable {
   LockTable(const LockTable&) = delete;
   LockTable& operator=(const LockTable&) = delete;
 
+  /// Locks one key, whether or not a row has it. `mode` must not be kNone.
   LockOutcome LockRecord(LockOwner& owner, std::string_view key, LockMode mode,
                          const LockPatience& patience);
-  /// Exclusive record lock for a key about to be inserted, and the intention for its gap;
-  /// kAlreadyHeld where only the gap was to be looked at.
+  /// Locks a key that is about to be inserted in exclusive mode, after waiting for the gap locks
+  /// that cover it. Returns kAlreadyHeld if the owner already had the record lock and did not wait.
   LockOutcome LockInsert(LockOwner& owner, std::string_view key, const LockPatience& patience);
-  /// (low, high]; an empty low is the index's start. The key `high` is locked as a record, too.
-  /// `index_prefix` names the index.
+  /// Locks the interval (low, high], including the record `high`, in the index with the key prefix
+  /// `index_prefix`. An empty `low` means the start of the index.
   LockOutcome LockNextKey(LockOwner& owner, std::string_view index_prefix, std::string_view low,
                           std::string_view high, LockMode mode, const LockPatience& patience);
-  /// (low, high), an empty high being the index's end: waits for others' uncommitted rows inside,
-  /// then keeps inserts out. With mode kNone it never waits.
+  /// Locks the interval (low, high) against inserts, after waiting for conflicting record locks
+  /// inside it. An empty `high` means the end of the index. With mode kNone, it never waits.
   LockOutcome LockGap(LockOwner& owner, std::string_view index_prefix, std::string_view low,
                       std::string_view high, LockMode mode, const LockPatience& patience);
 
-  /// What is held exclusively of the record is held in `mode` from here on.
+  /// Reduces the owner's lock on the record to `mode`. Does nothing if it has no record lock on
+  /// `key`.
   void WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode);
+  /// Releases the owner's record lock on `key`, if there is one.
   void UnlockRecord(LockOwner& owner, std::string_view key);
-  /// Undoes the last grant of the record (a row that did not match, under READ COMMITTED): what
-  /// was held shared before stays so.
+  /// Undoes the last grant on the record, for a row that did not match under READ COMMITTED. A
+  /// shared lock that the owner held before that grant remains.
   void TakeBackRecord(LockOwner& owner, std::string_view key);
+  /// Releases all locks of `owner`, which must not be waiting.
   void ReleaseAll(LockOwner& owner);
 
-  /// Somebody waits for one of the owner's record locks.
+  /// Returns true if another request is waiting for one of the owner's record locks.
   bool IsAwaited(const LockOwner& owner) const;
 
+  /// Returns the locks that `owner` holds.
   std::vector<HeldLock> HeldBy(const LockOwner& owner) const;
-  /// As of one moment.
+  /// Returns a consistent snapshot of all granted and waiting locks.
   std::vector<ShownLock> All() const;
-  /// Takes a lock again that was never given up: asks nobody, never waits.
+  /// Reinstates a lock of a prepared transaction during recovery. It does not check for conflicts
+  /// and never waits.
   void Restore(LockOwner& owner, const HeldLock& held);
 
-  /// Hears of every deadlock, on the thread of whoever closed the circle, while most of its members
-  /// still wait. Set before the first lock.
+  /// Sets a function to call for every deadlock. It runs on the thread whose request completed the
+  /// cycle, while most members are still waiting. Call this before the first lock request.
   void OnDeadlock(std::function<void(const Deadlock&)> observer) {
     deadlock_observer_ = std::move(observer);
   }
 
-  /// For tests and status.
+  /// The remaining functions are for tests and status variables.
   size_t held_locks() const;
   uint64_t waits() const { return waits_.load(std::memory_order_relaxed); }
   uint64_t deadlocks() const { return deadlocks_.load(std::memory_order_relaxed); }
+  /// Returns true if `owner` holds a lock that covers the record in at least `mode`.
   bool HoldsRecord(LockOwner& owner, std::string_view key, LockMode mode) const;
+  /// Returns the number of waiting requests.
   size_t waiting() const;
 
  private:
@@ -189,9 +209,10 @@ class LockTable {
   template <typename Visit>
   bool AnyBlocker(const Request& request, Visit visit) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool Blocked(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  /// False: the owner held as much already.
+  /// Grants the request. Returns false if the owner already held an equal or stronger record lock.
   bool Grant(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  /// `mode_of` says what the owner's lock of the record becomes; kNone: it goes.
+  /// Sets the owner's lock on the record to the mode that `mode_of` returns. kNone releases the
+  /// lock.
   template <typename ModeOf>
   void LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of);
   bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode)
@@ -200,10 +221,11 @@ class LockTable {
                 bool closed, LockMode mode) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RemoveRecord(RecordLock* lock) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void GrantWaiters(IndexLocks& index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Chooses a victim in each cycle that `request` is part of, and returns the cycles.
   std::vector<Deadlock> BreakDeadlocks(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Deadlock Describe(const std::vector<LockOwner*>& circle, const LockOwner* victim) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  /// What of the holder's is in the way of the request.
+  /// Returns the lock of `holder` that blocks `request`, or an empty HeldLock if there is none.
   HeldLock InTheWay(const Request& request, const LockOwner& holder) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   ShownLock Show(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -219,11 +241,13 @@ class LockTable {
   std::function<void(const Deadlock&)> deadlock_observer_;
 };
 
-/// What one transaction holds. Guarded by the table's mutex, but for the weight.
+/// Holds the locks of one transaction. The LockTable's mutex guards its state, except for the
+/// weight.
 class LockOwner {
  public:
-  /// `table_locks`: the owner of what the same session holds by LOCK TABLES, or holds besides; does
-  /// not wait when this one does, and lasts until this one has waited for the last time.
+  /// `table_locks`, which may be null, is the owner of other locks of the same session, such as
+  /// those of LOCK TABLES. It must not wait while this owner waits, and must exist until this
+  /// owner's last wait has ended.
   explicit LockOwner(TxnId id, LockOwner* table_locks = nullptr)
       : id_(id), table_locks_(table_locks) {}
   ~LockOwner();
@@ -231,14 +255,16 @@ class LockOwner {
   LockOwner& operator=(const LockOwner&) = delete;
 
   TxnId id() const { return id_; }
-  /// Before the first lock.
+  /// Sets the connection to report for this owner's locks. Call this before the first lock request.
   void set_connection(ConnectionId connection) {
     CHECK(!touched_);
     connection_ = connection;
   }
-  /// Rows changed: what a deadlock's victim is chosen by.
+  /// Sets the number of changes made. The deadlock victim is the owner with the lowest sum of
+  /// changes and locks.
   void set_weight(uint64_t weight) { weight_.store(weight, std::memory_order_relaxed); }
-  /// True when it never asked for a lock: nothing to release.
+  /// Returns true if the owner has requested no lock since it was created or last released its
+  /// locks.
   bool untouched() const { return !touched_; }
 
  private:
@@ -247,9 +273,10 @@ class LockOwner {
   const TxnId id_;
   ConnectionId connection_;
   LockOwner* const table_locks_;
-  LockOwner* in_front_ = nullptr;  // of table locks: the session's transaction while it waits
+  /// For an owner of table locks, the session's transaction while that is waiting.
+  LockOwner* in_front_ = nullptr;
   std::atomic<uint64_t> weight_{0};
-  bool touched_ = false;  // by the owner's thread alone
+  bool touched_ = false;  // Used only by the owner's thread.
   LockTable::RecordLock* records_ = nullptr;
   std::vector<LockTable::RangeLock*> ranges_;
   size_t record_count_ = 0;

@@ -78,7 +78,7 @@ TEST_F(LockTableTest, IntentionsAgreeWithEachOther) {
       locks_.ReleaseAll(b_);
     }
   }
-  // Shared and about to change rows: nobody else may do either.
+  // Shared combined with intention exclusive conflicts with both of these modes.
   EXPECT_EQ(Record(a_, "t", LockMode::kShared), kGranted);
   EXPECT_EQ(Record(a_, "t", LockMode::kIntendExclusive), kGranted);
   EXPECT_EQ(Record(a_, "t", LockMode::kIntendShared), kAlreadyHeld);
@@ -109,7 +109,7 @@ TEST_F(LockTableTest, GapsKeepInsertsOutAndNothingElse) {
   EXPECT_EQ(Insert(c_, "15"), kUnavailable);
   EXPECT_EQ(Insert(a_, "15"), kUnavailable);  // b's gap
   locks_.ReleaseAll(b_);
-  EXPECT_EQ(Insert(a_, "15"), kGranted);  // its own gap does not matter
+  EXPECT_EQ(Insert(a_, "15"), kGranted);  // An owner's own gap lock does not block it.
   EXPECT_EQ(Insert(c_, "10"), kGranted);  // open at both ends
   EXPECT_EQ(Insert(c_, "20"), kGranted);
   EXPECT_EQ(Insert(c_, "21"), kGranted);
@@ -138,7 +138,7 @@ TEST_F(LockTableTest, AScanHoldsOneInterval) {
 
 TEST_F(LockTableTest, AScanWaitsForRowsOnTheirWay) {
   EXPECT_EQ(Insert(b_, "15"), kGranted);
-  // 10 and 20 are committed, 15 is not: it must not appear behind the scan's back.
+  // Rows 10 and 20 are committed and 15 is not. The scan must wait, or 15 could become a phantom.
   EXPECT_EQ(NextKey(a_, "10", "20", LockMode::kShared), kUnavailable);
   std::thread scan(
       [&] { EXPECT_EQ(NextKey(a_, "10", "20", LockMode::kShared, LockWait::kWait), kWaited); });
@@ -160,7 +160,7 @@ TEST_F(LockTableTest, WaitersGoInTurn) {
   std::thread shared(
       [&] { EXPECT_EQ(Record(c_, "k", LockMode::kShared, LockWait::kWait), kWaited); });
   WaitUntilWaiting(2);
-  // Nor does the one who has it shared and wants more: who is behind waits for somebody else.
+  // The holder's upgrade may overtake b, but not c, whose shared request its lock does not block.
   EXPECT_EQ(Record(a_, "k", LockMode::kExclusive), kUnavailable);
   locks_.ReleaseAll(a_);
   exclusive.join();
@@ -314,9 +314,9 @@ TEST_F(LockTableTest, UnlockRecordLetsTheNextOneIn) {
   waiter.join();
 }
 
-// Owners lock random keys in random ways; an array of plain integers, one per key, is touched only
-// under the key's exclusive lock. Run under TSan this shows both exclusion and the absence of
-// races.
+// Owners take random kinds of locks on random keys. Each key has a plain integer that is only
+// accessed under the key's exclusive lock. Under TSan, this shows both mutual exclusion and the
+// absence of data races.
 TEST(LockTableStress, ExclusiveMeansAlone) {
   SystemClock clock;
   LockTable locks(clock);

@@ -59,7 +59,8 @@ void TableLocks::LockKey(std::string_view key, LockMode mode, const LockPatience
 void TableLocks::Lock(std::vector<Wanted> wanted, const LockPatience& patience) {
   RequireUniqueNames(wanted);
   tables_.insert(tables_.end(), wanted.begin(), wanted.end());
-  // One order for everybody; a table's strongest lock first, as it may not grow later.
+  // All sessions lock in the same order, to avoid deadlocks. The strongest lock on a table comes
+  // first, so that it never needs an upgrade.
   std::sort(tables_.begin(), tables_.end(), [](const Wanted& a, const Wanted& b) {
     return std::tie(a.schema, a.table, b.write) < std::tie(b.schema, b.table, a.write);
   });
@@ -73,7 +74,7 @@ void TableLocks::Lock(std::vector<Wanted> wanted, const LockPatience& patience) 
     if (entry.write)
       LockKey(SchemaLockKey(entry.schema), LockMode::kIntendExclusive, patience,
               WaitFor::kSchemaMetadata);
-    const LockMode mode = entry.is_view ? LockMode::kIntendShared  // its definition alone
+    const LockMode mode = entry.is_view ? LockMode::kIntendShared  // only the definition
                           : entry.write ? LockMode::kExclusive
                                         : LockMode::kShared;
     LockKey(TableLockKey(entry.schema, entry.table), mode, patience);
@@ -166,7 +167,7 @@ bool TableLocks::Covers(std::string_view schema, std::string_view table, LockMod
       if (!reads) throw MakeError(ErrorCode::kTableNotLockedForWrite, table);
       return true;
     default:
-      return false;  // a relative by a foreign key: locked when it is used
+      return false;  // A table that is reached through a foreign key is locked on use.
   }
 }
 

@@ -1,21 +1,23 @@
-// TableLocks: what one session holds by LOCK TABLES, or by FLUSH TABLES WITH READ LOCK.
+// TableLocks holds the locks that one session takes with LOCK TABLES or FLUSH TABLES WITH READ
+// LOCK.
 //
-// A READ lock is the table's metadata lock, shared: it keeps out who changes rows (intention
-// exclusive) and definitions. A WRITE lock is the same lock, exclusive; plain reads of others then
-// ask for an intention. In a transaction of several statements they always do and it is waited for;
-// one that commits by itself takes no metadata locks as long as no session of the instance has or
-// awaits table locks: what began before that reads its snapshot and is not waited for.
+// A READ lock is the table's metadata lock in shared mode. It blocks row changes, which need the
+// intention exclusive mode, and DDL. A WRITE lock is the same lock in exclusive mode. It also
+// blocks plain reads, which then request the intention shared mode. A multi-statement transaction
+// always takes these intention locks, so LOCK TABLES waits for it. An autocommit read takes no
+// metadata locks while no session of the instance holds or waits for table locks. If it began
+// before LOCK TABLES, it continues to read its snapshot and LOCK TABLES does not wait for it.
 //
-// The locks outlive transactions: they have an owner of their own. Transactions of the session hold
-// this object too, so that what they changed stays locked until their outcome is known.
-// Transactions do not lock again what is locked here.
+// The locks outlive transactions, so they have their own LockOwner. The session's transactions
+// share ownership of this object, so that their changes stay locked until their outcome is known.
+// They do not request locks that this object already holds.
 //
-// The lock on everything (FLUSH TABLES WITH READ LOCK) is none on tables but on what is done: it
-// waits for the statements that change something, of rows or definitions, then for the commits
-// under way, and keeps both out. Transactions that are open stay so, read and roll back. A WRITE
-// lock on a table counts as such a statement until it is given back.
+// The global read lock (FLUSH TABLES WITH READ LOCK) locks operations rather than tables. It waits
+// for the statements that change rows or definitions, then for the commits in progress, and blocks
+// new ones of both kinds. Open transactions can still read and roll back. A WRITE lock on a table
+// counts as a statement that changes rows until it is released.
 //
-// One thread at a time: the session's; the destructor may run on another.
+// Threads: the session's thread, except that the destructor may run on another thread.
 #pragma once
 
 #include <algorithm>
@@ -34,14 +36,16 @@ class TransactionManager;
 
 class TableLocks {
  public:
+  /// Describes the lock on one table or view.
   struct Wanted {
     std::string schema, table;
-    /// The table's own name where none is written. Empty for what is under a view, which a
-    /// statement may name, too.
+    /// The alias, or the table's own name if it has none. Empty for a table that is locked only
+    /// because a view uses it; statements may still refer to such a table by name.
     std::string alias;
     bool write = false;
     bool is_view = false;
   };
+  /// Distinguishes LOCK TABLES (kNamed) from the global read lock (kEverything).
   enum class Scope : uint8_t { kNamed, kEverything };
 
   TableLocks(TransactionManager& manager, Scope scope, ConnectionId connection);
@@ -50,39 +54,48 @@ class TableLocks {
   TableLocks& operator=(const TableLocks&) = delete;
 
   Scope scope() const { return scope_; }
-  /// Gives them back: they are void from here on, for a transaction still open, too.
+  /// Releases all locks. They no longer cover a transaction that is still open.
   void Release();
   bool released() const { return released_; }
   LockOwner& owner() { return owner_; }
 
-  /// Waits for all of them, in the order of their names. Throws 1066 for a name that comes twice,
-  /// 1205, 1213, 1317; the object is then only good for its destructor.
+  /// Acquires the locks in the order of their names. Throws ER_NONUNIQ_TABLE (1066) if an alias
+  /// occurs twice, and the errors of RequireHeld(). After an error, the object may only be
+  /// destroyed.
   void Lock(std::vector<Wanted> wanted, const LockPatience& patience);
-  /// Of Scope::kEverything.
+  /// Acquires the global read lock. The scope must be kEverything. Throws the errors of
+  /// RequireHeld().
   void LockEverything(const LockPatience& patience);
-  /// Transactions of the session need not announce their changes: these locks have done it.
+  /// Returns true if these locks include the intention to change data, so that the session's
+  /// transactions do not need to take it.
   bool announced() const { return announced_; }
-  /// Every table is gone: views alone lock nothing.
+  /// Returns true if no locked table remains. Views do not count.
   bool empty() const {
     return scope_ == Scope::kNamed && std::ranges::all_of(tables_, &Wanted::is_view);
   }
-  /// The same locks for a table that takes another one's place: under its new name, and under the
-  /// aliases it had.
+  /// Returns the locks to take for a table that replaces `schema`.`table` under a new name: a WRITE
+  /// lock for the new name, and one lock for each alias of the old table.
   std::vector<Wanted> Renamed(std::string_view schema, std::string_view table,
                               std::string_view new_schema, std::string_view new_table) const;
-  /// The table is gone.
+  /// Releases the lock on a table that was dropped or renamed.
   void Forget(std::string_view schema, std::string_view table);
 
-  /// A statement names these. Throws 1100 for what is not locked under that name (views: under
-  /// any), or was named twice, 1099 for what is to be changed and locked for reading. Without
-  /// effect on everything.
+  /// Checks that a statement may use `tables` under LOCK TABLES. Throws ER_TABLE_NOT_LOCKED (1100)
+  /// if a table is not locked under the name used, if that name is used twice, or if a view is not
+  /// locked under any name. Throws ER_TABLE_NOT_LOCKED_FOR_WRITE (1099) if the statement changes a
+  /// table that has a READ lock. Does nothing under the global read lock.
   void CheckNamed(std::span<const Transaction::NamedTable> tables) const;
-  /// DDL changes the table: 1100, 1099.
+  /// Checks that DDL may change the table. Throws ER_TABLE_NOT_LOCKED (1100),
+  /// ER_TABLE_NOT_LOCKED_FOR_WRITE (1099) or, under the global read lock,
+  /// ER_CANT_UPDATE_WITH_READLOCK (1223).
   void CheckChanged(std::string_view schema, std::string_view table) const;
-  /// True when the locks include `mode` on the table. Throws where they never can: 1099, 1223.
+  /// Returns true if these locks cover `mode` on the table. If `mode` is for writing, throws
+  /// ER_TABLE_NOT_LOCKED_FOR_WRITE (1099) under a READ lock and ER_CANT_UPDATE_WITH_READLOCK (1223)
+  /// under the global read lock.
   bool Covers(std::string_view schema, std::string_view table, LockMode mode) const;
+  /// Returns true if the table has a WRITE lock.
   bool HasForItself(std::string_view schema, std::string_view table) const;
-  /// Locked in any way, under any name.
+  /// Returns true if the table is locked in any mode, under any alias.
   bool Has(std::string_view schema, std::string_view table) const {
     return Held(schema, table) != LockMode::kNone;
   }
@@ -91,7 +104,7 @@ class TableLocks {
   void LockKey(std::string_view key, LockMode mode, const LockPatience& patience,
                WaitFor what = WaitFor::kTableMetadata);
   bool HasView(std::string_view schema, std::string_view view) const;
-  /// What is held of the table under any name.
+  /// Returns the strongest mode in which the table is locked under any alias.
   LockMode Held(std::string_view schema, std::string_view table) const;
 
   TransactionManager& manager_;
@@ -99,7 +112,7 @@ class TableLocks {
   bool released_ = false;
   bool announced_ = false;
   LockOwner owner_;
-  std::vector<Wanted> tables_;  // in the order of schema and table
+  std::vector<Wanted> tables_;  // Sorted by schema and table.
 };
 
 }  // namespace sixfold::txn

@@ -36,12 +36,14 @@ Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
   if (writer == nullptr) throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   request.txn = manager.NewTransactionId();
   const CommitDecision decision = CommitAndWaitFor(*writer, request);
-  // Undecided entries of an index nobody knows do no harm: the statement may simply be repeated.
+  // An unknown outcome is harmless for the entries of an unpublished index, so it is reported as a
+  // refusal. The statement can be retried.
   if (decision.outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
   return decision.lsn;
 }
 
-/// Entries on their way to the volume; those of a temporary table are its transaction's.
+/// Buffers index entries and commits them in chunks. For a temporary table, it writes them to the
+/// transaction's write set instead.
 class Chunk {
  public:
   Chunk(const TransactionParts& transaction, const catalog::TableDef& table)
@@ -60,7 +62,7 @@ class Chunk {
     bytes_ += key.size();
     entries_.emplace_back(std::move(key), "");
   }
-  /// These two let go of the transaction's views.
+  /// FlushIfFull() and Flush() release the transaction's views when they commit.
   void FlushIfFull() {
     if (bytes_ >= kChunkBytes) Flush();
   }
@@ -79,7 +81,7 @@ class Chunk {
     entries_.clear();
     bytes_ = 0;
   }
-  /// The transaction's newest view shows all from here on.
+  /// Commits the remaining entries, and makes all entries visible to ReadViews::NewestView().
   void Finish() {
     Flush();
     if (last_ == Lsn()) return;
@@ -90,13 +92,13 @@ class Chunk {
  private:
   const TransactionParts& transaction_;
   const catalog::TableDef& table_;
-  std::vector<std::pair<std::string, std::string>> entries_;  // without a value: to be deleted
+  std::vector<std::pair<std::string, std::string>> entries_;  // An empty value is a delete.
   size_t bytes_ = 0;
   Lsn last_;
 };
 
-/// Walks the keys of the table that begin with a prefix, over rows not older than anything
-/// committed. Lets go of the map now and then.
+/// Iterates over the keys that start with a prefix, in a view that includes all acknowledged
+/// commits. It periodically releases the LMDB read transaction.
 class IndexWalk {
  public:
   IndexWalk(const TransactionParts& transaction, const catalog::TableDef& table, std::string prefix)
@@ -107,7 +109,8 @@ class IndexWalk {
         view_(&Open()),
         cursor_(*view_, &changes_, kSeeAllStatements, prefix_, PrefixEnd(prefix_)) {}
 
-  /// To the first entry, then to the next one. False: there is none.
+  /// Moves to the first entry on the first call, and to the next entry on later calls. Returns
+  /// false at the end.
   bool Next() {
     transaction_.context.CheckInterrupted();
     if (++steps_ == 1) {
@@ -124,9 +127,9 @@ class IndexWalk {
     if (cursor_.Valid()) key_ = cursor_.key();
     return cursor_.Valid();
   }
-  /// The entry's key, until the next Next().
+  /// Returns the current key, which is valid until the next call of Next().
   const std::string& key() const { return key_; }
-  /// Until the map is let go of.
+  /// Returns the current value, which is valid until the view is released.
   std::string_view value() const { return cursor_.value(); }
   storage::ReadView& view() const { return *view_; }
   const WriteSet& changes() const { return changes_; }
@@ -160,7 +163,8 @@ class IndexWalk {
   std::string key_;
 };
 
-/// The build in one table, or in one store of a partitioned table. Its log is open while it lives.
+/// Builds the indexes of one table, or of one store of a partitioned table. Its BuildLog is open
+/// for the lifetime of this object.
 class StoreBuild {
  public:
   StoreBuild(const TransactionParts& transaction, NewEntries entries, uint64_t log_bytes_max)
@@ -192,7 +196,8 @@ class StoreBuild {
     }
   }
 
-  /// When nobody changes rows any more.
+  /// Corrects the entries of the logged rows. Other transactions must no longer be able to change
+  /// rows.
   void CatchUp() {
     Chunk chunk(transaction_, table_);
     std::map<std::string, const catalog::IndexDef*> unique_values;
@@ -228,7 +233,7 @@ class StoreBuild {
     return *index;
   }
 
-  /// Empty where the row is gone.
+  /// Returns the keys of the row's current index entries, or none if the row no longer exists.
   std::vector<std::string> CurrentKeys(std::string_view clustered_key) {
     transaction_.context.CheckInterrupted();
     transaction_.views.PauseExpired();
@@ -239,14 +244,14 @@ class StoreBuild {
     return entries_.KeysOf(view, changes, clustered_key, stored);
   }
 
-  /// No second entry has these values.
+  /// Throws ER_DUP_ENTRY (1062) if more than one entry has these values.
   void CheckValues(const catalog::IndexDef& index, const std::string& values) {
     IndexWalk walk(transaction_, table_, values);
     CHECK(walk.Next());
     if (walk.Next()) RefuseDuplicate(index, walk, ClusteredKeyOf(table_, walk.key(), walk.value()));
   }
 
-  /// All entries but those of rows that are in the log.
+  /// Checks the index for duplicates, ignoring the entries of logged rows.
   void CheckUnique(const catalog::IndexDef& index) {
     IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, index.id));
     std::string previous, previous_row;
@@ -262,7 +267,7 @@ class StoreBuild {
     }
   }
 
-  /// Returns where the row has a NULL in the index.
+  /// Throws ER_DUP_ENTRY (1062) for the row, unless one of its values in the index is NULL.
   void RefuseDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
                        std::string_view clustered_key) const {
     log_->RequireWhole();

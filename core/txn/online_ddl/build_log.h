@@ -1,8 +1,11 @@
-// BuildLog: the rows of a table that others change while new indexes are filled from it
-// (build_index.h), each with the entries that its earlier versions have in those indexes.
+// BuildLog records the rows that other transactions change during an index build (see
+// build_index.h). For each row, it holds the entries that the row's earlier versions have in the
+// new indexes.
 //
-// A version of a row is noted before it is replaced. So whichever version the build met, its
-// entries are either the row's current ones or in the log.
+// A row version is recorded before it is replaced. Whichever version the build has read, its
+// entries are therefore either the row's current entries or in the log.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -18,7 +21,7 @@ namespace sixfold::txn {
 
 class BuildLog final : public ChangeLog {
  public:
-  /// By clustered key.
+  /// Maps the clustered key of each changed row to the index keys of its earlier versions.
   using Rows = std::map<std::string, std::set<std::string>, std::less<>>;
 
   BuildLog(NewEntries entries, uint64_t bytes_max)
@@ -28,10 +31,12 @@ class BuildLog final : public ChangeLog {
   bool MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                    std::span<const types::Value> new_row) const override;
   void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
+  /// Returns true if the row is in the log.
   bool Has(std::string_view clustered_key) const;
-  /// Throws 1799 where more was changed than the log holds.
+  /// Throws ER_INNODB_ONLINE_LOG_TOO_BIG (1799) if the log has exceeded its size limit.
   void RequireWhole() const;
-  /// When nobody changes rows any more.
+  /// Returns the logged rows and empties the log. Call this when other transactions can no longer
+  /// change rows. Throws ER_INNODB_ONLINE_LOG_TOO_BIG (1799) if the log has overflowed.
   Rows Take();
 
  private:

@@ -5,7 +5,8 @@
 namespace sixfold::txn {
 namespace {
 
-/// Beside its key: a node of the map, and the ended transaction's core that it keeps allocated.
+/// The memory of an entry in addition to its key: a map node, and the TransactionCore that the weak
+/// pointer keeps allocated.
 constexpr uint64_t kEntryBytes = 256;
 
 }  // namespace
@@ -13,13 +14,13 @@ constexpr uint64_t kEntryBytes = 256;
 void RebuildLog::BeforeChange(const TransactionParts& changer, std::string_view clustered_key) {
   if (overflowed()) return;
   MutexLock lock(mutex_);
-  // Whoever changed the row before has ended: it had the row's lock.
+  // The transaction that changed the row before has ended, because it held the row's lock.
   if (changers_.insert_or_assign(std::string(clustered_key), changer.context.core()).second)
     bytes_ += clustered_key.size() + kEntryBytes;
   if (bytes_ > bytes_max_) overflowed_.store(true, std::memory_order_relaxed);
 }
 
-/// They may be many: who changes rows does not wait while they are sorted out.
+/// The log may be large, so it is filtered outside the mutex in order not to block writers.
 RebuildLog::Keys RebuildLog::TakeSettled() {
   Changers taken;
   {
@@ -34,7 +35,7 @@ RebuildLog::Keys RebuildLog::TakeSettled() {
   }
   MutexLock lock(mutex_);
   for (auto& [key, changer] : taken) {
-    // Who has changed the row meanwhile is the later one.
+    // If another transaction has changed the row in the meantime, keep its newer entry.
     if (changers_.try_emplace(key, std::move(changer)).second) bytes_ += key.size() + kEntryBytes;
   }
   return settled;

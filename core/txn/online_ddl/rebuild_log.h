@@ -1,5 +1,8 @@
-// RebuildLog: the keys of the rows that others change while their table is rebuilt
-// (rebuild_table.h). A key stays in it until the last transaction that changed its row has ended.
+// RebuildLog records the keys of the rows that other transactions change during a table rebuild
+// (see rebuild_table.h). A key stays in the log until the last transaction that changed its row has
+// ended.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <set>
@@ -14,7 +17,7 @@ struct TransactionCore;
 
 class RebuildLog final : public ChangeLog {
  public:
-  /// Clustered keys, with their prefixes.
+  /// A set of clustered keys, including their index prefixes.
   using Keys = std::set<std::string>;
 
   explicit RebuildLog(uint64_t bytes_max) : bytes_max_(bytes_max) {}
@@ -26,9 +29,10 @@ class RebuildLog final : public ChangeLog {
   void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
 
   bool overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
-  /// Takes out the keys whose changes every snapshot from now on shows.
+  /// Removes and returns the keys whose transactions have ended. Every later snapshot includes
+  /// their changes.
   Keys TakeSettled();
-  /// Adds those that are in it; they stay there.
+  /// Adds the keys that are still in the log to `*keys`, without removing them.
   void AddOpen(Keys* keys) const;
 
  private:
@@ -38,8 +42,8 @@ class RebuildLog final : public ChangeLog {
   std::atomic<bool> overflowed_{false};
 
   mutable Mutex mutex_;
-  /// The core of a transaction lives until its commit is known to the manager, or for ever where
-  /// that is undecided.
+  /// The last transaction that changed each row. Its TransactionCore exists until the manager has
+  /// completed the commit, or for as long as the outcome is unknown.
   Changers changers_ ABSL_GUARDED_BY(mutex_);
   uint64_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
 };

@@ -21,12 +21,13 @@ namespace {
 
 using catalog::TablePtr;
 
-/// So few changed rows are left to the round that keeps others out.
+/// Once a round handles no more rows than this, the last round runs under the exclusive lock.
 constexpr size_t kRowsOfLastRound = 256;
-/// Others may change rows as fast as rounds follow them.
+/// Limits the catch-up rounds, because other transactions may change rows as fast as they are
+/// copied.
 constexpr int kRoundsMax = 16;
 
-/// The values of those keys that are of this store's rows.
+/// Returns the keys that belong to `store`, without their index prefix.
 std::vector<std::string> SuffixesIn(const catalog::TableDef& store, const RebuildLog::Keys& keys) {
   const std::string prefix = IndexPrefix(store.id, store.indexes[0].id);
   std::vector<std::string> suffixes;
@@ -35,7 +36,7 @@ std::vector<std::string> SuffixesIn(const catalog::TableDef& store, const Rebuil
   return suffixes;
 }
 
-/// Its log is open while it lives.
+/// Runs the steps of one rebuild. Its RebuildLog is open for the lifetime of this object.
 class TableRebuild {
  public:
   TableRebuild(const TransactionParts& transaction, const TablePtr& from, const TablePtr& to,
@@ -65,14 +66,15 @@ class TableRebuild {
     Commit();
   }
 
-  /// One round; how many rows it looked at.
+  /// Runs one catch-up round and returns the number of logged rows that it handled.
   size_t CatchUp() {
-    // In this order: what is taken out, the snapshot shows; what it shows besides was noted by now.
+    // The order matters. The new snapshot includes the changes of all keys taken out before it, and
+    // any other change that it includes is in the log by the time the open keys are added.
     RebuildLog::Keys keys = log_->TakeSettled();
     std::unique_ptr<VolumeTransaction> newer = NewSnapshot();
     log_->AddOpen(&keys);
     RequireWholeLog();
-    // All go before any comes back: two rows may have swapped their unique values.
+    // Delete all rows before inserting any, because two rows may have swapped their unique values.
     PassOver(keys, &TableRebuild::Remove);
     snapshot_ = std::move(newer);
     PassOver(keys, &TableRebuild::Add);
@@ -118,7 +120,8 @@ class TableRebuild {
     EndPasses();
   }
 
-  /// Takes the step for the converted rows that the snapshot has of `suffixes`; null: for all.
+  /// Calls `step` for each converted row of the snapshot that is listed in `suffixes`, or for all
+  /// rows if it is null.
   void Pass(const TablePtr& store, const std::vector<std::string>* suffixes, Step step) {
     const std::unique_ptr<TableReader> reader = snapshot_->NewReader(store);
     ScanRequest request;
@@ -131,7 +134,7 @@ class TableRebuild {
       RequireWholeLog();
       for (uint32_t r = 0; r < batch.rows(); ++r) {
         for (uint32_t c = 0; c < width_; ++c) row[c] = batch.at(c, r);
-        // A row keeps its id, by which later rounds find it.
+        // A row keeps its implicit row id, so that later rounds can find it.
         const uint64_t id = store->implicit_row_id ? batch.at(width_, r).uint_value() : rows_ + 1;
         (this->*step)(conversion_.Convert(row, batch.arena()), id, batch.arena());
         AfterStep();
@@ -146,7 +149,7 @@ class TableRebuild {
     shadow_.EndOldReads();
   }
 
-  /// Throws where what was read may be wrong.
+  /// Throws SqlError if the data that was read may be wrong.
   void EndPasses() { snapshot_->EndStatement(); }
 
   void Commit() {
@@ -156,14 +159,14 @@ class TableRebuild {
   }
 
   const TransactionParts& transaction_;
-  const std::vector<TablePtr> stores_;  // of the old table
+  const std::vector<TablePtr> stores_;  // The stores of the old table.
   RowConversion& conversion_;
   const std::shared_ptr<RebuildLog> log_;
   ShadowTable shadow_;
   const uint32_t width_;
-  std::vector<uint32_t> columns_;                // to be read: all, and the implicit row id
-  std::unique_ptr<VolumeTransaction> snapshot_;  // whose rows the shadow has
-  uint64_t rows_ = 0;                            // in the shadow
+  std::vector<uint32_t> columns_;                // All columns, and any implicit row id.
+  std::unique_ptr<VolumeTransaction> snapshot_;  // The snapshot that the shadow table matches.
+  uint64_t rows_ = 0;                            // The number of rows in the shadow table.
 };
 
 }  // namespace
@@ -172,7 +175,7 @@ uint64_t RebuildRows(const TransactionParts& transaction, const TablePtr& from, 
                      RowConversion& conversion, const BuildOptions& options) {
   CHECK(!from->temporary && !from->merge.active && !to->merge.active);
   CHECK(options.lock != LockMode::kIntendExclusive || from->implicit_row_id || !to->implicit_row_id,
-        "rows that get their ids here cannot be found again");
+        "concurrent changes cannot be applied to rows that get their row ids during the rebuild");
   std::vector<std::string> prefixes;
   for (const TablePtr& store : catalog::StoresOrWhole(to))
     prefixes.push_back(TablePrefix(store->id));

@@ -1,17 +1,21 @@
-// Fills a new table with the converted rows of an old one, while others may read and change those.
+// Copies the converted rows of an old table into a new one while other transactions may read and
+// change the old table.
 //
-//   1. alone    the caller has the old table's metadata lock exclusively; a RebuildLog is opened
-//   2. beside   the lock is weakened; the rows of a snapshot go to a ShadowTable
-//   3. beside   rounds, while much changes: a newer snapshot is taken; rows in the log leave the
-//               shadow as the older one has them, then come back as the newer one does
-//   4. alone    the lock is exclusive again; one more round
+// 1. The caller holds the old table's metadata lock exclusively. A RebuildLog is opened.
+// 2. The lock is downgraded, and the rows of a snapshot are copied to a ShadowTable.
+// 3. Catch-up rounds run while many rows change. Each round takes a newer snapshot, deletes the
+//    older snapshot's version of each logged row from the shadow table, and then inserts the newer
+//    snapshot's version.
+// 4. The lock is upgraded to exclusive again, and one last round runs.
 //
 // Invariants:
-//  1. After step 2 and each round the shadow has just the converted rows of one snapshot. So every
-//     duplicate or misfit that fails the rebuild was in the table, committed, at one time.
-//  2. Others never touch the shadow, nor are they held to the new definition before it is public.
-//  3. The old table is only read: after an error, KILL or a crash it is as others left it, and the
-//     shadow is dropped (unfinished_keys.h).
+// 1. After step 2 and after each round, the shadow table holds exactly the converted rows of one
+//    snapshot. A duplicate or an invalid value that fails the rebuild was therefore committed in
+//    the table at some time.
+// 2. Other transactions never access the shadow table, and the new definition does not apply to
+//    them before it is published.
+// 3. The rebuild only reads the old table. After an error, KILL or a crash, the old table is
+//    unaffected and the shadow table is dropped (see unfinished_keys.h).
 #pragma once
 
 #include <cstdint>
@@ -24,7 +28,8 @@ class RowConversion;
 struct TransactionParts;
 struct BuildOptions;
 
-/// See CatalogWriter::Rebuild().
+/// Copies the converted rows of `from` into `to` and returns their number. See
+/// CatalogWriter::Rebuild().
 uint64_t RebuildRows(const TransactionParts& transaction, const catalog::TablePtr& from,
                      const catalog::TablePtr& to, RowConversion& conversion,
                      const BuildOptions& options);

@@ -1,4 +1,5 @@
-// Rebuilds beside other transactions, which the conversion lets run at chosen moments.
+// Tests table rebuilds with concurrent transactions, which the row conversion runs at chosen
+// points.
 #include <functional>
 #include <map>
 
@@ -13,7 +14,7 @@
 namespace sixfold::txn {
 namespace {
 
-/// Leaves rows as they are; before the n-th of them, others do something.
+/// Returns rows unchanged, and runs `before[n]` before it converts the n-th row.
 class InterruptedConversion final : public RowConversion {
  public:
   std::span<const Value> Convert(std::span<const Value> old_row, Arena*) override {
@@ -32,7 +33,7 @@ class RebuildTest : public TxnTest {
  protected:
   RebuildTest() : from_(CreateTable("t")) { InsertRows(from_, {1, 2, 3}); }
 
-  /// Into a table where k is unique.
+  /// Rebuilds the table into one in which k is unique.
   uint64_t RebuildIn(Transaction* ddl) {
     catalog::TableDef def = *from_;
     def.name = "rebuilt";

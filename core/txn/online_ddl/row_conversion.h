@@ -1,4 +1,4 @@
-// RowConversion: makes the rows of a table's next definition from those it has.
+// RowConversion converts rows from a table's old definition to its new one during a rebuild.
 #pragma once
 
 #include <span>
@@ -10,11 +10,12 @@ namespace sixfold::txn {
 class RowConversion {
  public:
   virtual ~RowConversion() = default;
-  /// Both are full rows. The result lives until the next call, and no longer than `old_row` and
-  /// the arena. Throws where the row does not fit the definition.
+  /// Converts a full row. The result is valid until the next call, and no longer than `old_row` and
+  /// `arena`. Throws SqlError if the row is not valid under the new definition.
   virtual std::span<const types::Value> Convert(std::span<const types::Value> old_row,
                                                 Arena* arena) = 0;
-  /// Throws 1062: another row has the values of the last one in this index (an ordinal).
+  /// Throws ER_DUP_ENTRY (1062) for the last converted row, which is a duplicate in the index with
+  /// ordinal `index`.
   virtual void RefuseDuplicate(int index) = 0;
 };
 

@@ -25,7 +25,7 @@ VolumeTableWriter& ShadowTable::WriterFor(std::span<const types::Value> row) {
   if (part_ == nullptr) {
     part_ = VolumeTransaction::BeginHelper(owner_.context);
     part_->parts().metadata_locks.set_writes_hidden_table();
-    part_->parts().views.NewestView();  // with the parts before it
+    part_->parts().views.NewestView();  // Includes the parts committed earlier.
     writers_.resize(std::max<size_t>(1, table_->stores.size()));
   }
   const bool whole = table_->stores.empty();

@@ -1,6 +1,6 @@
-// ShadowTable: the rows of a table that no definition names yet, written with all their index
-// entries in transactions of their own, a few megabytes each. Nobody else can reach them: no locks
-// are taken, and no foreign keys are followed.
+// ShadowTable writes the rows and index entries of a table whose definition is not published yet.
+// It commits them in separate transactions of a few megabytes each. No other session can access the
+// table, so it takes no row locks. It does not check foreign keys.
 #pragma once
 
 #include <memory>
@@ -17,21 +17,24 @@ struct TransactionParts;
 
 class ShadowTable {
  public:
-  /// `owner`: the transaction that is going to publish the table.
+  /// `owner` is the transaction that will publish the table.
   ShadowTable(const TransactionParts& owner, catalog::TablePtr table);
   ~ShadowTable();
   ShadowTable(const ShadowTable&) = delete;
   ShadowTable& operator=(const ShadowTable&) = delete;
 
-  /// As TableWriter's. `row_id` counts where the table has implicit ones.
+  /// Inserts a row, as TableWriter::Insert() does. `row_id` is used only if the table has implicit
+  /// row ids.
   WriteResult Insert(std::span<const types::Value> row, uint64_t row_id, Arena* arena);
+  /// Deletes a row, as TableWriter::Delete() does.
   void Delete(std::span<const types::Value> row, uint64_t row_id, Arena* arena);
 
-  /// It is time for Commit().
+  /// Returns true if the uncommitted rows are large enough that the caller should call Commit().
   bool IsFull() const;
-  /// Waits until all so far is durable; throws 1836.
+  /// Commits the rows written so far and waits until they are durable. Throws the error of
+  /// CommitRefusedError() if that fails.
   void Commit();
-  /// As Transaction's.
+  /// Calls Transaction::ReleaseExpiredViews() on the current transaction, if there is one.
   void EndOldReads();
 
  private:
@@ -39,8 +42,8 @@ class ShadowTable {
 
   const TransactionParts& owner_;
   const catalog::TablePtr table_;
-  std::unique_ptr<VolumeTransaction> part_;                  // null: nothing since Commit()
-  std::vector<std::unique_ptr<VolumeTableWriter>> writers_;  // of `part_`, by store
+  std::unique_ptr<VolumeTransaction> part_;  // Null if nothing was written since Commit().
+  std::vector<std::unique_ptr<VolumeTableWriter>> writers_;  // The writers of `part_`, by store.
   uint64_t row_id_max_ = 0;
 };
 

@@ -14,7 +14,8 @@
 namespace sixfold::txn {
 namespace {
 
-/// What the catalog says of the rows under a table's prefix; nothing of an index's.
+/// If `prefix` is that of a table, appends the catalog keys of its counters. Does nothing for an
+/// index.
 void AddCountersOf(std::string_view prefix, std::vector<std::string>* keys) {
   uint64_t table = 0;
   if (!TakeOrderedVarint(&prefix, &table) || !prefix.empty()) return;

@@ -1,11 +1,12 @@
-// Keys that a change of a definition commits ahead of it, under ids that no definition names yet:
-// entries of new indexes, rows of a rebuilt table.
+// Tracks the keys that DDL commits before the definition that refers to them: the entries of new
+// indexes and the rows of a rebuilt table.
 //
 // Invariants:
-//  1. Before the first such key is durable, its ids are: no later writer gives them out again.
-//  2. So is a catalog row that names its prefix. That row goes with the commit that publishes the
-//     ids, or with the one that drops the keys.
-//  3. No change outlives its writer: what a new writer finds of these rows, it drops.
+// 1. The ids of these keys are durable before the first key is, so no later writer issues them
+//    again.
+// 2. A marker row in the catalog that names their prefix is also durable before the first key is.
+//    The commit that publishes the ids or drops the keys deletes the marker.
+// 3. DDL does not survive a change of writer. A new writer drops the keys of every marker it finds.
 #pragma once
 
 #include <string>
@@ -25,16 +26,18 @@ struct TransactionParts;
 
 class UnfinishedKeys {
  public:
-  /// `prefixes`: of tables or indexes of `table`, which `transaction` is going to publish. Waits
-  /// for a commit; throws 1836.
+  /// Commits a marker for each of `prefixes`, and waits for the commit. The prefixes belong to
+  /// `table`, its stores or its indexes, which `transaction` will publish. Throws the error of
+  /// CommitRefusedError() if the commit fails.
   UnfinishedKeys(const TransactionParts& transaction, const catalog::TableDef& table,
                  std::vector<std::string> prefixes);
-  /// Drops the keys, unless they are finished.
+  /// Drops the keys, unless Finish() was called.
   ~UnfinishedKeys();
   UnfinishedKeys(const UnfinishedKeys&) = delete;
   UnfinishedKeys& operator=(const UnfinishedKeys&) = delete;
 
-  /// They stay if the transaction commits.
+  /// Hands the keys over to the transaction. They remain if it commits, and are dropped if it rolls
+  /// back.
   void Finish();
 
  private:
@@ -42,14 +45,17 @@ class UnfinishedKeys {
   std::vector<std::string> prefixes_;
 };
 
-/// Drops the keys without waiting. Where that fails, the next writer does it.
+/// Drops the keys under `prefixes` and their markers without waiting. If that fails, the next
+/// writer drops them.
 void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes);
 
-/// Commits a part of such keys and waits. Throws 1836 unless it is durable: what is undecided does
-/// no harm there, so the statement may simply be repeated.
+/// Commits a transaction that wrote unfinished keys, and waits. Throws the error of
+/// CommitRefusedError() unless the commit is durable. An unknown outcome is harmless here, so the
+/// statement can be retried.
 void CommitUnfinished(VolumeTransaction& part);
 
-/// For a new writer, before anybody changes definitions. Does not wait for its commit.
+/// Drops the unfinished keys that earlier writers left. A new writer calls this before it runs any
+/// DDL. Does not wait for the commit.
 void DropUnfinishedKeys(TransactionManager& manager, storage::VolumeWriter& writer);
 
 }  // namespace sixfold::txn

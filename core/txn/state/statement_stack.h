@@ -44,10 +44,10 @@ class StatementStack {
   /// ROLLBACK TO SAVEPOINT, and its mark must not point beyond the remaining changes.
   void LimitRollbackMark(ChangeMark mark);
 
-  /// Returns true after Transaction::OnlyPlan() was called for this statement.
+  /// Returns true after Transaction::MarkPlanOnly() was called for this statement.
   bool only_plans() const { return only_plans_; }
   void set_only_plans() { only_plans_ = true; }
-  /// Returns true after Transaction::ReadForChanges() was called for this statement.
+  /// Returns true after Transaction::MarkReadsForChanges() was called for this statement.
   bool reads_for_changes() const { return reads_for_changes_; }
   void set_reads_for_changes() { reads_for_changes_ = true; }
 

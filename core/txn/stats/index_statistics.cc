@@ -15,15 +15,17 @@ namespace sixfold::txn {
 namespace {
 
 constexpr int kPlaces = 12;
-constexpr int kMaxNeighbours = 64;    // counted at a place
-constexpr size_t kMaxParts = 4;       // more columns hardly tell rows further apart
-constexpr double kLargeGroup = 0.05;  // of the table: a value with more rows than are counted
+constexpr int kMaxNeighbours = 64;  // The most rows counted at one position.
+constexpr size_t kMaxParts = 4;     // Further columns rarely add selectivity.
+// The assumed share of the table for a group too large to count.
+constexpr double kLargeGroup = 0.05;
 constexpr uint64_t kAgeMs = 60'000;
-constexpr size_t kMaxIndexes = 10'000;  // then all is sampled anew
+constexpr size_t kMaxIndexes = 10'000;  // The cache is cleared at this size.
 
 constexpr int kMaxCountedInRange = 128;
 
-/// Keys as numbers: the eight bytes behind those that the first and the last have in common.
+/// Maps the keys between `first` and `last` to numbers, using the eight bytes that follow their
+/// common prefix.
 class KeyScale {
  public:
   KeyScale(std::string_view first, std::string_view last)
@@ -31,7 +33,7 @@ class KeyScale {
         low_(Word(first)),
         width_(static_cast<double>(Word(last) - low_)) {}
 
-  /// How far it is on the way from the first to the last, and the other way round.
+  /// Returns the position of `key` as a fraction of the range. KeyAt() is the inverse.
   double PartAt(std::string_view key) const {
     return width_ == 0 ? 1 : static_cast<double>(Word(key) - low_) / width_;
   }
@@ -53,7 +55,7 @@ class KeyScale {
   const double width_;
 };
 
-/// The index's keys through one cursor.
+/// Samples the keys of one index through a single cursor.
 class KeyWalk {
  public:
   KeyWalk(storage::ReadView& view, const catalog::TableDef& table, const catalog::IndexDef& index)
@@ -62,7 +64,7 @@ class KeyWalk {
         prefix_(IndexPrefix(table.id, index.id)),
         cursor_(view, nullptr, kSeeAllStatements, prefix_, PrefixEnd(prefix_)) {}
 
-  /// False: the index is empty.
+  /// Finds the first and last key. Returns false if the index is empty.
   bool FindEnds() {
     cursor_.SeekForward(prefix_);
     if (!cursor_.Valid()) return false;
@@ -72,7 +74,7 @@ class KeyWalk {
     return true;
   }
 
-  /// The key before, or behind, the given part of the way from the first to the last.
+  /// Returns the key just before or after the position at fraction `part` of the key range.
   std::string KeyAt(double part, bool before) {
     const std::string target = KeyScale(first_, last_).KeyAt(part);
     before ? cursor_.SeekBackward(target) : cursor_.SeekForward(target);
@@ -80,7 +82,8 @@ class KeyWalk {
     return before ? first_ : last_;
   }
 
-  /// Rows with the key's first columns; kMaxNeighbours where there are that many or more.
+  /// Returns the number of rows that share the first `parts` columns of `key`, up to
+  /// kMaxNeighbours.
   int CountEqual(std::string_view key, size_t parts) {
     std::string_view rest = key.substr(prefix_.size());
     for (size_t p = 0; p < parts; ++p) {
@@ -116,7 +119,8 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
   if (!walk.FindEnds()) return rows;
   for (double& sum : rows) sum = 0;
   for (int place = 0; place < kPlaces; ++place) {
-    // Where there are few values, all places lie between them: both neighbours have to be seen.
+    // With few distinct values, every position falls between two of them, so sample both sides in
+    // turn.
     const std::string key = walk.KeyAt((place + 0.5) / kPlaces, place % 2 == 0);
     for (size_t parts = 1; parts <= rows.size(); ++parts) {
       const int count = walk.CountEqual(key, parts);

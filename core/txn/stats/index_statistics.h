@@ -1,10 +1,11 @@
-// IndexStatistics: how many rows share a value of an index, or lie in a range, for the planner. The
-// first is found by looking at a
-// few places of the index, spread evenly over its keys, and counting the neighbours that are equal;
-// kept for a minute or until the table is half or twice as large. An estimate: the values between
-// the places are not seen.
+// IndexStatistics gives the planner two estimates: the number of rows that share a value of an
+// index, and the number of keys in a range.
 //
-// Threads: all members thread-safe.
+// Rows per value are estimated by sampling a few positions, spread evenly over the index's key
+// range, and counting the equal neighbours at each. Values between these positions are not seen.
+// The result is cached for a minute, or until the table has halved or doubled in size.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -32,23 +33,25 @@ namespace sixfold::txn {
 
 class IndexStatistics {
  public:
-  /// `newest`: an LSN that holds all that was acknowledged and is readable here.
+  /// `newest` returns an LSN that includes all acknowledged commits and that this instance can
+  /// read.
   IndexStatistics(storage::VolumeReader& reader, Clock& clock, std::function<Lsn()> newest)
       : reader_(reader), clock_(clock), newest_(std::move(newest)) {}
 
-  /// Rows that are equal in the first `parts` (1 or more) columns of the index; at least 1.
-  /// `table_rows` bounds what could not be counted to its end. Not for temporary tables.
+  /// Returns the estimated number of rows, at least 1, that share a value of the first `parts`
+  /// columns of the index. `table_rows` is used to estimate groups that are too large to count. The
+  /// table must not be temporary.
   double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index, size_t parts,
                     double table_rows);
-  /// Of the keys [begin, end) the first few are counted. The others are taken to lie as close
-  /// together as those, up to the last.
+  /// Returns the estimated number of keys in [begin, end). It counts the first few keys, and
+  /// assumes the same density up to the last key.
   double KeysBetween(std::string_view begin, std::string_view end);
 
  private:
   struct Sampled {
-    std::vector<double> rows;  // by number of parts, from 1
+    std::vector<double> rows;  // Rows per value, indexed by the number of key parts minus 1.
     uint64_t at_ms = 0;
-    double table_rows = 0;  // then
+    double table_rows = 0;  // The size of the table when it was sampled.
   };
   static bool IsFresh(const Sampled& sampled, uint64_t now_ms, double table_rows);
   std::vector<double> Sample(const catalog::TableDef& table, const catalog::IndexDef& index,

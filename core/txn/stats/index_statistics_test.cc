@@ -7,7 +7,7 @@ namespace {
 
 class IndexStatisticsTest : public TxnTest {
  protected:
-  /// id, k and c by row number.
+  /// Creates a table whose columns k and c are computed from the row number, which is also the id.
   catalog::TablePtr Fill(std::string name, int rows, const std::function<int64_t(int)>& k,
                          const std::function<std::string(int)>& c) {
     catalog::TableDef def;
@@ -80,7 +80,7 @@ TEST_F(IndexStatisticsTest, TakesNegativeNumbersAndTextsApart) {
       [](int id) { return std::string(1, static_cast<char>('a' + id % 20)); });
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 1, 1), 4);
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 2, 1), 100);
-  EXPECT_DOUBLE_EQ(RowsPerKey(table, 2, 2), 4);  // k decides c
+  EXPECT_DOUBLE_EQ(RowsPerKey(table, 2, 2), 4);  // k determines c
 }
 
 }  // namespace

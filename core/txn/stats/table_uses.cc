@@ -3,7 +3,8 @@
 namespace sixfold::txn {
 namespace {
 
-constexpr size_t kMaxKept = 100'000;  // of a part: tables that come and go leave theirs behind
+// The limit per shard; dropped tables leave their entries behind.
+constexpr size_t kMaxKept = 100'000;
 
 }  // namespace
 

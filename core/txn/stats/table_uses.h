@@ -1,6 +1,8 @@
-// TableUses: how many rows were read through each index, and changed in each table, since this
-// instance started. A statement counts for itself (TransactionOptions::uses); what it counted is
-// added here when it is over. Thread-safe.
+// TableUses counts the rows read through each index and the rows changed in each table since this
+// instance started. A statement counts in its own list (TransactionOptions::uses), which is added
+// here when the statement ends.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <array>
@@ -15,28 +17,32 @@
 
 namespace sixfold::txn {
 
+/// Holds the row counters of one table and index.
 struct TableUse {
-  TableId table;  // of a partition: its own
-  IndexId index;  // 0: read from end to end, or changed
+  TableId table;  // For a partitioned table, the id of the partition.
+  IndexId index;  // Zero for full table scans and for changes.
   uint64_t fetched = 0, inserted = 0, updated = 0, deleted = 0;
 
   void Add(const TableUse& other);
   uint64_t all() const { return fetched + inserted + updated + deleted; }
 };
 
-/// The entry for the index in a statement's short list, which gets one where there is none.
+/// Returns the entry for the table and index in a statement's list, adding one if necessary.
 TableUse& UseOf(std::vector<TableUse>* uses, TableId table, IndexId index);
 
 class TableUses {
  public:
   using Key = std::pair<TableId, IndexId>;
 
+  /// Adds the counters of a finished statement. `connection` selects the shard.
   void Add(ConnectionId connection, std::span<const TableUse> uses);
+  /// Returns the totals by table and index.
   std::map<Key, TableUse> All() const;
+  /// Discards all counters.
   void Forget();
 
  private:
-  /// Statements of different connections seldom meet.
+  /// The counters are sharded by connection to reduce contention on the mutex.
   struct alignas(64) Part {
     mutable Mutex mutex;
     std::map<Key, TableUse> uses ABSL_GUARDED_BY(mutex);

@@ -1,14 +1,17 @@
-// ChangeLog: what a change of a table's definition wants to know of the rows that others change
-// while it runs (build_log.h, rebuild_log.h).
+// ChangeLog is the interface through which online DDL learns of the rows that other transactions
+// change while it runs (see online_ddl/build_log.h and online_ddl/rebuild_log.h).
 //
 // Invariants:
-//  1. A log is opened under the table's exclusive metadata lock: every transaction that
-//     changes rows from then on finds it.
-//  2. A row is noted before it is changed, under its lock.
-//  3. Changes that are rolled back stay in the log. They cost a look at the row, nothing else.
-//  4. Those who change rows never fail of a log. One that is full fails its owner: 1799.
+// 1. A log is opened under the table's exclusive metadata lock, so every transaction that changes
+//    rows afterwards finds it.
+// 2. A row is logged before it is changed, while its lock is held.
+// 3. Changes that are rolled back stay in the log. They only cost an extra read of the row.
+// 4. A full log never fails the transactions that change rows. It fails the DDL statement, with
+//    ER_INNODB_ONLINE_LOG_TOO_BIG (1799).
 //
-// Logs are in memory only: no such change outlives its writer. Thread-safe.
+// Logs exist only in memory, because DDL does not survive a change of writer.
+//
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -28,20 +31,20 @@ struct TransactionParts;
 class ChangeLog {
  public:
   virtual ~ChangeLog() = default;
-  /// Whether it wants to hear of an update that keeps the clustered key. The rows are of the
-  /// table's earlier definition.
+  /// Returns true if an update that keeps the clustered key must be logged. The rows have the
+  /// table's old definition, `earlier`.
   virtual bool MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                            std::span<const types::Value> new_row) const = 0;
-  /// The row is about to change, come or go.
+  /// Records that `changer` is about to insert, update or delete the row.
   virtual void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) = 0;
 };
 
-/// The open logs of an instance, by the table (or partition) whose rows they are of.
+/// Holds the open change logs of an instance, by the id of their table or partition.
 class ChangeLogs {
  public:
   void Open(TableId table, std::shared_ptr<ChangeLog> log);
   void Close(TableId table);
-  /// Null: none. One load where no log is open.
+  /// Returns the table's open log, or null. Costs one atomic load if no log is open.
   std::shared_ptr<ChangeLog> Find(TableId table) const;
 
  private:

@@ -51,7 +51,7 @@ void DocumentIds::Take(std::span<const types::Value> row, std::span<const types:
       highest_ = CatalogReader(transaction_.views.NewestView(), nullptr)
                      .Sequence(SequenceKind::kDocumentId, table_.id.value());
     }
-    // Of rows that are older than the FULLTEXT key no value is known.
+    // The highest value is unknown if the rows are older than the FULLTEXT index.
     const bool steps =
         old_row.empty() && (*highest_ != 0 || transaction_.catalog.EstimatedRows(table_) == 0);
     if (id <= *highest_ || (steps && id - *highest_ > kDocumentIdStepMax))

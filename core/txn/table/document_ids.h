@@ -1,10 +1,10 @@
-// DocumentIds: the values of a column FTS_DOC_ID, by which InnoDB numbers the rows of a table with
-// a FULLTEXT key. Nothing here needs them; they are held to InnoDB's rules so that what works here
-// works there:
+// DocumentIds validates the values of an FTS_DOC_ID column, with which InnoDB numbers the rows of a
+// table that has a FULLTEXT index. Sixfold does not need these values. It enforces InnoDB's rules
+// so that an application that works here also works on MySQL:
 //
-//  1. A new value is above all that were committed, also those of rows that are gone.
-//  2. That of a new row is less than 65,535 above the next one.
-//  3. A row whose indexed text changes gets a new value.
+// 1. A new value must be greater than all committed values, including those of deleted rows.
+// 2. The value of a new row must exceed the next unused value by less than 65,535.
+// 3. A row whose indexed text changes must get a new value.
 #pragma once
 
 #include <memory>
@@ -20,12 +20,14 @@ struct TransactionParts;
 
 class DocumentIds {
  public:
-  /// Null where the table has no such column or no such key.
+  /// Returns a validator for `table`. Returns null unless it is a permanent InnoDB table with a
+  /// FULLTEXT index and an FTS_DOC_ID column.
   static std::unique_ptr<DocumentIds> Of(const TransactionParts& transaction,
                                          const catalog::TableDef& table);
   DocumentIds(const TransactionParts& transaction, const catalog::TableDef& table, uint32_t column);
 
-  /// Before the row is written; `old_row` is empty for an insert. Throws 182.
+  /// Validates and records the value in `row` before the row is written. `old_row` is empty for an
+  /// insert. Throws HA_FTS_INVALID_DOCID (182) if the value breaks a rule.
   void Take(std::span<const types::Value> row, std::span<const types::Value> old_row);
 
  private:
@@ -34,8 +36,9 @@ class DocumentIds {
   const TransactionParts& transaction_;
   const catalog::TableDef& table_;
   const uint32_t column_;
-  const bool copies_;                // rows that were let in before, in whatever order
-  std::optional<uint64_t> highest_;  // committed when the statement's first row came; 0: none
+  const bool copies_;  // True if DDL is copying rows that were already validated, in any order.
+  /// The highest value committed before the statement's first row, or 0 if there is none.
+  std::optional<uint64_t> highest_;
 };
 
 }  // namespace sixfold::txn

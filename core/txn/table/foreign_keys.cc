@@ -27,7 +27,7 @@ catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::Fo
   return parent.new_row.empty() ? key.on_delete : key.on_update;
 }
 
-/// Whether the parent must have no children by that key.
+/// Returns true if the change of `parent` must fail when it has child rows under `key`.
 bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
              const catalog::ForeignKeyDef& key) {
   using Action = catalog::ReferentialAction;
@@ -39,7 +39,7 @@ bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
   return false;
 }
 
-/// Whether the row is one of those whose change has led here.
+/// Returns true if the row is one of those whose changes triggered this cascade.
 bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
                 std::span<const types::Value> row, types::Value row_id) {
   std::string key;
@@ -50,12 +50,12 @@ bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
   return false;
 }
 
-/// Each row of the table stands in it once.
+/// Returns true if the index has exactly one entry for each row of the table.
 bool HasRowsOnce(const catalog::TableDef& table, const catalog::IndexDef& index) {
   return index.stored() && table.ArrayPart(index) == nullptr;
 }
 
-/// An index whose first columns are these, in any order of mention; -1: none.
+/// Returns the ordinal of an index that starts with `columns` in any order, or -1 if there is none.
 int IndexOver(const catalog::TableDef& table, std::span<const uint32_t> columns) {
   for (size_t i = 0; i < table.indexes.size(); ++i) {
     const catalog::IndexDef& index = table.indexes[i];
@@ -70,7 +70,8 @@ int IndexOver(const catalog::TableDef& table, std::span<const uint32_t> columns)
   return -1;
 }
 
-/// The index with the most leading parts among these columns, where none begins with them all.
+/// Identifies the index with the most leading parts among a set of columns. It is used if no index
+/// starts with all of them.
 struct PartialIndex {
   uint32_t ordinal = 0;
   size_t parts = 0;
@@ -101,7 +102,7 @@ std::vector<uint32_t> ColumnsByName(const catalog::TableDef& table,
   return columns;
 }
 
-/// Values (given in `columns`' order) in the order of the index's parts.
+/// Reorders `values`, which correspond to `columns`, into the order of the index's parts.
 std::vector<types::Value> InIndexOrder(const catalog::IndexDef& index,
                                        std::span<const uint32_t> columns,
                                        std::span<const types::Value> values) {
@@ -138,7 +139,7 @@ std::string_view ActionText(catalog::ReferentialAction action) {
   return "";
 }
 
-/// As InnoDB prints it in 1451 and 1452.
+/// Formats a foreign key as InnoDB does in ER_ROW_IS_REFERENCED_2 and ER_NO_REFERENCED_ROW_2.
 std::string Describe(const catalog::TableDef& child, const catalog::ForeignKeyDef& key) {
   std::string out = Quoted(child.schema) + "." + Quoted(child.name) + ", CONSTRAINT " +
                     Quoted(key.name) + " FOREIGN KEY (";
@@ -197,8 +198,9 @@ bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::F
   return reader.Next(&batch);
 }
 
-/// Behind a secondary index's own columns stand the clustered key's: a foreign key may name those,
-/// too. What the index does not lead to is compared.
+/// Looks for the parent row through an index that starts with only some of `columns`, and compares
+/// the rest row by row. This is needed because a foreign key may also refer to the clustered key
+/// columns that implicitly follow a secondary index's own columns.
 bool ForeignKeys::ParentExistsBySome(const catalog::TablePtr& parent,
                                      std::span<const uint32_t> columns,
                                      std::span<const types::Value> values) {
@@ -289,7 +291,7 @@ void ForeignKeys::ActOnChildren(const CascadeStep& parent, Arena* arena) {
       ActByKey(parent, child, key, arena);
     });
   } catch (const SqlError& error) {
-    // Under IGNORE the statement goes on.
+    // With IGNORE, the statement continues after these errors, so undo the partial cascade.
     if (error.code() == ErrorCode::kRowIsReferenced2 ||
         error.code() == ErrorCode::kNoReferencedRow2)
       transaction_.changes.permanent().Undo(mark);
@@ -302,7 +304,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
   const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
   bool changed = parent.new_row.empty();
   for (const uint32_t column : parent_columns) {
-    if (parent.old_row[column].is_null()) return;  // NULL is nobody's parent
+    if (parent.old_row[column].is_null()) return;  // No child row refers to NULL.
     changed = changed || !IdenticalValues(parent.old_row[column], parent.new_row[column]);
   }
   const int ordinal = IndexOver(*child, key.columns);
@@ -324,7 +326,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
   request.columns = columns;
   request.lock = refuses ? LockMode::kShared : LockMode::kExclusive;
   types::RowBatch batch(static_cast<uint32_t>(columns.size()), 1);
-  // A child whose commit let this lock through is not in an older view.
+  // An older view would miss a child row whose commit released the lock on the parent row.
   transaction_.views.RefreshLatest(Freshness::SlotOf(IndexPrefix(child->id, index.id)));
   reader.Open(request);
   while (batch.Reset(), reader.Next(&batch)) {

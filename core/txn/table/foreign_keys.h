@@ -1,14 +1,15 @@
-// ForeignKeys: the checks and actions of one table's foreign keys, as child and as parent.
+// ForeignKeys enforces the foreign keys of one table, both as a child and as a parent.
 //
-//   child    a new value of the key's columns (without NULLs) must be in the parent: 1452. The
-//            parent's row is locked shared, so it stays until this transaction ends.
-//   parent   a value that goes away while children have it is refused (1451), or the children are
-//            deleted, updated or set to NULL. Whoever changes a parent's row holds it exclusively,
-//            so no child can come in meanwhile.
+// - As a child: a new key value without NULLs must exist in the parent, or the change fails with
+//   ER_NO_REFERENCED_ROW_2 (1452). The parent row is locked in shared mode, so it remains until the
+//   transaction ends.
+// - As a parent: if a value that child rows refer to is deleted or changed, either the change fails
+//   with ER_ROW_IS_REFERENCED_2 (1451), or the child rows are deleted, updated or set to NULL. The
+//   parent row is locked exclusively, so no child row can be added in the meantime.
 //
-// Actions may lead in a circle. As in InnoDB, a row that is being deleted is left alone, and an
-// action that would update a table whose update has led to it refuses instead. So no action changes
-// a row that an earlier step is still to write.
+// Referential actions may form a cycle. As in InnoDB, a row that is already being deleted is
+// skipped, and an action that would update a table whose own update triggered it acts like
+// RESTRICT. An action therefore never changes a row that an earlier step has yet to write.
 #pragma once
 
 #include <span>
@@ -26,14 +27,16 @@ namespace sixfold::txn {
 
 struct TransactionParts;
 
-/// A parent row whose change is not written yet, because its children come first.
+/// Describes the change of a parent row that is not written yet, because its child rows are handled
+/// first.
 struct CascadeStep {
-  const CascadeStep* cause;  // null: the statement changes it
+  const CascadeStep* cause;  // The step that triggered this one, or null if the statement did.
   TableId table;
   std::string_view clustered_key;
   std::span<const types::Value> old_row;
-  std::span<const types::Value> new_row;           // empty: it is deleted
-  const catalog::ForeignKeyDef* acting = nullptr;  // the child's key, while its action runs
+  std::span<const types::Value> new_row;  // Empty for a delete.
+  /// The child's foreign key, while its action runs.
+  const catalog::ForeignKeyDef* acting = nullptr;
 };
 
 class ForeignKeys {
@@ -41,11 +44,14 @@ class ForeignKeys {
   ForeignKeys(const TransactionParts& transaction, const catalog::TableDef& table)
       : transaction_(transaction), table_(table) {}
 
-  /// `old_row` empty: an insert. Keys whose columns did not change are not looked at, nor is
-  /// the one whose action this is (`cause`; null: none): its parent is not written yet.
+  /// Throws ER_NO_REFERENCED_ROW_2 (1452) if `row` refers to a parent row that does not exist.
+  /// `old_row` is empty for an insert. Skips the foreign keys whose columns are unchanged, and the
+  /// one whose action is being run by `cause` (which may be null), because its parent row is not
+  /// written yet.
   void CheckParents(std::span<const types::Value> row, std::span<const types::Value> old_row,
                     const CascadeStep* cause);
-  /// Of a row of this table. Where it throws 1451 or 1452, no child has changed.
+  /// Runs the referential actions for the change of one row of this table. If it throws
+  /// ER_ROW_IS_REFERENCED_2 (1451) or ER_NO_REFERENCED_ROW_2 (1452), no child row has changed.
   void ActOnChildren(const CascadeStep& parent, Arena* arena);
 
  private:

@@ -9,8 +9,8 @@ using catalog::ReferentialAction;
 
 class ForeignKeysTest : public TxnTest {
  protected:
-  /// parent(id); child(id, parent_id NULL, KEY(parent_id), FOREIGN KEY (parent_id) REFERENCES
-  /// parent(id)).
+  /// Creates and fills parent(id) and child(id, parent_id NULL, KEY(parent_id), FOREIGN KEY
+  /// (parent_id) REFERENCES parent(id)).
   void CreateFamily(ReferentialAction on_delete, ReferentialAction on_update) {
     catalog::TableDef parent;
     parent.schema = "test";
@@ -115,7 +115,7 @@ TEST_F(ForeignKeysTest, ActionsSetNull) {
   EXPECT_EQ((*Get(*t, child_, 1))[1].int_value(), 2);
 }
 
-// As mysqldump does with foreign_key_checks=0: the child comes first.
+// The child exists before the parent, as when a dump is loaded with foreign_key_checks=0.
 TEST_F(ForeignKeysTest, AParentMadeLaterKnowsItsChildren) {
   CreateFamily(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
   auto ddl = Begin();
@@ -156,7 +156,7 @@ TEST_F(ForeignKeysTest, ATableMayReferToItself) {
   t = Begin();
   EXPECT_EQ(Refused([&] { Delete(*t, tree, 1); }).number(), 1451);
   Delete(*t, tree, 2);
-  // As in InnoDB, a row is a child of its own like any other.
+  // As in InnoDB, a row that refers to itself counts as its own child.
   EXPECT_EQ(Refused([&] { Delete(*t, tree, 1); }).number(), 1451);
   Update(*t, tree, 1, {Value::Int(1), Value::Null()});
   t->EndStatement();

@@ -21,7 +21,7 @@ uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
     const LockOutcome outcome =
         transaction.row_locks.LockRecord(counter, LockMode::kExclusive, LockWait::kWait);
     transaction.row_locks.RequireGranted(outcome, LockWait::kWait);
-    // What others have added until now counts; later they wait.
+    // See all rows committed so far. Later inserts wait for the lock.
     if (outcome != LockOutcome::kAlreadyHeld) transaction.views.NewestView();
   }
   const catalog::IndexDef& index = table->indexes[groups->index];

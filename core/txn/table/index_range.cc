@@ -9,7 +9,7 @@
 namespace sixfold::txn {
 namespace {
 
-/// False: it is NULL for a column that has none, and left out from there on.
+/// Appends the values of `bound`. Stops and returns false at a NULL value for a NOT NULL column.
 bool AppendBound(const catalog::TableDef& table, const catalog::IndexDef& index,
                  const KeyBound& bound, std::string* out, bool* prefix_part) {
   *prefix_part = bound.begins_texts;
@@ -49,7 +49,7 @@ RangeShape EncodeRange(const catalog::TableDef& table, const catalog::IndexDef& 
   AppendIndexPrefix(begin, table.id, index.id);
   *end = *begin;
   bool empty = false, prefix_part = false;
-  // All values are above NULL, none is at or below it.
+  // In a NOT NULL column, all values are greater than a NULL bound.
   if (!AppendBound(table, index, lower, begin, &prefix_part)) {
     empty = descending;
   } else if (!lower.values.empty() && !lower.inclusive && !prefix_part) {

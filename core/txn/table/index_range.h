@@ -1,4 +1,4 @@
-// From bounds in terms of values to the keys of an index that lie between them.
+// Converts the value bounds of an index range into a range of encoded keys.
 #pragma once
 
 #include <string>
@@ -7,17 +7,19 @@
 
 namespace sixfold::txn {
 
-/// The parts of an entry's key: those of the index, then, but for the clustered index itself, those
-/// of the clustered one.
+/// Returns the key part at position `ordinal` of an index entry. The entry of a secondary index has
+/// the index's own parts, followed by those of the clustered index.
 const catalog::KeyPart& EntryPart(const catalog::TableDef& table, const catalog::IndexDef& index,
                                   size_t ordinal);
 
+/// Classifies an index range.
 enum class RangeShape : uint8_t {
   kEmpty,
-  kUniquePoint,  // one value, without NULL, of all columns of a unique index
+  kUniquePoint,  // One non-NULL value for all columns of a unique index.
   kOther,
 };
-/// The keys are [*begin, *end); an empty end is that of all keys.
+/// Encodes the bounds as the key range [*begin, *end), and returns its shape. An empty `*end` means
+/// the end of the keyspace.
 RangeShape EncodeRange(const catalog::TableDef& table, const catalog::IndexDef& index,
                        KeyBound lower, KeyBound upper, std::string* begin, std::string* end);
 

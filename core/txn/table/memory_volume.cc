@@ -177,7 +177,7 @@ void MemoryVolume::Commit(const storage::CommitRequest& request, storage::Commit
       if (request.changes_catalog) catalog_lsn_ = lsn;
       ++commits_;
     } else if (outcome == storage::CommitOutcome::kUnknown) {
-      if (unknown_has_lsn_) lsn = lsn_ + 64;  // where it may come to be durable
+      if (unknown_has_lsn_) lsn = lsn_ + 64;  // The LSN at which it may become durable.
       unknown_.push_back(request.txn);
     }
   }

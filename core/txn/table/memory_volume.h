@@ -1,9 +1,10 @@
-// MemoryVolume: a whole volume in the memory of one process, never on disk. It stands in for the
-// storage daemons where no durability is wanted: temporary tables, and unit tests of core.
+// MemoryVolume is a volume that exists only in the memory of one process. It replaces the storage
+// daemons where durability is not needed: for temporary tables and in unit tests.
 //
-// Keeps every version until DiscardOldVersions() is called.
-// Threads: reader, writer and views from any thread; one mutex. Commit() calls back inline, unless
-// the test holds commits back.
+// It keeps every version of a row until DiscardOldVersions() is called.
+//
+// Threads: any thread may use the volume and its views; one mutex guards them. Commit() runs its
+// callback inline.
 #pragma once
 
 #include <list>
@@ -39,15 +40,18 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   /// pass over all rows. No view may be open.
   void DiscardOldVersions();
 
-  /// The next commits end like this instead of becoming durable (kDurable: as usual).
+  /// Makes later commits end with `outcome`. Only kDurable, the default, applies their changes.
   void set_outcome(storage::CommitOutcome outcome);
-  /// Whether unknown ones come with the LSN they may have; large ones given up on early have none.
+  /// Sets whether commits with an unknown outcome report an LSN. On a real volume, a large commit
+  /// that times out early has none.
   void set_unknown_has_lsn(bool has) { unknown_has_lsn_ = has; }
   /// Makes OpenView() return Unavailable.
   void set_unreadable(bool unreadable) { unreadable_ = unreadable; }
-  /// What was told unknown is durable after all.
+  /// Makes TakeDecided() report the commits with an unknown outcome as durable. Does not apply
+  /// their changes.
   void DecideUnknown();
   std::vector<storage::DecidedCommit> TakeDecided() override;
+  /// Returns the number of durable commits.
   size_t commits() const;
 
  private:
@@ -58,7 +62,8 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
     bool live;
     std::string value;
   };
-  /// Oldest first; a list, so that views handed out stay.
+  /// Maps each key to its versions, oldest first. A list keeps the values that were returned to
+  /// readers at a stable address.
   using Rows = std::map<std::string, std::list<Version>, std::less<>>;
 
   static const Version* Visible(const std::list<Version>& versions, Lsn lsn);

@@ -89,7 +89,8 @@ bool MergeReader::OpenNext() {
   return true;
 }
 
-/// UPDATE and DELETE, which ask for row ids, read whole rows.
+/// Returns a hash of the row's primary key. The key columns are available because UPDATE and
+/// DELETE, which request row ids, read whole rows.
 uint64_t MergeReader::RowIdOf(const TableDef& under, const types::RowBatch& batch,
                               uint32_t row) const {
   std::vector<Value> values(under.columns.size());
@@ -161,7 +162,7 @@ WriteResult MergeWriter::Insert(std::span<const Value> row, Arena* arena) {
   const size_t into = InsertOrdinal(*table_);
   WriteResult result = WriterOf(into).Insert(row, arena);
   if (result.ok) return result;
-  // The conflict is told by the MERGE table's own keys, which follow the row id's.
+  // Report the duplicate under the MERGE table's index of the same name. Its index 0 is the row id.
   const std::string& name = under_[into]->indexes[result.duplicate_index].name;
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (catalog::SameName(table_->indexes[i].name, name))

@@ -1,8 +1,9 @@
-// MERGE tables: the rows of the tables under them, read one table after the other, changed where
-// they are. The tables are looked up by name when the reader or writer is made.
+// Reads and writes MERGE tables. A scan reads the underlying tables one after another, and a row is
+// changed in the table that holds it. The underlying tables are looked up by name when the reader
+// or writer is created, which throws ER_WRONG_MRG_TABLE (1168) if one is missing or incompatible.
 //
-// Row ids say which table a row is of (top 8 bits) and which row it is there: its own row id, or a
-// hash of its key for tables that have one.
+// The top 8 bits of a row id identify the underlying table. The other bits hold the row's implicit
+// row id in that table or, if the table has a primary key, a hash of that key.
 #pragma once
 
 #include <memory>
@@ -13,14 +14,16 @@
 
 namespace sixfold::txn {
 
-/// Where new rows of a MERGE table go; null for other tables, and where it takes none.
+/// Returns the underlying table that receives the inserts into a MERGE table. Returns null if
+/// `table` is not a MERGE table or does not accept inserts.
 catalog::TablePtr MergeInsertTable(CatalogView& definitions, const catalog::TableDef& table);
 
+/// Implements TableReader for a MERGE table. Get() is not supported.
 class MergeReader final : public TableReader {
  public:
   MergeReader(Transaction& transaction, catalog::TablePtr table);
 
-  /// Of the clustered index only, which has no key: bounds are empty.
+  /// Starts a full scan. The request must use the clustered index and have no bounds.
   void Open(const ScanRequest& request) override;
   bool Next(types::RowBatch* batch) override;
   bool Get(uint32_t index, std::span<const types::Value> key, std::span<const uint32_t> columns,
@@ -36,12 +39,13 @@ class MergeReader final : public TableReader {
   const catalog::TablePtr table_;
   std::vector<catalog::TablePtr> under_;
   ScanRequest request_;
-  std::vector<uint32_t> columns_;  // wanted
-  std::vector<uint32_t> read_;     // of the open table: without a row id it does not have
+  std::vector<uint32_t> columns_;  // The requested columns.
+  std::vector<uint32_t> read_;  // The columns read from the open table, which may have no row id.
   size_t next_ = 0;
   std::unique_ptr<TableReader> open_;
 };
 
+/// Implements TableWriter for a MERGE table.
 class MergeWriter final : public TableWriter {
  public:
   MergeWriter(Transaction& transaction, catalog::TablePtr table);

@@ -1,4 +1,5 @@
-// NewEntries: what stored rows have in some indexes, such as those being built. Immutable.
+// IndexEntryBuilder computes the entries that a stored row has in a set of secondary indexes, such
+// as those being built. It is immutable.
 #pragma once
 
 #include <cstdint>
@@ -24,26 +25,27 @@ class WriteSet;
 
 class NewEntries {
  public:
-  /// `table`: the definition that has the indexes (ordinals); of a partitioned table one store's.
+  /// `indexes` holds ordinals of indexes in `table`. For a partitioned table, `table` is the
+  /// definition of one store.
   NewEntries(catalog::TablePtr table, std::vector<uint32_t> indexes);
 
   const catalog::TableDef& table() const { return *table_; }
   const std::vector<uint32_t>& indexes() const { return indexes_; }
-  /// One of the indexes has the column.
+  /// Returns true if any of the indexes contains the column with this storage id.
   bool Reads(uint32_t storage_id) const;
 
-  /// All columns of a stored row; those that no index needs are NULL. `view` and `changes` have
-  /// what is stored out of the row.
+  /// Decodes a stored row into a full row, in which the columns that no index needs are NULL.
+  /// Out-of-row values are read from `view`, with `changes` applied on top.
   std::vector<types::Value> Decode(storage::ReadView& view, const WriteSet& changes,
                                    std::string_view stored, Arena* arena) const;
-  /// The keys of its entries in all the indexes.
+  /// Returns the keys of the row's entries in all the indexes.
   std::vector<std::string> KeysOf(storage::ReadView& view, const WriteSet& changes,
                                   std::string_view clustered_key, std::string_view stored) const;
 
  private:
   catalog::TablePtr table_;
   std::vector<uint32_t> indexes_;
-  std::vector<uint32_t> columns_;  // that they have
+  std::vector<uint32_t> columns_;  // The columns that the indexes contain.
 };
 
 }  // namespace sixfold::txn

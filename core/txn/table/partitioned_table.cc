@@ -26,7 +26,7 @@ struct PartitionedReader::Ahead {
 
   VolumeTableReader& reader;
   types::RowBatch batch;
-  std::vector<std::string> keys;  // of the batch's rows
+  std::vector<std::string> keys;  // The keys of the rows in `batch`.
   uint32_t at = 0;
 };
 
@@ -67,7 +67,7 @@ void PartitionedReader::Open(const ScanRequest& request) {
   ahead_.clear();
   merging_ = (request.ordered || request.backward) && selected_.size() > 1;
   if (!merging_) return;
-  // A locking read gives one row a call; rows read ahead for nothing stay locked.
+  // A locking scan reads ahead only one row per store, because unused rows would stay locked.
   const uint32_t rows = request.lock == LockMode::kNone ? 64 : 1;
   for (const uint32_t store : selected_) {
     VolumeTableReader& reader = ReaderOf(store);
@@ -102,13 +102,14 @@ void PartitionedReader::Refill(Ahead* ahead) {
   ahead->reader.Next(&ahead->batch);
 }
 
-/// The smallest key first, or the largest where the scan goes backward.
+/// Merges the rows of the stores in ascending key order, or descending order for a backward scan.
 bool PartitionedReader::NextMerged(types::RowBatch* batch) {
   const uint32_t before = batch->rows();
   const auto later = [this](const auto& a, const auto& b) {
     return request_.backward ? a->key() < b->key() : a->key() > b->key();
   };
-  // Stores whose rows are used up are read on only now: until here their last row may be let go of.
+  // Exhausted batches are refilled only now, so that UnlockLast() could still apply to their last
+  // row.
   bool changed = false;
   for (auto& ahead : ahead_) {
     if (ahead->at < ahead->batch.rows()) continue;

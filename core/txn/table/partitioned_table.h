@@ -1,8 +1,8 @@
-// Reading and changing a partitioned table: each of its stores by a reader or writer of its own
-// (core/catalog/partitioning.h), made when first needed.
+// Reads and writes partitioned tables. Each store (see core/catalog/partitioning.h) has its own
+// reader or writer, which is created on first use.
 //
-// A scan reads store after store; where its order matters the stores' rows are merged by key.
-// Unique values need no look into other stores: every unique key holds all partitioning columns.
+// A scan reads the stores one after another or, if order matters, merges their rows by key. A
+// unique check needs only one store, because every unique key contains all partitioning columns.
 #pragma once
 
 #include <memory>
@@ -18,6 +18,7 @@ class VolumeTableReader;
 class VolumeTableWriter;
 struct TransactionParts;
 
+/// Implements TableReader for a partitioned table.
 class PartitionedReader final : public TableReader {
  public:
   PartitionedReader(const TransactionParts& transaction, catalog::TablePtr table);
@@ -31,34 +32,37 @@ class PartitionedReader final : public TableReader {
   void UnlockLast() override;
 
  private:
-  /// Rows of one store that were read ahead for merging.
+  /// Holds the rows of one store that were read ahead for merging.
   struct Ahead;
 
   VolumeTableReader& ReaderOf(uint32_t store);
-  /// The one store where rows with this unique key can be; -1: more than one.
+  /// Returns the only store that can hold a row with this unique key, or -1 if the key does not
+  /// determine one.
   int StoreOfKey(uint32_t index, std::span<const types::Value> key) const;
   bool NextMerged(types::RowBatch* batch);
   void Refill(Ahead* ahead);
 
   const TransactionParts& transaction_;
   const catalog::TablePtr table_;
-  std::vector<uint32_t> selected_;  // ascending
+  std::vector<uint32_t> selected_;  // Store ordinals, in ascending order.
   std::vector<std::unique_ptr<VolumeTableReader>> readers_;
-  VolumeTableReader* last_ = nullptr;  // gave the last row
+  VolumeTableReader* last_ = nullptr;  // The reader that returned the last row.
 
   // The open scan.
   ScanRequest request_;
   std::vector<types::Value> lower_, upper_;
   std::vector<uint32_t> columns_;
-  size_t next_store_ = 0;  // in selected_
+  size_t next_store_ = 0;  // An index into `selected_`.
   VolumeTableReader* open_ = nullptr;
   bool merging_ = false;
-  std::vector<std::unique_ptr<Ahead>> ahead_;  // those that have rows left
+  std::vector<std::unique_ptr<Ahead>> ahead_;  // The stores that have rows left.
 };
 
-/// The ordinal of the store where a new row belongs; 1526 where no partition takes it.
+/// Returns the ordinal of the store that `row` belongs in. Throws ER_NO_PARTITION_FOR_GIVEN_VALUE
+/// (1526) if there is none.
 uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const types::Value> row);
 
+/// Implements TableWriter for a partitioned table. An update may move a row to another store.
 class PartitionedWriter final : public TableWriter {
  public:
   PartitionedWriter(const TransactionParts& transaction, catalog::TablePtr table);
@@ -69,16 +73,18 @@ class PartitionedWriter final : public TableWriter {
                      types::Value row_id, Arena* arena) override;
   void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) override;
   void SelectStores(std::span<const uint32_t> stores) override;
-  void set_foreign_key_checks(bool on) override {}  // partitioned tables have none
+  /// Does nothing, because partitioned tables have no foreign keys.
+  void set_foreign_key_checks(bool on) override {}
 
  private:
   VolumeTableWriter& WriterOf(uint32_t store);
-  /// Where a new row belongs: 1526 where no partition takes it, 1748 outside of those selected.
+  /// Returns RequireStoreOf() for a new row. Throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET
+  /// (1748) if that store is not selected.
   uint32_t StoreForNew(std::span<const types::Value> row) const;
 
   const TransactionParts& transaction_;
   const catalog::TablePtr table_;
-  std::vector<bool> refused_;  // by store; empty: none
+  std::vector<bool> refused_;  // Indexed by store. Empty if all stores are selected.
   std::vector<std::unique_ptr<VolumeTableWriter>> writers_;
 };
 

@@ -9,7 +9,8 @@
 namespace sixfold::txn {
 namespace {
 
-/// Of the types that keys mostly have.
+/// Returns true if `to` can hold every value of `from` without conversion. Recognizes only the
+/// types that are common in keys.
 bool HoldsAllOf(const types::DataType& to, const types::DataType& from) {
   if (to.id != from.id) return false;
   if (to.IsInteger()) return to.is_unsigned == from.is_unsigned;

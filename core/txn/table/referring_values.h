@@ -1,6 +1,6 @@
-// Values on their way between the columns of a foreign key and those it refers to. The two need not
-// have the same type: lengths, digits and NULL may differ, and all else where the parent was made
-// later, while nobody checked.
+// Converts values between the columns of a foreign key and the parent columns it refers to. Their
+// types may differ in length, precision and nullability. If the parent was created later, with
+// foreign_key_checks=0, they may differ in any way.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,14 @@
 
 namespace sixfold::txn {
 
+/// Identifies a list of columns in a table.
 struct KeyColumns {
   const catalog::TableDef& table;
   std::span<const uint32_t> ordinals;
 };
 
-/// What `row` has in the columns `from`, as the columns `to` hold it; perhaps in the arena. None:
-/// they cannot hold it exactly.
+/// Returns the values of the `from` columns of `row`, converted to the types of the `to` columns.
+/// They may be allocated in `arena`. Returns nullopt if a value cannot be represented exactly.
 std::optional<std::vector<types::Value>> ValuesFor(KeyColumns to, KeyColumns from,
                                                    std::span<const types::Value> row, Arena* arena);
 

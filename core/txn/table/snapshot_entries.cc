@@ -27,7 +27,7 @@ std::vector<uint32_t> SecondaryIndexesOf(const catalog::TableDef& table) {
   return indexes;
 }
 
-/// Sorted; none where the view has no such row.
+/// Returns the sorted keys of the row's index entries in `view`, or none if the row is not in it.
 std::vector<std::string> CommittedEntries(const NewEntries& entries, storage::ReadView& view,
                                           std::string_view key) {
   const WriteSet no_changes(/*limit_bytes=*/0);

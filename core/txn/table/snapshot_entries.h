@@ -1,11 +1,14 @@
-// Index entries of a row that a transaction changes after others have.
+// Keeps secondary indexes consistent for a transaction that changes a row which other transactions
+// have changed since its snapshot.
 //
-// A change starts from the latest row, and writes only the entries that it alters. Consistent reads
-// lay the transaction's changes over its snapshot, where the row may be an older one, or none: they
-// would find it under values that it had then, and miss it under those it has. So before its first
-// change of such a row, the transaction also writes the difference between the two rows' entries.
-// To the volume that is nothing new: the entries it puts are there, those it deletes are not, and
-// the row's lock keeps it so until the commit.
+// A change starts from the latest version of the row and writes only the index entries that it
+// alters. Consistent reads apply the transaction's changes on top of its snapshot, in which the row
+// may be older or absent. They would find the row under its old values and miss it under its
+// current ones. Before its first change to such a row, the transaction therefore also writes the
+// difference between the entries of the two versions.
+//
+// These extra writes do not alter the volume. The entries that they put already exist, those that
+// they delete do not, and the row's lock keeps this true until the commit.
 #pragma once
 
 #include <string_view>
@@ -16,8 +19,8 @@ namespace sixfold::txn {
 
 struct TransactionParts;
 
-/// Before the row, which is locked, changes, comes or goes. Costs one hash where nobody has changed
-/// it since the snapshot.
+/// Writes the difference for one row. Call this with the row locked, before it is inserted, updated
+/// or deleted. Usually costs only one hash lookup if the row has not changed since the snapshot.
 void AlignSnapshotEntries(const TransactionParts& transaction, const catalog::TablePtr& table,
                           std::string_view clustered_key);
 

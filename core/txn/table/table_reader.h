@@ -1,7 +1,8 @@
-// TableReader: reads one table's rows through one of its indexes, as batches or single rows.
-// Consistent reads see the statement's S plus the transaction's own earlier changes; locking reads
-// (mode != kNone) see and lock the latest committed rows, with InnoDB's record, gap and next-key
-// locks.
+// TableReader reads the rows of one table through one of its indexes, in batches or singly.
+//
+// A consistent read sees the statement's snapshot and the changes of the transaction's earlier
+// statements. A locking read (any mode other than kNone) sees the latest committed rows instead of
+// the snapshot, and takes record, gap and next-key locks as InnoDB does.
 #pragma once
 
 #include <cstdint>
@@ -18,60 +19,65 @@
 
 namespace sixfold::txn {
 
-/// A bound of an index range: values of the first key parts (EntryPart), already converted to the
-/// columns' types (a NULL value matches NULL keys). Empty: unbounded. Bounds compare values, also
-/// where the last part is descending; on prefix parts both bounds take in every value with the
-/// prefix.
+/// One bound of an index range. `values` holds the values of the leading key parts (see
+/// EntryPart()), already converted to the column types. A NULL value matches NULL keys, and an
+/// empty span means no bound. Bounds are in value order, even if the last part is descending. On a
+/// key part that indexes a column prefix, both bounds include every value that has the prefix.
 struct KeyBound {
   std::span<const types::Value> values;
   bool inclusive = true;
-  /// The last value stands for all texts that begin with it (core/types/text/text_beginning.h).
+  /// True if the last value stands for all strings that start with it (see
+  /// core/types/text/sort_key_prefix.h).
   bool begins_texts = false;
 };
 
-/// Of a row's wanted columns.
+/// A predicate on the requested columns of a row.
 using RowTest = std::function<bool(std::span<const types::Value>)>;
 
+/// Describes a scan. The caller owns the objects that the pointers refer to, and keeps them alive
+/// until the scan ends.
 struct ScanRequest {
-  uint32_t index = 0;     // ordinal in TableDef::indexes
-  KeyBound lower, upper;  // equality on a prefix: both bounds hold the same values
+  uint32_t index = 0;     // An ordinal in TableDef::indexes.
+  KeyBound lower, upper;  // For an equality search, both bounds hold the same values.
   bool backward = false;
-  /// Rows have to come in key order; otherwise each partition's do.
+  /// True if rows must be in key order across all partitions, not only within each partition.
   bool ordered = false;
-  /// Read these rows instead of a range, by the values of their clustered keys (ClusteredSuffix);
-  /// those that are gone are left out. Null: the range. Kept by the caller.
+  /// If not null, the rows to read instead of the range, identified by ClusteredSuffix() of their
+  /// keys. Rows that no longer exist are skipped.
   const std::vector<std::string>* rows = nullptr;
-  /// Gets the positions in `rows` of those that Next() returned; may be null.
+  /// If not null, receives the position in `rows` of each row that Next() returns.
   std::vector<uint32_t>* rows_found = nullptr;
-  /// Clustered keys of the rows that were given already, which are left out from then on: a
-  /// multi-valued key leads to a row more than once. Null: it does not here. Kept by the caller.
+  /// If not null, the clustered keys of the rows returned so far. The scan skips these rows and
+  /// adds to the set, because a multi-valued index can lead to the same row more than once.
   std::unordered_set<std::string>* given = nullptr;
-  /// Ordinals of the columns wanted; batch column i gets columns[i]. The ordinal columns.size() of
-  /// the definition means the implicit row id.
+  /// The ordinals of the columns to read; column i of the batch receives columns[i]. The ordinal
+  /// TableDef::columns.size() stands for the implicit row id.
   std::span<const uint32_t> columns;
   LockMode lock = LockMode::kNone;
   LockWait wait = LockWait::kWait;
-  /// InnoDB's semi-consistent read: under READ COMMITTED a scan of the clustered index waits for a
-  /// locked row only if its last committed version passes this. Null: always. Kept by the caller.
+  /// If not null, enables InnoDB's semi-consistent read. Under READ COMMITTED, a scan of the
+  /// clustered index then waits for a locked row only if its last committed version satisfies this
+  /// predicate.
   const RowTest* worth_waiting = nullptr;
 };
 
 class TableReader {
  public:
   virtual ~TableReader() = default;
-  /// Reads only these stores of a partitioned table (ordinals) from here on.
+  /// Restricts later reads of a partitioned table to the stores with these ordinals.
   virtual void SelectStores(std::span<const uint32_t> stores) {}
-  /// Starts (or restarts) a scan. The spans are copied.
+  /// Starts or restarts a scan. The spans in `request` are copied.
   virtual void Open(const ScanRequest& request) = 0;
-  /// Appends rows up to the batch's capacity; false once the range is exhausted and nothing was
-  /// appended. Values live in the batch's arena.
+  /// Appends rows to `batch`, up to its capacity. Returns false if it appended none, because the
+  /// range is exhausted or the batch is full. The values are allocated in the batch's arena.
   virtual bool Next(types::RowBatch* batch) = 0;
-  /// Point read by all parts of a unique index: fills row[i] with columns[i]. False: no such row
-  /// (under a locking mode the gap is then locked as InnoDB does).
+  /// Reads one row by all parts of a unique index, and sets row[i] to the value of columns[i].
+  /// Returns false if there is no such row; a locking read then locks the gap, as InnoDB does.
   virtual bool Get(uint32_t index, std::span<const types::Value> key,
                    std::span<const uint32_t> columns, LockMode lock, LockWait wait,
                    types::Value* row, Arena* arena) = 0;
-  /// Under READ COMMITTED: the last row returned by a locking scan did not match; its lock may go.
+  /// Releases the lock on the row that a locking scan returned last, because the row did not match.
+  /// Has an effect only under READ COMMITTED and below.
   virtual void UnlockLast() = 0;
 };
 

@@ -1,5 +1,6 @@
-// TableStore: where the rows of one table are, as its transaction reads and changes them: the
-// volume, or the session's memory for a temporary table. Readers and writers go through it.
+// TableStore gives table readers and writers access to the views and the write set for one table.
+// These belong to the volume for a permanent table, and to the session's in-memory volume for a
+// temporary table.
 #pragma once
 
 #include <string_view>
@@ -25,14 +26,18 @@ class TableStore {
 
   bool temporary() const { return temporary_; }
   WriteSet& changes() const { return *changes_; }
-  /// The slot of consistent reads, S taken; of a temporary table, its one slot.
+  /// Returns the slot for consistent reads, and takes the snapshot if there is none yet. Temporary
+  /// tables use the same slot for all reads.
   ViewSlot& Snapshot() const;
+  /// Returns the slot for locking reads and constraint checks.
   ViewSlot& Latest() const;
+  /// Returns the view of the Latest() slot, opening it if necessary.
   storage::ReadView& LatestView() const;
 
   void Put(std::string_view key, std::string_view value) const;
   void Delete(std::string_view key) const;
-  /// Another key others wait for the freshness of.
+  /// Makes the commit advance the Freshness slot of an additional key that other transactions lock,
+  /// such as a unique value. Does nothing for a temporary table.
   void NoteChanged(std::string_view key) const;
 
  private:

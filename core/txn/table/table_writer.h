@@ -1,7 +1,11 @@
-// TableWriter: changes one table's rows together with all its index entries. Rows are full rows in
-// definition order, values already converted to the columns' types and NOT NULL-checked. Rows to
-// update or delete were read with LockMode::kExclusive in this statement.
-// Foreign keys are checked (and cascaded) here unless foreign_key_checks is off: 1451, 1452.
+// TableWriter changes the rows of one table together with all their index entries.
+//
+// Rows are full rows in definition order. The caller has already converted the values to the column
+// types and checked NOT NULL. A row to be updated or deleted must have been read with
+// LockMode::kExclusive in the same statement.
+//
+// Unless foreign_key_checks is off, the writer checks foreign keys and runs their actions. A
+// violation throws ER_ROW_IS_REFERENCED_2 (1451) or ER_NO_REFERENCED_ROW_2 (1452).
 #pragma once
 
 #include <cstdint>
@@ -12,37 +16,43 @@
 
 namespace sixfold::txn {
 
+/// The result of an insert or update. If `ok` is false, the row has a duplicate key and was not
+/// written.
 struct WriteResult {
   bool ok = true;
-  /// Duplicate key: ordinal of the unique index; `existing` holds the row that is there, locked (in
-  /// the arena given).
+  /// The ordinal of the unique index that has the duplicate.
   int duplicate_index = -1;
+  /// The conflicting row, which is now locked. It is allocated in the caller's arena.
   std::span<const types::Value> existing;
-  types::Value existing_row_id;  // of tables with an implicit row id; NULL otherwise
+  types::Value existing_row_id;  // Its implicit row id, or NULL if the table has none.
 };
 
 class TableWriter {
  public:
   virtual ~TableWriter() = default;
-  /// A duplicate is a return value, not an exception: INSERT IGNORE, REPLACE and ON DUPLICATE KEY
-  /// UPDATE are normal flow. Implicit row ids are assigned here.
+  /// Inserts a row, assigning its implicit row id if the table has one. A duplicate key is returned
+  /// rather than thrown, because it is a normal case for INSERT IGNORE, REPLACE and ON DUPLICATE
+  /// KEY UPDATE.
   virtual WriteResult Insert(std::span<const types::Value> row, Arena* arena) = 0;
-  /// `row_id` matters for tables with an implicit row id only (the value of the extra column).
+  /// Replaces `old_row` with `new_row`, or returns the duplicate that prevents it. `row_id` is used
+  /// only if the table has an implicit row id. Throws ER_CHECKREAD (1020) if `old_row` is out of
+  /// date (see Reread()).
   virtual WriteResult Update(std::span<const types::Value> old_row,
                              std::span<const types::Value> new_row, types::Value row_id,
                              Arena* arena) = 0;
+  /// Deletes a row. `row_id` is used only if the table has an implicit row id.
   virtual void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) = 0;
-  /// Actions of foreign keys, set off by the statement's earlier rows, may have changed a row since
-  /// it was read. Makes `row` what it is now; false: it is gone. Update() refuses a row that is out
-  /// of date (1020).
+  /// Updates `row` if a foreign key action, triggered by an earlier row of the statement, has
+  /// changed it since it was read. Returns false if the row has been deleted.
   virtual bool Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) {
     return true;
   }
-  /// Rows outside of these stores of a partitioned table are refused: 1748.
+  /// Restricts a partitioned table to the stores with these ordinals. Writing a new row to another
+  /// store throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET (1748).
   virtual void SelectStores(std::span<const uint32_t> stores) {}
   virtual void set_foreign_key_checks(bool on) = 0;
-  /// The row that has a key already is going to be changed (REPLACE, ON DUPLICATE KEY UPDATE): it
-  /// is locked exclusively, else shared.
+  /// Declares that the caller changes the conflicting row after a duplicate key, as REPLACE and ON
+  /// DUPLICATE KEY UPDATE do. That row is then locked in exclusive rather than shared mode.
   void set_changes_duplicates(bool on) { changes_duplicates_ = on; }
 
  protected:

@@ -36,13 +36,14 @@ LockMode VolumeTableReader::EffectiveLock(LockMode asked) const {
       transaction_.context.manager().is_writer()) {
     return LockMode::kShared;
   }
-  // A reader instance has no lock table to share with the writer; shared locks would mean nothing.
+  // A reader instance does not share the writer's lock table, so shared locks would have no effect.
   if (asked == LockMode::kShared && !transaction_.context.manager().is_writer())
     return LockMode::kNone;
   return asked;
 }
 
-/// Who locks rows for a change must be allowed to make one.
+/// Throws SqlError if the transaction may not take the requested row locks. All locks require the
+/// writer instance, and exclusive locks also require permission to write.
 void VolumeTableReader::RequireMayLock() const {
   if (lock_ == LockMode::kExclusive) return transaction_.context.RequireWritable();
   transaction_.context.RequireWriter();
@@ -259,7 +260,7 @@ bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
 // ---- locking scans ----
 
 void VolumeTableReader::SeekLocking() {
-  // Over the whole index, so that the neighbours of the range can be seen.
+  // The cursor covers the whole index, so that it can see the rows next to the range.
   const std::string_view prefix = IndexPrefixOf(begin_);
   storage::ReadView& view = store_.LatestView();
   if (cursor_ == nullptr) {
@@ -283,27 +284,30 @@ std::string VolumeTableReader::NeighbourBelow(std::string_view key) {
   return cursor.Valid() ? std::string(cursor.key()) : std::string();
 }
 
-/// Where the gap before the range's first record begins: at the range itself, so that nobody waits
-/// for rows that come and go beside it. Intervals are open there, and only an index whose entries
-/// end with the clustered key has none at a bound that does not.
+/// Returns the lower end of the gap before the range's first record, or an empty string for the
+/// start of the index. Where possible this is the range's own bound, so that the lock does not
+/// block changes outside the range. The interval is open at that end, so this requires that no
+/// entry can equal the bound: the entries must continue with a clustered key suffix that the bound
+/// does not have. Otherwise the gap starts at the preceding entry.
 std::string VolumeTableReader::GapBegin() {
   const bool above_bound = index_ != 0 && !index().unique() && !bounds_rows_;
   if (begin_ == IndexPrefixOf(begin_)) return "";
   return above_bound ? begin_ : NeighbourBelow(begin_);
 }
 
-/// The same for the end, which is no record's own: "" is the index's.
+/// Returns the upper end of the gap after the range's last record, or an empty string for the end
+/// of the index.
 std::string VolumeTableReader::GapEnd() const {
   return end_ == PrefixEnd(IndexPrefixOf(begin_)) ? std::string() : end_;
 }
 
-/// Locks the gap next to the candidate and, where possible with it, the record. False: the caller
-/// locks the record by itself.
+/// Locks the gap next to the candidate `key` and, if possible in the same request, its record.
+/// Returns false if the caller must lock the record separately.
 bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome) {
   RowLocks& locks = transaction_.row_locks;
   const std::string_view prefix = IndexPrefixOf(begin_);
   if (!backward_) {
-    // A range that starts with this very record needs no gap below it.
+    // A range that starts exactly at this record needs no gap lock below it.
     if (!started_ && index().unique() && key == begin_) return false;
     const std::string low = started_ ? last_key_ : GapBegin();
     *outcome = locks.LockNextKey(prefix, low, key, lock_, wait_);
@@ -329,7 +333,7 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   RowLocks& locks = transaction_.row_locks;
   locks.UpdateDeadlockWeight();
   locked_clustered_.clear();
-  bool fresh = true;  // what the view shows of the key was not made stale by waiting
+  bool fresh = true;  // False once a wait or a refresh has made the cursor's row stale.
   const auto note = [&](LockOutcome outcome, std::string_view freshness_key) {
     transaction_.row_locks.RequireGranted(outcome, wait_);
     if (outcome == LockOutcome::kWaited) fresh = false;
@@ -349,7 +353,7 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   if (clustered) {
     clustered_key_ = key;
   } else {
-    // The row itself is what other statements lock and change.
+    // Lock the clustered row, because that is what other statements lock and change.
     if (generation_ != store_.Latest().generation()) return Locked::kGapOnly;
     clustered_key_ = ClusteredKeyOf(*table_, key, cursor_->value());
     record_done = false;
@@ -367,7 +371,8 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   return fresh && generation_ == store_.Latest().generation() ? Locked::kReady : Locked::kStale;
 }
 
-/// Nothing more in the range: what follows it may not come in either.
+/// Locks the gap between the last row and the end of the range, so that no row can be inserted
+/// there.
 void VolumeTableReader::LockEnd() {
   if (!transaction_.context.LocksGaps()) return;
   const std::string_view prefix = IndexPrefixOf(begin_);
@@ -386,8 +391,8 @@ void VolumeTableReader::LockEnd() {
   }
 }
 
-/// A range of one whole unique key is a point read: the key is locked before it is looked up, so
-/// that a row which is newer than the view, or on its way, is not passed by.
+/// Reads a range that consists of one complete unique key. The key is locked before it is looked
+/// up, so that a row that is uncommitted or newer than the view is not missed.
 bool VolumeTableReader::NextPoint(types::RowBatch* batch) {
   done_ = true;
   if (!GetLocking(begin_, index_ == 0, columns_, row_.data(), batch->arena())) return false;
@@ -417,7 +422,7 @@ bool VolumeTableReader::NextOfRows(types::RowBatch* batch) {
 
 bool VolumeTableReader::NextLocking(types::RowBatch* batch) {
   if (unique_point_) return NextPoint(batch);
-  std::string granted;  // the candidate whose locks are held already
+  std::string granted;  // The candidate whose locks are already held.
   for (;;) {
     if (cursor_ == nullptr || generation_ != store_.Latest().generation()) SeekLocking();
     if (!cursor_->Valid() || !InRange(cursor_->key())) {
@@ -474,7 +479,7 @@ bool VolumeTableReader::FollowSecondary(storage::ReadView& view, std::string_vie
 
 namespace {
 
-/// The value owns its bytes from here on: the map it was read from may be let go of.
+/// Copies `*value` into `arena` if it points into `stored`, so that the view can be released.
 void MoveOutOf(std::string_view stored, types::Value* value, Arena* arena) {
   using types::ValueKind;
   if (value->kind() != ValueKind::kString && value->kind() != ValueKind::kJson) return;
@@ -485,9 +490,10 @@ void MoveOutOf(std::string_view stored, types::Value* value, Arena* arena) {
 
 }  // namespace
 
-/// A row that the transaction has changed is the latest one with those changes, whatever the
-/// snapshot says: the chunks that it left as they were may be younger than the snapshot. Any other
-/// row is the view's alone, though its value may since have moved to a row that was changed.
+/// Reads an out-of-row value. A row that the transaction has changed is based on the latest
+/// version, so its unchanged chunks may be newer than the snapshot and are read from the latest
+/// view. Any other row is read from `view` alone, without the transaction's changes, because its
+/// value may since have moved to a row that the transaction changed.
 types::Value VolumeTableReader::DecodeExternal(std::string_view cell, const types::DataType& type,
                                                std::string_view clustered_key, Arena* arena,
                                                storage::ReadView& view) {
@@ -616,8 +622,8 @@ bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,
     found = MergedGet(*view, &store_.changes(), statement_limit_, key, &stored);
     if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
   } else {
-    // The unique value is locked: which row has it cannot change, but the row can until it is
-    // locked, too.
+    // The lock on the unique value fixes which row has it. The row's other columns can still change
+    // until the row is also locked.
     std::string_view entry;
     if (FindUnique(*view, key, &candidate_, &entry)) {
       clustered_key_ = ClusteredKeyOf(*table_, candidate_, entry);

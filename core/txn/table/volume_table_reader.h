@@ -1,12 +1,14 @@
-// VolumeTableReader: one table's rows through one of its indexes. See table_reader.h.
+// VolumeTableReader implements TableReader for an unpartitioned table or for one partition.
 //
-// Consistent reads walk the snapshot view; locking reads walk the latest one, row by row: find the
-// next key, lock it (and, from REPEATABLE READ on, the gap before it), and when the lock had to be
-// waited for or the view is older than the last commit to the key, renew and look again. A locking
-// Next() returns one row a call, so that a statement locks no more rows than it takes.
+// A consistent read scans the snapshot view. A locking read scans the latest view one row at a
+// time. It finds the next key and locks it, together with the preceding gap under REPEATABLE READ
+// and above. If it had to wait, or if the view is older than the last commit to that key, it renews
+// the view and searches again. A locking Next() returns one row per call, so that a statement locks
+// no more rows than it consumes.
 //
-// Gaps end where the range does, so that nobody waits for rows beside it. A search by all columns
-// of a unique index locks the record alone, or, where there is none, the gap.
+// Gap locks end at the bounds of the range where possible, so that they do not block changes
+// outside it. A search by all columns of a unique index locks only the record or, if there is none,
+// the gap.
 #pragma once
 
 #include <memory>
@@ -35,21 +37,24 @@ class VolumeTableReader final : public TableReader {
            LockMode lock, LockWait wait, types::Value* row, Arena* arena) override;
   void UnlockLast() override;
 
-  /// Reads see this statement's own changes, too (foreign-key actions).
+  /// Makes reads also see the changes of the current statement, as foreign key actions require.
   void set_see_all() { see_all_ = true; }
-  /// Reads without locks go to the latest view instead of the snapshot.
+  /// Makes non-locking reads use the latest view instead of the snapshot.
   void set_latest() { latest_ = true; }
-  /// Next() also appends the key of each row, less the index's prefix.
+  /// Makes Next() append the key of each row, without its index prefix, to `*keys`. Null turns this
+  /// off.
   void set_row_keys(std::vector<std::string>* keys) { row_keys_ = keys; }
 
  private:
-  /// kGapOnly: search again, the record is not locked yet. kStale: all locked, but search again.
+  /// The result of LockCandidate(). kGapOnly means that the record is not locked yet, and kStale
+  /// that everything is locked but the view is out of date. In both cases the caller must search
+  /// again.
   enum class Locked : uint8_t { kReady, kSkip, kGapOnly, kStale };
 
   LockMode EffectiveLock(LockMode asked) const;
   /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
   void CountSeek(const ScanRequest& request);
-  /// Fills covering_ when the index holds all columns wanted.
+  /// Sets `is_covering_` and fills `covering_` if the index contains all requested columns.
   void PlanCovering();
   void DecodeCovering(std::string_view key, types::Value* row, Arena* arena);
   ViewSlot& Slot();
@@ -65,7 +70,8 @@ class VolumeTableReader final : public TableReader {
   bool NextOfRows(types::RowBatch* batch);
   bool NextLocking(types::RowBatch* batch);
   void SeekLocking();
-  /// Of the row at hand, which another transaction has locked.
+  /// Returns true if the last committed version of the current row, which another transaction has
+  /// locked, satisfies the semi-consistent read predicate.
   bool IsWorthWaiting();
   Locked LockCandidate(std::string_view key);
   std::string GapBegin();
@@ -79,18 +85,19 @@ class VolumeTableReader final : public TableReader {
   bool GetLocking(std::string_view key, bool clustered, std::span<const uint32_t> columns,
                   types::Value* row, Arena* arena);
   void LockMissingGap(std::string_view key);
-  /// The stored clustered row an entry of the secondary index leads to; false: gone.
+  /// Looks up the stored row that a secondary index entry refers to. Returns false if it does not
+  /// exist.
   bool FollowSecondary(storage::ReadView& view, std::string_view key, std::string_view entry,
                        std::string_view* stored);
   void RequireMayLock() const;
-  /// The row at hand was not given before.
+  /// Returns true unless the scan has already returned the current row, and records it as returned.
   bool IsNew() { return given_ == nullptr || given_->insert(clustered_key_).second; }
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
   types::Value DecodeExternal(std::string_view cell, const types::DataType& type,
                               std::string_view clustered_key, Arena* arena,
                               storage::ReadView& view);
-  /// Columns of a stored row into row[i], strings into the arena.
+  /// Decodes `columns` of a stored row into `row`. Strings are copied into `arena`.
   void Decode(std::string_view stored, std::string_view clustered_key,
               std::span<const uint32_t> columns, types::Value* row, Arena* arena,
               storage::ReadView& view);
@@ -102,7 +109,8 @@ class VolumeTableReader final : public TableReader {
   bool latest_ = false;
   std::vector<std::string>* row_keys_ = nullptr;
 
-  /// One part of a secondary key and where its value goes: row_ positions, none for parts skipped.
+  /// Describes one part of a secondary key. `targets` lists the positions in `row_` that receive
+  /// its value, and is empty if the part is skipped.
   struct CoveringPart {
     uint32_t column;
     uint32_t prefix_length;
@@ -117,27 +125,28 @@ class VolumeTableReader final : public TableReader {
   LockMode lock_ = LockMode::kNone;
   LockWait wait_ = LockWait::kWait;
   const RowTest* worth_waiting_ = nullptr;
-  bool unique_point_ = false;  // the range is one value of all columns of a unique index
-  bool bounds_rows_ = false;   // a bound goes on into the clustered key
+  bool unique_point_ = false;  // The range is one value of all columns of a unique index.
+  bool bounds_rows_ = false;   // A bound extends into the clustered key suffix.
   bool is_covering_ = false;
-  std::vector<CoveringPart> covering_;  // up to the last part wanted
+  std::vector<CoveringPart> covering_;  // The key parts up to the last requested one.
   std::vector<uint32_t> row_id_targets_;
-  const std::vector<std::string>* rows_ = nullptr;  // wanted one by one
+  const std::vector<std::string>* rows_ = nullptr;  // ScanRequest::rows.
   std::vector<uint32_t>* rows_found_ = nullptr;
   std::unordered_set<std::string>* given_ = nullptr;
   size_t next_row_ = 0;
   bool done_ = true;
-  bool whole_table_ = false;                        // the scan reads it from end to end
-  uint64_t StatementWork::*row_counter_ = nullptr;  // counts the rows read; null for a point read
+  bool whole_table_ = false;                        // The scan reads the whole table.
+  uint64_t StatementWork::*row_counter_ = nullptr;  // Counts the rows read. Null for a point read.
   bool started_ = false;
-  std::string begin_, end_;  // [begin, end) of keys
+  std::string begin_, end_;  // The key range [begin_, end_).
   uint32_t statement_limit_ = 0;
   std::unique_ptr<MergedCursor> cursor_;
   uint64_t generation_ = 0;
-  std::string last_key_;          // of the row returned last
-  std::string candidate_;         // key being locked
-  std::string clustered_key_;     // of the row at hand
-  std::string locked_clustered_;  // by the last locking row; "" where it was held before
+  std::string last_key_;       // The key of the row returned last.
+  std::string candidate_;      // The key being locked.
+  std::string clustered_key_;  // The clustered key of the current row.
+  /// The key that UnlockLast() releases. Empty if its lock was already held.
+  std::string locked_clustered_;
   std::vector<types::Value> row_;
 };
 

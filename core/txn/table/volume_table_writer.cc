@@ -82,7 +82,7 @@ bool VolumeTableWriter::LockAndFind(std::string_view key, Lock lock, Find find) 
     const LockOutcome shared = locks.LockRecord(key, LockMode::kShared, LockWait::kWait);
     note(shared);
     if (find()) return true;
-    // Others may look at the same time: who keeps it shared would never get it for itself.
+    // Release the shared lock first. Two transactions that both tried to upgrade it would deadlock.
     if (shared != LockOutcome::kAlreadyHeld) locks.Unlock(key);
     outcome = lock(LockWait::kWait);
   }
@@ -173,8 +173,8 @@ bool VolumeTableWriter::SameParts(const catalog::IndexDef& index, std::span<cons
   return true;
 }
 
-/// Locks every unique value the row brings in and looks whether somebody has it. `old_row` is empty
-/// for an insert; the clustered key was looked at by the caller.
+/// Locks each new unique value of the row before it looks for a duplicate. `old_row` is empty for
+/// an insert. The caller has already checked the clustered key.
 bool VolumeTableWriter::HasDuplicate(std::span<const types::Value> row,
                                      std::span<const types::Value> old_row,
                                      std::string_view clustered_key, WriteResult* result,
@@ -192,7 +192,7 @@ bool VolumeTableWriter::HasDuplicate(std::span<const types::Value> row,
   return false;
 }
 
-// ---- rows that actions have changed ----
+// ---- rows changed by foreign key actions ----
 
 bool VolumeTableWriter::IsOutOfDate(std::string_view clustered_key,
                                     std::span<const types::Value> row, Arena* arena) {
@@ -258,7 +258,8 @@ void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
   store_.NoteChanged(IndexPrefixOf(key));
 }
 
-/// Of indexes with several entries of a row. One that is empty has none.
+/// Updates the FULLTEXT and multi-valued indexes. `old_row` is empty for an insert, and `new_row`
+/// is empty for a delete.
 void VolumeTableWriter::ChangeSeveral(std::span<const types::Value> old_row,
                                       std::span<const types::Value> new_row) {
   const bool stays = !old_row.empty() && !new_row.empty() && old_key_ == key_;
@@ -286,8 +287,9 @@ void VolumeTableWriter::ChangeSeveral(std::span<const types::Value> old_row,
   }
 }
 
-/// Brings the out-of-row values from what the stored row (empty: none) has to what the new one
-/// (empty: none) needs. Empty where it needs none, else one cell for each column.
+/// Writes and deletes out-of-row values to turn the stored row into `new_row`. `old_stored` is
+/// empty for an insert, and `new_row` is empty for a delete. Returns one cell per column, or no
+/// cells if the new row has no out-of-row values.
 std::vector<ExternalCell> VolumeTableWriter::ChangeExternal(std::string_view old_stored,
                                                             std::span<const types::Value> old_row,
                                                             std::span<const types::Value> new_row) {
@@ -372,7 +374,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
   std::string_view stored;
   if (moved && LockAndFindClustered(key_, &stored)) return Duplicate(0, stored, arena);
   WriteResult duplicate;
-  // A row that moves keeps its unique values: it must not collide with itself.
+  // A row whose clustered key changes keeps its unique values, and must not conflict with itself.
   if (HasDuplicate(new_row, old_row, old_key_, &duplicate, arena)) return duplicate;
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     const catalog::IndexDef& index = table_->indexes[i];
@@ -394,7 +396,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
   std::string_view old_stored;
   std::string old_copy;
   if (may_be_external_ && StoredRow(old_key_, &old_stored)) {
-    old_copy = old_stored;  // writing may grow the set it points into, but never moves it
+    old_copy = old_stored;  // Use a private copy while the row is rewritten.
     old_stored = old_copy;
   }
   if (moved) {
@@ -421,7 +423,7 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
   old_key_.clear();
   AppendClusteredKey(&old_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
   std::vector<types::Value> current;
-  if (IsOutOfDate(old_key_, row, arena)) {  // by what a BEFORE trigger did
+  if (IsOutOfDate(old_key_, row, arena)) {  // A BEFORE trigger may have changed the row.
     current.assign(row.begin(), row.end());
     if (!Reread(current, row_id, arena)) return;
     row = current;

@@ -1,7 +1,7 @@
-// VolumeTableWriter: changes of one table's rows with all their index entries. See table_writer.h.
+// VolumeTableWriter implements TableWriter for an unpartitioned table or for one partition.
 //
-// Order within one row: lock, look for duplicates in all unique indexes, check foreign keys, then
-// write. So a row that is refused leaves no change behind.
+// For each row, it takes the locks, checks all unique indexes for duplicates, checks the foreign
+// keys, and only then writes. A rejected row therefore leaves no change behind.
 #pragma once
 
 #include <memory>
@@ -22,13 +22,13 @@ struct CascadeStep;
 
 class VolumeTableWriter final : public TableWriter {
  public:
-  /// `cause`: the parent row whose foreign-key action this writer carries out; null: none.
+  /// `cause` is the parent row change whose foreign key action this writer runs, or null.
   VolumeTableWriter(const TransactionParts& transaction, catalog::TablePtr table,
                     const CascadeStep* cause = nullptr);
   ~VolumeTableWriter() override;
 
   WriteResult Insert(std::span<const types::Value> row, Arena* arena) override;
-  /// With an implicit row id that the caller knows to be free.
+  /// Inserts a row with the given implicit row id, which must be unused.
   WriteResult InsertAs(std::span<const types::Value> row, uint64_t row_id, Arena* arena);
   WriteResult Update(std::span<const types::Value> old_row, std::span<const types::Value> new_row,
                      types::Value row_id, Arena* arena) override;
@@ -37,31 +37,35 @@ class VolumeTableWriter final : public TableWriter {
   void set_foreign_key_checks(bool on) override { foreign_key_checks_ = on; }
 
  private:
-  /// Locks a key that is to be new by `lock`, which takes it exclusively, and has `find` look
-  /// whether a row has it already. That one's key stays locked: shared, so that others may find it,
-  /// too, unless the row is going to be changed.
+  /// Calls `lock` to lock a new key exclusively, and `find` to check whether a row already has it.
+  /// Returns true if one does. The key then stays locked in shared mode, so that other transactions
+  /// can also detect the duplicate, unless the caller is going to change that row.
   template <typename Lock, typename Find>
   bool LockAndFind(std::string_view key, Lock lock, Find find);
-  /// Locks the new entry and its gap; true when the key has a row already.
+  /// Locks a new clustered key and checks its gap. Returns true, and sets `*stored`, if a row
+  /// already has the key.
   bool LockAndFindClustered(std::string_view key, std::string_view* stored);
-  /// Locks the unique value, and the row that has it, other than `own_clustered_key`; that one's
-  /// clustered key goes to found_key_.
+  /// Locks a unique value. If a row other than `own_clustered_key` has it, also locks that row,
+  /// sets `found_key_` and `*stored`, and returns true.
   bool FindUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
                        std::string_view* stored);
-  /// The same for any of the row's values in a unique index.
+  /// Calls FindUniqueOwner() for each value that `row` has in a unique index, until one is a
+  /// duplicate.
   bool FindOwner(const catalog::IndexDef& index, std::span<const types::Value> row,
                  std::string_view own_clustered_key, std::string_view* stored);
   bool LockUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
                        std::string_view* stored);
-  /// The values are in the arena.
+  /// Decodes all columns of a stored row. The values are allocated in `arena`.
   void DecodeRow(std::string_view stored, std::span<types::Value> row, Arena* arena);
   WriteResult Duplicate(int index, std::string_view stored, Arena* arena);
+  /// Returns true, and fills `*result`, if another row has one of the row's new unique values.
   bool HasDuplicate(std::span<const types::Value> row, std::span<const types::Value> old_row,
                     std::string_view clustered_key, WriteResult* result, Arena* arena);
   void LockInsert(std::string_view key);
-  /// Its entries in the index, before they are written.
+  /// Locks the row's entries in `index` before they are written.
   void LockEntries(const catalog::IndexDef& index, std::span<const types::Value> row);
-  /// The row is about to change, come or go.
+  /// Reports to the change log of online DDL, if one is open, that the row is about to be inserted,
+  /// updated or deleted.
   void NoteInLog(std::string_view clustered_key);
   void PutRow(std::span<const types::Value> row, std::string_view clustered_key,
               std::string_view old_stored, std::span<const types::Value> old_row);
@@ -70,7 +74,8 @@ class VolumeTableWriter final : public TableWriter {
   void DeleteEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                    std::string_view clustered_key);
   void ChangeSeveral(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
-  /// Its one entry of a row is written by PutEntry(); else all are by ChangeSeveral().
+  /// Returns true if `index` has one entry per row, which PutEntry() writes.
+  /// UpdateMultiEntryIndexes() maintains the other indexes.
   bool HasOneEntry(const catalog::IndexDef& index) const {
     return index.stored() && (!has_arrays_ || table_->ArrayPart(index) == nullptr);
   }
@@ -78,7 +83,8 @@ class VolumeTableWriter final : public TableWriter {
                  std::span<const types::Value> b) const;
   std::string EntryKey(const catalog::IndexDef& index, std::span<const types::Value> row,
                        std::string_view clustered_key) const;
-  /// Whether a foreign-key action has changed or deleted the row since it was read so.
+  /// Returns true if a foreign key action has changed or deleted the row since it was read as
+  /// `row`.
   bool IsOutOfDate(std::string_view clustered_key, std::span<const types::Value> row, Arena* arena);
   bool StoredRow(std::string_view clustered_key, std::string_view* stored);
   std::vector<ExternalCell> ChangeExternal(std::string_view old_stored,
@@ -91,10 +97,10 @@ class VolumeTableWriter final : public TableWriter {
   const CascadeStep* const cause_;
   bool foreign_key_checks_ = true;
   bool may_be_external_ = false;
-  bool has_arrays_ = false;                      // it has multi-valued keys
-  const bool row_locks_;                         // not where the whole table is this transaction's
-  const std::shared_ptr<ChangeLog> change_log_;  // null: nobody changes the table's definition
-  const std::unique_ptr<DocumentIds> document_ids_;  // null: it has none
+  bool has_arrays_ = false;  // The table has multi-valued indexes.
+  const bool row_locks_;     // False if no other transaction can access the table.
+  const std::shared_ptr<ChangeLog> change_log_;      // Null unless online DDL is running.
+  const std::unique_ptr<DocumentIds> document_ids_;  // Null if there is no FTS_DOC_ID to check.
   std::unique_ptr<ForeignKeys> foreign_keys_;
   std::string key_, old_key_, unique_key_, found_key_, value_;
 };

@@ -1,13 +1,13 @@
-// Entries of FULLTEXT keys, one for each different word of a row:
+// Encodes and searches FULLTEXT indexes, which have one entry for each distinct word of a row:
 //
-//   key     the index's prefix, the word, the clustered key's values
-//   value   as of any secondary entry (secondary_entry.h)
+//   key     the index prefix, the word, and the values of the clustered key
+//   value   as in any secondary index entry (see encoding/secondary_entry.h)
 //
-// A word is its weights in the collation (types::WordRules::KeyOf), a zero byte of them written as
-// 00 FF, and ends with 00 00.
+// A word is encoded as its collation weights (types::WordRules::KeyOf()), with each zero byte
+// written as 00 FF, and is terminated by 00 00.
 //
-// WordIndex finds rows by their words. As in InnoDB only committed rows can be found: a transaction
-// does not see its own changes here.
+// FulltextIndex finds rows by their words. As in InnoDB, it finds only committed rows, so a
+// transaction does not see its own changes.
 #pragma once
 
 #include <cstdint>
@@ -27,24 +27,27 @@ namespace sixfold::txn {
 
 struct TransactionParts;
 
+/// Returns the rules by which `index` splits text into words and compares them.
 types::WordRules WordRulesOf(const catalog::TableDef& table, const catalog::IndexDef& index);
 
-/// The words of a row as they stand in the index's keys: in order, each once.
+/// Returns the encoded words of `row` that belong in `index`, sorted and without duplicates.
 std::vector<std::string> IndexedWords(const catalog::TableDef& table,
                                       const catalog::IndexDef& index,
                                       std::span<const types::Value> row);
 
 class WordIndex {
  public:
-  /// `index`: a FULLTEXT key of the table that has entries. `newest`: what is found is to be
-  /// locked, so it comes from the newest rows, not from the transaction's snapshot.
+  /// `index` must be a FULLTEXT index of `table` that has entries. Pass `newest` if the rows found
+  /// will be locked; the search then uses the latest rows instead of the transaction's snapshot.
   WordIndex(const TransactionParts& transaction, catalog::TablePtr table,
             const catalog::IndexDef& index, bool newest);
 
-  /// Rows of the table. Of a large one an estimate: ranks are by logarithms.
+  /// Returns the number of rows in the table. For a large table this is an estimate, which is
+  /// sufficient because relevance depends only on its logarithm.
   uint64_t CountRows();
-  /// How many rows have the word (WordRules::KeyOf); with `is_prefix`, for every word that begins
-  /// so. Their clustered keys' values are appended to `rows`, which may be null.
+  /// Returns the number of rows that contain `word`, given as WordRules::KeyOf(). With `is_prefix`,
+  /// counts a row once for each of its words that starts with `word`. If `rows` is not null,
+  /// appends the clustered key suffix of each match.
   uint64_t Find(std::string_view word, bool is_prefix, std::vector<std::string>* rows);
 
  private:

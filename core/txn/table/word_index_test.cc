@@ -18,7 +18,7 @@ class WordIndexTest : public TxnTest {
   }
   void Commit(std::unique_ptr<Transaction> t) { ASSERT_EQ(CommitNow(*t), CommitResult::kOk); }
 
-  /// The ids of the rows that have the word.
+  /// Returns the ids of the rows that contain the word.
   std::vector<int64_t> With(Transaction& t, const catalog::TablePtr& table, std::string_view word,
                             bool is_prefix = false, bool newest = false) {
     const catalog::IndexDef& key = *table->FindIndex("words");

@@ -16,7 +16,9 @@ constexpr uint8_t kRange = 1;
 constexpr uint8_t kClosed = 2;
 
 [[noreturn]] void ThrowDamaged() {
-  throw SqlError(ErrorCode::kUnknownError, "HY000", "a prepared transaction does not decode");
+  throw SqlError(ErrorCode::kUnknownError, "HY000",
+                 "cannot decode the record of a prepared XA transaction; it is corrupt or was "
+                 "written by a newer version of Sixfold");
 }
 
 void AppendChanges(const WriteSet& changes, std::string* out) {
@@ -118,7 +120,7 @@ void RestorePrepared(std::string_view text, const TransactionParts& transaction)
   LockTable& locks = transaction.context.manager().locks();
   for (uint64_t left = in.Varint(); left > 0; --left) locks.Restore(core.owner, ReadLock(&in));
   if (!in.ok() || !in.rest().empty()) ThrowDamaged();
-  core.everything_changed = true;  // which keys others must see fresh is not kept one by one
+  core.everything_changed = true;  // The record does not list the changed Freshness slots.
 }
 
 }  // namespace sixfold::txn

@@ -1,4 +1,5 @@
-// The rows a prepared XA branch is kept in until it is decided (docs/formats/prepared.md).
+// Encodes the record in which a prepared XA branch is stored until it commits or rolls back (see
+// docs/internals/formats/prepared.md).
 #pragma once
 
 #include <string>
@@ -13,12 +14,15 @@ struct TransactionCore;
 struct TransactionParts;
 class WriteSet;
 
-/// All that a new writer needs of the branch.
+/// Encodes everything that a new writer needs to recover the branch: its XID, changes, row counts
+/// and locks.
 std::string EncodePrepared(const Xid& xid, const WriteSet& changes, const TransactionCore& core,
                            const LockTable& locks);
-/// The name alone; the first piece is enough. Throws 1105 for what does not decode.
+/// Decodes only the XID, for which the first piece of the record is enough. Throws ER_UNKNOWN_ERROR
+/// (1105) if the record is corrupt.
 Xid DecodePreparedXid(std::string_view text);
-/// Puts changes, row counts and locks into a transaction just begun.
+/// Restores the changes, row counts and locks of a record into a new transaction. Throws
+/// ER_UNKNOWN_ERROR (1105) if the record is corrupt.
 void RestorePrepared(std::string_view text, const TransactionParts& transaction);
 
 }  // namespace sixfold::txn

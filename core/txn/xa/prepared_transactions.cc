@@ -14,7 +14,8 @@
 namespace sixfold::txn {
 namespace {
 
-/// Of one row: the volume's rows are small, as those of out-of-row values.
+/// The maximum size of one row of a prepared record. Rows of the volume are kept small, as with the
+/// chunks of out-of-row values.
 constexpr size_t kPieceBytes = 64 * 1024;
 
 /// Calls visit(key, piece) for the pieces of all branches, each branch's in order.
@@ -40,7 +41,7 @@ PreparedTransactions::~PreparedTransactions() {
   for (auto& [xid, branch] : branches_) Forget(&branch);
 }
 
-/// This process has nothing to do with it any more; the volume keeps it.
+/// Releases the branch's locks and memory in this process. Its rows remain on the volume.
 void PreparedTransactions::Forget(Branch* branch) {
   if (branch->transaction == nullptr) return;
   manager_.locks().ReleaseAll(branch->transaction->parts().context.lock_owner());
@@ -59,7 +60,7 @@ void PreparedTransactions::End(const Xid& xid) {
 
 CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transaction,
                                            const Xid& xid) {
-  // Every transaction that a manager begins is one.
+  // TransactionManager::Begin() always returns a VolumeTransaction.
   std::unique_ptr<VolumeTransaction> own(static_cast<VolumeTransaction*>(transaction.release()));
   storage::VolumeWriter* writer = manager_.writer();
   if (writer == nullptr) {
@@ -79,7 +80,7 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
     request.mutations.push_back({storage::MutationKind::kPut, branch.keys[i],
                                  std::string_view(text).substr(i * kPieceBytes, kPieceBytes)});
   }
-  // Numbers it took must not be taken again, whoever is the writer when it is decided.
+  // Log the sequence numbers that the branch took, so that no later writer issues them again.
   std::vector<std::string> bytes;
   own->CollectSequences(&request, &bytes);
   const CommitDecision decided = CommitAndWaitFor(*writer, request);
@@ -96,7 +97,8 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
   return in_doubt ? CommitResult::kUnknown : CommitResult::kOk;
 }
 
-/// Under its name, unless another writer's Load() has put the branch there meanwhile.
+/// Stores the branch under `xid`, unless Load() for a new writer has replaced or removed its entry
+/// in the meantime.
 void PreparedTransactions::Keep(const Xid& xid, Branch branch) {
   MutexLock lock(mutex_);
   const auto found = branches_.find(xid);
@@ -122,7 +124,7 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
     if (found == branches_.end() || found->second.transaction == nullptr) return std::nullopt;
     if (found->first.format_id != xid.format_id) return std::nullopt;
     if (writer == nullptr) return CommitResult::kRefused;
-    branch = std::exchange(found->second, {});  // the name stays taken
+    branch = std::exchange(found->second, {});  // The XID stays reserved.
   }
   // The branch keeps its locks until it is decided, even if an exception is thrown.
   absl::Cleanup keep_prepared = [&] { Keep(xid, std::move(branch)); };

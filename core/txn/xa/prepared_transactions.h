@@ -1,17 +1,20 @@
-// PreparedTransactions: the XA branches of one compute process.
+// PreparedTransactions manages the XA branches of one compute process.
 //
 //   none --Begin--> active --Prepare--> prepared --Decide--> none
 //                     '------End------> none
 //
-// PREPARE commits the branch's changes and locks as rows of their own (docs/formats/prepared.md):
-// what it changed becomes visible with the decision, in one record that also takes those rows away.
-// Until then this process keeps the transaction in memory, for no session. A new writer, in this
-// process or another, reads the rows, takes the locks again and only then lets anybody else write.
+// XA PREPARE stores the branch's changes and locks as separate catalog rows (see
+// docs/internals/formats/prepared.md). The changes become visible with XA COMMIT, whose log record
+// also deletes those rows. Until the decision, this process keeps the transaction in memory,
+// detached from any session. A new writer, in this process or another, reads the rows and restores
+// the locks before it accepts any writes.
 //
-// Invariants: 1. a branch that PREPARE was acknowledged for is never lost and never decided twice:
-// its rows go in the record of its decision. 2. Its locks are held until that record is durable.
+// Invariants:
+// 1. A branch whose XA PREPARE was acknowledged is never lost and never decided twice, because its
+//    rows are deleted by the record of its decision.
+// 2. Its locks are held until that record is durable.
 //
-// Threads: all members thread-safe.
+// Threads: all members are thread-safe.
 #pragma once
 
 #include <compare>
@@ -31,14 +34,14 @@ namespace sixfold::txn {
 class TransactionManager;
 class VolumeTransaction;
 
-/// The name of an XA branch.
+/// Identifies an XA branch.
 struct Xid {
   uint64_t format_id = 1;
   std::string gtrid;
   std::string bqual;
 
-  /// By gtrid and bqual, as in MySQL: there are no two that differ in their format alone. But who
-  /// names a branch names its format, too.
+  /// Compares only gtrid and bqual, as in MySQL, so two branches cannot differ only in their format
+  /// id. A statement that refers to a branch must still give the matching format id.
   bool operator==(const Xid& other) const { return gtrid == other.gtrid && bqual == other.bqual; }
   std::strong_ordering operator<=>(const Xid& other) const {
     const std::strong_ordering order = gtrid <=> other.gtrid;
@@ -53,26 +56,29 @@ class PreparedTransactions {
   PreparedTransactions(const PreparedTransactions&) = delete;
   PreparedTransactions& operator=(const PreparedTransactions&) = delete;
 
-  /// Takes the name for a branch that begins. False: there is one of that name.
+  /// Reserves `xid` for a new branch. Returns false if it is in use.
   bool Begin(const Xid& xid);
-  /// The branch ended without having been prepared.
+  /// Releases the XID of a branch that ended without being prepared.
   void End(const Xid& xid);
 
-  /// Durable when it returns kOk. kRefused: rolled back, and the name is free again.
+  /// Prepares a branch and waits for the outcome. On kOk, the prepared state is durable. On
+  /// kRefused, the branch is rolled back and its XID is released.
   CommitResult Prepare(std::unique_ptr<Transaction> transaction, const Xid& xid);
-  /// Commits or rolls back; nothing: no such branch is prepared. kRefused: it still is.
+  /// Commits or rolls back a prepared branch and waits for the outcome. Returns nullopt if there is
+  /// no such branch. On kRefused, the branch stays prepared.
   std::optional<CommitResult> Decide(const Xid& xid, bool commit);
-  /// The prepared ones on the volume; on readers, too.
+  /// Returns the XIDs of the prepared branches on the volume. This also works on a reader instance.
   std::vector<Xid> List();
 
-  /// Before `writer` takes over: all there is on the volume, with its locks.
+  /// Replaces the branches in memory with those on the volume, and restores their locks. Call this
+  /// before `writer` accepts writes.
   void Load(storage::VolumeWriter& writer);
 
  private:
   struct Branch {
-    std::unique_ptr<VolumeTransaction> transaction;  // null: active, or being decided
-    std::vector<std::string> keys;                   // of its rows
-    bool in_doubt = false;                           // whether PREPARE became durable
+    std::unique_ptr<VolumeTransaction> transaction;  // Null while active or being decided.
+    std::vector<std::string> keys;                   // The keys of its catalog rows.
+    bool in_doubt = false;                           // The outcome of XA PREPARE is unknown.
   };
 
   bool IsOnVolume(const Branch& branch);

@@ -1,5 +1,5 @@
-// GRANT and REVOKE of privileges, at their four levels: everywhere, in a schema, on a table with
-// its columns, on a routine.
+// Implements GRANT and REVOKE of privileges at the four levels: global, schema, table (including
+// columns) and routine.
 #include <algorithm>
 
 #include "core/exec/ddl/account/account_work.h"
@@ -39,7 +39,7 @@ PrivilegeSet Only(Privilege privilege) {
   return one;
 }
 
-/// What the clause behind ON names.
+/// The object named in the ON clause.
 struct Place {
   enum class Kind { kGlobal, kSchema, kTable, kRoutine };
 
@@ -85,11 +85,11 @@ Place PlaceOf(const SessionContext& session, const Statement& tree) {
   return place;
 }
 
-/// The privileges a statement lists, sorted by where they are kept.
+/// The privileges that a statement lists, grouped by where the account stores them.
 struct Wanted {
-  PrivilegeSet whole;                                         // of the place
-  std::vector<std::pair<std::string, PrivilegeSet>> columns;  // of its columns
-  std::vector<std::string> dynamic;                           // upper case
+  PrivilegeSet whole;                                         // Privileges on the whole object.
+  std::vector<std::pair<std::string, PrivilegeSet>> columns;  // Privileges on single columns.
+  std::vector<std::string> dynamic;                           // Dynamic privileges, in upper case.
 };
 
 void AddStatic(const Place& place, Privilege privilege, const sql::PrivilegeItem& item,
@@ -149,7 +149,7 @@ void RequireOnRoutine(const Account& grantor, const Place& place, std::string_vi
                   grantor.host, place.schema + "." + place.name);
 }
 
-/// Nobody gives what he does not have, or may not pass on.
+/// Throws unless the grantor has GRANT OPTION and every listed privilege on the target.
 void RequireMayGrant(SessionContext& session, const Account& grantor, const Place& place,
                      const Wanted& wanted) {
   const std::string table = place.kind == Place::Kind::kTable ? place.name : std::string();
@@ -174,7 +174,8 @@ void RequireMayGrant(SessionContext& session, const Account& grantor, const Plac
   }
 }
 
-/// A table must be there, unless the grant is about making it.
+/// Throws unless the routine, table or columns exist. A table may be missing if the statement
+/// grants CREATE on it.
 void RequireObject(SessionContext& session, const Place& place, const Wanted& wanted) {
   txn::CatalogView& catalog = session.transaction().catalog();
   if (place.kind == Place::Kind::kRoutine) {
@@ -219,8 +220,9 @@ PrivilegeSet RestrictedIn(const Account& account, const std::string& schema) {
   return found == account.restrictions.end() ? PrivilegeSet() : found->second;
 }
 
-/// Before `granted` is given globally. It is not given in the schemas where the grantor lacks it
-/// (partial_revokes), and in all others restrictions of it end.
+/// Updates the account's partial revokes; call it before `granted` is added globally. The account
+/// inherits the grantor's restrictions on privileges that it did not have yet. Its restrictions on
+/// `granted` are lifted in the schemas where the grantor is not restricted.
 void PassOnRestrictions(const Account& grantor, PrivilegeSet granted, Account* account) {
   for (auto& [schema, restricted] : account->restrictions)
     restricted.RemoveAll(PrivilegeSet(granted.bits() & ~RestrictedIn(grantor, schema).bits()));
@@ -233,7 +235,8 @@ void PassOnRestrictions(const Account& grantor, PrivilegeSet granted, Account* a
   std::erase_if(account->restrictions, [](const auto& entry) { return entry.second.empty(); });
 }
 
-/// GRANT … AS may add restrictions to the session's own, never leave one out.
+/// Throws unless `other` has all of the session's own restrictions on `granted`. GRANT ... AS may
+/// add restrictions but must not remove any.
 void RequireAsRestricted(const Account& own, const Account& other, PrivilegeSet granted) {
   for (const auto& [schema, restricted] : own.restrictions) {
     if ((restricted.bits() & granted.bits() & ~RestrictedIn(other, schema).bits()) != 0)
@@ -246,7 +249,7 @@ void GrantAt(const Place& place, const Wanted& wanted, Account* account) {
     case Place::Kind::kGlobal:
       return account->global.AddAll(wanted.whole);
     case Place::Kind::kSchema: {
-      // Where a restriction holds, lifting it is all there is to do.
+      // For a partially revoked privilege, it is enough to lift the restriction.
       PrivilegeSet rest = wanted.whole;
       if (const auto held = account->restrictions.find(place.schema);
           held != account->restrictions.end()) {
@@ -271,7 +274,8 @@ void GrantAt(const Place& place, const Wanted& wanted, Account* account) {
   }
 }
 
-/// With partial_revokes, what is given globally is taken back in one schema.
+/// Records a partial revoke of global privileges in one schema. Returns false if the account has
+/// none of the privileges globally.
 bool RestrictTo(const Place& place, PrivilegeSet taken, Account* account) {
   PrivilegeSet restricted(taken.bits() & account->global.bits());
   restricted.Remove(Privilege::kGrantOption);
@@ -371,7 +375,7 @@ void AccountWork::Grant(const sql::GrantStatement& tree) {
   for (const sql::AccountName& grantee : tree.grantees) {
     const sql::AuthOption* identified = auth == tree.grantee_auths.end() ? nullptr : *auth++;
     const Account* found = Find(grantee);
-    // Scripts of MySQL 5.7 make their users by GRANT … IDENTIFIED BY.
+    // Scripts written for MySQL 5.7 create users with GRANT ... IDENTIFIED BY.
     if (found == nullptr && identified == nullptr)
       throw MakeError(ErrorCode::kCantCreateUserWithGrant);
     Account account;

@@ -1,5 +1,5 @@
-// Passwords of accounts: new ones, random ones, those that are retained beside them, and what the
-// account's policy says about old ones.
+// Implements account passwords: new and random passwords, retained secondary passwords, and the
+// password reuse policy.
 #include <algorithm>
 
 #include "core/base/random.h"
@@ -21,7 +21,7 @@ constexpr int64_t kSecondsADay = 86'400;
 
 struct ReuseRules {
   uint64_t history = 0;
-  int64_t oldest_s = INT64_MAX;  // younger passwords are not used again
+  int64_t oldest_s = INT64_MAX;  // Passwords set after this Unix time cannot be reused.
 
   bool Forbids(size_t position, const OldPassword& old) const {
     return position < history || old.set_s > oldest_s;
@@ -45,7 +45,8 @@ ReuseRules RulesOf(SessionContext& session, const PasswordPolicy& policy) {
 
 bool AccountWork::MayChangeOthers() const { return HasPrivilege(session_, "CREATE USER"); }
 
-/// REPLACE '…': the proof that it is one's own password that one changes.
+/// Verifies the REPLACE clause, in which users state their current password in order to change it.
+/// Throws if the clause is wrong, names another account, or is required but missing.
 void AccountWork::CheckCurrentPassword(const sql::AuthOption& auth, const Account& account) const {
   const bool own = session_.account() == account.user + "@" + account.host;
   if (auth.has_current_password) {
@@ -148,7 +149,7 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
     SetNewPassword(password, account);
     generated_.push_back({account->user, account->host, password});
   } else if (!is_new && !auth.plugin.empty()) {
-    account->password_expired = true;  // the new plugin has no password yet
+    account->password_expired = true;  // The new plugin has no password yet.
   }
   if (account->authentication_string.empty()) account->second_authentication_string.clear();
   account->password_changed_s = session_.statement_time_us() / 1'000'000;

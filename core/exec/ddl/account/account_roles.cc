@@ -1,4 +1,4 @@
-// Roles: making them, granting them, and which are active after login.
+// Implements roles: creating, granting and revoking them, and choosing the default roles.
 #include <algorithm>
 
 #include "core/base/arena.h"
@@ -24,7 +24,7 @@ std::string Quoted(const AccountName& name) {
   return fmt::format("`{}`@`{}`", name.first, name.second);
 }
 
-/// Without the quotes around it, if any.
+/// Returns `text` without surrounding whitespace and quotes.
 std::string Unquoted(std::string_view text) {
   text = types::WithoutBlanks(text);
   const bool quoted = text.size() >= 2 && text.front() == text.back() &&
@@ -75,7 +75,7 @@ void AccountWork::CreateRoles(const sql::CreateRoleStatement& tree) {
   failed.Report(session_, "CREATE ROLE", tree.if_not_exists, ErrorCode::kUserAlreadyExists);
 }
 
-/// ROLE_ADMIN, or the role WITH ADMIN OPTION.
+/// Throws unless the session has ROLE_ADMIN or holds the role WITH ADMIN OPTION.
 void AccountWork::RequireMayGrantRole(const AccountName& role) const {
   if (HasPrivilege(session_, "ROLE_ADMIN")) return;
   sql::AccountName current;
@@ -138,7 +138,7 @@ void AccountWork::RevokeRoles(const sql::RevokeStatement& tree) {
   }
 }
 
-/// CREATE USER … DEFAULT ROLE grants them, too.
+/// Implements CREATE USER ... DEFAULT ROLE, which also grants the roles.
 void AccountWork::GrantDefaultRoles(const NameList& roles, Account* account) {
   for (const sql::AccountName& written : roles) {
     const AccountName role = NameOf(Named(written));

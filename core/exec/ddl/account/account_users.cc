@@ -1,4 +1,4 @@
-// CREATE, ALTER, DROP and RENAME USER: account rows and what their options say.
+// Implements CREATE, ALTER, DROP and RENAME USER, and the account options that they take.
 #include <algorithm>
 
 #include "core/base/clock.h"
@@ -141,7 +141,7 @@ bool AccountWork::IsOwn(const Account& account) const {
   return session_.account() == account.user + "@" + account.host;
 }
 
-/// Only SYSTEM_USERs change SYSTEM_USERs.
+/// Requires SYSTEM_USER to change another account that has SYSTEM_USER.
 void AccountWork::RequireMayChange(const Account& account) const {
   if (!IsOwn(account) && account.dynamic.contains("SYSTEM_USER")) {
     session_.RequirePrivilege("SYSTEM_USER", "", "", "");
@@ -175,7 +175,7 @@ void AccountWork::CreateUsers(const sql::CreateUserStatement& tree) {
     Account account;
     account.user = user.account.user;
     account.host = user.account.host;
-    ApplyPolicy(tree.options, &account.policy);  // the password written with it obeys it, too
+    ApplyPolicy(tree.options, &account.policy);  // First, because it applies to the password below.
     ApplyAuth(user.auth, /*is_new=*/true, &account);
     ApplyOptions(tree.options, &account);
     GrantDefaultRoles(tree.default_roles, &account);
@@ -218,7 +218,7 @@ void AccountWork::DropUsers(const NameList& names, bool if_exists, const char* o
     const catalog::AccountName key{found->user, found->host};
     if (IsMandatory(key)) throw MakeError(ErrorCode::kMandatoryRole, key.first, key.second);
     writer_.DropAccount(Account(*found));
-    // Nobody keeps a role that is gone.
+    // Revoke the dropped account from every account that has it as a role.
     accounts_ = session_.transaction().catalog().Accounts();
     const std::vector<Account> all = accounts_->accounts();
     for (Account account : all) {
@@ -254,7 +254,7 @@ void AccountWork::RenameUsers(const sql::RenameUserStatement& tree) {
     account.host = after.second;
     Put(account);
     if (itself) session_.RenameAccount(account.user, account.host);
-    // Who had it as a role has it under its new name.
+    // Accounts that have the renamed account as a role keep it under its new name.
     const std::vector<Account> all = accounts_->accounts();
     for (Account holder : all) {
       const auto held = holder.roles.find(before);

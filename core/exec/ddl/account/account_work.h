@@ -1,6 +1,6 @@
-// AccountWork: one account statement's changes of account rows. Its parts are in account_users.cc
-// (CREATE, ALTER, DROP, RENAME), account_passwords.cc, account_roles.cc and account_grants.cc;
-// accounts.cc chooses among them.
+// AccountEditor applies one account management statement to the catalog, in the session's
+// transaction. Its methods are defined in account_users.cc, account_passwords.cc, account_roles.cc
+// and account_grants.cc. accounts.cc checks the statement's privileges and dispatches to them.
 #pragma once
 
 #include <memory>
@@ -20,22 +20,26 @@ class CatalogWriter;
 
 namespace sixfold::exec {
 
-/// Accounts for which a statement could not be carried out.
+/// Collects the accounts for which a statement failed, so that they are reported together.
 class FailedAccounts {
  public:
   void Add(std::string_view user, std::string_view host);
-  /// 1396 for all, or with `as_note` a note of the other code for each.
+  /// Throws one ER_CANNOT_USER (1396) that lists all collected accounts. If `as_note` is set, adds
+  /// a note with the code `note` for each instead. Does nothing if no account was added.
   void Report(SessionContext& session, const char* operation, bool as_note, ErrorCode note);
 
  private:
   std::vector<std::string> names_;
 };
 
-/// What IDENTIFIED BY RANDOM PASSWORD tells once.
+/// A password generated for IDENTIFIED BY RANDOM PASSWORD. It is shown only once, in the result of
+/// the statement.
 struct GeneratedPassword {
   std::string user, host, password;
 };
 
+/// Executes one account management statement. The constructor locks mysql.user until the
+/// transaction ends, which serializes these statements. The methods throw SqlError on failure.
 class AccountWork {
  public:
   using NameList = sql::List<sql::AccountName>;
@@ -44,6 +48,7 @@ class AccountWork {
 
   void CreateUsers(const sql::CreateUserStatement& tree);
   void AlterUsers(const sql::AlterUserStatement& tree);
+  /// Executes DROP USER or DROP ROLE. `operation` names the statement in error messages.
   void DropUsers(const NameList& names, bool if_exists, const char* operation);
   void RenameUsers(const sql::RenameUserStatement& tree);
   void SetPassword(const sql::SetPasswordStatement& tree);
@@ -57,14 +62,17 @@ class AccountWork {
   const std::vector<GeneratedPassword>& generated() const { return generated_; }
 
  private:
+  /// Returns `name` with CURRENT_USER replaced by the session's account.
   sql::AccountName Named(const sql::AccountName& name) const;
+  /// Returns the account, or null if it does not exist. Put() invalidates the pointer.
   const catalog::Account* Find(const sql::AccountName& name) const;
+  /// Writes the account to the catalog and reloads `accounts_`.
   void Put(const catalog::Account& account);
   bool MayChangeOthers() const;
   bool IsOwn(const catalog::Account& account) const;
   void RequireMayChange(const catalog::Account& account) const;
 
-  // account_passwords.cc
+  // Defined in account_passwords.cc.
   void ApplyAuth(const sql::AuthOption& auth, bool is_new, catalog::Account* account);
   void CheckCurrentPassword(const sql::AuthOption& auth, const catalog::Account& account) const;
   void RetainCurrent(const sql::AuthOption& auth, bool plugin_changes,
@@ -72,17 +80,21 @@ class AccountWork {
   void SetNewPassword(std::string_view password, catalog::Account* account);
   std::string RandomPassword();
 
-  // account_users.cc
+  // Defined in account_users.cc.
   void ApplyOptions(const sql::UserOptions& options, catalog::Account* account);
 
-  // account_grants.cc
-  /// The session's account with what its active roles give; empty where it was dropped.
+  // Defined in account_grants.cc.
+  /// Returns the session's account merged with the privileges of its active roles. Returns an empty
+  /// account if the session's account has been dropped.
   catalog::Account Grantor() const;
-  /// The same of the account behind GRANT … AS. Throws 3836.
+  /// Returns the account named by GRANT ... AS, merged with the privileges of the selected roles.
+  /// Throws ER_UKNOWN_AUTH_ID_OR_ACCESS_DENIED_FOR_GRANT_AS (3836) if the account does not exist or
+  /// lacks a listed role.
   catalog::Account GrantorNamed(const sql::GrantStatement& tree) const;
 
-  // account_roles.cc
-  /// Nullopt where a listed one is not the account's.
+  // Defined in account_roles.cc.
+  /// Returns the roles that `choice` and `listed` select for the account. Returns nullopt if a
+  /// listed role is neither granted to the account nor mandatory.
   std::optional<std::vector<catalog::AccountName>> ChosenRoles(const catalog::Account& account,
                                                                sql::RoleChoice choice,
                                                                const NameList& listed) const;
@@ -99,9 +111,9 @@ class AccountWork {
   std::vector<GeneratedPassword> generated_;
 };
 
-/// Whether the session has a dynamic or static privilege.
+/// Returns true if the session has the given global privilege, static or dynamic.
 bool HasPrivilege(SessionContext& session, std::string_view privilege);
-/// Whether the name is the session's own account.
+/// Returns true if `name` refers to the session's own account.
 bool NamesItself(const SessionContext& session, const sql::AccountName& name);
 
 }  // namespace sixfold::exec

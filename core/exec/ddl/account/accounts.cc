@@ -1,5 +1,6 @@
-// CREATE/ALTER/DROP/RENAME USER, roles, GRANT and REVOKE, SET PASSWORD: who may run them, and the
-// way to AccountWork, which changes the rows.
+// The entry point for account management statements: CREATE, ALTER, DROP and RENAME USER, the role
+// statements, GRANT, REVOKE and SET PASSWORD. Checks that the session may run the statement and
+// dispatches it to AccountEditor.
 #include <algorithm>
 #include <array>
 
@@ -28,7 +29,8 @@ bool HasNoOptions(const sql::AlterUserStatement& tree) {
          options.failed_login_attempts < 0 && !options.lock_time_written;
 }
 
-/// IDENTIFIED WITH, which can give a hash and so get round the password policy.
+/// Returns true for ALTER USER ... IDENTIFIED WITH. That clause can supply a hash and thereby
+/// bypass the password policy.
 bool NamesPlugin(const sql::Statement& tree) {
   return tree.kind == Kind::kAlterUser &&
          std::ranges::any_of(sql::As<sql::AlterUserStatement>(tree).users,
@@ -39,7 +41,7 @@ void RequireRights(SessionContext& session, const sql::Statement& tree) {
   switch (tree.kind) {
     case Kind::kGrant:
     case Kind::kRevoke:
-      return;  // by what is granted
+      return;  // Checked later, against the privileges being granted or revoked.
     case Kind::kCreateRole:
     case Kind::kDropRole:
       if (HasPrivilege(session, "CREATE USER")) return;

@@ -13,12 +13,12 @@
 namespace sixfold::exec {
 namespace {
 
-// In the order in which they are told.
+// The kinds of objects that have a definer, in the order in which they are reported.
 enum DefinedThing : uint8_t { kEvent, kView, kRoutine, kTrigger, kThings };
 constexpr std::array<std::string_view, kThings> kThingNames = {"an event", "a view",
                                                                "a stored routine", "a trigger"};
 
-/// The definers (user@host) of all there is, by thing.
+/// The definers (user@host) of all objects in the catalog, by kind of object.
 class Definers {
  public:
   explicit Definers(txn::CatalogView& catalog) {

@@ -1,5 +1,5 @@
-// Who is the definer of something must not come, go or change its name unnoticed: views and
-// programs run with that account's privileges.
+// Guards against creating, dropping or renaming an account that is the definer of a stored object.
+// Views and stored programs run with their definer's privileges, so such a change affects them.
 #pragma once
 
 #include <span>
@@ -10,9 +10,10 @@
 
 namespace sixfold::exec {
 
-/// Warns (4005) of each kind of thing that the accounts define; without the privilege SET_USER_ID
-/// the statement fails (4006). Who calls himself CURRENT_USER() is not asked. `operation`: "CREATE
-/// USER" …
+/// Adds the warning ER_USER_REFERENCED_AS_DEFINER (4005) for each kind of object that one of the
+/// accounts defines. Throws ER_CANNOT_USER_REFERENCED_AS_DEFINER (4006) instead if the session
+/// lacks SET_USER_ID. An account written as CURRENT_USER() is not checked. `operation` names the
+/// statement in the error, for example "CREATE USER".
 void CheckDefinerUses(SessionContext& session, std::string_view operation,
                       std::span<const sql::AccountName> accounts);
 

@@ -48,7 +48,8 @@ PasswordCounts WantedCounts(SessionContext& session) {
   return wanted;
 }
 
-/// That of who sets the password, forward or backward.
+/// Returns true if validate_password.check_user_name is on and the password equals the current
+/// user's name or its reverse.
 bool IsUserName(SessionContext& session, std::string_view password) {
   const std::string& user = session.user();
   return session.UnsignedVariable("validate_password.check_user_name") != 0 && !user.empty() &&

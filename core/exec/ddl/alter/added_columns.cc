@@ -21,7 +21,7 @@ bool HasRows(SessionContext& session, const catalog::TablePtr& table) {
   constexpr uint32_t kAnyColumn[] = {0};
   txn::ScanRequest request;
   request.columns = kAnyColumn;
-  request.lock = txn::LockMode::kShared;  // the newest rows, not a snapshot's
+  request.lock = txn::LockMode::kShared;  // Reads the latest rows rather than a snapshot.
   const auto reader = session.transaction().NewReader(table);
   reader->Open(request);
   types::RowBatch batch(1, 1);

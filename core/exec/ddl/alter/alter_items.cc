@@ -35,18 +35,19 @@ class ItemWork {
   bool IsAdded(std::string_view column) const;
   void RenameKeys(AlterItems items);
   void ConvertCharset(const sql::AlterItem& item);
-  /// Columns that have an earlier form of their collation get today's.
+  /// Replaces earlier versions of the table's and the columns' collations with the current ones.
   void RenewCollations();
-  /// Throws 1054 for a second change of one column.
+  /// Records that the column is changed. Throws ER_BAD_FIELD_ERROR (1054) if the statement has
+  /// already changed it.
   void ChangeOnce(std::string_view column);
-  /// False: not a change of a column that is there.
+  /// Applies the item if it changes an existing column. Returns false for any other item.
   bool ChangeColumn(const sql::AlterItem& item);
 
   SessionContext& session_;
   const catalog::TablePtr table_;
   TableDraft draft_;
   Alteration change_;
-  std::vector<std::string_view> added_;  // names of the columns that the statement adds
+  std::vector<std::string_view> added_;  // The names of the columns that the statement adds.
   std::vector<std::string_view> changed_;
 };
 
@@ -58,7 +59,7 @@ int ItemWork::Position(const sql::AlterItem& item) const {
   return after + 1;
 }
 
-/// They are called by the names they had: two keys may swap theirs.
+/// Applies all RENAME KEY items. Keys are looked up by their old names, so two keys can swap names.
 void ItemWork::RenameKeys(AlterItems items) {
   std::vector<std::pair<DraftKey*, std::string_view>> renamed;
   for (const sql::AlterItem* item : items) {
@@ -76,7 +77,7 @@ void ItemWork::RenameKeys(AlterItems items) {
   }
   for (const auto& [key, name] : renamed) {
     key->index.name = name;
-    key->index.for_foreign_key = false;  // who names it wants it
+    key->index.for_foreign_key = false;  // A renamed key counts as explicitly defined.
   }
 }
 
@@ -225,7 +226,7 @@ void ItemWork::Apply(const sql::AlterItem& item) {
       }
       throw MakeError(ErrorCode::kKeyDoesNotExist, item.old_name, table_->name);
     case AlterAction::kRenameKey:
-      return;  // done before keys were added
+      return;  // Already handled by RenameKeys().
     case AlterAction::kRenameTable:
       change_.new_name = ResolveDdlName(session_, item.table);
       return;
@@ -238,11 +239,11 @@ void ItemWork::Apply(const sql::AlterItem& item) {
       change_.force = true;
       return RenewCollations();
     case AlterAction::kEnableKeys:
-    case AlterAction::kDisableKeys:  // keys are always kept up
+    case AlterAction::kDisableKeys:  // Indexes are always maintained.
       if (table_->engine == "InnoDB")
         session_.diagnostics().Note(ErrorCode::kIllegalHa, table_->name);
       return;
-    case AlterAction::kOrderBy:  // rows are kept in key order
+    case AlterAction::kOrderBy:  // Rows are always stored in key order.
     case AlterAction::kWithValidation:
       return;
     default:

@@ -1,4 +1,5 @@
-// What the items of an ALTER TABLE ask for. They work on a draft; nothing is written here.
+// Computes the new table definition from the items of an ALTER TABLE statement. The items are
+// applied to a TableBuilder; nothing is written to the catalog.
 #pragma once
 
 #include <span>
@@ -7,13 +8,16 @@
 
 namespace sixfold::exec {
 
+/// The change that one ALTER TABLE statement requests.
 struct Alteration {
+  /// The current definition.
   catalog::TablePtr table;
-  /// What it is to become, under its old name. New columns and indexes have no ids yet.
+  /// The new definition, still under the old table name. New columns and indexes have no ids yet.
   catalog::TableDef next;
+  /// The name after the statement. It equals the old name unless the table is renamed.
   DdlName new_name;
   bool force = false;
-  bool sets_counter = false;  // AUTO_INCREMENT = n, which may also lower it
+  bool sets_counter = false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
   PartitionChange partitions;
   sql::DdlAlgorithm algorithm = sql::DdlAlgorithm::kNotWritten;
   sql::DdlLock lock = sql::DdlLock::kNotWritten;
@@ -21,9 +25,13 @@ struct Alteration {
 
 using AlterItems = std::span<const sql::AlterItem* const>;
 
-/// In MySQL's order: drops and options before everything else, wherever the items stand; then what
-/// happens to the columns that are there, under the names they had; then new columns, keys and the
-/// rest.
+/// Applies `items` to the definition of `table` and returns the requested change. Throws SqlError
+/// if an item or the resulting definition is invalid.
+///
+/// Items are applied in MySQL's order, regardless of their order in the statement:
+/// 1. Drops and table options.
+/// 2. Changes to existing columns, which are identified by their names before the statement.
+/// 3. New columns, new keys and all other items.
 Alteration ApplyAlterItems(SessionContext& session, const catalog::TablePtr& table,
                            AlterItems items);
 

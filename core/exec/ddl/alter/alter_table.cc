@@ -1,5 +1,5 @@
-// ALTER TABLE, CREATE INDEX and DROP INDEX. The items make the next definition (alter_items.h), a
-// way to it is chosen (alter_way.h), and here it is gone.
+// Executes ALTER TABLE, CREATE INDEX and DROP INDEX. alter_items.h computes the new definition,
+// alter_plan.h chooses a strategy, and this file carries it out.
 #include <algorithm>
 
 #include "core/base/arena.h"
@@ -40,7 +40,8 @@ class AlterWork {
 
  private:
   void SetInstantDefaults(TableDef* next);
-  /// Where `work` fails, the transaction takes the change back, but not one of a temporary table.
+  /// Runs `work`, and calls `undo` if it fails on a temporary table. Rolling back the transaction
+  /// undoes DDL only on permanent tables.
   template <typename Work, typename Undo>
   void Guarded(const Work& work, const Undo& undo) {
     try {
@@ -50,13 +51,15 @@ class AlterWork {
       throw;
     }
   }
-  /// Both give the number of rows that the client is told of.
+  /// Move() implements kMove, and Replace() implements kRebuild and kCopy. Both return the number
+  /// of affected rows to report to the client.
   uint64_t Move(const TableDef& next);
   uint64_t Replace(const TableDef& next);
-  /// How many rows the new table got.
+  /// Fills the new table and returns the number of rows written.
   uint64_t Fill(const TablePtr& made);
   uint64_t Copy(const TablePtr& to, const CopyOptions& options);
-  /// Of what is being filled: no statement can reach it.
+  /// Returns the name that a table has while it is being filled, which hides it from other
+  /// statements.
   std::string HiddenName() const {
     return fmt::format("#sql-{}", session_.connection_id().value());
   }
@@ -69,7 +72,7 @@ class AlterWork {
   const AlterPlan plan_;
 };
 
-/// What rows that are there hold in a column added without touching them.
+/// Sets the value that existing rows return for each column that is added without rewriting them.
 void AlterWork::SetInstantDefaults(TableDef* next) {
   Arena arena;
   for (ColumnDef& column : next->columns) {
@@ -95,13 +98,13 @@ uint64_t AlterWork::Fill(const TablePtr& made) {
     RowConverter converter(session_, table_, made, /*by_name=*/false);
     return writer.Rebuild(table_, made, converter, plan_.beside);
   }
-  if (made->merge.active) return 0;  // it has no rows of its own to begin with
+  if (made->merge.active) return 0;  // A MERGE table stores no rows of its own.
   uint64_t copied = 0;
   Guarded([&] { copied = Copy(made, {}); }, [&] { writer.DropTable(*made); });
   return copied;
 }
 
-/// Of the columns whose values stay what they were.
+/// Copies to the new table the histograms of the columns whose values do not change.
 void AlterWork::KeepHistograms(const TableDef& made) {
   txn::Transaction& transaction = session_.transaction();
   for (const ColumnDef& column : made.columns) {
@@ -124,7 +127,8 @@ uint64_t AlterWork::Replace(const TableDef& next) {
   copy.foreign_keys = plan_.checked_keys;
   const TablePtr made = writer.CreateTable(std::move(copy));
   const uint64_t copied = Fill(made);
-  const uint64_t next_value = writer.PeekAutoIncrement(*table_);  // others may have taken some
+  // Read this only now, because concurrent inserts may have advanced the counter.
+  const uint64_t next_value = writer.PeekAutoIncrement(*table_);
   KeepHistograms(*made);
   writer.DropTable(*table_);
   TableDef named = *made;
@@ -142,7 +146,7 @@ uint64_t AlterWork::Replace(const TableDef& next) {
 uint64_t AlterWork::Move(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   TableDef filled = next;
-  filled.name = HiddenName();  // writing under the table's own name would keep its readers out
+  filled.name = HiddenName();  // Writing under the table's own name would block its readers.
   const TablePtr prepared = writer.PrepareStores(std::move(filled));
   const uint64_t rows = Copy(prepared, {.from_stores = change_.partitions.moved});
   TableDef named = *prepared;
@@ -168,7 +172,8 @@ bool Renames(const Alteration& change) {
          change.new_name.table != change.table->name;
 }
 
-/// Before any rows are worked on; nobody takes the name meanwhile.
+/// Checks and locks the table's new name before any rows are processed, so that no other session
+/// can take it in the meantime.
 void ReserveNewName(SessionContext& session, const Alteration& change) {
   const DdlName& name = change.new_name;
   txn::Transaction& transaction = session.transaction();
@@ -218,7 +223,8 @@ StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterIte
   return AlterWork(session, change, std::move(plan)).Run();
 }
 
-/// Beyond ALTER: rows that go take DROP, rows that come CREATE and INSERT.
+/// Checks the privileges that an item requires in addition to ALTER. Removing rows requires DROP.
+/// EXCHANGE PARTITION requires ALTER, INSERT, CREATE and DROP on both tables.
 void RequireForItem(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
   if (item.action == AlterAction::kDropPartition || item.action == AlterAction::kTruncatePartition)
     RequireTablePrivilege(session, "DROP", name);

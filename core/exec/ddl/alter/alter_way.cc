@@ -21,7 +21,7 @@ using sql::DdlLock;
 
 constexpr std::string_view kCopyLocks = "COPY algorithm requires a lock";
 
-/// The rows that are there read as they should in this column.
+/// Returns true if existing rows yield the correct value for `column` without being rewritten.
 bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
   const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
   if (old == nullptr)
@@ -30,8 +30,9 @@ bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
          (column.type.nullable || !old->type.nullable);
 }
 
-/// The new ones, or all where values that they go by may change. Rows that were let in without a
-/// parent, while nobody checked, otherwise stay.
+/// Returns the foreign keys to check rows against: all keys if the values of any key column may
+/// change, and otherwise only the new keys. In the second case, orphan rows that were inserted with
+/// foreign_key_checks off are preserved.
 std::vector<catalog::ForeignKeyDef> KeysToCheck(SessionContext& session, const Alteration& change) {
   if (session.UnsignedVariable("foreign_key_checks") == 0) return {};
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
@@ -74,7 +75,7 @@ class WayChoice {
       plan_.way = AlterWay::kBuild;
     }
     RequireAlgorithm();
-    if (!from_.temporary) ChooseLock();  // nobody else can reach one
+    if (!from_.temporary) ChooseLock();  // No other session can access a temporary table.
     return std::move(plan_);
   }
 
@@ -96,7 +97,7 @@ class WayChoice {
     reason_ = WhyCopy(session_, change_);
     plan_.tells_rows = reason_ != CopyReason::kNone;
     plan_.checked_keys = KeysToCheck(session_, change_);
-    // Parents stay as they were found only under locks that last until the commit.
+    // Checked parent rows stay unchanged only under locks that are held until the commit.
     const bool alone =
         from_.temporary || from_.merge.active || to_.merge.active || !plan_.checked_keys.empty();
     plan_.way = alone ? AlterWay::kCopy : AlterWay::kRebuild;
@@ -126,7 +127,8 @@ class WayChoice {
                  reason_ == CopyReason::kWholeTable ? "ALGORITHM=COPY" : "ALGORITHM=COPY/INPLACE");
   }
 
-  /// Why others cannot change rows meanwhile, as RefuseClause() takes it; nothing: they can.
+  /// Returns the reason why concurrent writes are impossible, for RejectClause(), or nullopt if
+  /// they are possible.
   std::optional<std::string_view> WhyNoChanges() const {
     if (reason_ == CopyReason::kWholeTable || change_.algorithm == DdlAlgorithm::kCopy)
       return kCopyLocks;
@@ -142,8 +144,8 @@ class WayChoice {
       if (const auto refusal = why ? why : WhyLock(change_, rewrites_))
         RefuseClause("LOCK=NONE", *refusal, "LOCK=SHARED");
     }
-    // The parents of new foreign keys are this statement's alone: who came in and went on to one of
-    // them would end in a deadlock instead of waiting.
+    // This statement holds exclusive locks on the parents of new foreign keys. A session that was
+    // allowed to read this table and then accessed a parent would deadlock instead of waiting.
     const bool has_parents = !plan_.checked_keys.empty() && change_.lock != DdlLock::kShared;
     if (change_.lock == DdlLock::kExclusive || has_parents) {
       plan_.beside = {txn::LockMode::kExclusive};
@@ -158,7 +160,7 @@ class WayChoice {
   SessionContext& session_;
   const Alteration& change_;
   const TableDef &from_, &to_;
-  bool rewrites_ = false;  // more than new VIRTUAL columns asks for it
+  bool rewrites_ = false;  // True if something other than a new VIRTUAL column requires a rewrite.
   CopyReason reason_ = CopyReason::kNone;
   AlterPlan plan_;
 };

@@ -1,10 +1,12 @@
-// The cheapest way from a table's definition to the next, and whether it is one that ALGORITHM and
-// LOCK allow.
+// Chooses the cheapest strategy for changing a table from one definition to another, and checks
+// that the ALGORITHM and LOCK clauses allow it.
 //
-// What MySQL does in place is done while others read and change rows; what it copies, while they
-// read. Generated columns are always stored here, so a new VIRTUAL one, and a functional key, take
-// a rebuild where MySQL needs none. Some work goes on beside changes although MySQL has a lock for
-// it; LOCK = NONE is refused for that as it is there, so that a migration tried here runs there.
+// Operations that MySQL performs in place allow concurrent reads and writes. Operations for which
+// MySQL copies the table allow concurrent reads. There are two differences from MySQL:
+// - Generated columns are always stored, so adding a VIRTUAL column or a functional index rebuilds
+//   the table.
+// - Some operations allow concurrent writes although MySQL blocks them. LOCK=NONE is still rejected
+//   for these, so that a migration tested on Sixfold also runs on MySQL.
 #pragma once
 
 #include "core/exec/ddl/alter/alter_items.h"
@@ -12,25 +14,32 @@
 
 namespace sixfold::exec {
 
+/// The strategies for executing an ALTER TABLE.
 enum class AlterWay : uint8_t {
-  kInstant,  // only the definition changes
-  kBuild,    // new indexes are filled from the stored rows
-  kMove,     // rows of some partitions go to new ones, within the statement's transaction
-  kRebuild,  // a new table gets converted rows and takes the old one's name
-  kCopy,     // the same within the statement's transaction
+  kInstant,  // Changes only the definition.
+  kBuild,    // Builds new indexes from the stored rows.
+  kMove,     // Moves the rows of some partitions to new ones, in the statement's transaction.
+  kRebuild,  // Fills a new table with converted rows and gives it the old table's name.
+  kCopy,     // Works like kRebuild, but writes the rows in the statement's transaction.
 };
 
+/// The strategy and locking chosen for one ALTER TABLE.
 struct AlterPlan {
   AlterWay way = AlterWay::kInstant;
+  /// The concurrent access that is allowed while rows are processed.
   txn::BuildOptions beside;
-  bool tells_rows = false;  // MySQL would copy them, and say how many
-  /// The foreign keys that rows are checked against on the way.
+  bool tells_rows = false;  // True if MySQL would copy the rows and report their number.
+  /// The foreign keys that rows are checked against while they are copied.
   std::vector<catalog::ForeignKeyDef> checked_keys;
 };
 
-/// Throws 1845 and 1846 for what cannot be done as it was asked, 1221 for a LOCK beside INSTANT.
+/// Returns the plan for `change`. Throws ER_ALTER_OPERATION_NOT_SUPPORTED (1845) or
+/// ER_ALTER_OPERATION_NOT_SUPPORTED_REASON (1846) if the requested ALGORITHM or LOCK cannot be
+/// used. Throws ER_WRONG_USAGE (1221) if ALGORITHM=INSTANT is combined with a LOCK other than
+/// DEFAULT.
 AlterPlan PlanAlteration(SessionContext& session, const Alteration& change);
-/// The same errors for EXCHANGE PARTITION, which has one way.
+/// Checks the ALGORITHM and LOCK clauses of EXCHANGE PARTITION, which always copies rows under an
+/// exclusive lock. Throws ER_ALTER_OPERATION_NOT_SUPPORTED_REASON (1846) or ER_WRONG_USAGE (1221).
 void RequireClausesOfExchange(sql::DdlAlgorithm algorithm, sql::DdlLock lock);
 
 }  // namespace sixfold::exec

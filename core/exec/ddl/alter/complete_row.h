@@ -1,5 +1,5 @@
-// RowCompletion: what a row needs beyond copied values when a statement of DDL fills a table:
-// DEFAULT expressions, generated columns, CHECK constraints. Binds the table's expressions once.
+// Evaluates the expressions of a table definition for the rows that a DDL statement writes: DEFAULT
+// expressions, generated columns and CHECK constraints.
 #pragma once
 
 #include <memory>
@@ -12,15 +12,18 @@
 
 namespace sixfold::exec {
 
+/// Completes and checks rows for one table. The constructor binds the table's expressions once.
 class RowCompletion {
  public:
   RowCompletion(SessionContext& session, const catalog::TablePtr& table);
   ~RowCompletion();
 
-  /// False: the table has nothing to compute and to check.
+  /// Returns true if the table has anything to compute or check. Complete() may be called only
+  /// then.
   bool needed() const { return needed_; }
-  /// Computes the columns marked in `defaulted` and the generated ones; 3819 for a violated CHECK.
-  /// The new values live until the next call.
+  /// Computes the generated columns and the defaults of the columns marked in `defaulted`, in
+  /// place. The new values are valid until the next call. Throws ER_CHECK_CONSTRAINT_VIOLATED
+  /// (3819) if the row violates a CHECK constraint.
   void Complete(std::span<types::Value> row, const std::vector<bool>& defaulted);
 
  private:
@@ -30,8 +33,8 @@ class RowCompletion {
   uint64_t rows_ = 0;
 };
 
-/// The column's default is an expression to be computed for each row (CURRENT_TIMESTAMP is not: it
-/// is the same for all).
+/// Returns true if the column's default is an expression that must be evaluated for each row.
+/// CURRENT_TIMESTAMP does not count, because it is the same for all rows of a statement.
 bool HasComputedDefault(const catalog::ColumnDef& column);
 
 }  // namespace sixfold::exec

@@ -20,12 +20,13 @@ using catalog::TableDef;
 using types::DataType;
 using types::TypeId;
 
-/// Rows and keys have the numbers of the labels.
+/// Returns true for ENUM and SET, whose rows and keys store member numbers rather than text.
 bool IsLabelled(const DataType& type) {
   return type.id == TypeId::kEnum || type.id == TypeId::kSet;
 }
 
-/// Text that becomes bytes, with room for all of them.
+/// Returns true if `to` is the binary counterpart of the text type `from` and can hold all of its
+/// bytes.
 bool BecomesItsBytes(const DataType& from, const DataType& to) {
   if (types::IsLargeObject(from) && types::IsLargeObject(to))
     return types::LargeObjectBytes(from.id) == types::LargeObjectBytes(to.id);
@@ -34,10 +35,12 @@ bool BecomesItsBytes(const DataType& from, const DataType& to) {
   return from.id == TypeId::kVarchar && to.id == TypeId::kVarbinary && to.length >= bytes;
 }
 
-/// Another collation, a character set that the old one is part of, or bytes.
+/// Returns true if the stored bytes remain valid in type `to`. That is the case for another
+/// collation, a superset of the character set, a binary type, or a more general geometry type.
 bool WidensText(const DataType& from, DataType to) {
   if (from.collation == nullptr || to.collation == nullptr) return false;
-  if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {  // a BLOB's bytes may be none
+  // A BLOB may not hold a valid geometry.
+  if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {
     return from.id == to.id && geometry::Takes(geometry::KindOf(to), geometry::KindOf(from));
   }
   if (to.collation->IsBinary() && !IsLabelled(from)) return BecomesItsBytes(from, to);
@@ -50,7 +53,7 @@ bool WidensText(const DataType& from, DataType to) {
   return SameStoredValues(from, to);
 }
 
-/// By a key that is there already, and would have another order.
+/// Returns true if an existing index includes the column. A new collation would reorder that index.
 bool IsIndexed(const TableDef& table, const ColumnDef& column) {
   return std::ranges::any_of(table.indexes, [&](const catalog::IndexDef& index) {
     return index.id != IndexId() && std::ranges::any_of(index.parts, [&](const auto& part) {
@@ -76,7 +79,7 @@ CopyReason WhyCopyColumn(const Alteration& change, const ColumnDef& column, bool
   if (!KeepsType(change.next, *old, column))
     return column.generated ? CopyReason::kComputedValues : CopyReason::kColumnType;
   if (!old->type.nullable || column.type.nullable) return CopyReason::kNone;
-  // A NULL becomes the next number, or outside of strict mode a zero.
+  // A NULL becomes the next AUTO_INCREMENT value or, outside strict mode, the type's zero value.
   return strict && !column.auto_increment ? CopyReason::kNone : CopyReason::kSilentNulls;
 }
 

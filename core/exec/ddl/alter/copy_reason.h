@@ -1,5 +1,7 @@
-// Why MySQL 8.0 would not change a table in place, or not beside changes of its rows: its manual's
-// "Online DDL Operations", and what 8.0.33 answers.
+// Determines why MySQL 8.0 would not alter a table in place, or would block concurrent writes while
+// doing so.
+//
+// Source: "Online DDL Operations" in the MySQL manual, and the observed behavior of MySQL 8.0.33.
 #pragma once
 
 #include <cstdint>
@@ -10,23 +12,34 @@
 
 namespace sixfold::exec {
 
+/// The reasons for which MySQL requires ALGORITHM=COPY.
 enum class CopyReason : uint8_t {
+  /// MySQL can work in place.
   kNone,
-  kWholeTable,      // the engine, the partitioning, a new CHECK, or ALGORITHM=COPY
-  kComputedValues,  // of a STORED column or a DEFAULT expression
+  /// A temporary or non-InnoDB table, repartitioning, a new CHECK, or ALGORITHM=COPY.
+  kWholeTable,
+  /// A generated column or a DEFAULT expression must be evaluated.
+  kComputedValues,
+  /// The type of a column changes.
   kColumnType,
+  /// The primary key is dropped without a replacement.
   kNoPrimaryKey,
+  /// NULL values are silently replaced.
   kSilentNulls,
+  /// A foreign key is added while foreign_key_checks is on.
   kForeignKeys,
 };
 
-/// Of a change that has to go over the rows.
+/// Returns the reason why MySQL would copy the table, or kNone if it would work in place. `change`
+/// must be one that rewrites rows.
 CopyReason WhyCopy(SessionContext& session, const Alteration& change);
-/// As error 1846 gives it; empty where MySQL gives none.
+/// Returns the reason as ER_ALTER_OPERATION_NOT_SUPPORTED_REASON (1846) words it, or an empty
+/// string if MySQL gives no reason.
 std::string_view ReasonText(CopyReason reason);
 
-/// Why it keeps changes out while it works in place, in the same form; nothing: it does not.
-/// `rebuilds`: all rows are written anew, and not only for a VIRTUAL column.
+/// Returns the reason why MySQL would block writes during an in-place change, in the form of
+/// CopyReasonText(). Returns nullopt if MySQL would allow writes. `rebuilds` is true if all rows
+/// are rewritten for a reason other than a new VIRTUAL column.
 std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds);
 
 }  // namespace sixfold::exec

@@ -63,7 +63,8 @@ RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_nam
   return source;
 }
 
-/// A column that becomes AUTO_INCREMENT numbers what would be numbered in an INSERT.
+/// Returns true if the column needs a generated AUTO_INCREMENT value in this row. A column that
+/// becomes AUTO_INCREMENT replaces NULL and zero as INSERT would.
 bool RowConverter::TakesNumber(const Source& source, const ColumnDef& column,
                                const Value& value) const {
   if (!column.auto_increment) return false;

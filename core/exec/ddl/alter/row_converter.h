@@ -1,5 +1,4 @@
-// RowConverter: makes rows of one definition from those of another, converting values as INSERT
-// does. Columns pair up; the others get their defaults, numbers or generated values.
+// Converts rows from one table definition to another, for DDL statements that rewrite a table.
 #pragma once
 
 #include <vector>
@@ -11,22 +10,28 @@
 
 namespace sixfold::exec {
 
+/// Converts the values of matching columns as INSERT does. Columns that exist only in the target
+/// table get their default, an AUTO_INCREMENT value or their generated value.
 class RowConverter final : public txn::RowConversion {
  public:
-  /// `by_name`: the tables are two, so columns pair up by name, not by storage id.
+  /// Matches columns by storage id, or by name if `by_name` is set because the tables are
+  /// unrelated.
   RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to, bool by_name);
 
-  /// Throws 1138 for a NULL that strict mode does not replace, 3819, and what conversions throw.
+  /// Returns the converted row, which is valid until the next call. Throws ER_INVALID_USE_OF_NULL
+  /// (1138) for a NULL in a NOT NULL column in strict mode, ER_CHECK_CONSTRAINT_VIOLATED (3819) if
+  /// a CHECK constraint fails, and any conversion error.
   std::span<const types::Value> Convert(std::span<const types::Value> old_row,
                                         Arena* arena) override;
   void RefuseDuplicate(int index) override;
 
  private:
-  /// Where a column's values come from.
+  /// The source of a target column's values.
   struct Source {
+    /// The column's ordinal in the old table, or -1 for a new column.
     int old_ordinal = -1;
     bool same_type = false;
-    types::Value constant;  // of a new column that has the same in every row
+    types::Value constant;  // The value of a new column that is the same in every row.
   };
 
   Source SourceOf(const catalog::ColumnDef& column, bool by_name);
@@ -40,10 +45,11 @@ class RowConverter final : public txn::RowConversion {
   const catalog::TablePtr from_, to_;
   Arena constants_;
   std::vector<Source> sources_;
-  std::vector<bool> computed_;  // new columns with a DEFAULT expression
+  std::vector<bool> computed_;  // By ordinal, true for new columns with a DEFAULT expression.
   RowCompletion completion_;
   types::StoreContext store_;
-  const uint64_t increment_, offset_;  // of AUTO_INCREMENT
+  /// The session's auto_increment_increment and auto_increment_offset.
+  const uint64_t increment_, offset_;
   std::vector<types::Value> row_;
   uint64_t rows_ = 0;
 };

@@ -12,7 +12,8 @@ using types::TypeId;
 
 namespace {
 
-/// Same columns (by storage id), prefixes and directions.
+/// Returns true if the indexes have the same kind, columns (by storage id), prefix lengths and sort
+/// directions.
 bool SameParts(const TableDef& a, const IndexDef& in_a, const TableDef& b, const IndexDef& in_b) {
   if (in_a.parts.size() != in_b.parts.size() || in_a.kind != in_b.kind) return false;
   for (size_t i = 0; i < in_a.parts.size(); ++i) {
@@ -43,7 +44,7 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
       return from.length == to.length;
     case TypeId::kEnum:
     case TypeId::kSet:
-      // Labels may be added at the end.
+      // Members may be appended.
       return from.labels->size() <= to.labels->size() &&
              std::equal(from.labels->begin(), from.labels->end(), to.labels->begin());
     case TypeId::kGeometry:

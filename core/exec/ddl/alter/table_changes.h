@@ -1,28 +1,31 @@
-// What differs between two definitions of one table, as far as stored rows and keys care. Columns
-// pair up by their storage ids.
+// Compares two definitions of a table for differences that affect stored rows and index entries.
+// Columns are matched by storage id.
 #pragma once
 
 #include "core/catalog/definitions.h"
 
 namespace sixfold::exec {
 
-/// Null: there is none, as for a new column (id 0).
+/// Returns the column with the given storage id, or null if there is none. Returns null for id 0,
+/// which new columns have.
 const catalog::ColumnDef* ColumnWithStorage(const catalog::TableDef& table, uint32_t storage_id);
-/// True where values stored as `from` read the same as `to`; NULL is no value.
+/// Returns true if values stored as type `from` read the same as type `to`. Ignores nullability.
 bool SameStoredValues(const types::DataType& from, const types::DataType& to);
-/// Rows hold in `column` what they held in `old`: no value is converted, and none is numbered (0
-/// is, where a column becomes AUTO_INCREMENT).
+/// Returns true if changing `old` to `column` leaves all stored values unchanged. Adding
+/// AUTO_INCREMENT counts as a change, because it replaces zeros.
 bool KeepsValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
-/// A VIRTUAL column that the change adds, that behind a functional key too.
+/// Returns true if `column` is a newly added VIRTUAL column. This includes the hidden column of a
+/// functional index.
 bool IsNewVirtual(const catalog::ColumnDef& column);
-/// The change adds an AUTO_INCREMENT column to make `table`.
+/// Returns true if the new definition `table` has a newly added AUTO_INCREMENT column.
 bool AddsNumbers(const catalog::TableDef& table);
-/// Rows have the same keys in both.
+/// Returns true if rows have the same clustered key under both definitions.
 bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
-/// A column that may be NULL from now on has a marker for that in front of its keys: they are built
-/// anew, while the rows read the same.
+/// Marks for rebuilding the indexes of `to` that include a column that becomes nullable, by
+/// clearing their ids. Index entries have a NULL marker before each nullable column, so they change
+/// although the rows do not.
 void RebuildKeysOfNullables(const catalog::TableDef& from, catalog::TableDef* to);
-/// Ordinals of the indexes whose entries are still to be written.
+/// Returns the ordinals of the indexes whose entries have yet to be written.
 std::vector<uint32_t> IndexesToBuild(const catalog::TableDef& table);
 
 }  // namespace sixfold::exec

@@ -1,3 +1,4 @@
+// Implements CREATE, ALTER and DROP DATABASE.
 #include "core/base/arena.h"
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/ddl_internal.h"
@@ -19,7 +20,7 @@ bool IsSystemSchema(std::string_view name) {
          name == "mysql" || name == "sys";
 }
 
-/// The database of the accounts is nobody's to make, change or drop.
+/// Rejects creating, altering or dropping the `mysql` database, which holds the accounts.
 void RequireNotSystem(std::string_view name) {
   if (name == "mysql") throw MakeError(ErrorCode::kNoSystemSchemaAccess, name);
 }
@@ -29,7 +30,7 @@ void CheckDatabaseName(std::string_view name) {
   if (name.empty() || name.back() == ' ') throw MakeError(ErrorCode::kWrongDbName, name);
 }
 
-// What a database without a character set of its own gets.
+// Returns collation_server, the default for a database that specifies no character set.
 const types::Collation* ServerCollation(SessionContext& session) {
   Arena arena;
   types::DataType type;
@@ -40,7 +41,8 @@ const types::Collation* ServerCollation(SessionContext& session) {
   return collation != nullptr ? collation : &types::kUtf8mb4Collation;
 }
 
-/// One that is read only takes no other change, unless the same statement ends that.
+/// Applies the READ ONLY option. A read-only database rejects other changes unless the same
+/// statement makes it writable.
 void ChangeReadOnly(SessionContext& session, const sql::DatabaseOptions& options,
                     catalog::SchemaDef* schema) {
   const bool was = schema->read_only;
@@ -51,7 +53,7 @@ void ChangeReadOnly(SessionContext& session, const sql::DatabaseOptions& options
     if (options.charset.empty() && options.collation.empty() && options.encryption.empty()) return;
     throw MakeError(ErrorCode::kSchemaReadOnly, schema->name);
   }
-  // Waits for the transactions that have changed rows already.
+  // Wait for transactions that have already modified rows.
   txn::Transaction& transaction = session.transaction();
   for (const catalog::TablePtr& table : transaction.catalog().ListTables(schema->name))
     transaction.catalog_writer().LockTable(schema->name, table->name);

@@ -1,7 +1,7 @@
-// CREATE, ALTER and DROP EVENT.
+// Implements CREATE, ALTER and DROP EVENT.
 //
-// The times of a schedule are worked out here, in the session's time zone, and kept as moments; the
-// zone is kept too, for what is shown and for clocks that change.
+// The times in a schedule are evaluated in the session's time zone and stored as UTC timestamps.
+// The time zone is stored as well, for display and for daylight saving time changes.
 #include <algorithm>
 
 #include "core/base/clock.h"
@@ -32,7 +32,7 @@ using catalog::EventDef;
 using catalog::EventPtr;
 using catalog::EventStatus;
 
-/// Of one number of an interval, as MySQL has it.
+/// MySQL's limit for each component of an interval.
 constexpr uint64_t kMaxInterval = 2'147'483'647;
 
 EventPtr FindEvent(SessionContext& session, const DdlName& name) {
@@ -51,7 +51,8 @@ class ScheduleReader {
     scope_->block = binder_.arena()->New<QueryBlock>();
   }
 
-  /// A point in time, in microseconds since 1970. Throws 1525.
+  /// Evaluates a point in time and returns it in microseconds since the Unix epoch, truncated to
+  /// whole seconds. Throws ER_WRONG_VALUE (1525), naming the clause `what`, if it is invalid.
   int64_t Moment(const sql::Expression& written, std::string_view what) {
     Expression* value = binder_.BindScalarIn(written, scope_, plan::Clause::kSelect);
     types::DataType type;
@@ -71,7 +72,8 @@ class ScheduleReader {
     return us - us % types::kMicrosPerSecond;
   }
 
-  /// EVERY …: as text in the form of its unit. Throws 1542.
+  /// Evaluates the quantity of an EVERY clause and returns it as text in the format of `unit`.
+  /// Throws ER_EVENT_INTERVAL_NOT_POSITIVE_OR_TOO_BIG (1542) if it is out of range.
   std::string Amount(const sql::Expression& written, types::IntervalUnit unit) {
     if (types::UnitHasMicroseconds(unit)) {
       throw MakeError(ErrorCode::kNotSupportedYet, "MICROSECOND");
@@ -124,7 +126,8 @@ void ReadSchedule(SessionContext& session, const sql::EventSchedule& written, st
   if (event->ends_us < event->starts_us) throw MakeError(ErrorCode::kEventEndsBeforeStarts);
 }
 
-/// A schedule that is over. False: there is nothing to keep.
+/// Handles a schedule that has already ended: disables a preserved event, and otherwise rejects
+/// ALTER EVENT. Returns false if a new event should be discarded rather than stored.
 bool KeepPast(SessionContext& session, bool alter, EventDef* event) {
   const int64_t last = event->at_us != 0 ? event->at_us : event->ends_us;
   const int64_t now = session.statement_time_us();
@@ -206,7 +209,7 @@ StatementResult AlterEvent(SessionContext& session, const sql::EventStatement& t
   if (tree.schedule.written) ReadSchedule(session, tree.schedule, text, &event);
   ApplyOptions(tree, &event);
   if (tree.program != nullptr) SetBody(session, tree, &event);
-  // Whoever alters an event is its definer from then on.
+  // Without a DEFINER clause, the user who alters an event becomes its definer.
   event.definer = DefinerOf(session, tree.has_definer, tree.definer);
   event.altered_us = session.statement_time_us();
   if (tree.schedule.written) KeepPast(session, /*alter=*/true, &event);

@@ -1,5 +1,6 @@
-// CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM. Those of the built-in table stay as they
-// are: index entries of their geometries depend on them (core/types/geometry/cells.h).
+// Implements CREATE [OR REPLACE] and DROP SPATIAL REFERENCE SYSTEM. Built-in systems cannot be
+// changed, because the index entries of their geometries depend on them
+// (core/types/geometry/cells.h).
 #include <algorithm>
 
 #include "core/exec/ddl/account/account_work.h"
@@ -64,7 +65,7 @@ ReferenceSystem SystemOf(const sql::ReferenceSystemStatement& tree) {
   return system;
 }
 
-/// 1062 where another one has the name, or the number in its organization.
+/// Throws ER_DUP_ENTRY (1062) if another system has the same name, or the same organization and id.
 void RequireUnique(txn::CatalogView& catalog, const ReferenceSystem& system) {
   const auto check = [&system](const ReferenceSystem& other) {
     if (other.srid == system.srid) return;
@@ -83,7 +84,8 @@ void RequireUnique(txn::CatalogView& catalog, const ReferenceSystem& system) {
   for (const auto& other : catalog.ListReferenceSystems()) check(*other);
 }
 
-/// 3716 where a column has it, 3714 for what cannot be changed at all.
+/// Throws ER_CANT_MODIFY_SRID_0 (3714) for a built-in system, and ER_CANT_MODIFY_SRS_USED_BY_COLUMN
+/// (3716) if a column uses the system.
 void RequireChangeable(txn::CatalogView& catalog, uint32_t srid) {
   if (geometry::FindBuiltinSystem(srid) != nullptr)
     throw MakeError(ErrorCode::kCantModifySrid0, srid);

@@ -1,5 +1,5 @@
-// CREATE, ALTER and DROP of stored procedures and functions. What is kept is their text
-// (catalog::RoutineDef); core/server/programs parses and runs it.
+// Implements CREATE, ALTER and DROP for stored procedures and functions. The catalog stores their
+// source text (catalog::RoutineDef), which core/server/programs parses and runs.
 #include "core/base/arena.h"
 #include "core/base/clock.h"
 #include "core/catalog/type_builder.h"
@@ -58,7 +58,8 @@ void CheckRoutineName(std::string_view name) {
   if (name.empty() || name.back() == ' ') throw MakeError(ErrorCode::kSpWrongName, name);
 }
 
-/// Every type must be one; returns the function's as SHOW CREATE prints it.
+/// Validates the types of the routine's parameters and variables. Returns a function's return type
+/// as SHOW CREATE prints it, or an empty string for a procedure.
 std::string CheckTypes(const sql::Program& program, const types::Collation* database) {
   for (const sql::ProgramVariable& variable : program.variables) {
     if (variable.kind > sql::VariableKind::kLocal) continue;
@@ -74,7 +75,8 @@ std::string CheckTypes(const sql::Program& program, const types::Collation* data
   return text;
 }
 
-/// Before it is looked for: who may not change a routine does not learn whether there is one.
+/// Checks that the session may alter or drop the routine. Call this before looking the routine up,
+/// so that an unprivileged user cannot learn whether it exists.
 void RequireAlterable(SessionContext& session, const DdlName& name, RoutineType type) {
   RoutineDef routine;
   routine.schema = name.schema;
@@ -89,7 +91,7 @@ catalog::RoutineName GrantName(const RoutineDef& routine) {
   return {routine.schema, routine.type == RoutineType::kFunction, LowerName(routine.name)};
 }
 
-/// automatic_sp_privileges: who makes a routine may execute, alter and drop it.
+/// Implements automatic_sp_privileges: the creator of a routine may execute, alter and drop it.
 void GrantToCreator(SessionContext& session, const RoutineDef& routine) {
   if (session.UnsignedVariable("automatic_sp_privileges") == 0) return;
   const std::string& name = session.account();
@@ -133,7 +135,8 @@ void ForgetGrants(SessionContext& session, const RoutineDef& routine) {
 
 namespace {
 
-/// Whether the name alone stands for something else than the routine.
+/// Returns true if the unqualified name would refer to a keyword or a built-in function rather than
+/// to the routine.
 bool IsNative(std::string_view name) {
   const sql::Keyword word = sql::LookUpKeyword(name);
   if (word != sql::Keyword::kNotKeyword &&

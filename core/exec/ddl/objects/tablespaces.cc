@@ -1,4 +1,4 @@
-// CREATE, ALTER and DROP [UNDO] TABLESPACE, and the refusal of LOGFILE GROUP.
+// Implements CREATE, ALTER and DROP [UNDO] TABLESPACE, and rejects LOGFILE GROUP statements.
 #include "core/exec/ddl/objects/tablespaces.h"
 
 #include "core/catalog/storage_engines.h"
@@ -32,7 +32,7 @@ std::string_view HolderName(sql::FileHolder holder) {
   return kNames[static_cast<size_t>(holder)];
 }
 
-/// "CREATE TABLESPACE" …
+/// Returns the name of the statement, for example "CREATE TABLESPACE".
 std::string CommandOf(const sql::TablespaceStatement& tree) {
   const std::string_view verb = tree.action == TablespaceAction::kCreate ? "CREATE"
                                 : tree.action == TablespaceAction::kDrop ? "DROP"
@@ -43,7 +43,7 @@ std::string CommandOf(const sql::TablespaceStatement& tree) {
 void CheckEngine(const sql::TablespaceStatement& tree) {
   if (!tree.options.engine) return;
   const catalog::StorageEngine* engine = catalog::FindStorageEngine(*tree.options.engine);
-  // Tables may wish for engines that are not listed; nobody makes a file for NDB in vain.
+  // Tables accept some engines that SHOW ENGINES does not list, such as NDB. Tablespaces do not.
   if (engine == nullptr || engine->comment.empty())
     throw MakeError(ErrorCode::kUnknownStorageEngine, *tree.options.engine);
   if (engine->name != "InnoDB")
@@ -73,7 +73,8 @@ void CheckNewName(txn::CatalogView& catalog, std::string_view name) {
   if (catalog.FindTablespace(name) != nullptr) throw MakeError(ErrorCode::kTablespaceExists, name);
 }
 
-/// The file has no content here, but a name of its own as MySQL asks for.
+/// Validates and returns the name of the data file. No file is created, but the name must be
+/// unique, as in MySQL.
 std::string FileOf(txn::CatalogView& catalog, const sql::TablespaceStatement& tree) {
   if (!tree.file) return fmt::format("{}.ibd", tree.name);
   std::string_view file = *tree.file;
@@ -138,7 +139,8 @@ void Create(SessionContext& session, const sql::TablespaceStatement& tree) {
   session.transaction().catalog_writer().PutTablespace(std::move(tablespace));
 }
 
-/// Of the kind that the statement names.
+/// Returns the tablespace that the statement names. Throws if it does not exist or is of the wrong
+/// kind (undo or general).
 TablespaceDef Require(txn::CatalogView& catalog, const sql::TablespaceStatement& tree) {
   if (tree.name != kOwnFile) RefuseReserved(tree.name);
   const catalog::TablespacePtr found = catalog.FindTablespace(tree.name);
@@ -207,7 +209,8 @@ void Alter(SessionContext& session, const sql::TablespaceStatement& tree,
        fmt::format("InnoDB: Tablespace `{}` {}", tablespace, why));
 }
 
-/// Tablespaces that are always there. False: it is none of them.
+/// Validates the table's use of a built-in tablespace. Returns false if its tablespace is not built
+/// in.
 bool CheckStandingTablespace(SessionContext& session, const catalog::TableDef& table) {
   const std::string& name = table.tablespace;
   if (name == kOwnFile || name == kSystem) return true;
@@ -222,10 +225,11 @@ bool CheckStandingTablespace(SessionContext& session, const catalog::TableDef& t
   return true;
 }
 
-/// 3510, and what else keeps tables out of it whatever they are.
+/// Returns the general tablespace `name`. Throws ER_TABLESPACE_MISSING_WITH_NAME (3510) if it does
+/// not exist, and also rejects reserved names and undo tablespaces.
 catalog::TablespacePtr RequireForTables(SessionContext& session, std::string_view name) {
   RefuseReserved(name);
-  // Nobody drops it while the table is made.
+  // Prevent the tablespace from being dropped while the table is being created.
   session.transaction().catalog_writer().LockTablespaces();
   catalog::TablespacePtr found = session.transaction().catalog().FindTablespace(name);
   if (found == nullptr) throw MakeError(ErrorCode::kTablespaceMissingWithName, name);

@@ -1,5 +1,7 @@
-// Tablespaces are names here: all rows are in the volume. What names them is checked as MySQL does,
-// so that its statements and dumps mean the same, errors included.
+// Validates the TABLESPACE option of tables and partitions.
+//
+// Tablespaces are only names in Sixfold; all rows are stored in the volume. References to them are
+// still checked as in MySQL, so that statements and dumps behave the same, including their errors.
 #pragma once
 
 #include <string_view>
@@ -12,9 +14,10 @@ struct TableDef;
 
 namespace sixfold::exec {
 
-/// Throws what MySQL answers where the table cannot be in the tablespace it names.
+/// Throws MySQL's error if the table cannot be placed in the tablespace that it names.
 void CheckTablespace(SessionContext& session, const catalog::TableDef& table);
-/// … where one of its partitions cannot.
+/// Throws MySQL's error if a partition cannot be placed in the tablespace `name`. Only an empty
+/// name and innodb_file_per_table are accepted.
 void CheckPartitionTablespace(SessionContext& session, std::string_view name);
 
 }  // namespace sixfold::exec

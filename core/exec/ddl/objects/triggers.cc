@@ -1,5 +1,6 @@
-// CREATE and DROP TRIGGER. A table's triggers are part of its definition: they are dropped and
-// renamed with it, and a statement over a table without any knows so from the definition it has.
+// Implements CREATE and DROP TRIGGER. Triggers are part of their table's definition, so they are
+// dropped and renamed with it, and a statement needs no extra lookup to learn that a table has
+// none.
 #include <algorithm>
 
 #include "core/base/clock.h"
@@ -30,7 +31,7 @@ auto FindTrigger(const TableDef& table, std::string_view name) {
                       [name](const TriggerDef& trigger) { return trigger.name == name; });
 }
 
-/// The table of the schema that has a trigger of this name; null: none.
+/// Returns the table in `schema` that has the trigger `name`, or null if there is none.
 TablePtr TableOfTrigger(SessionContext& session, std::string_view schema, std::string_view name) {
   for (const TablePtr& table : session.transaction().catalog().ListTables(schema)) {
     if (FindTrigger(*table, name) != table->triggers.end()) return table;
@@ -38,7 +39,7 @@ TablePtr TableOfTrigger(SessionContext& session, std::string_view schema, std::s
   return nullptr;
 }
 
-/// In the trigger's schema, where nothing else is written.
+/// Returns the name of the trigger's table, which must be in the trigger's schema.
 DdlName TableName(SessionContext& session, const sql::CreateTriggerStatement& tree,
                   const DdlName& trigger) {
   const std::string_view schema =
@@ -51,7 +52,8 @@ DdlName TableName(SessionContext& session, const sql::CreateTriggerStatement& tr
   return {trigger.schema, std::string(tree.table.table)};
 }
 
-/// Where a new trigger goes: behind those of its time and event, or beside the one named.
+/// Returns the position of a new trigger in the table's list: last, or next to the trigger named by
+/// FOLLOWS or PRECEDES.
 size_t PlaceOf(const sql::CreateTriggerStatement& tree, const TriggerDef& trigger,
                const TableDef& table) {
   if (tree.place == sql::TriggerPlace::kLast) return table.triggers.size();
@@ -157,7 +159,7 @@ StatementResult DropTrigger(SessionContext& session, const sql::DropRoutineState
   session.RequirePrivilege("TRIGGER", table->schema, table->name, "");
   txn::Transaction& transaction = session.transaction();
   transaction.catalog_writer().LockTable(table->schema, table->name);
-  // Whoever had it locked may have changed it.
+  // Read the table again, because the previous lock holder may have changed it.
   table = RequireTable(session, {table->schema, table->name});
   TableDef changed = *table;
   std::erase_if(changed.triggers, [&](const TriggerDef& t) { return t.name == name.table; });

@@ -17,10 +17,10 @@ namespace {
 constexpr size_t kNameCharactersMax = 64;
 
 struct ViewColumn {
-  const sql::SelectItem* item = nullptr;  // null: of a wildcard
+  const sql::SelectItem* item = nullptr;  // Null for a column expanded from a wildcard.
   std::string name;
-  bool generated = false;  // nobody wrote the name
-  std::string original;    // before it was made unique
+  bool generated = false;  // True if the name was derived from the text of an expression.
+  std::string original;    // The name before it was made unique.
 };
 
 const sql::QuerySpecification* FirstSelect(const sql::QueryBody* body) {
@@ -58,7 +58,8 @@ bool IsValidName(std::string_view name) {
          static_cast<size_t>(characters) <= kNameCharactersMax;
 }
 
-/// Another name for columns[at], unlike those before and including `last`.
+/// Gives columns[at] a name that differs from those of all other columns up to and including
+/// `last`.
 void MakeUnique(std::vector<ViewColumn>* columns, size_t at, size_t last) {
   std::string& name = (*columns)[at].original;
   if (name.empty()) name = (*columns)[at].name;
@@ -108,7 +109,7 @@ std::vector<std::string> NameViewColumns(const sql::CreateViewStatement& tree,
   std::vector<ViewColumn> columns;
   if (const sql::QuerySpecification* select = FirstSelect(tree.query->body))
     columns = ColumnsOf(*select, *names);
-  if (columns.size() != query.columns.size()) {  // TABLE, VALUES
+  if (columns.size() != query.columns.size()) {  // The query is a TABLE or VALUES statement.
     columns.clear();
     for (const OutputColumn& column : query.columns) columns.push_back({nullptr, column.info.name});
   }

@@ -1,8 +1,9 @@
-// The names of a view's columns.
+// Chooses the column names of a view.
 //
-// Those of CREATE VIEW v (a, b), else those of the select list. Names that nobody wrote (the text
-// of an expression) give way: too long ones become Name_exp_3, by position, and one that is another
-// column's name becomes Name_exp_x. Two written names that are alike are error 1060.
+// The names come from the column list of CREATE VIEW v (a, b) if there is one, and otherwise from
+// the select list. Names generated from the text of an expression are replaced when necessary:
+// - An invalid or overlong name becomes Name_exp_N, where N is the column's position.
+// - A name x that duplicates another column's name becomes Name_exp_x.
 #pragma once
 
 #include <string>
@@ -22,7 +23,10 @@ struct CreateViewStatement;
 
 namespace sixfold::exec {
 
-/// `names` learns what the body's items are called from now on; the texts live in `arena`.
+/// Returns the view's column names. For each select item with a generated name, records the final
+/// name in `names`, allocated in `arena`. Throws ER_DUP_FIELDNAME (1060) if two explicit names are
+/// equal, ER_WRONG_COLUMN_NAME (1166) if an explicit name in the select list is invalid, and
+/// ER_VIEW_WRONG_LIST (1353) if the column list has the wrong length.
 std::vector<std::string> NameViewColumns(const sql::CreateViewStatement& tree,
                                          const BoundQuery& query, Arena* arena,
                                          plan::ResolvedNames* names);

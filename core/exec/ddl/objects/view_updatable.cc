@@ -1,4 +1,5 @@
-// Whether a view can be changed: its rows are those of tables, one for one.
+// Determines whether a view is updatable, that is, whether its rows correspond one-to-one to rows
+// of base tables.
 #include "core/base/arena.h"
 #include "core/exec/ddl.h"
 #include "core/plan/bind/binder.h"
@@ -13,7 +14,7 @@ constexpr int kViewsInViewsMax = 32;
 
 bool IsUpdatable(const catalog::ViewDef& view, txn::CatalogView& catalog, int depth);
 
-/// Tables, or views that can be changed, joined without NULLs.
+/// Returns true if the FROM clause has only base tables and updatable views, without outer joins.
 bool FromTablesOnly(const sql::TableReference& from, const catalog::ViewDef& view,
                     txn::CatalogView& catalog, int depth) {
   if (const auto* join = sql::TryAs<sql::JoinTable>(&from)) {

@@ -1,3 +1,4 @@
+// Implements CREATE, ALTER and DROP VIEW.
 #include <memory>
 
 #include "core/base/arena.h"
@@ -33,7 +34,7 @@ const char* AlgorithmText(sql::ViewAlgorithm algorithm) {
   }
 }
 
-/// The body must outlive its session.
+/// Rejects a view that reads a temporary table, because the view outlives the session.
 void RefuseTemporaryTables(SessionContext& session, const PlanMemory& memory) {
   for (const PlanMemory::UsedTable& used : memory.used_tables) {
     if (used.is_view || used.alias.empty()) continue;
@@ -44,8 +45,9 @@ void RefuseTemporaryTables(SessionContext& session, const PlanMemory& memory) {
   }
 }
 
-/// Binding the body finds what is wrong with it, names its columns, and resolves its names: what
-/// is kept means the same whatever the current database is and whatever columns come later.
+/// Binds the view's query to validate it, name its columns and resolve its identifiers. The stored
+/// text is fully qualified, so its meaning depends neither on the current database nor on columns
+/// that are added later.
 void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std::string_view text,
               catalog::ViewDef* view) {
   PlanMemory memory;
@@ -66,7 +68,8 @@ void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std
       {.names = &names, .cast_charset = session.connection_collation()->charset->name});
 }
 
-/// ALTER VIEW keeps the definer, so only the definer may (or who may name any).
+/// Returns the view's definer. ALTER VIEW without a DEFINER clause keeps the existing one, so it
+/// requires being that account or having the privilege to name any definer.
 std::string ViewDefiner(SessionContext& session, const sql::CreateViewStatement& tree,
                         const catalog::ViewPtr& existing) {
   if (!tree.alter || tree.has_definer) return DefinerOf(session, tree.has_definer, tree.definer);
@@ -111,7 +114,7 @@ StatementResult CreateView(SessionContext& session, const sql::CreateViewStateme
   view.definer = ViewDefiner(session, tree, existing);
   view.algorithm = AlgorithmText(tree.algorithm);
   view.security_invoker = tree.security == sql::SqlSecurity::kInvoker;
-  if (tree.alter) {  // what is not written stays
+  if (tree.alter) {  // Omitted options keep their values.
     if (tree.algorithm == sql::ViewAlgorithm::kNotWritten) view.algorithm = existing->algorithm;
     if (tree.security == sql::SqlSecurity::kNotWritten)
       view.security_invoker = existing->security_invoker;

@@ -27,7 +27,8 @@ bool IsCounted(const Partitioning& partitioning) {
          partitioning.by.method == PartitionMethod::kKey;
 }
 
-/// Ordinals of the partitions named, ascending; 1507 where one does not exist or comes twice.
+/// Returns the ordinals of the named partitions in ascending order. Throws
+/// ER_DROP_PARTITION_NON_EXISTENT (1507) if a name is unknown or repeated.
 std::vector<uint32_t> FindPartitions(const Partitioning& partitioning, const sql::AlterItem& item,
                                      std::string_view action) {
   std::vector<uint32_t> found;
@@ -71,7 +72,7 @@ void DropPartitions(const sql::AlterItem& item, Partitioning* partitioning) {
     partitioning->partitions.erase(partitioning->partitions.begin() + *p);
 }
 
-/// Fresh stores take the place of those that go with their rows.
+/// Clears the ids of the truncated stores, so that they are replaced with new, empty ones.
 void TruncatePartitions(const TableDef& table, const sql::AlterItem& item,
                         Partitioning* partitioning) {
   std::vector<uint32_t> stores;
@@ -133,7 +134,8 @@ void AddMessage(types::RowBatch* batch, std::initializer_list<std::string_view> 
     batch->at(column++, row) = types::Value::String(batch->arena()->Copy(cell));
 }
 
-/// The definition without what names and numbers it: what two tables must share to swap rows.
+/// Returns true if the tables have the same columns and indexes, ignoring ids, as EXCHANGE
+/// PARTITION requires.
 bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
   const auto visible = [](const TableDef& table) {
     std::vector<const catalog::ColumnDef*> columns;
@@ -181,7 +183,8 @@ void CheckExchange(const TableDef& table, const TableDef& other) {
   if (!SameColumnsAndKeys(table, other)) throw MakeError(ErrorCode::kTablesDifferentMetadata);
 }
 
-/// WITH VALIDATION: 1737 for a row that belongs elsewhere.
+/// Copies rows for WITH VALIDATION. Throws ER_ROW_DOES_NOT_MATCH_PARTITION (1737) if a row does not
+/// belong in `stores`.
 void CopyMatchingRows(SessionContext& session, const catalog::TablePtr& from,
                       const catalog::TablePtr& to, std::span<const uint32_t> stores) {
   try {
@@ -285,7 +288,7 @@ StatementResult ExchangePartition(SessionContext& session, const catalog::TableP
   const std::vector<uint32_t> stores = plan::StoresOf(*table, item.partitions);
   if (stores.size() != 1) throw MakeError(ErrorCode::kPartitionInsteadOfSubpartition);
 
-  // Both get fresh places for their rows; the old ones go when the new definitions are written.
+  // Both sides get new stores. The old ones are dropped when the new definitions are written.
   TableDef changed = *table;
   const uint32_t each = changed.partitioning.stores_each();
   changed.partitioning.partitions[stores[0] / each].stores[stores[0] % each].id = TableId();

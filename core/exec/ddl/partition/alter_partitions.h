@@ -1,5 +1,5 @@
-// ALTER TABLE … PARTITION: the changes of a table's list of partitions, its maintenance statements,
-// and EXCHANGE.
+// Implements the partition clauses of ALTER TABLE: changes to the list of partitions, partition
+// maintenance, and EXCHANGE PARTITION.
 #pragma once
 
 #include <cstdint>
@@ -11,25 +11,31 @@
 
 namespace sixfold::exec {
 
-/// What a change of partitions asks of the rows.
+/// The effect of a partitioning change on existing rows.
 struct PartitionChange {
-  bool rebuild = false;         // all have to find their place anew
-  bool redefined = false;       // … by PARTITION BY or REMOVE PARTITIONING
-  bool drops_rows = false;      // DROP and TRUNCATE PARTITION
-  std::vector<uint32_t> moved;  // stores (of the old definition) whose rows go to new partitions
+  bool rebuild = false;     // True if all rows must be redistributed.
+  bool redefined = false;   // True for PARTITION BY and REMOVE PARTITIONING.
+  bool drops_rows = false;  // True for DROP PARTITION and TRUNCATE PARTITION.
+  /// The ordinals, in the old definition, of the stores whose rows move to new partitions.
+  std::vector<uint32_t> moved;
 };
 
-/// True for the items AlterPartitions() takes.
+/// Returns true if AlterPartitions() handles the action.
 bool ChangesPartitions(sql::AlterAction action);
+/// Applies one partition item to `builder`, and records its effect on the rows of `table` in
+/// `change`. Throws SqlError if the item is not valid for the table.
 void AlterPartitions(SessionContext& session, const catalog::TableDef& table,
                      const sql::AlterItem& item, PartitionDraft* draft, PartitionChange* change);
 
-/// ANALYZE, CHECK, OPTIMIZE and REPAIR PARTITION answer with rows; the others, with nothing to do,
-/// with none.
+/// Answers a partition maintenance statement. Only the partition names are validated; no rows are
+/// read or changed. ANALYZE, CHECK, OPTIMIZE and REPAIR PARTITION send status rows to `sink`. The
+/// other operations return no result set.
 StatementResult MaintainPartitions(const catalog::TableDef& table, const sql::AlterItem& item,
                                    ResultSink& sink);
 
-/// Swaps the rows of one partition and of a table that is not partitioned.
+/// Swaps the rows of one partition with those of a nonpartitioned table, by copying both. Throws
+/// ER_ROW_DOES_NOT_MATCH_PARTITION (1737) if validation is on and a row does not belong in the
+/// partition.
 StatementResult ExchangePartition(SessionContext& session, const catalog::TablePtr& table,
                                   const sql::AlterItem& item);
 

@@ -63,7 +63,8 @@ std::string HiddenOf(const TableDef& table, const PartitionFunction& function) {
   return table.columns[function.columns[0]].name;
 }
 
-/// A literal with its quotes written twice, as MySQL shows those of partitions.
+/// Returns the literal with backslash-escaped quotes doubled instead, as MySQL prints partition
+/// values.
 std::string WithDoubledQuotes(std::string_view literal) {
   std::string out;
   for (size_t i = 0; i < literal.size(); ++i) {
@@ -76,7 +77,8 @@ std::string WithDoubledQuotes(std::string_view literal) {
   return out;
 }
 
-/// The value of VALUES … as a literal: a number for an expression, the column's text otherwise.
+/// Returns an item of a VALUES clause as the text of a literal. The item must be an integer or NULL
+/// unless the table uses COLUMNS partitioning.
 std::string ValueText(SessionContext& session, const sql::Expression& value, bool by_columns,
                       std::string_view partition) {
   const auto* literal = sql::TryAs<sql::Literal>(&value);
@@ -101,7 +103,7 @@ PartitionDraft::PartitionDraft(const TableDef& existing) : partitioning_(existin
   sub_by_ = {NamesOf(existing, partitioning_.sub_by), HiddenOf(existing, partitioning_.sub_by)};
 }
 
-// ---- from syntax ----
+// ---- Building from syntax ----
 
 void PartitionDraft::DefineFunction(PartitionFunction* function, Names* names, bool sub,
                                     const sql::Expression* expression,
@@ -183,7 +185,7 @@ std::vector<PartitionDef> PartitionDraft::Build(
                                   : ValueText(session, *item, by.by_columns, definition->name));
       }
     }
-    if (by.method == PartitionMethod::kList && !by.by_columns) {  // as MySQL shows them
+    if (by.method == PartitionMethod::kList && !by.by_columns) {  // MySQL lists NULL first.
       std::stable_partition(partition.values.begin(), partition.values.end(),
                             [](const PartitionValue& value) { return value.texts[0] == "NULL"; });
     }
@@ -222,7 +224,7 @@ void PartitionDraft::AddCounted(uint64_t count) {
   }
 }
 
-// ---- columns ----
+// ---- Columns ----
 
 void PartitionDraft::RenameColumn(std::string_view from, std::string_view to) {
   for (Names* names : {&by_, &sub_by_}) {
@@ -294,7 +296,7 @@ void PartitionDraft::ResolveFunction(SessionContext& session, const TableDef& ta
     function->columns.push_back(static_cast<uint32_t>(ordinal(names.hidden)));
 }
 
-// ---- the whole ----
+// ---- Final validation ----
 
 void PartitionDraft::CheckUniqueKeys(const TableDef& table) const {
   std::vector<uint32_t> needed;
@@ -323,7 +325,7 @@ void PartitionDraft::CheckUniqueKeys(const TableDef& table) const {
 
 namespace {
 
-/// Whether a partition that ends at `bound` ends above one that ends at `previous`.
+/// Returns true if the range bound `bound` is greater than `previous`.
 bool IsAbove(const PartitionValue& bound, const PartitionValue& previous) {
   if (bound.open) {
     return previous.key.substr(0, bound.key.size()) <= bound.key &&
@@ -368,7 +370,7 @@ void PartitionDraft::CheckValues() const {
 
 namespace {
 
-/// Fills PartitionValue::key from its texts.
+/// Computes PartitionValue::key from the value's literals.
 class ValueKeys {
  public:
   ValueKeys(SessionContext& session, const TableDef& table, const PartitionFunction& function)
@@ -405,7 +407,7 @@ class ValueKeys {
     }
     types::Diagnostics warnings;
     types::StoreContext store = StoreForDefinition(session_, &warnings, arena);
-    // A bound may be a zero date that no row may hold.
+    // A bound may be a zero date even if the SQL mode forbids one in rows.
     store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
     try {
       const Value stored = types::StoreValue(constant, type, column.type, column.name, store);

@@ -1,8 +1,9 @@
-// PartitionDraft: a table's partitioning while CREATE TABLE or ALTER TABLE works on it. Columns are
-// kept by name, as in TableDraft; Resolve() turns them into ordinals and checks the whole.
+// PartitionBuilder holds a table's partitioning while CREATE TABLE or ALTER TABLE edits it. Like
+// TableBuilder, it refers to columns by name. Resolve() converts the names to ordinals and
+// validates the result.
 //
-// A partitioning function that is more than a column becomes a hidden generated column, so that
-// whoever writes a row knows its value without evaluating SQL.
+// A partitioning expression other than a plain column is stored as a hidden generated column, so
+// that the code that writes a row can find its partition without evaluating SQL.
 #pragma once
 
 #include <optional>
@@ -18,6 +19,7 @@ namespace sixfold::exec {
 
 class DefinitionScope;
 
+/// Builds a catalog::Partitioning. The methods throw SqlError if the definition is invalid.
 class PartitionDraft {
  public:
   PartitionDraft() = default;
@@ -26,33 +28,41 @@ class PartitionDraft {
   catalog::Partitioning& partitioning() { return partitioning_; }
   const catalog::Partitioning& partitioning() const { return partitioning_; }
 
-  /// PARTITION BY …
+  /// Replaces the partitioning with that of a PARTITION BY clause.
   void Define(SessionContext& session, const sql::PartitionClause& clause);
   void Remove() { *this = PartitionDraft(); }
-  /// Definitions of one table's partitions from syntax, for CREATE, ADD and REORGANIZE.
+  /// Converts partition definitions from their syntax and returns them without adding them. Used
+  /// for PARTITION BY, ADD PARTITION and REORGANIZE PARTITION.
   std::vector<catalog::PartitionDef> Build(
       SessionContext& session, const sql::List<sql::PartitionDefinition*>& syntax) const;
-  /// What was reorganized ends elsewhere: refused once the values are known to be in order.
+  /// Records that REORGANIZE PARTITION changed the upper bound of a range other than the last.
+  /// Resolve() rejects this, but only after it has checked that the bounds increase.
   void MoveEnd() { moves_end_ = true; }
-  /// The last partition was reorganized: it may end at `bound` or above.
+  /// Records that the last partition was reorganized. Resolve() then requires the new last
+  /// partition to end at or above `bound`.
   void KeepEnd(const catalog::PartitionValue& bound) { least_end_ = bound; }
-  /// `count` more partitions of HASH or KEY, named as MySQL names them.
+  /// Appends `count` HASH or KEY partitions with MySQL's default names (p0, p1 and so on).
   void AddCounted(uint64_t count);
 
   void RenameColumn(std::string_view from, std::string_view to);
-  /// The partitioning expressions name this column.
+  /// Returns true if the partitioning or subpartitioning expression references `column`.
   bool ExpressionReads(std::string_view column) const;
+  /// Returns true if `column` is a hidden column that holds the value of one of those expressions.
   bool UsesHidden(std::string_view column) const;
 
-  /// Adds the hidden columns to `table`, types unset; before its keys are checked.
+  /// Adds the hidden columns to `table`, without types. Call this before the table's keys are
+  /// checked.
   void AddHiddenColumns(catalog::TableDef* table);
-  /// Fills table->partitioning; its columns and indexes are final.
+  /// Validates the partitioning and stores it in `table`, whose columns and indexes must be final.
   void Resolve(SessionContext& session, catalog::TableDef* table);
 
  private:
+  /// The column names that one partitioning function uses.
   struct Names {
-    std::vector<std::string> columns;  // of KEY and COLUMNS; else what the expression reads
-    std::string hidden;                // the column that holds the expression's value; "" for none
+    /// The KEY or COLUMNS list, or the columns that the expression references.
+    std::vector<std::string> columns;
+    /// The hidden column that holds the expression's value, or empty if there is none.
+    std::string hidden;
   };
   void DefineFunction(catalog::PartitionFunction* function, Names* names, bool sub,
                       const sql::Expression* expression,
@@ -69,7 +79,8 @@ class PartitionDraft {
   std::optional<catalog::PartitionValue> least_end_;
 };
 
-/// Ids are given anew: for a table that takes over a definition, not its rows.
+/// Clears the ids of the table, its indexes and its partition stores, so that new ones are
+/// assigned. Use this for a table that copies a definition but does not share its rows.
 void ResetIds(catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -137,10 +137,11 @@ void CheckPartitionColumn(const catalog::ColumnDef& column, const PartitionFunct
            type.id == TypeId::kDatetime || type.id == TypeId::kChar ||
            type.id == TypeId::kVarchar || type.id == TypeId::kBinary ||
            type.id == TypeId::kVarbinary;
-  } else if (function.expression.starts_with('`')) {  // the column itself
+  } else if (function.expression.starts_with('`')) {  // The expression starts with a bare column.
     fits = type.IsInteger() || type.id == TypeId::kYear || type.id == TypeId::kBit;
   } else if (!function.expression.empty()) {
-    // Only so does neither the session's time zone nor a change of it matter.
+    // TIMESTAMP columns and UNIX_TIMESTAMP() may only be used together. Any other combination would
+    // depend on the session's time zone.
     const bool seconds = function.expression.find("unix_timestamp(") != std::string::npos;
     if (seconds != (type.id == TypeId::kTimestamp))
       throw MakeError(ErrorCode::kWrongExprInPartitionFuncError);

@@ -1,4 +1,4 @@
-// The text of SHOW CREATE TABLE, VIEW and DATABASE, as MySQL 8.0 prints it.
+// Generates the output of SHOW CREATE TABLE, VIEW and DATABASE as MySQL 8.0 prints it.
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/catalog/definitions.h"
@@ -25,7 +25,7 @@ sql::NameQuoting QuotingOf(ShowStyle style) {
   return {(style.sql_mode & types::kSqlModeAnsiQuotes) != 0 ? '"' : '`', style.always_quoted};
 }
 
-/// Other databases know nothing of MySQL's options.
+/// Returns true in ANSI mode, which omits MySQL-specific options for portability.
 bool IsForOthers(ShowStyle style) { return (style.sql_mode & types::kSqlModeAnsi) != 0; }
 
 class TableText {
@@ -69,7 +69,7 @@ class TableText {
 
   void Text(std::string_view text) { out_ += types::QuotedText(text); }
 
-  /// `between`: the name and the value.
+  /// Appends SECONDARY_ENGINE_ATTRIBUTE if it is set. `between` separates the name from the value.
   void SecondaryAttribute(std::string_view json, char between) {
     if (json.empty()) return;
     out_ += fmt::format(" /*!80021 SECONDARY_ENGINE_ATTRIBUTE{}{} */", between,
@@ -85,7 +85,7 @@ class TableText {
     const bool differs = table_.collation == nullptr || collation->id != table_.collation->id;
     if (differs || column.collation_written)
       out_ += fmt::format(" CHARACTER SET {}", collation->charset->name);
-    // Older servers have another default for utf8mb4.
+    // Always name a utf8mb4 collation, because older servers have a different default for it.
     const bool new_default = differs && std::string_view(collation->charset->name) == "utf8mb4";
     if (!collation->is_default || new_default || column.collation_written)
       out_ += fmt::format(" COLLATE {}", collation->name);
@@ -103,7 +103,7 @@ class TableText {
         out_ += *column.default_literal;
       } else if (types::WellFormedBytes(types::kUtf8mb4Charset, *column.default_literal) <
                  column.default_literal->size()) {
-        out_ += "0x" + ToUpperHex(*column.default_literal);  // bytes that no text can carry
+        out_ += "0x" + ToUpperHex(*column.default_literal);  // The bytes are not valid UTF-8.
       } else {
         Text(*column.default_literal);
       }
@@ -265,7 +265,7 @@ class TableText {
     if (!collation.is_default || std::string_view(collation.charset->name) == "utf8mb4") {
       out_ += fmt::format(" COLLATE={}", collation.name);
     }
-    // The format stands before the size of blocks.
+    // MySQL prints ROW_FORMAT just before KEY_BLOCK_SIZE.
     const std::string& options = table_.create_options;
     const size_t block_size = std::min(options.find("KEY_BLOCK_SIZE"), options.size());
     if (block_size > 0) out_ += " " + options.substr(0, block_size);
@@ -305,7 +305,7 @@ class TableText {
   bool first_ = true;
 };
 
-/// Leaves the names of one schema out, and notices others.
+/// Prints names without the given schema, and records whether any table is in another schema.
 class NamesWithin final : public sql::PrintNames {
  public:
   explicit NamesWithin(std::string_view schema) : schema_(schema) {}
@@ -337,7 +337,7 @@ std::string ViewBody(const catalog::ViewDef& view, const sql::QueryExpression& q
                                        : sql::PrintQuery(query, {.quoting = quoting});
 }
 
-/// What stands between CREATE and VIEW.
+/// Returns the options between CREATE and VIEW.
 std::string ViewOptions(const catalog::ViewDef& view, sql::NameQuoting quoting) {
   const size_t at = view.definer.rfind('@');
   const std::string host = at == std::string::npos ? "%" : view.definer.substr(at + 1);
@@ -347,7 +347,8 @@ std::string ViewOptions(const catalog::ViewDef& view, sql::NameQuoting quoting) 
                      view.security_invoker ? "INVOKER" : "DEFINER");
 }
 
-/// " (`a`,`b`)" where the view's columns are not called as its body's.
+/// Returns a column list such as " (`a`,`b`)", or an empty string if the view's column names equal
+/// those of its query.
 std::string ViewColumnList(const catalog::ViewDef& view, const sql::QueryExpression& query,
                            sql::NameQuoting quoting) {
   const sql::QueryBody* body = query.body;

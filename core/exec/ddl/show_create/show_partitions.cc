@@ -15,7 +15,7 @@ using catalog::TableDef;
 
 namespace {
 
-/// Names of partitions stand bare where they can.
+/// Returns the name, quoted only if necessary.
 std::string PartitionName(std::string_view name) {
   if (!sql::NeedsQuotes(name)) return std::string(name);
   std::string quoted;
@@ -41,7 +41,7 @@ std::string FunctionClause(const TableDef& table, const PartitionFunction& funct
   if (function.method == PartitionMethod::kKey && function.key_algorithm == 1)
     algorithm = "/*!50611 ALGORITHM = 1 */ ";
   if (function.by_columns) {
-    std::string bare;  // COLUMNS lists its names without quotes
+    std::string bare;  // COLUMNS lists quote names only if necessary.
     for (const uint32_t column : function.columns)
       bare += (bare.empty() ? "" : ",") + PartitionName(table.columns[column].name);
     return fmt::format("{}  COLUMNS({})", PartitionMethodName(function.method), bare);

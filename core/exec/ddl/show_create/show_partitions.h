@@ -1,4 +1,4 @@
-// A table's partitioning as text: for SHOW CREATE TABLE and information_schema.PARTITIONS.
+// Formats a table's partitioning for SHOW CREATE TABLE and information_schema.PARTITIONS.
 #pragma once
 
 #include <string>
@@ -7,15 +7,17 @@
 
 namespace sixfold::exec {
 
-/// "RANGE COLUMNS", "LINEAR HASH" …
+/// Returns the partitioning method, for example "RANGE COLUMNS" or "LINEAR HASH".
 std::string PartitionMethodText(const catalog::PartitionFunction& function);
-/// What stands in the function's parentheses: year(`d`), `a`,`b`.
+/// Returns the partitioning expression or column list, for example "year(`d`)" or "`a`,`b`".
+/// Returns an empty string for KEY(), which uses the primary key.
 std::string PartitionExpressionText(const catalog::TableDef& table,
                                     const catalog::PartitionFunction& function);
-/// The values of LESS THAN or IN, without parentheses around them; "" for HASH and KEY.
+/// Returns the values of VALUES LESS THAN or VALUES IN without the outer parentheses. Returns an
+/// empty string for HASH and KEY partitions.
 std::string PartitionValuesText(const catalog::PartitionDef& partition,
                                 catalog::PartitionMethod method);
-/// From PARTITION BY on, as SHOW CREATE TABLE prints it, with its comment marks.
+/// Returns the PARTITION BY clause as SHOW CREATE TABLE prints it, inside a version comment.
 std::string PartitioningText(const catalog::TableDef& table);
 
 }  // namespace sixfold::exec

@@ -1,4 +1,5 @@
-// A schema has each name of a CHECK constraint once. Those of temporary tables do not count.
+// Enforces that the names of CHECK constraints are unique within a schema. Temporary tables are
+// exempt.
 #pragma once
 
 #include "core/catalog/definitions.h"
@@ -6,8 +7,8 @@
 
 namespace sixfold::exec {
 
-/// Throws 3822 where another table has a name that `new_table` brings into its schema.
-/// `old_table`: what it was before; null for a new one.
+/// Throws ER_CHECK_CONSTRAINT_DUP_NAME (3822) if `new_table` adds a constraint name that is already
+/// used in its schema. `old_table` is the previous definition, or null for a new table.
 void RequireFreeCheckNames(SessionContext& session, const catalog::TableDef* old_table,
                            const catalog::TableDef& new_table);
 

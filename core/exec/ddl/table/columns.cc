@@ -1,4 +1,4 @@
-// Column definitions, names and table options from their syntax.
+// Builds column definitions and table options from their syntax, and validates names.
 #include <algorithm>
 #include <utility>
 
@@ -37,7 +37,8 @@ bool IsNow(const sql::Expression* expression) {
   return call != nullptr && call->name == "now";
 }
 
-/// Of a call of NOW(), whose digits have to be the column's.
+/// Returns the stored text for a NOW() call in DEFAULT or ON UPDATE. Throws `mismatch` unless the
+/// column is a TIMESTAMP or DATETIME with the same fractional seconds precision.
 std::string NowText(const sql::Expression& expression, const ColumnDef& column,
                     ErrorCode mismatch) {
   const auto& call = sql::As<sql::FunctionCall>(expression);
@@ -58,7 +59,7 @@ void SetColumnSrid(SessionContext& session, uint32_t srid, ColumnDef* column) {
   if (column->type.id != TypeId::kGeometry)
     throw MakeError(ErrorCode::kWrongUsage, "SRID", "non-geometry column");
   txn::Transaction& transaction = session.transaction();
-  // Nobody drops it while the table is made.
+  // Prevent the reference system from being dropped while the table is being created.
   if (geometry::FindBuiltinSystem(srid) == nullptr)
     transaction.catalog_writer().LockReferenceSystems();
   if (transaction.catalog().FindReferenceSystem(srid) == nullptr)
@@ -66,7 +67,8 @@ void SetColumnSrid(SessionContext& session, uint32_t srid, ColumnDef* column) {
   geometry::SetSrid(srid, &column->type);
 }
 
-/// Without a written default, the first-listed ENUM value or zero is not it: MySQL leaves none.
+/// Checks that an AUTO_INCREMENT column has an integer or floating-point type and no default other
+/// than NULL.
 void CheckAutoIncrementColumn(const ColumnDef& column, const sql::ColumnDefinition& syntax) {
   const bool numeric = column.type.IsInteger() || column.type.id == TypeId::kFloat ||
                        column.type.id == TypeId::kDouble;
@@ -75,7 +77,7 @@ void CheckAutoIncrementColumn(const ColumnDef& column, const sql::ColumnDefiniti
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
 }
 
-/// What gives a value to a column that computes it.
+/// Rejects the attributes that would supply a value for a generated column.
 void RefuseBesideGenerated(const sql::ColumnDefinition& syntax) {
   const auto refuse = [](std::string_view what) {
     throw MakeError(ErrorCode::kWrongUsage, what, "generated column");
@@ -150,7 +152,7 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   CheckColumnName(syntax.name);
   if (syntax.engine_attribute.data() != nullptr)
     throw MakeError(ErrorCode::kEngineAttributeNotSupported);
-  // InnoDB's own: no table that has them could move to a MySQL.
+  // InnoDB reserves these names, so a table that used them could not be restored to MySQL.
   for (const std::string_view reserved : {"DB_ROW_ID", "DB_TRX_ID", "DB_ROLL_PTR"})
     if (SameName(syntax.name, reserved)) throw MakeError(ErrorCode::kWrongColumnName, syntax.name);
   ColumnDef column;
@@ -179,7 +181,8 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
     column.generated = StoredText(session, *syntax.generated_as);
     column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
   }
-  if (syntax.default_value != nullptr && !column.auto_increment)  // whose is NULL, and no value
+  // An AUTO_INCREMENT column can only have DEFAULT NULL here, which means no default.
+  if (syntax.default_value != nullptr && !column.auto_increment)
     SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
   if (syntax.on_update != nullptr)
     column.on_update = NowText(*syntax.on_update, column, ErrorCode::kInvalidOnUpdate);
@@ -212,7 +215,7 @@ void TableDraft::SetEngine(std::string_view written) {
   }
   table_.engine = known->in_table;
   table_.merge.active = table_.engine == "MRG_MyISAM";
-  // Every table is kept in the volume; another engine's name is taken as a wish.
+  // Every table is stored in the volume, whichever engine it names.
   if (!HasForeignKeys() && !table_.merge.active)
     session_.diagnostics().Warn(ErrorCode::kWarnUsingOtherHandler, "InnoDB", table_.name);
 }
@@ -278,9 +281,9 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       return RequireUnencrypted(option.text);
     case Kind::kEngineAttribute:
       throw MakeError(ErrorCode::kEngineAttributeNotSupported);
-    case Kind::kStartTransaction:  // the table would stay after a ROLLBACK
+    case Kind::kStartTransaction:  // The table would survive a ROLLBACK.
       throw MakeError(ErrorCode::kNotSupportedYet, "CREATE TABLE ... START TRANSACTION");
-    default:  // placement and CONNECTION are ignored as InnoDB ignores them
+    default:  // Options for file placement and CONNECTION are ignored.
       return KeepOption(option, &table_.create_options);
   }
 }

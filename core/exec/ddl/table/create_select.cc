@@ -1,5 +1,6 @@
-// CREATE TABLE … [AS] SELECT: the query's columns join the written ones (by name, else after them),
-// then its rows fill the table, in the same transaction.
+// Implements CREATE TABLE ... SELECT. Each column of the query is matched by name with a declared
+// column, or else appended to the table. The query's rows are then inserted in the same
+// transaction.
 #include "core/exec/ddl/alter/complete_row.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
@@ -29,7 +30,7 @@ using types::DataType;
 using types::TypeId;
 using types::Value;
 
-/// The column a result column becomes; expressions of no type become BINARY(0).
+/// Returns the table column for a result column. An expression of type NULL becomes BINARY(0).
 catalog::ColumnDef ColumnOf(const ResultColumn& result, uint64_t sql_mode) {
   CheckColumnName(result.name);
   catalog::ColumnDef column;
@@ -40,14 +41,14 @@ catalog::ColumnDef ColumnOf(const ResultColumn& result, uint64_t sql_mode) {
     column.type.collation = &types::kBinaryCollation;
     column.type.length = 0;
   }
-  // Strict mode has no zero dates to begin with.
+  // In strict mode a zero date is not used as a default.
   const bool has_zero = !column.type.IsTemporal() || column.type.id == TypeId::kTime ||
                         (sql_mode & types::kSqlModeStrict) == 0;
   if (!column.type.nullable && !types::IsLargeObject(column.type) && has_zero &&
       result.original_table.empty()) {
     Arena arena;
-    // An expression that is never NULL: NOT NULL with the type's zero as default, as MySQL makes
-    // it.
+    // As in MySQL, an expression that cannot be NULL becomes a NOT NULL column with the type's zero
+    // value as its default.
     const Value zero = types::ImplicitDefault(column.type, &arena);
     types::ConversionContext conversion;
     conversion.arena = &arena;
@@ -57,8 +58,8 @@ catalog::ColumnDef ColumnOf(const ResultColumn& result, uint64_t sql_mode) {
   return column;
 }
 
-/// A column taken from a table keeps its comment there, its default, and its collation as if it
-/// were written, unless it is what the new table has anyway.
+/// Copies the comment and default of a column that is selected directly from a table. Its collation
+/// is marked as explicit if it was so in the source or differs from `table_collation`.
 void KeepDefault(SessionContext& session, const ResultColumn& result,
                  const types::Collation* tables, catalog::ColumnDef* column) {
   if (result.original_table.empty()) return;
@@ -79,7 +80,7 @@ void KeepDefault(SessionContext& session, const ResultColumn& result,
   column->on_update = original->on_update;
 }
 
-/// Puts the query's rows into the new table.
+/// Inserts the query's rows into the new table.
 class FillSink final : public ResultSink {
  public:
   FillSink(SessionContext& session, const catalog::TablePtr& table, std::vector<int> targets,
@@ -167,7 +168,7 @@ class FillSink final : public ResultSink {
   sql::DuplicateHandling duplicates_;
   std::unique_ptr<txn::TableWriter> writer_;
   RowCompletion completion_;
-  std::vector<bool> computed_;  // by column: the DEFAULT expression gives the value
+  std::vector<bool> computed_;  // By ordinal, true if the DEFAULT expression supplies the value.
   std::vector<Value> row_;
   std::vector<ResultColumn> types_;
   uint64_t rows_ = 0, inserted_ = 0;
@@ -202,7 +203,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
     if (written < 0) {
       columns.push_back(ColumnOf(column, session.sql_mode()));
       KeepDefault(session, column, draft.table().collation, &columns.back());
-    } else {  // stands where the query has it
+    } else {  // Move the declared column to its position in the query.
       std::rotate(columns.begin() + written, columns.begin() + written + 1, columns.end());
     }
   }
@@ -229,7 +230,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
     prepared->Execute(session, parameters, sink);
     rows = sink.rows();
   } catch (const SqlError& error) {
-    // The transaction undoes others.
+    // Rollback removes a permanent table, but a temporary one must be dropped here.
     if (made->temporary && error.code() != ErrorCode::kLockDeadlock)
       session.transaction().catalog_writer().DropTable(*made);
     throw;

@@ -66,7 +66,8 @@ void WarnAboutUnusedKeys(SessionContext& session, const TableDef& table) {
   }
 }
 
-/// A session that has locked tables copies only definitions of these: 1100.
+/// Checks access to the source of CREATE TABLE ... LIKE. Under LOCK TABLES, throws
+/// ER_TABLE_NOT_LOCKED (1100) unless the source is one of the locked tables.
 void AskForSource(txn::Transaction& transaction, const DdlName& source) {
   const catalog::TablePtr table = transaction.catalog().FindTable(source.schema, source.table);
   if (table == nullptr || table->temporary || !transaction.AsksForTables()) return;
@@ -93,7 +94,8 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
     RequireTablePrivilege(session, "SELECT", source);
     AskForSource(transaction, source);
   }
-  // Who creates tables only where they are missing waits for no one who uses them.
+  // Check before locking, so that CREATE TABLE IF NOT EXISTS does not wait for the users of an
+  // existing table.
   bool taken = IsNameTaken(session, name, tree.temporary);
   if (!taken && !tree.temporary) {
     transaction.catalog_writer().LockTable(name.schema, name.table);

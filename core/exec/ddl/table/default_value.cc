@@ -62,7 +62,7 @@ uint64_t BigEndian(std::string_view bytes) {
   return number;
 }
 
-/// A text with the character set it is written in.
+/// Returns the value and type of a literal that has a character set introducer.
 TypedValue IntroducedText(SessionContext& session, const sql::Literal& literal, Arena* arena) {
   plan::PlanMemory memory;
   plan::Binder binder(session, BuiltinFunctions(), memory, {}, {});
@@ -73,7 +73,7 @@ TypedValue IntroducedText(SessionContext& session, const sql::Literal& literal, 
   return {Value::String(arena->Copy(bound->Eval(context).bytes())), bound->type()};
 }
 
-/// The literal's value; `negative` where a minus stood before it.
+/// Returns the value and type of a literal. `negative` is true if a minus sign preceded it.
 TypedValue LiteralValue(const sql::Literal& literal, bool negative, const ColumnDef& column,
                         Arena* arena) {
   switch (literal.type) {
@@ -125,7 +125,7 @@ types::StoreContext StoreForDefinition(SessionContext& session, types::Diagnosti
 
 namespace {
 
-/// b'101'
+/// Returns a bit-value literal such as b'101'.
 std::string BitText(uint64_t bits) {
   std::string digits;
   do {
@@ -156,7 +156,7 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
     if (!IsStatementError(error.code())) throw;
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   }
-  // Rounding a number is fine; anything worse is not a default, whatever the SQL mode.
+  // Rounding a number is allowed. Any other loss makes the default invalid in every SQL mode.
   if (warnings.HasFlaw(types::Severity::kWarning))
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   for (const types::Condition& condition : warnings.conditions()) {
@@ -164,7 +164,7 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
       session.diagnostics().Add(condition.severity, condition.AsError());
   }
   if (column.type.id == TypeId::kBit) return BitText(stored.uint_value());
-  // The catalog's texts are utf8mb4; the bytes of a binary default stay as they are.
+  // The catalog stores text as utf8mb4. The bytes of a binary default are left unchanged.
   return std::string(
       types::ToTextIn(stored, column.type, types::kUtf8mb4Charset, store.conversion));
 }
@@ -189,7 +189,7 @@ Value ValueForExistingRows(SessionContext& session, const ColumnDef& column, Are
     now.id = TypeId::kDatetime;
     now.scale = 6;
     const int64_t utc = types::DatetimeFromUnixMicros(session.statement_time_us());
-    store.conversion.sql_mode |= types::kSqlModeTimeTruncateFractional;  // as NOW() is cut
+    store.conversion.sql_mode |= types::kSqlModeTimeTruncateFractional;  // NOW() truncates.
     return types::StoreValue(Value::Datetime(store.conversion.time_zone->TimestampToLocal(utc)),
                              now, column.type, column.name, store);
   }

@@ -1,4 +1,4 @@
-// The literal default of a column: its canonical text, and the value rows get from it.
+// Converts a column's literal default to its canonical text, and that text back to a value.
 #pragma once
 
 #include <string>
@@ -15,19 +15,24 @@ class Arena;
 
 namespace sixfold::exec {
 
-/// For converting a definition's constants; `diagnostics` gets the warnings.
+/// Returns the context for converting the constants in a definition, with the session's SQL mode
+/// and time zone. Warnings go to `diagnostics`, and values are allocated in `arena`.
 types::StoreContext StoreForDefinition(SessionContext& session, types::Diagnostics* diagnostics,
                                        Arena* arena);
 
-/// Text of DEFAULT's literal as the column stores it; 1067 when it does not fit the column.
+/// Converts the DEFAULT literal to the column's type and returns its text as the catalog stores it.
+/// Throws ER_INVALID_DEFAULT (1067) if the literal is not valid for the column.
 std::string CanonicalDefault(SessionContext& session, const sql::Expression& literal,
                              const catalog::ColumnDef& column);
 
-/// "CURRENT_TIMESTAMP" or "CURRENT_TIMESTAMP(3)", as definitions keep it.
+/// Returns the stored text of a current-time default with the given fractional seconds precision,
+/// for example "CURRENT_TIMESTAMP" or "CURRENT_TIMESTAMP(3)".
 std::string CurrentTimestampText(uint64_t digits);
 
-/// What a row gets that says nothing of the column: its default, NULL, or for a NOT NULL column
-/// without default the type's zero value (as ALTER TABLE … ADD COLUMN fills rows).
+/// Returns the value for a row that has none for `column`, as in ALTER TABLE ... ADD COLUMN. This
+/// is the column's default if it has one, NULL if it is nullable, and otherwise the type's zero
+/// value. Throws ER_NOT_SUPPORTED_YET (1235) for a DEFAULT expression other than CURRENT_TIMESTAMP;
+/// RowCompletion evaluates those.
 types::Value ValueForExistingRows(SessionContext& session, const catalog::ColumnDef& column,
                                   Arena* arena);
 

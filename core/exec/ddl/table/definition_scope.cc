@@ -22,7 +22,8 @@ using catalog::ColumnDef;
 using catalog::TableDef;
 using NodeKind = sql::Expression::Kind;
 
-/// Only names, types and what DEFAULT(column) is: what else a definition says is to be checked.
+/// Returns a copy of the table with only names, types and the literal defaults that DEFAULT(column)
+/// needs. The rest of the definition has not been validated yet.
 catalog::TablePtr BareColumns(const TableDef& table) {
   auto bare = std::make_shared<TableDef>();
   bare->schema = table.schema;
@@ -44,22 +45,23 @@ void ForEachNode(const sql::Expression& root, const Visit& visit) {
   plan::ForEachOperand(root, [&](const sql::Expression& operand) { ForEachNode(operand, visit); });
 }
 
-/// What makes an expression of a definition depend on more than the row.
+/// The constructs found in an expression that a table definition restricts.
 struct Findings {
-  std::string function;  // the first that is not allowed; "": none
-  bool unnamed = false;  // a subquery, or a function that MySQL does not name
+  std::string function;  // The first disallowed function, or empty if there is none.
+  bool unnamed = false;  // True for a subquery, or a function that MySQL's error does not name.
   bool variable = false;
   bool row = false;
   std::vector<std::string> columns;
 };
 
-/// Functions that do something, or tell of the statement or the server.
+/// Functions that have side effects or report on the statement or the server.
 constexpr std::string_view kNeverInDefinitions[] = {
     "aurora_version",  "benchmark",         "current_user", "found_rows",     "get_lock",
     "icu_version",     "is_free_lock",      "is_used_lock", "last_insert_id", "load_file",
     "master_pos_wait", "release_all_locks", "release_lock", "row_count",      "session_user",
     "sleep",           "source_pos_wait",   "updatexml",    "user",           "version"};
-/// Functions that give something else to each session, moment or call: a default may.
+/// Functions whose result depends on the session or the time, or differs between calls. Only
+/// DEFAULT expressions may use them.
 constexpr std::string_view kOnlyInDefaults[] = {"connection_id",
                                                 "curdate",
                                                 "current_role",
@@ -87,11 +89,11 @@ bool MayStand(const sql::FunctionCall& call, bool in_default) {
   const auto is_it = [&call](std::string_view name) { return call.name == name; };
   if (std::ranges::any_of(kNeverInDefinitions, is_it)) return false;
   const FunctionDef* def = BuiltinOf(call);
-  if (def == nullptr) return false;  // a stored one can be changed or dropped under the table
+  if (def == nullptr) return false;  // A stored function could be changed or dropped later.
   return in_default || (std::ranges::none_of(kOnlyInDefaults, is_it) && def->deterministic);
 }
 
-/// As MySQL's messages have it.
+/// Returns the function's name as MySQL's error messages spell it.
 std::string CalledInMessages(const sql::FunctionCall& call) {
   if (BuiltinOf(call) == nullptr)
     return call.schema.empty() ? fmt::format("`{}`", call.written_name)
@@ -145,7 +147,7 @@ Findings Examine(const sql::Expression& root, bool in_default = false) {
   return found;
 }
 
-/// Conditions are 0, 1 or NULL by their form; anything else is no check.
+/// Returns true if the form of the expression shows that it is not Boolean, as a CHECK must be.
 bool IsNoCondition(const sql::Expression& root) {
   if (const auto* literal = sql::TryAs<sql::Literal>(&root)) {
     return literal->type != sql::LiteralType::kTrue && literal->type != sql::LiteralType::kFalse &&

@@ -1,8 +1,9 @@
-// DefinitionScope: SQL of a definition (generated columns, defaults, checks, functional key parts,
-// partitioning functions) over the columns it may name, before there is a table.
+// Binds and validates the expressions in a table definition before the table exists: generated
+// columns, defaults, CHECK constraints, functional key parts and partitioning functions.
 //
-// Each kind of expression has its own rules and errors, MySQL's: what it may call, which columns it
-// may read. Types are found by binding it as a statement would.
+// For each kind of expression, MySQL has separate rules and errors for the functions it may call
+// and the columns it may reference. An expression's type is found by binding it as a statement
+// would.
 #pragma once
 
 #include <memory>
@@ -18,22 +19,31 @@
 
 namespace sixfold::exec {
 
+/// A name resolution scope that contains the columns of a table under construction.
 class DefinitionScope {
  public:
-  /// `table`: only its names and the columns' names and types are used.
+  /// Copies the name and collation of `table`, and the names, types and literal defaults of its
+  /// columns.
   DefinitionScope(SessionContext& session, const catalog::TableDef& table);
   ~DefinitionScope();
 
-  /// The type of the expression; `what` names it in 1054: "partition function".
+  /// Returns the type of the expression. Throws ER_BAD_FIELD_ERROR (1054) for an unknown column,
+  /// with `what` (for example "partition function") as the context in the message.
   types::DataType TypeOf(std::string_view expression, std::string_view what);
 
-  /// The elements' type where the expression is CAST(… AS type ARRAY).
+  /// Returns the element type if the expression is CAST(... AS type ARRAY), and otherwise nullopt.
   std::optional<types::DataType> ElementsOf(std::string_view expression);
 
-  /// Throw what MySQL refuses in each.
+  /// Throws MySQL's error if the expression is not allowed as a key part of the index named
+  /// `index`.
   void CheckKeyPart(std::string_view expression, std::string_view index);
+  /// Throws MySQL's error if the generation expression is invalid. `column` must be an element of
+  /// `table.columns`.
   void CheckGenerated(const catalog::TableDef& table, const catalog::ColumnDef& column);
+  /// Throws MySQL's error if the DEFAULT expression is invalid. `column` must be an element of
+  /// `table.columns`.
   void CheckDefault(const catalog::TableDef& table, const catalog::ColumnDef& column);
+  /// Throws MySQL's error if the expression of the CHECK constraint is invalid.
   void CheckConstraint(const catalog::TableDef& table, const catalog::CheckDef& check);
 
  private:
@@ -41,11 +51,13 @@ class DefinitionScope {
   std::unique_ptr<Work> work_;
 };
 
-/// Names of the columns an expression reads, as written, each once.
+/// Returns the names of the columns that the expression references, as written, without duplicates.
 std::vector<std::string> ColumnsIn(std::string_view expression);
+/// Returns true if the expression references `column`.
 bool Reads(std::string_view expression, std::string_view column);
 
-/// The value of an expression without columns, and its type; bytes go to the arena.
+/// Evaluates an expression that references no columns. Returns its value, allocated in `arena`, and
+/// stores its type in `type`.
 types::Value ConstantIn(SessionContext& session, std::string_view expression, Arena* arena,
                         types::DataType* type);
 

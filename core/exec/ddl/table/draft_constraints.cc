@@ -1,6 +1,7 @@
-// TableDraft: CHECK constraints, and what constraints of all kinds are called.
+// The TableBuilder methods that manage CHECK constraints and generate constraint names.
 //
-// One without a name gets the table's, "_chk_" or "_ibfk_", and a number above those in use.
+// A generated name consists of the table name, "_chk_" or "_ibfk_", and a number above those in
+// use.
 #include <absl/strings/numbers.h>
 
 #include <algorithm>
@@ -17,7 +18,8 @@ using catalog::TableDef;
 
 namespace {
 
-/// The highest n of the names that are `stem` and a number n; 0: there is none.
+/// Returns the highest n among the names that consist of `stem` and a number n, or 0 if there is no
+/// such name.
 template <typename Constraints>
 uint64_t HighestNumberBehind(std::string_view stem, const Constraints& constraints) {
   uint64_t highest = 0;
@@ -30,7 +32,7 @@ uint64_t HighestNumberBehind(std::string_view stem, const Constraints& constrain
   return highest;
 }
 
-/// Names the checks that have no name, from `highest` + 1 on.
+/// Names the unnamed CHECK constraints, numbering them from `highest` + 1.
 void NumberChecks(std::string_view stem, uint64_t highest, std::vector<CheckDef>* checks) {
   for (CheckDef& check : *checks) {
     if (check.name.empty()) check.name = fmt::format("{}{}", stem, ++highest);
@@ -39,7 +41,7 @@ void NumberChecks(std::string_view stem, uint64_t highest, std::vector<CheckDef>
 
 std::string CheckStem(const TableDef& table) { return table.name + "_chk_"; }
 
-/// Null: there is none.
+/// Returns the CHECK constraint with the given name, or null if there is none.
 CheckDef* FindCheck(std::vector<CheckDef>& checks, std::string_view name) {
   const auto found = std::ranges::find_if(
       checks, [name](const CheckDef& check) { return SameName(check.name, name); });
@@ -128,7 +130,8 @@ void TableDraft::NameChecks() {
   }
 }
 
-/// No number of a key that the statement drops is given again: see NewForeignKeys().
+/// Names the unnamed foreign keys. The number of a key that this statement drops is not reused,
+/// because NewForeignKeys() recognizes new keys by name.
 void TableDraft::NameForeignKeys() {
   const std::string stem = table_.name + "_ibfk_";
   uint64_t number = HighestNumberBehind(stem, table_.foreign_keys);

@@ -1,5 +1,6 @@
-// TableDraft::Finish(): the expressions of a definition (generated columns, defaults, checks,
-// functional key parts, partitioning functions), their types and what depends on which column.
+// The steps of TableBuilder::Finish() that validate expressions (generated columns, defaults, CHECK
+// constraints, functional key parts and partitioning functions), their types and their column
+// dependencies.
 #include <algorithm>
 
 #include "core/exec/ddl/table/definition_scope.h"
@@ -14,7 +15,7 @@ namespace sixfold::exec {
 using catalog::ColumnDef;
 using types::TypeId;
 
-/// Hidden columns go with the last key or partitioning that reads them.
+/// Removes the hidden columns that no key or partitioning function uses any longer.
 void TableDraft::DropUnusedHidden() {
   std::erase_if(table_.columns, [this](const ColumnDef& column) {
     if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
@@ -26,7 +27,8 @@ void TableDraft::DropUnusedHidden() {
   });
 }
 
-/// The name of the first key over the column; "": it has none yet.
+/// Returns the name of the first key that includes the column, or an empty string if there is no
+/// such key or it has no name yet.
 std::string_view TableDraft::KeyWith(std::string_view column) const {
   for (const DraftKey& key : keys_) {
     for (const DraftKeyPart& part : key.parts)
@@ -35,10 +37,11 @@ std::string_view TableDraft::KeyWith(std::string_view column) const {
   return "";
 }
 
+/// Validates the expressions of the hidden columns and sets their types.
 void TableDraft::ResolveHidden() {
   const auto hidden = [](const ColumnDef& column) { return column.hidden; };
   if (std::none_of(table_.columns.begin(), table_.columns.end(), hidden)) return;
-  // Statements and clients count columns: what is hidden stands behind all others.
+  // Hidden columns go last, because statements and clients refer to the others by position.
   std::stable_partition(table_.columns.begin(), table_.columns.end(), std::not_fn(hidden));
   DefinitionScope scope(session_, table_);
   for (ColumnDef& column : table_.columns) {
@@ -70,10 +73,11 @@ void TableDraft::ResolveHidden() {
   }
 }
 
-/// What was dropped or renamed must not be read by an expression, which keeps the old name.
+/// Throws if an expression references a dropped or renamed column. Expressions are stored as text
+/// and would keep the old name.
 void TableDraft::CheckGoneColumns() {
   for (const GoneColumn& gone : gone_) {
-    // A check of nothing but the dropped column goes with it.
+    // A CHECK constraint that references only the dropped column is dropped with it.
     std::erase_if(table_.checks, [&gone](const catalog::CheckDef& check) {
       const std::vector<std::string> names = ColumnsIn(check.expression);
       return gone.dropped && names.size() == 1 && SameName(names[0], gone.name);

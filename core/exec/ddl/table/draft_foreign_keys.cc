@@ -1,5 +1,6 @@
-// A TableDraft's foreign keys, and the keys that are made for them. Such a key stays, also when its
-// foreign key is dropped, until another one begins with its columns.
+// The TableBuilder methods that manage foreign keys and the indexes created implicitly for them. An
+// implicit index remains, even after its foreign key is dropped, until another index starts with
+// the same columns.
 #include <algorithm>
 
 #include "core/exec/ddl/table/table_draft.h"
@@ -37,7 +38,8 @@ void TableDraft::AddForeignKey(const sql::KeyDefinition& syntax) {
       syntax.constraint_name.empty() ? syntax.name : syntax.constraint_name;
   CheckNameLength(written);
   draft.key_name = written;
-  // Even of one that the statement drops: rows are checked against the keys whose names are new.
+  // The name of a key that this statement drops cannot be reused either, because rows are checked
+  // only against keys with new names.
   const auto same = [&](const auto& old) { return SameName(old.name, draft.definition.name); };
   if (session_.UnsignedVariable("foreign_key_checks") != 0 &&
       std::ranges::any_of(table_.foreign_keys, same))
@@ -68,9 +70,10 @@ bool TableDraft::Covers(const DraftKey& key, const std::vector<std::string>& col
   for (size_t i = 0; i < columns.size(); ++i) {
     if (!SameName(key.parts[i].column, columns[i]) || key.parts[i].prefix_length != 0) return false;
   }
-  // Multi-valued keys have a row more than once.
+  // A multi-valued index can have several entries for one row, so it does not qualify.
   return std::none_of(key.parts.begin(), key.parts.end(), [this](const DraftKeyPart& part) {
-    const int ordinal = FindColumn(part.column);  // -1: dropped, and not yet added again
+    // -1 if the column was dropped and not yet added again.
+    const int ordinal = FindColumn(part.column);
     return ordinal >= 0 && table_.columns[ordinal].elements.has_value();
   });
 }
@@ -80,7 +83,7 @@ void TableDraft::AddForeignKeyIndexes() {
     for (const std::string& name : foreign_key.columns) {
       if (FindColumn(name) < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, name);
     }
-    // A new one always gets its key, which takes the place of one that was made before.
+    // A new foreign key always gets an index, which replaces an earlier implicit one.
     const auto serves = [&](const DraftKey& key) { return Covers(key, foreign_key.columns); };
     if (!foreign_key.key_name && std::ranges::any_of(keys_, serves)) continue;
     if (!foreign_key.dropped_key.empty())
@@ -92,7 +95,8 @@ void TableDraft::AddForeignKeyIndexes() {
   }
 }
 
-/// Of two that were made for the same columns the later one stays.
+/// Removes the implicit indexes that another index makes redundant. If two implicit indexes have
+/// the same columns, the later one is retained.
 void TableDraft::DropReplacedIndexes() {
   const auto is_replaced = [this](const DraftKey& key) {
     if (!key.index.for_foreign_key) return false;

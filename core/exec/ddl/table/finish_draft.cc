@@ -1,4 +1,4 @@
-// TableDraft::Finish(): names, checks and order of keys.
+// Implements TableBuilder::Finish() and its steps that validate, name and order keys.
 #include <algorithm>
 
 #include "core/exec/ddl/objects/tablespaces.h"
@@ -24,27 +24,27 @@ using types::TypeId;
 
 namespace {
 
-constexpr size_t kMaxColumns = 1017;  // InnoDB's
+constexpr size_t kMaxColumns = 1017;  // InnoDB's limit.
 constexpr size_t kMaxKeys = 64;
 constexpr size_t kMaxKeyParts = 16;
 constexpr uint32_t kMaxKeyBytes = 3072;
 
-/// Bytes a key part takes at most, as MySQL counts them against its limit.
+/// Returns the maximum size of a key part in bytes, to be compared with MySQL's key length limit.
 uint32_t KeyPartBytes(const types::DataType& type, uint32_t prefix_length) {
   if (type.IsString())
     return (prefix_length != 0 ? prefix_length : type.length) * BytesPerCharacter(type);
   return 8;
 }
 
-/// The older row formats keep less of a column in a key.
+/// Returns the size limit for one key part in bytes. It is lower for InnoDB's older row formats.
 uint32_t MostPartBytes(const TableDef& table) {
   constexpr uint32_t kOldMaxPartBytes = 767;
   const bool old = table.row_format == "COMPACT" || table.row_format == "REDUNDANT";
   return old && table.engine == "InnoDB" ? kOldMaxPartBytes : kMaxKeyBytes;
 }
 
-/// More than fits is an error, but for keys that are not unique outside of strict mode: they get as
-/// much as does.
+/// Enforces the limit of `max_bytes` on a key part. Outside strict mode, an overlong part of a
+/// nonunique key is shortened with a warning. Otherwise it is an error.
 void FitPrefix(SessionContext& session, const types::DataType& type, bool unique, uint64_t most,
                DraftKeyPart* part) {
   if (types::IsLargeObject(type)) most = std::min(most, types::LargeObjectBytes(type.id));
@@ -117,19 +117,19 @@ void TableDraft::CheckKey(DraftKey& key) {
       continue;
     }
     if (column.type.id == TypeId::kJson) throw MakeError(ErrorCode::kJsonUsedAsKey, part.column);
-    // A key that is there gives way to a column that is no longer a string.
+    // An existing key loses its prefix length if the column is no longer a string.
     if (key.index.id != IndexId() && !column.type.IsString()) part.prefix_length = 0;
     if (part.prefix_length != 0) {
       if (!column.type.IsString()) throw MakeError(ErrorCode::kWrongSubKey);
       if (!types::IsLargeObject(column.type) && column.type.id != TypeId::kGeometry) {
-        // A key that is there gives way to a column that gets shorter.
+        // An existing key adapts to a shortened column. For a new key this is an error.
         const bool written = key.index.id == IndexId();
         if (written && part.prefix_length > column.type.length)
           throw MakeError(ErrorCode::kWrongSubKey);
         if (part.prefix_length >= column.type.length) part.prefix_length = 0;
       }
     } else if (column.type.id == TypeId::kGeometry && key.index.kind == IndexKind::kSecondary) {
-      // Ordered by cells as a SPATIAL key is, but nothing searches it.
+      // The index is ordered by cells like a SPATIAL index, but queries never search it.
     } else if (column.type.id == TypeId::kGeometry) {
       throw MakeError(ErrorCode::kSpatialUniqueIndex);
     } else if (types::IsLargeObject(column.type)) {
@@ -173,7 +173,7 @@ void TableDraft::NameKeys() {
   }
 }
 
-/// Of the table's keys and new ones, those that say the same again.
+/// Warns about each new key that duplicates an earlier key.
 void TableDraft::WarnAboutRepeatedKeys() {
   const auto same = [](const DraftKey& a, const DraftKey& b) {
     return a.index.kind == b.index.kind && !a.index.for_foreign_key && !b.index.for_foreign_key &&
@@ -210,7 +210,8 @@ void TableDraft::CheckAutoIncrement() {
   if (!counts) throw MakeError(ErrorCode::kWrongAutoKey);
 }
 
-/// Keys as MySQL ranks them, those over virtual columns last among their like; constraints by name.
+/// Sorts the keys in MySQL's order, with keys on virtual columns last within each rank. Sorts the
+/// constraints by name.
 void TableDraft::OrderKeys() {
   const auto rank = [&](const DraftKey& key) {
     bool nullable = false, prefix = false, computed = false;
@@ -271,7 +272,8 @@ void TableDraft::GeneratePrimaryKey() {
   AddColumn(id, 0);
 }
 
-/// A table that is too wide already can still be changed, as long as it does not grow.
+/// Enforces MySQL's row size limit. A table that already exceeds it can still be altered as long as
+/// its rows do not grow.
 void TableDraft::CheckRowBytes() const {
   constexpr uint64_t kMaxRowBytes = 65535;
   if (RowBytes(table_.columns) > std::max(kMaxRowBytes, old_row_bytes_))
@@ -295,7 +297,7 @@ TableDef TableDraft::Finish() {
   AddForeignKeyIndexes();
   DropReplacedIndexes();
   NameForeignKeys();
-  // Who creates a table of an engine without foreign keys counts on their being ignored.
+  // As in MySQL, CREATE TABLE ignores foreign keys if the engine does not support them.
   if (!HasForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
   NameKeys();
   WarnAboutRepeatedKeys();

@@ -14,7 +14,8 @@ using catalog::ColumnDef;
 using catalog::ForeignKeyDef;
 using catalog::ReferentialAction;
 
-/// The clause by which the key writes its own columns; empty: it does not.
+/// Returns the referential action that writes the key's child columns, or an empty string if there
+/// is none.
 std::string_view WritingClause(const ForeignKeyDef& key) {
   if (key.on_update == ReferentialAction::kSetNull) return "ON UPDATE SET NULL";
   if (key.on_delete == ReferentialAction::kSetNull) return "ON DELETE SET NULL";

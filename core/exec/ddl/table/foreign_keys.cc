@@ -1,3 +1,4 @@
+// Validates foreign keys across tables and maintains the references between parents and children.
 #include <algorithm>
 
 #include "core/exec/ddl/alter/table_changes.h"
@@ -18,7 +19,8 @@ using catalog::ColumnDef;
 using catalog::ForeignKeyDef;
 using catalog::TableDef;
 
-/// With foreign_key_checks off, two tables can be converted one after the other.
+/// Specifies whether the collations of child and parent columns must match. With foreign_key_checks
+/// off they may differ, so that two tables can be converted one after the other.
 enum class Charsets : uint8_t { kEqual, kMayDiffer };
 
 Charsets CharsetsOfKeptKeys(SessionContext& session) {
@@ -46,8 +48,8 @@ void RequireCompatible(const ForeignKeyDef& key, const ColumnDef& child, const C
     throw MakeError(ErrorCode::kFkIncompatibleColumns, child.name, parent.name, key.name);
 }
 
-/// The parent needs an index that begins with exactly these columns. The clustered key's columns
-/// stand behind those of every other index. Null: it has none.
+/// Returns an index of `parent` that starts with exactly these columns, or null if there is none.
+/// Every secondary index implicitly ends with the columns of the clustered key.
 const catalog::IndexDef* IndexOver(const TableDef& parent,
                                    const std::vector<std::string>& columns) {
   const auto found = std::ranges::find_if(parent.indexes, [&](const catalog::IndexDef& index) {
@@ -116,7 +118,7 @@ bool HasKeyCalledAs(const TableDef& table, const ForeignKeyDef& wanted) {
                      [&](const auto& key) { return SameName(key.name, wanted.name); });
 }
 
-/// A schema has each name of a foreign key once.
+/// Checks that the names of new foreign keys are unique within the schema.
 void RequireFreeNames(SessionContext& session, const TableDef* old_table,
                       const TableDef& new_table) {
   std::vector<const ForeignKeyDef*> added;
@@ -137,7 +139,7 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
   }
 }
 
-/// The keys that refer to the table, its own too, each with the table that has it.
+/// Calls `visit(child, key)` for each foreign key that references `parent`, including its own.
 void ForEachReferringKey(SessionContext& session, const TableDef& parent, const auto& visit) {
   const auto visit_keys = [&](const TableDef& child) {
     for (const ForeignKeyDef& key : child.foreign_keys) {
@@ -157,7 +159,7 @@ void RequireKeptForKey(SessionContext& session, const TableDef& old_parent, cons
   std::vector<std::string> names;
   for (size_t i = 0; i < key.parent_columns.size(); ++i) {
     const ColumnDef* old = old_parent.FindColumn(key.parent_columns[i]);
-    if (old == nullptr) return;  // the key was broken before
+    if (old == nullptr) return;  // The key was already invalid.
     const ColumnDef* column = ColumnWithStorage(parent, old->storage_id);
     if (column == nullptr)
       throw MakeError(ErrorCode::kFkColumnCannotDropChild, old->name, key.name, child.name);
@@ -190,7 +192,7 @@ void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
     const ColumnDef* column =
         old == nullptr ? nullptr : ColumnWithStorage(new_table, old->storage_id);
     if (column == nullptr) return false;
-    ColumnDef before = *old;  // a newer form of the collation changes no value
+    ColumnDef before = *old;  // A newer version of the same collation changes no values.
     if (before.type.collation != nullptr && column->type.collation != nullptr &&
         before.type.collation->id == column->type.collation->id)
       before.type.collation = column->type.collation;
@@ -248,7 +250,7 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
     const TableDef* parent = to_itself ? &new_table : found.get();
     const bool kept = renamed || (old_table != nullptr && HasKeyCalledAs(*old_table, key));
     if (parent == nullptr) {
-      // A table whose parent was dropped, while nobody checked, can still be changed.
+      // A table can still be altered after its parent was dropped with foreign_key_checks off.
       if (checks && !kept) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
       continue;
     }
@@ -260,7 +262,7 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
                          kept ? CharsetsOfKeptKeys(session) : Charsets::kEqual);
     const std::pair child{new_table.schema, new_table.name};
     if (known && std::ranges::count(parent->referenced_by, child) > 0) {
-      // Nothing of the parent changes: its rows stay open to others.
+      // The parent's definition does not change, so other sessions may still access its rows.
       session.transaction().catalog_writer().KeepTable(key.parent_schema, key.parent_table);
     } else {
       SetReference(session, new_table, key.parent_schema, key.parent_table, true);

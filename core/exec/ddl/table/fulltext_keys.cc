@@ -68,7 +68,7 @@ void SettleFulltextKeys(catalog::TableDef* table) {
   const bool plain = !table->temporary && !table->partitioning.active() && !table->merge.active;
   for (catalog::IndexDef& index : table->indexes) {
     if (!index.is_fulltext() || index.id != IndexId()) continue;
-    // Definitions from before there were entries may have columns of any type.
+    // Definitions created before FULLTEXT indexes stored entries may have columns of any type.
     const types::Collation* collation = table->columns[index.parts[0].column].type.collation;
     const bool fits =
         std::all_of(index.parts.begin(), index.parts.end(), [&](const catalog::KeyPart& part) {

@@ -1,4 +1,4 @@
-// FULLTEXT keys of new definitions.
+// Validates and configures the FULLTEXT indexes of a new table definition.
 #pragma once
 
 #include <string_view>
@@ -12,20 +12,27 @@ struct TableDef;
 
 namespace sixfold::exec {
 
-/// Throws 1283 unless words of the column can be compared as those of the key's first one, 3106
-/// for a VIRTUAL one.
+/// Checks that `column` can be part of a FULLTEXT index whose first column is `first`. Throws
+/// ER_BAD_FT_COLUMN (1283) unless it is a nonbinary string with the same collation, in a character
+/// set whose shortest character is one byte. Throws ER_UNSUPPORTED_ACTION_ON_GENERATED_COLUMN
+/// (3106) if it is a VIRTUAL column.
 void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDef& first);
 
-/// Which words a new key holds. `parser`: as written behind WITH PARSER; 1128 for one that is not
-/// there.
+/// Returns the tokenizer settings for a new FULLTEXT index, taken from the system variables.
+/// `parser` is the name after WITH PARSER, or empty for the default parser. Throws
+/// ER_FUNCTION_NOT_DEFINED (1128) for any parser other than ngram.
 types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser);
 
-/// InnoDB numbers the documents in a column FTS_DOC_ID with a key of its own. Throws 1797 and 1798
-/// for tables with a FULLTEXT key that have something else under these names, 1796 for
-/// temporary ones.
+/// Enforces InnoDB's rules for the column FTS_DOC_ID and the index FTS_DOC_ID_INDEX, which it uses
+/// to number documents. If the table has a FULLTEXT index, throws ER_INNODB_FT_WRONG_DOCID_COLUMN
+/// (1797) or ER_INNODB_FT_WRONG_DOCID_INDEX (1798) if either is defined incorrectly, and
+/// ER_INNODB_NO_FT_TEMP_TABLE (1796) if the table is temporary. Otherwise an incorrect FTS_DOC_ID
+/// throws ER_WRONG_COLUMN_NAME (1166).
 void CheckFulltextTable(const catalog::TableDef& table);
 
-/// Whether they hold entries, of keys without an id: their entries are still to be written.
+/// Decides for each FULLTEXT index that has no id yet whether it will store entries. It becomes
+/// IndexKind::kUnbuiltFulltext if the table is temporary, partitioned or a MERGE table, or if a
+/// column has an unsuitable type.
 void SettleFulltextKeys(catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -1,7 +1,8 @@
-// ANALYZE TABLE … UPDATE HISTOGRAM and DROP HISTOGRAM.
+// Implements ANALYZE TABLE ... UPDATE HISTOGRAM and DROP HISTOGRAM.
 //
-// A histogram is made of all values of the column, counted by a query. With no more values than
-// buckets there is one for each (singleton), else buckets hold about as many rows each.
+// A histogram is built from all values of the column, which a query counts. If there are no more
+// distinct values than buckets, each value gets its own bucket (a singleton histogram). Otherwise
+// the buckets hold about the same number of rows (an equi-height histogram).
 #include "core/base/clock.h"
 #include "core/catalog/histogram.h"
 #include "core/exec/ddl/ddl_internal.h"
@@ -31,7 +32,7 @@ using catalog::HistogramBucket;
 constexpr uint64_t kBucketsDefault = 100;
 constexpr uint64_t kBucketsMax = 1024;
 
-/// Takes [value, how often] in the order of the values.
+/// Builds a histogram from (value, count) rows that arrive sorted by value.
 class HistogramSink final : public ResultSink {
  public:
   explicit HistogramSink(const types::DataType& type) : type_(type) {}
@@ -122,7 +123,7 @@ bool IsUniqueAlone(const catalog::TableDef& table, uint32_t column) {
   return false;
 }
 
-/// One line of the statement's answer for a column.
+/// One row of the statement's result.
 struct Outcome {
   const char* type = "status";
   std::string text;

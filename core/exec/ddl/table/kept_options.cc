@@ -19,7 +19,7 @@ using OptionKind = sql::TableOptionKind;
 struct KeptOption {
   OptionKind kind;
   std::string_view name;
-  bool has_zero = false;  // = 0 says something
+  bool has_zero = false;  // True if zero differs from the default.
 };
 
 constexpr KeptOption kKeptOptions[] = {{OptionKind::kMinRows, "MIN_ROWS"},
@@ -33,7 +33,7 @@ constexpr KeptOption kKeptOptions[] = {{OptionKind::kMinRows, "MIN_ROWS"},
                                        {OptionKind::kDelayKeyWrite, "DELAY_KEY_WRITE"},
                                        {OptionKind::kKeyBlockSize, "KEY_BLOCK_SIZE"}};
 
-/// What was written of the option before; empty: nothing.
+/// Returns the NAME=number entry for `name` in `stored`, or an empty string if there is none.
 std::string WrittenBefore(const std::string& kept, std::string_view name) {
   std::istringstream words(kept);
   for (std::string word; words >> word;) {

@@ -1,5 +1,5 @@
-// Table options that mean nothing to the volume (MAX_ROWS, PACK_KEYS …) and are kept all the same:
-// SHOW CREATE TABLE repeats them, so that a dump is what was written.
+// Parses options that have no effect on storage, such as MAX_ROWS and PACK_KEYS. They are stored so
+// that SHOW CREATE TABLE and dumps reproduce the original definition.
 #pragma once
 
 #include <string>
@@ -9,16 +9,22 @@
 
 namespace sixfold::exec {
 
-/// `kept` has them as SHOW CREATE TABLE does: NAME=number, in its order, between spaces. DEFAULT,
-/// and zero where that is the same, takes an option away. Others than these are left alone.
+/// Merges a numeric table option into `stored`, a space-separated list of NAME=number entries in
+/// the order of SHOW CREATE TABLE. DEFAULT removes the option, as does zero if it means the
+/// default. Ignores options that are not stored.
 void KeepOption(const sql::TableOption& option, std::string* kept);
 
-/// ENGINE_ATTRIBUTE or SECONDARY_ENGINE_ATTRIBUTE as it is shown: JSON, or empty. Throws 3980.
+/// Returns the normalized JSON of an ENGINE_ATTRIBUTE or SECONDARY_ENGINE_ATTRIBUTE value, or an
+/// empty string if the value is empty. Throws ER_INVALID_JSON_ATTRIBUTE (3980) if it is not valid
+/// JSON.
 std::string KeptAttribute(std::string_view written);
-/// The word behind COLUMN_FORMAT or STORAGE, in capitals; empty for DEFAULT.
+/// Returns the keyword after COLUMN_FORMAT or STORAGE in upper case, or an empty string for
+/// DEFAULT.
 std::string KeptChoice(std::string_view written);
 
-/// Of ENCRYPTION = …: 3185 for 'Y', as a MySQL without a keyring answers; 3184 unless it is 'N'.
+/// Accepts only 'N' as the value of the ENCRYPTION option. Throws ER_CANNOT_FIND_KEY_IN_KEYRING
+/// (3185) for 'Y', as MySQL does without a keyring, and ER_INVALID_ENCRYPTION_OPTION (3184) for any
+/// other value.
 void RequireUnencrypted(std::string_view written);
 
 }  // namespace sixfold::exec

@@ -1,4 +1,4 @@
-// CREATE TABLE … LIKE of a table that comes with the server.
+// Implements CREATE TABLE ... LIKE for a source that is a system table.
 #pragma once
 
 #include <optional>
@@ -7,9 +7,13 @@
 
 namespace sixfold::exec {
 
-/// A definition with its columns, under `name`; nothing where `source` is no such table. As in
-/// MySQL that works for the log tables and those of information_schema that are no views; the
-/// others throw 1347 (views), 1683 (performance_schema) and 3723 (mysql).
+/// Returns a definition named `name` with the columns of the system table `source`, or nullopt if
+/// `source` is not a system table.
+///
+/// As in MySQL, only the log tables and the information_schema tables that are not views can be
+/// copied. Throws ER_WRONG_OBJECT (1347) for a view, ER_WRONG_PERFSCHEMA_USAGE (1683) for a
+/// performance_schema table, and ER_RESERVED_TABLESPACE_NAME (3723) for the other tables in
+/// `mysql`.
 std::optional<catalog::TableDef> LikeSystemTable(SessionContext& session, const DdlName& source,
                                                  const DdlName& name, bool temporary);
 

@@ -10,7 +10,8 @@ namespace {
 using catalog::ColumnDef;
 using types::TypeId;
 
-/// What a column takes of a row in MySQL; texts that are kept elsewhere take a pointer.
+/// Returns the bytes that a column counts toward MySQL's row size. A large object counts only its
+/// length and a pointer.
 uint64_t ColumnBytes(const types::DataType& type) {
   constexpr uint64_t kPointerBytes = 8;
   switch (type.id) {

@@ -1,5 +1,5 @@
-// What rows take in MySQL, which has limits for that. Tables are held to them here, too, so that a
-// dump can be restored there.
+// Computes row sizes as MySQL counts them against its limits. Sixfold enforces the same limits, so
+// that a dump can be restored to MySQL.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +9,9 @@
 
 namespace sixfold::exec {
 
-/// At most; 1 for what is no text.
+/// Returns the maximum number of bytes per character, or 1 if the type is not a text type.
 uint32_t BytesPerCharacter(const types::DataType& type);
-/// At most, with the bits that say which columns are NULL.
+/// Returns the maximum size of a row in bytes, including the NULL bitmap.
 uint64_t RowBytes(std::span<const catalog::ColumnDef> columns);
 
 }  // namespace sixfold::exec

@@ -14,8 +14,8 @@
 namespace sixfold::exec {
 namespace {
 
-/// The session's own before the server's; null: the default words. So also for a table that is
-/// gone.
+/// Returns the configured stopword table; the user variable takes precedence over the server
+/// variable. Returns null, meaning the default list, if none is set or the table no longer exists.
 catalog::TablePtr ChosenStopwordTable(SessionContext& session) {
   const auto find = [&session](std::string_view schema, std::string_view table) {
     return session.transaction().catalog().FindPermanentTable(schema, table);
@@ -29,7 +29,7 @@ catalog::TablePtr ChosenStopwordTable(SessionContext& session) {
         session.SystemVariable(variable, plan::VariableScope::kDefault, &type, &arena);
     if (!name.is_string()) continue;
     catalog::TablePtr table = FindStopwordTable(name.bytes(), find);
-    // Searches would tell which words it has.
+    // Search results would reveal the words in the table.
     if (table != nullptr && variable == kOwn)
       session.RequirePrivilege("SELECT", table->schema, table->name, "value");
     return table;
@@ -37,7 +37,8 @@ catalog::TablePtr ChosenStopwordTable(SessionContext& session) {
   return nullptr;
 }
 
-/// In order. A locking read: a definition statement takes no snapshot.
+/// Returns the index keys of the stopwords, sorted. Uses a locking read, because a DDL statement
+/// takes no snapshot.
 std::vector<std::string> StopwordKeys(SessionContext& session, const catalog::TablePtr& table,
                                       const types::WordRules& rules) {
   const uint32_t first_column = 0;

@@ -1,6 +1,7 @@
-// innodb_ft_user_stopword_table and innodb_ft_server_stopword_table: tables whose words a new
-// FULLTEXT key leaves out instead of the default ones. The key's definition keeps a copy, so later
-// changes of the table count only once the key is made anew.
+// Implements innodb_ft_user_stopword_table and innodb_ft_server_stopword_table, which name a table
+// of stopwords that a new FULLTEXT index uses instead of the default list. The index definition
+// stores a copy of the words, so later changes to the table take effect only when the index is
+// rebuilt.
 #pragma once
 
 #include <functional>
@@ -11,16 +12,16 @@
 
 namespace sixfold::exec {
 
-/// Null: there is none.
+/// A function that returns the named table, or null if it does not exist.
 using TableFinder =
     std::function<catalog::TablePtr(std::string_view schema, std::string_view table)>;
 
-/// `name`: "database/table". Null unless that is an InnoDB table that begins with a VARCHAR column
-/// called "value".
+/// Returns the stopword table `name`, given as "database/table". Returns null unless it is an
+/// InnoDB table whose first column is a VARCHAR named "value".
 catalog::TablePtr FindStopwordTable(std::string_view name, const TableFinder& find);
 
-/// Gives the FULLTEXT keys whose entries are still to be written the stopwords that the session's
-/// variables name.
+/// Loads the configured stopwords into each FULLTEXT index of `table` that has not been built yet.
+/// Reading the table named by innodb_ft_user_stopword_table requires the SELECT privilege.
 void ReadStopwords(SessionContext& session, catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -124,7 +124,8 @@ void TableDraft::AddColumnExtras(const sql::ColumnDefinition& syntax, std::strin
   keys_.push_back(std::move(key));
 }
 
-/// Entries of a SPATIAL key depend on the reference system.
+/// Rejects changing the SRID of a column that has a SPATIAL index, because the index entries depend
+/// on the reference system.
 void TableDraft::CheckSpatialKeysOf(const ColumnDef& old, const ColumnDef& changed) const {
   if (old.type.id != types::TypeId::kGeometry || changed.type.id != types::TypeId::kGeometry ||
       geometry::SridOf(old.type) == geometry::SridOf(changed.type))
@@ -182,7 +183,8 @@ void TableDraft::DropColumn(std::string_view name, bool readded) {
     }
   }
   table_.columns.erase(table_.columns.begin() + ordinal);
-  // A key loses the part and is built anew; one that has no part left goes with it.
+  // Each key on the column loses that part and must be rebuilt. A key with no parts left is
+  // dropped.
   for (DraftKey& key : keys_) {
     const auto uses = [&](const DraftKeyPart& p) { return SameName(p.column, name); };
     if (std::none_of(key.parts.begin(), key.parts.end(), uses)) continue;

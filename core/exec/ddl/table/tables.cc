@@ -1,4 +1,4 @@
-// DROP, TRUNCATE and RENAME TABLE, and the look-ups all of DDL shares.
+// Implements DROP, TRUNCATE and RENAME TABLE, and the lookups that all DDL statements share.
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
 #include "core/exec/ddl/table/table_draft.h"
@@ -56,7 +56,7 @@ void RequireNamedOnce(const std::vector<DdlName>& before, const DdlName& name) {
   }
 }
 
-/// Drops one table and takes it out of its parents' lists.
+/// Drops one table and removes it from the `referenced_by` lists of its parents.
 void DropOneTable(SessionContext& session, const DdlName& name) {
   txn::Transaction& transaction = session.transaction();
   const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
@@ -84,7 +84,7 @@ void RenameOneTable(SessionContext& session, const DdlName& from, const DdlName&
     transaction.catalog_writer().PutView(std::move(renamed));
     return;
   }
-  // Temporary tables are renamed by ALTER TABLE alone; here they hide nothing.
+  // Only ALTER TABLE can rename a temporary table, so RENAME TABLE ignores temporary tables.
   RequireSchema(session, from.schema);
   const TablePtr table = catalog.FindPermanentTable(from.schema, from.table);
   if (table == nullptr) throw MakeError(ErrorCode::kNoSuchTable, from.schema, from.table);
@@ -105,7 +105,7 @@ void RenameDefinition(SessionContext& session, const TablePtr& table, const DdlN
       key.parent_table = to.table;
     }
   };
-  // Names that were made of the table's go with it.
+  // Constraint names that were generated from the table's name change with it.
   const auto rename = [&](std::string* name, std::string_view infix) {
     const std::string made = from.table + std::string(infix);
     if (name->starts_with(made)) *name = to.table + name->substr(from.table.size());
@@ -203,7 +203,7 @@ StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableS
   LockToChange(session, name);
   txn::Transaction& transaction = session.transaction();
   const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
-  if (table == nullptr)  // a view is none
+  if (table == nullptr)  // A view is also reported as a missing table.
     throw MakeError(ErrorCode::kNoSuchTable, name.schema, name.table);
   if (session.UnsignedVariable("foreign_key_checks") != 0) {
     for (const auto& [schema, child] : table->referenced_by) {

@@ -1,5 +1,7 @@
-// What TIMESTAMP columns get without being told where explicit_defaults_for_timestamp is OFF, as in
-// MySQL before 8.0 (the manual's "Automatic Initialization and Updating for TIMESTAMP").
+// Implements the implicit attributes that TIMESTAMP columns get when
+// explicit_defaults_for_timestamp is OFF, as was the default before MySQL 8.0.
+//
+// Source: "Automatic Initialization and Updating for TIMESTAMP" in the MySQL manual.
 #pragma once
 
 #include "core/catalog/definitions.h"
@@ -7,13 +9,16 @@
 
 namespace sixfold::exec {
 
-/// Whether the column is a TIMESTAMP to which the session gives such attributes. The first of them:
-/// NOT NULL, unless NULL is written.
+/// Returns true if the column is a TIMESTAMP and explicit_defaults_for_timestamp is OFF. Such a
+/// column is NOT NULL unless it is declared NULL.
 bool HasImplicitAttributes(SessionContext& session, const catalog::ColumnDef& column);
 
-/// `column` is one of the table's, just defined. Where it has no default, the table's first
-/// TIMESTAMP gets the current time, also at each change of its row, and others get the zero date
-/// (1067 where the sql_mode forbids it).
+/// Gives an implicit default to such a column if it is NOT NULL, not generated and has no default.
+/// `column` must be a newly defined element of `table.columns`.
+///
+/// The table's first TIMESTAMP column gets DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP,
+/// unless it has its own ON UPDATE clause. Any other gets the zero date. Throws ER_INVALID_DEFAULT
+/// (1067) if the SQL mode forbids zero dates.
 void AddImplicitDefault(SessionContext& session, const catalog::TableDef& table,
                         catalog::ColumnDef* column);
 

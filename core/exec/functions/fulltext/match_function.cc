@@ -1,6 +1,9 @@
-// MATCH (columns) AGAINST (text): "match" (sql::MatchMode, state id, text, columns …). The first
-// row of a run asks the FULLTEXT key how common the query's words are; each row is then ranked by
-// its own text. Where the key has no entries the whole table is read for that.
+// Implements MATCH (columns) AGAINST (text) as the function "match", whose arguments are the
+// sql::MatchMode, a state ID, the search text and the columns.
+//
+// On the first row of an execution, the function reads the document frequency of each query word
+// from the full-text index. If the index stores no entries, it scans the whole table instead. Each
+// row is then ranked from its own text.
 #include <algorithm>
 
 #include "core/exec/functions/arguments.h"
@@ -27,28 +30,30 @@ using types::Value;
 
 constexpr size_t kMode = 0, kStateId = 1, kText = 2, kFirstColumn = 3;
 
-/// What is searched.
+/// The table, columns and index that a MATCH searches.
 struct MatchedColumns : CallState {
   catalog::TablePtr table;
   std::vector<uint32_t> ordinals;
-  std::vector<size_t> arguments;             // that name them, each once
-  const catalog::IndexDef* index = nullptr;  // null: MyISAM searches without one
+  std::vector<size_t> arguments;             // The argument position of each distinct column.
+  const catalog::IndexDef* index = nullptr;  // Null for an unindexed MyISAM search.
   const types::Collation* collation = nullptr;
 
   bool has_entries() const { return index != nullptr && index->has_entries(); }
 };
 
+/// The state of one MATCH during one execution of a statement.
 struct SearchRun : plan::RunState {
   explicit SearchRun(SearchQuery q) : query(std::move(q)) {}
   SearchQuery query;
   std::vector<double> idf;
-  bool newest = false;            // its rows are read to be locked
-  bool by_key = false;            // it knows the query's words
-  bool ranked = false;            // `rows` are those found, the best first
-  std::vector<std::string> rows;  // by_key: RowsToMatch()
+  bool newest = false;            // True if the rows are read in order to be locked.
+  bool by_key = false;            // True if the index can look up the query's words.
+  bool ranked = false;            // True if `rows` holds only matches, best first.
+  std::vector<std::string> rows;  // The result of RowsToMatch(), if `uses_index`.
 };
 
-/// What MyISAM does without an index: no more than looking for words in boolean mode.
+/// Returns true if the search may run without an index. MySQL allows this only for MyISAM tables in
+/// boolean mode.
 bool SearchesUnindexed(const FunctionCall& call, const catalog::TableDef& table) {
   const auto& mode = static_cast<const plan::LiteralExpr&>(call.arg(kMode));
   return table.engine == "MyISAM" &&
@@ -77,7 +82,7 @@ void BindMatch(FunctionCall& call, BindContext&) {
   if (!call.arg(kText).IsConstant()) throw MakeError(ErrorCode::kWrongArguments, "AGAINST");
   matched->collation = &types::DefaultCollation(types::kUtf8mb4Charset);
   for (const uint32_t ordinal : matched->ordinals) {
-    // Without an index numbers and dates can be searched, too.
+    // Without an index, numeric and temporal columns can be searched. They have no collation.
     const types::Collation* own = matched->table->columns[ordinal].type.collation;
     if (own == nullptr) continue;
     matched->collation = own;
@@ -102,8 +107,8 @@ std::vector<std::string_view> TextsOf(const MatchedColumns& matched, const types
   return texts;
 }
 
-/// Calls visit(texts) for each row of the table as the statement sees it, or for those of `rows`;
-/// rows_found is as in ScanRequest.
+/// Calls visit(texts) for each row of the table that is visible to the statement, or only for
+/// `rows` if that is not null. See ScanRequest for `rows_found`.
 template <typename Visit>
 void ForEachRow(const MatchedColumns& matched, EvalContext& context,
                 const std::vector<std::string>* rows, const Visit& visit,
@@ -127,6 +132,7 @@ void ForEachRow(const MatchedColumns& matched, EvalContext& context,
   }
 }
 
+/// Computes the inverse document frequencies by scanning the whole table.
 void LookAtTable(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   SearchStatistics statistics(run->query);
   ForEachRow(matched, context, nullptr, [&](const std::vector<std::string_view>& texts) {
@@ -135,7 +141,8 @@ void LookAtTable(const MatchedColumns& matched, EvalContext& context, SearchRun*
   run->idf = statistics.InverseFrequencies(run->query);
 }
 
-/// False: the key does not know the words that begin with a prefix.
+/// Computes the inverse document frequencies and the candidate rows from the index. Returns false
+/// if the query has a prefix term and the index cannot look up prefixes.
 bool LookAtKey(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   const SearchQuery& query = run->query;
   if (!query.prefixes().empty() && !query.rules().KeysShareBeginnings()) return false;
@@ -159,7 +166,7 @@ void Look(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   if (!run->by_key) LookAtTable(matched, context, run);
 }
 
-/// WITH QUERY EXPANSION: the words of what was found are searched for, too.
+/// Implements WITH QUERY EXPANSION: adds the words of all matching rows to the query.
 void Expand(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   const WordRules& rules = run->query.rules();
   SearchQuery wider = run->query;
@@ -189,7 +196,7 @@ WordRules RulesOf(const MatchedColumns& matched, EvalContext& context) {
           matched.collation};
 }
 
-/// Leaves those of run->rows that are found, the best first.
+/// Removes the rows that do not match from run->rows, and sorts the rest by descending rank.
 void Rank(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   std::vector<uint32_t> found;
   std::vector<std::pair<float, uint32_t>> ranks;

@@ -1,4 +1,4 @@
-// Rows that a MATCH may find, for who reads a table by it.
+// Provides the candidate rows of a MATCH to a scan that reads a table through a full-text index.
 #pragma once
 
 #include <string>
@@ -8,9 +8,12 @@
 
 namespace sixfold::exec {
 
-/// For a table that is read by a MATCH, access.path.match: the values of the clustered keys of all
-/// rows that it finds. In key order, and some others with them; with path.ordered just those, the
-/// best first. Null: the key cannot tell, any row may be one. They live as long as the execution.
+/// Returns the clustered keys of the rows that may satisfy access.path.match. The keys are in key
+/// order and may include rows that do not match. If access.path.ordered is set, they are exactly
+/// the matching rows, best first.
+///
+/// Returns null if the index cannot narrow the search, so that any row may match. The result is
+/// valid until the execution ends.
 const std::vector<std::string>* RowsToMatch(const TableAccess& access, EvalContext& context);
 
 }  // namespace sixfold::exec

@@ -71,7 +71,7 @@ namespace {
 void AddDecidingWords(const std::vector<SearchTerm>& terms,
                       std::span<const uint64_t> documents_with, std::vector<uint32_t>* out) {
   const SearchTerm* rarest = nullptr;
-  bool has_no_lists = true;  // so that all that has a + must be there
+  bool has_no_lists = true;  // Without nested lists, every + term must be present in a match.
   for (const SearchTerm& term : terms) {
     has_no_lists &= term.kind != SearchTerm::Kind::kList;
     if (term.role != TermRole::kRequired || term.words.empty()) continue;
@@ -84,7 +84,7 @@ void AddDecidingWords(const std::vector<SearchTerm>& terms,
     if (term.kind == SearchTerm::Kind::kList) {
       AddDecidingWords(term.terms, documents_with, out);
     } else if (!term.words.empty()) {
-      out->push_back(term.words[0]);  // of a phrase the first, which no key leaves out
+      out->push_back(term.words[0]);  // For a phrase, use the first word, which is always indexed.
     }
   }
 }
@@ -99,7 +99,7 @@ std::vector<uint32_t> SearchQuery::DecidingWords(std::span<const uint64_t> docum
   return words;
 }
 
-/// Each word of the text is a term with that role.
+/// Appends one term with the given role to `out` for each word of `text`.
 void SearchQuery::AddWords(std::string_view text, bool last_is_prefix, TermRole role,
                            std::vector<SearchTerm>* out) {
   WordReader reader(rules_, text);
@@ -114,7 +114,8 @@ void SearchQuery::AddWords(std::string_view text, bool last_is_prefix, TermRole 
   }
 }
 
-/// Words that no index holds are left out at the beginning; further on they must be there.
+/// Returns a phrase term for `text`. Leading words that are not indexed, such as stopwords, are
+/// dropped. Later ones must be present in a matching document.
 SearchTerm SearchQuery::Phrase(std::string_view text) {
   SearchTerm phrase;
   phrase.kind = SearchTerm::Kind::kPhrase;
@@ -130,7 +131,8 @@ SearchTerm SearchQuery::Phrase(std::string_view text) {
   return phrase;
 }
 
-/// A word is the phrase of its grams. Only what is shorter than one can be the beginning of others.
+/// Returns the term for a word under the ngram parser, which is the phrase of its ngrams. A prefix
+/// search applies only if the word is shorter than one ngram.
 SearchTerm SearchQuery::Grams(std::string_view text, bool is_prefix) {
   const auto chars = static_cast<uint32_t>(types::CharLength(*rules_.collation->charset, text));
   if (!is_prefix || chars >= rules_.limits.chars_min) return Phrase(text);
@@ -162,7 +164,9 @@ SearchQuery SearchQuery::Natural(std::string_view text, const WordRules& rules) 
   return query;
 }
 
-/// list: { [operator] (text ['*'] | '"' text '"' ['@' number] | '(' list ')') }
+/// Parses a boolean-mode query with this grammar:
+///
+///   list: { [operator] (text ['*'] | '"' text '"' ['@' number] | '(' list ')') }
 class BooleanParser {
  public:
   BooleanParser(std::string_view text, SearchQuery* query) : rest_(text), query_(*query) {}
@@ -218,7 +222,7 @@ class BooleanParser {
     group.in_parentheses = true;
     ParseList(&group.terms);
     if (!Take(')')) RaiseSyntax("$end");
-    // What stands before it is finished first.
+    // The preceding terms become a list of their own, which is evaluated before the group.
     SearchTerm before;
     before.kind = SearchTerm::Kind::kList;
     before.terms = std::move(*terms);
@@ -229,7 +233,7 @@ class BooleanParser {
 
   void ParsePhrase(TermRole role, std::vector<SearchTerm>* terms) {
     const size_t close = rest_.find('"');
-    if (close == rest_.npos) return;  // a lone quotation mark means nothing
+    if (close == rest_.npos) return;  // An unmatched quotation mark is ignored.
     SearchTerm phrase = query_.Phrase(rest_.substr(0, close));
     phrase.role = role;
     rest_.remove_prefix(close + 1);

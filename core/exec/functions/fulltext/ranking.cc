@@ -7,15 +7,16 @@
 namespace sixfold::exec {
 namespace {
 
-/// Between the words of two columns: no phrase goes on in another one.
+/// Separates the words of two columns, so that a phrase cannot span columns.
 constexpr uint32_t kColumnEnd = UINT32_MAX - 1;
 
-/// What became of one document so far in a list of terms.
+/// The intermediate result of evaluating a list of terms against one document.
 struct Standing {
   bool found = false;
-  bool any_required = false;    // a + was met: the next one may only take away
-  float rank = 0;               // of > < ~ alone, between -1 and 1
-  std::vector<uint32_t> words;  // that count
+  // True after the first + term. Later ones can only reject the document.
+  bool any_required = false;
+  float rank = 0;               // The adjustment from >, < and ~, between -1 and 1.
+  std::vector<uint32_t> words;  // The words that contribute to the rank.
 
   void Adjust(float by) { rank = std::clamp(rank + by, -1.0F, 1.0F); }
   void AddWords(std::span<const uint32_t> added) {
@@ -45,7 +46,7 @@ class Evaluation {
   }
 
  private:
-  /// Whether the document has the term, with the words that count for it.
+  /// Evaluates one term against the document, ignoring the term's operator.
   Standing Match(const SearchTerm& term) const {
     Standing own;
     switch (term.kind) {
@@ -135,7 +136,8 @@ bool SearchDocument::HasPhrase(const SearchTerm& phrase) const {
                      phrase.words.end()) != sequence_.end();
 }
 
-/// All words of it stand within distance_words neighbouring ones, in whichever columns.
+/// Returns true if all words of the phrase occur within a window of `distance_words` consecutive
+/// words. The window may span columns.
 bool SearchDocument::IsNear(const SearchTerm& phrase) const {
   std::vector<uint32_t> words;
   std::copy_if(sequence_.begin(), sequence_.end(), std::back_inserter(words),

@@ -1,4 +1,5 @@
-// How JSON functions read documents and paths.
+// Provides the functions with which JSON functions read documents and paths from their arguments
+// and return JSON results.
 #pragma once
 
 #include <optional>
@@ -10,33 +11,45 @@
 
 namespace sixfold::exec {
 
-/// 3144 for bytes, of which no document is made.
+/// Throws ER_INVALID_JSON_CHARSET (3144) if `type` is a binary string or BIT, from which no JSON
+/// document can be created.
 void RequireCharacters(const types::DataType& type);
 
-/// A document: of JSON type, or text that is JSON (3141 where it is not, 3146 for other types),
-/// whose binary form is then made in the arena. It is argument `argument` (from 1) of a function
-/// that errors name. None: NULL.
+/// Returns a view of `value` as a JSON document, or nullopt if it is NULL. A string is parsed, and
+/// its binary form is allocated in the arena.
+///
+/// Throws ER_INVALID_JSON_TEXT_IN_PARAM (3141) if a string is not valid JSON,
+/// ER_INVALID_JSON_CHARSET (3144) for a binary string, and ER_INVALID_TYPE_FOR_JSON (3146) for
+/// other types. The messages name `function` and the 1-based position `argument`.
 std::optional<types::JsonView> ViewOfDocument(const types::Value& value,
                                               const types::DataType& type, size_t argument,
                                               std::string_view function,
                                               const types::ConversionContext& conversion);
-/// Argument i, to be read.
+/// Returns a read-only view of argument `i`, or nullopt if it is NULL. Throws the same errors as
+/// ViewOfDocument().
 std::optional<types::JsonView> DocumentArg(const FunctionCall& call, size_t i,
                                            EvalContext& context);
-/// Argument i, to be taken apart. False: NULL.
+/// Reads argument `i` as a mutable JSON tree. Returns false if it is NULL. Throws the same errors
+/// as ViewOfDocument().
 bool TreeArg(const FunctionCall& call, size_t i, EvalContext& context, types::Json* out);
-/// Any value as JSON_ARRAY takes it: text becomes a JSON string, NULL the JSON null.
+/// Converts argument `i` to JSON as JSON_ARRAY does: a string becomes a JSON string, and NULL
+/// becomes the JSON null.
 types::Json ValueArg(const FunctionCall& call, size_t i, EvalContext& context);
-/// A path; 3143 where it is none. False: NULL.
+/// Parses argument `i` as a JSON path. Returns false if it is NULL. Throws ER_INVALID_JSON_PATH
+/// (3143) if the path is invalid.
 bool PathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
-/// As PathArg; 3149 where it has wildcards.
+/// Parses argument `i` like PathArg(), but also throws ER_INVALID_JSON_PATH_WILDCARD (3149) if the
+/// path contains a wildcard.
 bool PlainPathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
-/// The part of the document that a path without wildcards names; all of it where the call has no
-/// argument i. None: there is no such part, or the path is NULL.
+/// Returns the part of `document` selected by the path in argument `i`, which must not contain
+/// wildcards. Returns the whole document if the call has no argument `i`, and nullopt if the path
+/// is NULL or selects nothing.
 std::optional<types::JsonView> PartArg(const FunctionCall& call, size_t i, EvalContext& context,
                                        types::JsonView document);
 
+/// Sets the result type to JSON.
 void BindJson(FunctionCall& call, BindContext& context);
+/// Serializes `json` into the arena and returns it as a JSON value.
 types::Value JsonResult(EvalContext& context, const types::Json& json);
 
 }  // namespace sixfold::exec

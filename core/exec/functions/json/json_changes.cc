@@ -15,10 +15,10 @@ using types::JsonPath;
 using types::JsonPathLeg;
 using types::Value;
 
-/// The call's result replaces the column that its document comes from.
+/// Marks a call whose result replaces the column from which its document was read.
 struct UpdatesInPlace final : CallState {};
 
-/// Of argument 0. None: NULL.
+/// Returns an editor for the document in argument 0, or nullopt if it is NULL.
 std::optional<JsonDraft> DraftArg(const FunctionCall& call, EvalContext& context) {
   if (dynamic_cast<const UpdatesInPlace*>(call.state()) != nullptr) {
     const std::optional<types::JsonView> document = DocumentArg(call, 0, context);
@@ -35,7 +35,8 @@ void RequirePairs(const FunctionCall& call) {
     throw MakeError(ErrorCode::kWrongParamcountToNativeFct, call.def().name);
 }
 
-// (document, path, value, path, value …): replaces what is there, adds what is not.
+// Evaluates a call of the form (document, path, value, path, value, ...). Existing values are
+// replaced if `replaces` is true, and missing values are added if `adds` is true.
 Value ChangePairs(const FunctionCall& call, EvalContext& context, bool replaces, bool adds) {
   RequirePairs(call);
   std::optional<JsonDraft> draft = DraftArg(call, context);
@@ -50,7 +51,8 @@ Value ChangePairs(const FunctionCall& call, EvalContext& context, bool replaces,
   return draft->Finish();
 }
 
-/// The call, where it is one of a function that can change its document in place.
+/// Returns `expression` as a call if its function can update a document in place, and null
+/// otherwise.
 FunctionCall* AsChangeInPlace(Expression* expression) {
   auto* call = dynamic_cast<FunctionCall*>(expression);
   if (call == nullptr) return nullptr;
@@ -73,7 +75,7 @@ Json MergePreserving(Json a, Json b) {
   return a;
 }
 
-// RFC 7396.
+// Applies a JSON merge patch as defined in RFC 7396.
 Json MergePatch(Json target, Json patch) {
   if (patch.type != Json::Type::kObject) return patch;
   if (target.type != Json::Type::kObject) target = Json::Object();
@@ -174,7 +176,7 @@ Value EvalJsonMergePatch(const FunctionCall& call, EvalContext& context) {
   bool known = TreeArg(call, 0, context, &merged);
   for (size_t i = 1; i < call.args().size(); ++i) {
     Json patch;
-    // A NULL makes all unknown, until a patch that is no object replaces all.
+    // A NULL makes the result unknown until a patch that is not an object replaces it entirely.
     if (!TreeArg(call, i, context, &patch)) {
       known = false;
     } else if (known || patch.type != Json::Type::kObject) {

@@ -1,4 +1,5 @@
-// JSON functions that give a changed copy of a document.
+// Implements the JSON functions that return a modified copy of a document. They are registered in
+// json_functions.cc.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -6,9 +7,10 @@
 
 namespace sixfold::exec {
 
-/// For `UPDATE t SET column = value` of a JSON column, bound over t's row. Where the value is that
-/// column inside of JSON_SET, JSON_REPLACE and JSON_REMOVE, these leave what they do not change in
-/// its place (core/types/json/json_draft.h).
+/// Enables partial updates for `UPDATE t SET column = value`, where `column` is the ordinal of a
+/// JSON column and `value` is bound over the rows of t. If `value` is that column wrapped only in
+/// JSON_SET, JSON_REPLACE and JSON_REMOVE, those calls leave the unchanged parts of the document in
+/// place (see core/types/json/json_editor.h). Otherwise this function does nothing.
 void AllowUpdateInPlace(Expression* value, uint32_t column);
 
 types::Value EvalJsonSet(const FunctionCall& call, EvalContext& context);

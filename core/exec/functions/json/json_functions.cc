@@ -1,5 +1,5 @@
-// JSON functions that make documents and take values out of them; json_search.cc has those that
-// look for something, json_changes.cc those that change them.
+// Implements the JSON functions that create documents and extract values from them. The search
+// functions are in json_search.cc, and the functions that modify documents are in json_changes.cc.
 #include <algorithm>
 
 #include "core/exec/functions/json/json_arguments.h"
@@ -36,7 +36,7 @@ void SetJsonText(FunctionCall& call, uint64_t length) {
 }
 void BindJsonPretty(FunctionCall& call, BindContext&) { SetJsonText(call, kAnyTextLength); }
 void BindJsonType(FunctionCall& call, BindContext&) { SetJsonText(call, 17); }
-// Each character may need six: \u0001.
+// Escaping can turn each character into six, as in \u0001.
 void BindJsonQuote(FunctionCall& call, BindContext&) {
   SetJsonText(call, ArgLength(call, 0) * 6 + 2);
 }
@@ -46,7 +46,7 @@ void BindJsonUnquote(FunctionCall& call, BindContext&) {
 }
 void BindJsonNumber(FunctionCall& call, BindContext&) { BindNullableInt(call, 21); }
 void BindJsonBool(FunctionCall& call, BindContext&) { BindBool(call); }
-// Conditions that MySQL describes as any number.
+// Binds a predicate whose result MySQL describes as a nullable integer of full width.
 void BindJsonFinding(FunctionCall& call, BindContext&) {
   BindBool(call);
   types::DataType type = call.type();
@@ -55,7 +55,7 @@ void BindJsonFinding(FunctionCall& call, BindContext&) {
   call.set_type(std::move(type));
 }
 
-// Making.
+// Functions that create or quote JSON values.
 
 Value EvalJsonArray(const FunctionCall& call, EvalContext& context) {
   Json array = Json::Array();
@@ -114,10 +114,10 @@ Value EvalJsonUnquote(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, json.text);
 }
 
-// Looking.
+// Functions that extract values and attributes.
 
 Value EvalJsonExtract(const FunctionCall& call, EvalContext& context) {
-  // JSON_LENGTH has its part from here, and errors under this name.
+  // JSON_LENGTH also calls this function, and its errors must name json_extract too.
   const std::optional<JsonView> document = ViewOfDocument(
       call.EvalArg(0, context), call.arg(0).type(), 1, "json_extract", ConversionOf(context));
   if (!document) return Value::Null();
@@ -135,8 +135,8 @@ Value EvalJsonExtract(const FunctionCall& call, EvalContext& context) {
   return several.items.empty() ? Value::Null() : JsonResult(context, several);
 }
 
-// JSON_VALUE(document, path, ON EMPTY …, ON ERROR …): a scalar as text, or as the call's preset
-// type.
+// Binds JSON_VALUE(document, path, ON EMPTY ..., ON ERROR ...). The result has the type that the
+// binder preset in the call, or VARCHAR(512) if there is none.
 void BindJsonValue(FunctionCall& call, BindContext& context) {
   types::DataType type = call.type();
   if (type.id == TypeId::kNull) {
@@ -149,7 +149,8 @@ void BindJsonValue(FunctionCall& call, BindContext& context) {
   call.set_coercibility(2);
 }
 
-// What stands for a value that is not there or of no use; `clause`: 2 ON EMPTY, 4 ON ERROR.
+// Applies an ON EMPTY or ON ERROR clause: returns NULL or the default value, or throws `error`.
+// `clause` is the clause's argument position, which is 2 for ON EMPTY and 4 for ON ERROR.
 Value Instead(const FunctionCall& call, size_t clause, ErrorCode error, EvalContext& context) {
   const auto kind = static_cast<sql::JsonFallbackKind>(call.EvalArg(clause, context).int_value());
   if (kind == sql::JsonFallbackKind::kError) {
@@ -162,8 +163,8 @@ Value Instead(const FunctionCall& call, size_t clause, ErrorCode error, EvalCont
                               ConversionOf(context));
 }
 
-// A text that is no document counts as an error of the value, which ON ERROR is for. None: what
-// stands for it is in *instead.
+// Returns the document argument of JSON_VALUE. Invalid JSON text is handled by the ON ERROR clause.
+// If this returns nullopt, the call's result is in `*fallback`.
 std::optional<JsonView> ValuesDocument(const FunctionCall& call, size_t on_error,
                                        EvalContext& context, Value* instead) {
   *instead = Value::Null();
@@ -245,7 +246,7 @@ Value EvalJsonValid(const FunctionCall& call, EvalContext& context) {
   const types::DataType& type = call.arg(0).type();
   const bool may_be = type.id == TypeId::kJson || type.id == TypeId::kNull ||
                       (type.IsString() && !type.collation->IsBinary());
-  if (!may_be) return Value::Bool(false);  // not even NULL
+  if (!may_be) return Value::Bool(false);  // False even if the value is NULL.
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   if (value.kind() == types::ValueKind::kJson) return Value::Bool(true);

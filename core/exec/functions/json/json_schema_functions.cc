@@ -1,4 +1,4 @@
-// JSON_SCHEMA_VALID and its report.
+// Implements JSON_SCHEMA_VALID and JSON_SCHEMA_VALIDATION_REPORT.
 #include "core/exec/functions/json/json_arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/error/error_codes.h"
@@ -12,14 +12,15 @@ namespace {
 using types::Json;
 using types::Value;
 
-// With strings for dates and bytes: a schema knows JSON's own types alone.
+// Reads argument `i` with temporal and binary values converted to strings, because a schema knows
+// only the standard JSON types. Returns false if the argument is NULL.
 bool PlainTreeArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
   const std::optional<types::JsonView> document = DocumentArg(call, i, context);
   if (document) *out = types::JsonOfPrinted(types::PrintJson(*document));
   return document.has_value();
 }
 
-// (schema, document); false: NULL.
+// Validates argument 1 against the schema in argument 0. Returns false if either is NULL.
 bool Validate(const FunctionCall& call, EvalContext& context,
               std::optional<types::SchemaFailure>* failure) {
   Json schema, document;

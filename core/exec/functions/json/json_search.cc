@@ -19,7 +19,7 @@ using types::Value;
 
 namespace {
 
-/// Whether it holds for the index of any item or member.
+/// Returns true if `holds` is true for the index of any element or member of `json`.
 template <typename Predicate>
 bool AnyIndexOf(JsonView json, Predicate holds) {
   for (size_t i = 0; i < json.size(); ++i) {
@@ -28,8 +28,12 @@ bool AnyIndexOf(JsonView json, Predicate holds) {
   return false;
 }
 
-// An array contains what one of its items contains, or all items of an array; an object contains an
-// object whose members it has and contains; scalars contain their equals.
+// Returns true if `target` contains `candidate`:
+// - A scalar contains an equal scalar.
+// - An object contains an object if it has each of its keys, with a value that contains the
+//   candidate's value.
+// - An array contains an array if it contains each of its elements. It contains any other value if
+//   one of its elements does.
 bool JsonContains(JsonView target, JsonView candidate) {
   CountWork();
   if (target.IsScalar()) return types::CompareJson(target, candidate) == 0;
@@ -77,7 +81,7 @@ uint32_t JsonEscapeArg(const FunctionCall& call, size_t i, EvalContext& context)
   return escape;
 }
 
-/// The paths of strings that are LIKE a pattern; each once.
+/// Collects the paths of the strings in a document that match a LIKE pattern, without duplicates.
 class StringSearch {
  public:
   StringSearch(std::string_view pattern, uint32_t escape, bool one)
@@ -118,7 +122,7 @@ class StringSearch {
   uint32_t escape_;
   bool one_;
   JsonPath at_;
-  absl::flat_hash_set<const void*> parts_, found_;  // values, by their addresses
+  absl::flat_hash_set<const void*> parts_, found_;  // Values are identified by their addresses.
   Json paths_ = Json::Array();
 };
 

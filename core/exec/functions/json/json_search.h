@@ -1,4 +1,5 @@
-// JSON functions that look for a value or a path in a document.
+// Implements the JSON functions that search a document for a value or a path. They are registered
+// in json_functions.cc.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -10,7 +11,7 @@ types::Value EvalJsonContains(const FunctionCall& call, EvalContext& context);
 types::Value EvalJsonContainsPath(const FunctionCall& call, EvalContext& context);
 types::Value EvalJsonOverlaps(const FunctionCall& call, EvalContext& context);
 types::Value EvalJsonSearch(const FunctionCall& call, EvalContext& context);
-/// value MEMBER OF (array)
+/// Evaluates `value MEMBER OF (array)`.
 types::Value EvalMemberOf(const FunctionCall& call, EvalContext& context);
 
 }  // namespace sixfold::exec

@@ -1,13 +1,13 @@
-// Multi-valued keys. CAST(… AS type ARRAY) makes what their hidden column holds (see
-// core/types/key_array.h); conditions that such a key can answer are asked of that column
-// (core/plan/optimize/array_conditions.h):
+// Implements the internal functions behind multi-valued indexes. CAST(... AS type ARRAY) computes
+// the value of the index's hidden column (see core/types/key_array.h). Conditions that the index
+// can answer are rewritten as conditions on that column (see
+// core/plan/optimize/array_conditions.h).
 //
-//   "cast array" (document, index)              the elements' type stands in the call's type before
-//                                               it is bound; `index` is named in errors
-//   "searched elements" (value, function, n)    the elements that a constant stands for, by the
-//                                               function and argument it was written in: what no
-//                                               row can have becomes an element without bytes
-//   "array has", "array has any", "array has all" (column, searched elements)
+// - "cast array" (document, index) builds the key array of a document. The binder stores the
+//   element type in the call's type before binding. `index` is the index name for error messages.
+// - "searched elements" (value, function, n) builds the key array of a constant that was written as
+//   argument n of `function`. An element that no row can contain becomes an empty key.
+// - "array has", "array has any" and "array has all" (column, searched elements) test the column.
 #include <algorithm>
 
 #include "core/exec/functions/json/json_arguments.h"
@@ -66,7 +66,7 @@ Value ArrayResult(EvalContext& context, std::vector<std::string> keys) {
   return Value::String(context.arena->Copy(types::PackKeyArray(std::move(keys))));
 }
 
-/// The items of an array; what is none is its one element.
+/// Returns the elements of an array. Any other value is treated as an array of one element.
 types::JsonViews ElementsIn(JsonView json) {
   if (!json.IsArray()) return {json};
   types::JsonViews items;
@@ -91,7 +91,7 @@ Value EvalCastArray(const FunctionCall& call, EvalContext& context) {
   return ArrayResult(context, std::move(keys));
 }
 
-/// What a constant that is not NULL stands for.
+/// Returns the elements that the non-NULL constant `value` searches for.
 types::JsonViews SearchedBy(const FunctionCall& call, const Value& value, EvalContext& context) {
   const std::string_view function = LiteralText(call, 1);
   const types::DataType& type = call.arg(0).type();

@@ -1,5 +1,5 @@
-// JSON documents where a function wants a number or a date: some are one, of others MySQL tells by
-// the name of the column or function they come from.
+// Checks JSON values that are passed to functions that expect a number or a date. If such a value
+// cannot be converted, MySQL's warning names the column or function that it came from.
 #pragma once
 
 #include "core/exec/functions/arguments.h"
@@ -8,11 +8,14 @@
 
 namespace sixfold::exec {
 
-/// What converts the value of `arg` to a number, which is called `wanted`; 3156 was told where it
-/// is a document that is none. For other values as ConversionOf.
+/// Returns the context for converting `value`, the result of `arg`, to the numeric type named
+/// `wanted`. For a JSON value that is not numeric, adds the warning ER_INVALID_JSON_VALUE_FOR_CAST
+/// (3156). The returned context suppresses further warnings for any JSON value, and equals
+/// ConversionOf(context) for other values.
 types::ConversionContext DocumentConversionOf(const types::Value& value, const Expression& arg,
                                               std::string_view wanted, EvalContext& context);
-/// True, with 3156, for a document that is no text of a date or time.
+/// Returns true and adds the warning ER_INVALID_JSON_VALUE_FOR_CAST (3156) if `value` is a JSON
+/// value that is neither temporal nor a string that holds a date or time.
 bool RefusesDocument(const types::Value& value, const Expression& arg, EvalContext& context);
 
 }  // namespace sixfold::exec

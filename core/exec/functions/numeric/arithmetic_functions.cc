@@ -1,5 +1,6 @@
-// The arithmetic operators. The kind of number an operation is done in is decided by the types at
-// binding and kept as the type of the result.
+// Implements the arithmetic operators. The operand types determine at bind time whether an
+// operation uses integer, decimal or floating-point arithmetic. The result type records that
+// choice.
 #include <cmath>
 
 #include "core/exec/functions/numeric/number.h"
@@ -28,7 +29,8 @@ bool IntegerArg(const FunctionCall& call, size_t i, EvalContext& context, Intege
   return IntArg(call, i, context, &out->bits, &out->is_unsigned);
 }
 
-// The result as the call's BIGINT, signed or not; 1690 where it does not fit.
+// Returns `value` as the call's signed or unsigned BIGINT. Throws ER_DATA_OUT_OF_RANGE (1690) if it
+// does not fit.
 Value WideResult(const FunctionCall& call, EvalContext& context, Wide value) {
   if (call.type().is_unsigned) {
     if (value < 0 || value > Wide{UINT64_MAX}) ThrowOutOfRange(call, context, "BIGINT UNSIGNED");
@@ -63,7 +65,8 @@ struct Times {
     return !__builtin_mul_overflow(a, b, out);
   }
   static Wide Exact(Wide a, Wide b) {
-    // Of two BIGINT UNSIGNED it may need the sign's bit: a negative result is out of range too.
+    // The product of two BIGINT UNSIGNED values can overflow into the sign bit. The resulting
+    // negative number is still reported as out of range.
     using Bits = unsigned __int128;
     return static_cast<Wide>(static_cast<Bits>(a) * static_cast<Bits>(b));
   }
@@ -113,7 +116,7 @@ bool EitherUnsigned(const FunctionCall& call) {
   return IsUnsignedNumber(call.arg(0).type()) || IsUnsignedNumber(call.arg(1).type());
 }
 
-/// Decimals have a sign unless both operands have none.
+/// Returns a DECIMAL result type, which is unsigned only if both operands are unsigned.
 DataType DecimalOf(const FunctionCall& call, int integer_digits, int scale) {
   DataType type = DecimalType(integer_digits, scale);
   type.is_unsigned = IsUnsignedNumber(call.arg(0).type()) && IsUnsignedNumber(call.arg(1).type());
@@ -125,7 +128,7 @@ int RealScale(const DataType& a, const DataType& b) {
   return scale < 31 ? scale : 31;
 }
 
-// Of sums and differences.
+// Sets the result type of an addition or subtraction.
 void BindAdditive(FunctionCall& call, bool is_unsigned) {
   const DataType& a = call.arg(0).type();
   const DataType& b = call.arg(1).type();
@@ -259,7 +262,7 @@ void BindModulo(FunctionCall& call, BindContext&) {
   DataType type;
   switch (NumberKindOf(a, b)) {
     case NumberKind::kInteger:
-      type = IntegerOfDigits(integer_digits, false);  // with a sign, which it may not have
+      type = IntegerOfDigits(integer_digits, false);  // The width always includes a sign.
       type.is_unsigned = IsUnsignedNumber(a);
       break;
     case NumberKind::kReal:
@@ -294,8 +297,9 @@ Value EvalModulo(const FunctionCall& call, EvalContext& context) {
   return WideResult(call, context, WideOf(a) % WideOf(b));
 }
 
-// A constant whose negation is no BIGINT: negative ones (MySQL draws the line there) and those from
-// 2^63 on, but for the literal 9223372036854775808 itself.
+// Returns true if negating the constant argument must produce a DECIMAL instead of a BIGINT. As in
+// MySQL, this applies to all negative constants and to those of 2^63 or more, except for the
+// literal 9223372036854775808 itself.
 bool NegatesBeyondBigInt(const FunctionCall& call) {
   const Expression& arg = call.arg(0);
   const bool is_literal = dynamic_cast<const FunctionCall*>(&arg) == nullptr;

@@ -1,4 +1,5 @@
-// Bit operators: on 64-bit unsigned numbers, or byte by byte where the operands are binary strings.
+// Implements the bit operators. They work on unsigned 64-bit integers, or byte by byte if the
+// operands are binary strings.
 #include <bit>
 
 #include "core/exec/functions/arguments.h"
@@ -19,7 +20,8 @@ bool IsBinaryText(const types::DataType& type) {
 
 bool WorksOnBytes(const FunctionCall& call) { return call.type().IsString(); }
 
-/// Decimals and reals count as signed numbers: what lies beyond is the greatest of those.
+/// Reads argument `i` as 64 bits. Decimal and floating-point values are converted as signed
+/// numbers, so large ones are clamped to INT64_MAX. Returns false if the argument is NULL.
 bool BitsArg(const FunctionCall& call, size_t i, EvalContext& context, uint64_t* out) {
   const types::TypeId id = call.arg(i).type().id;
   const bool is_exact =
@@ -32,7 +34,8 @@ bool BitsArg(const FunctionCall& call, size_t i, EvalContext& context, uint64_t*
   return true;
 }
 
-// Bytes with bytes; a side may be NULL or written as a number, but not all of them.
+// Binds a bit operator. It works on bytes if every operand is a binary string or NULL, unless all
+// of them are hexadecimal literals or NULL.
 void BindBits(FunctionCall& call, BindContext&) {
   bool all_binary = true;
   bool all_literals = true;
@@ -48,7 +51,7 @@ void BindBits(FunctionCall& call, BindContext&) {
   BindBigInt(call, true);
 }
 
-// Shifts take a number on the right whatever stands left.
+// Binds a shift. The count is always a number, so only the left operand determines the result type.
 void BindShift(FunctionCall& call, BindContext&) {
   const types::DataType& type = call.arg(0).type();
   if (IsBinaryText(type) && !type.IsHexLiteral()) return BindBinary(call, ArgLength(call, 0));
@@ -85,7 +88,7 @@ Value EvalBits(const FunctionCall& call, EvalContext& context) {
   return Value::Uint(Operation::Apply(a, b));
 }
 
-// The bytes as one big-endian number, moved by `count` bits.
+// Shifts `bytes`, treated as one big-endian number, by `count` bits.
 std::string ShiftBytes(std::string_view bytes, uint64_t count, bool left) {
   std::string result(bytes.size(), '\0');
   const auto total = static_cast<int64_t>(bytes.size() * 8);

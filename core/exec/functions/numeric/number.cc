@@ -20,7 +20,8 @@ using types::TypeId;
 
 std::string DescribeCall(const FunctionCall& call, EvalContext& context);
 
-// A column by its name, a call by its parts, anything else by its value.
+// Formats `expression` for an error message: a column as its name, a call as the function and its
+// arguments, and anything else as its value.
 std::string Describe(const Expression& expression, EvalContext& context) {
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
     return Describe(*constant->inner(), context);
@@ -37,12 +38,12 @@ std::string Describe(const Expression& expression, EvalContext& context) {
   if (value.is_null()) return "NULL";
   const std::string text(types::ToText(value, expression.type(), ConversionOf(context)));
   if (expression.type().IsString()) return "'" + text + "'";
-  // A literal has no sign: that is an operator before it.
+  // MySQL shows a negative literal as unary minus applied to a positive one.
   const bool is_literal = dynamic_cast<const LiteralExpr*>(&expression) != nullptr;
   return is_literal && text.starts_with('-') ? "-(" + text.substr(1) + ")" : text;
 }
 
-// "(1 + 2)" or "-(`db`.`t`.`c`)"
+// Formats `call` for an error message, for example "(1 + 2)" or "-(`db`.`t`.`c`)".
 std::string DescribeCall(const FunctionCall& call, EvalContext& context) {
   auto operand = [&](size_t i) { return Describe(call.arg(i), context); };
   const std::string name(call.def().name);

@@ -1,4 +1,4 @@
-// Mathematical functions, rounding, RAND and FORMAT.
+// Implements the mathematical functions, the rounding functions, RAND and FORMAT.
 #include <charconv>
 #include <cmath>
 #include <numbers>
@@ -34,7 +34,7 @@ void SetKeepingNull(FunctionCall& call, DataType type) {
 void BindReal(FunctionCall& call, BindContext&) { SetKeepingNull(call, RealType()); }
 void BindNullableReal(FunctionCall& call, BindContext&) { BindDouble(call); }
 
-// Functions of one real argument.
+// A function of one floating-point argument.
 using RealFunction = double (*)(double);
 
 template <RealFunction function>
@@ -52,7 +52,7 @@ double Cosine(double x) { return std::cos(x); }
 double Tangent(double x) { return std::tan(x); }
 double Exponential(double x) { return std::exp(x); }
 
-// NULL outside their domain, without a word.
+// Evaluates ASIN or ACOS. An argument outside [-1, 1] yields NULL without a warning.
 template <RealFunction function>
 Value EvalArcFunction(const FunctionCall& call, EvalContext& context) {
   double x;
@@ -113,7 +113,7 @@ void BindPi(FunctionCall& call, BindContext&) {
 }
 Value EvalPi(const FunctionCall&, EvalContext&) { return Value::Double(std::numbers::pi); }
 
-// ABS, SIGN
+// ABS and SIGN.
 
 void BindAbs(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
@@ -154,7 +154,7 @@ Value EvalSign(const FunctionCall& call, EvalContext& context) {
   return Value::Int(x > 0 ? 1 : x < 0 ? -1 : 0);
 }
 
-// CEILING, FLOOR
+// CEILING and FLOOR.
 
 void BindWhole(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
@@ -166,7 +166,7 @@ void BindWhole(FunctionCall& call, BindContext&) {
     case NumberKind::kDecimal:
       break;
   }
-  // Up to 18 digits the result is an integer.
+  // The result is a BIGINT if the argument has fewer than 18 integer digits.
   if (types::IntegerDigitsOf(a) < 18) return SetKeepingNull(call, IntegerType(false));
   SetKeepingNull(call, DecimalType(types::IntegerDigitsOf(a) + 1, 0));
 }
@@ -193,9 +193,10 @@ Value EvalWhole(const FunctionCall& call, EvalContext& context) {
   return call.type().is_unsigned ? Value::Uint(static_cast<uint64_t>(whole)) : Value::Int(whole);
 }
 
-// ROUND, TRUNCATE
+// ROUND and TRUNCATE.
 
-// The number of decimals, where it is known at binding.
+// Stores the requested number of decimal places in `*places`. Returns false if it is not known at
+// bind time.
 bool ConstantPlaces(const FunctionCall& call, int64_t* places) {
   *places = 0;
   if (call.args().size() == 1) return true;
@@ -217,7 +218,7 @@ void BindRound(FunctionCall& call, BindContext&) {
     case NumberKind::kDecimal:
       break;
   }
-  // Never more decimals than there are; rounding up to fewer may take a digit more before them.
+  // The scale never increases. Rounding to fewer decimals can carry into an extra integer digit.
   const int own_scale = std::min(types::ScaleOf(a), Decimal::kMaxScale);
   int64_t places;
   const bool known =
@@ -287,8 +288,9 @@ Value EvalRound(const FunctionCall& call, EvalContext& context) {
   return RoundInteger(call, context, x, is_unsigned, places, truncate);
 }
 
-// RAND(seed): MySQL's own generator, so that a seed gives its numbers. A constant seed goes on from
-// row to row of a run, another one starts anew for each row.
+// RAND(seed) uses MySQL's generator, so that a seed produces the same sequence as in MySQL. A
+// constant seed initializes the generator once per execution. Any other seed reinitializes it for
+// each row.
 
 constexpr uint32_t kRandModulus = 0x3FFFFFFF;
 
@@ -321,7 +323,7 @@ Value EvalRand(const FunctionCall& call, EvalContext& context) {
     constexpr double kUnit = 1.0 / (uint64_t{1} << 53);
     return Value::Double(static_cast<double>(context.session->random().Next64() >> 11) * kUnit);
   }
-  RandRun alone;  // evaluated outside a run
+  RandRun alone;  // Used if the call is evaluated outside an execution.
   RandRun& run = context.execution != nullptr ? context.execution->StateOf<RandRun>(&call) : alone;
   if (!run.seeded || !call.arg(0).IsConstant()) {
     int64_t seed = 0;
@@ -331,10 +333,10 @@ Value EvalRand(const FunctionCall& call, EvalContext& context) {
   return Value::Double(run.Next());
 }
 
-// FORMAT(number, decimals [, locale])
+// FORMAT(number, decimals [, locale]).
 
 void BindFormat(FunctionCall& call, BindContext& context) {
-  // A separator for each three digits, and as many decimals as there can be.
+  // Allow for one separator per three digits and for the maximum number of decimals.
   const uint64_t length = ArgLength(call, 0);
   BindPlainText(call, context, length + length / 3 + Decimal::kMaxScale + 2);
 }
@@ -362,7 +364,8 @@ std::string Grouped(std::string_view digits, const types::NumberStyle& style) {
   return text;
 }
 
-// The fewest digits that tell the number from all others, and zeros behind them.
+// Appends `x` with `places` decimals. Uses the shortest digit string that identifies `x` uniquely,
+// and pads it with zeros.
 void AppendReal(double x, size_t places, std::string* digits) {
   char text[400];
   const char* end = std::to_chars(text, std::end(text), x, std::chars_format::fixed).ptr;
@@ -372,7 +375,7 @@ void AppendReal(double x, size_t places, std::string* digits) {
   if (decimals > places) return types::AppendDouble(x, static_cast<int>(places), digits);
   if (decimals > 0) {
     digits->append(shortest);
-  } else {  // which may have more digits than are known
+  } else {  // A large integral value may have more digits than are significant.
     types::AppendDouble(x, 0, digits);
     if (places > 0) *digits += '.';
   }

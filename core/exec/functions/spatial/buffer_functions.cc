@@ -1,4 +1,5 @@
-// ST_Buffer, and ST_Buffer_Strategy, whose result only ST_Buffer reads: u32 what, f64 its number.
+// Implements ST_Buffer and ST_Buffer_Strategy. A strategy value, which only ST_Buffer reads,
+// consists of a 32-bit Strategy followed by a 64-bit floating-point parameter.
 #include <cmath>
 #include <numbers>
 
@@ -71,7 +72,7 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
   WrongArguments(call);
 }
 
-/// Which of the three things a strategy is about: ends, joins, points.
+/// Returns the category of a strategy: 0 for ends, 1 for joins and 2 for points.
 int TopicOf(Strategy strategy) { return (static_cast<int>(strategy) - 1) / 2; }
 
 void Apply(Strategy strategy, double number, geometry::BufferStyle* style) {
@@ -99,7 +100,9 @@ void Apply(Strategy strategy, double number, geometry::BufferStyle* style) {
   }
 }
 
-/// Strategies must fit what the geometry has. False: one is NULL.
+/// Reads the strategy arguments into `*style`. Returns false if one is NULL. Throws
+/// ER_WRONG_ARGUMENTS (1210) if a strategy is invalid, repeats a category or does not apply to
+/// `shapes`.
 bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& shapes,
                geometry::BufferStyle* style) {
   const bool has_ends = !shapes.lines.empty();
@@ -121,7 +124,8 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
   return true;
 }
 
-/// Only points have a buffer on the globe: a circle.
+/// Returns the buffer of a geographic point, which is a circle of `count` points. Other geographic
+/// geometries are not supported.
 Geometry GlobeCircle(const FunctionCall& call, const SpatialValue& value, double distance,
                      uint32_t count) {
   if (value.geometry.kind != GeometryKind::kPoint) RequirePlane(call, value);

@@ -1,4 +1,5 @@
-// Geohashes: longitude and latitude halved in turn, five halvings a character.
+// Implements the geohash functions. A geohash bisects the longitude and latitude ranges
+// alternately, and encodes five bisections per character.
 #include <algorithm>
 #include <cctype>
 #include <cmath>
@@ -61,7 +62,7 @@ bool Decode(std::string_view hash, Area* area) {
   return !hash.empty();
 }
 
-/// The shortest decimal number within the span.
+/// Returns the number within `span` that has the fewest decimal places.
 double Shortest(const Span& span) {
   double scale = 1;
   constexpr int kDecimalsMax = 17;
@@ -102,7 +103,8 @@ Value EvalGeohash(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, Encode(point, length));
 }
 
-/// MySQL names the functions that give a number in capitals.
+/// Returns the function name for error messages. MySQL uses upper case for the functions that
+/// return a number.
 std::string NameInErrors(const FunctionCall& call) {
   std::string name(call.def().name);
   if (call.type().id == types::TypeId::kDouble) {
@@ -118,7 +120,7 @@ void RequireText(const FunctionCall& call) {
     throw MakeError(ErrorCode::kIncorrectType, "geohash", NameInErrors(call));
 }
 
-/// False: NULL.
+/// Decodes the geohash in argument 0. Returns false if it is NULL.
 bool AreaArg(const FunctionCall& call, EvalContext& context, Area* out) {
   std::string_view hash;
   if (!BytesArg(call, 0, context, &hash)) return false;

@@ -1,5 +1,6 @@
-// What a geometry is made of: its kind, its reference system, coordinates and parts. Where a
-// function asks for what only lines or collections have, all others give NULL.
+// Implements the functions that return the properties of a geometry: its type, spatial reference
+// system, coordinates and components. A function that applies only to certain types, such as lines
+// or collections, returns NULL for the others.
 #include <algorithm>
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
@@ -35,7 +36,8 @@ Value EvalIsEmpty(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(geometry::IsEmpty(value.geometry));
 }
 
-// ST_SRID(g): a number; ST_SRID(g, srid): the same coordinates in another system.
+// Binds ST_SRID. ST_SRID(g) returns the SRID, and ST_SRID(g, srid) returns the same coordinates
+// with a new SRID.
 
 void BindSrid(FunctionCall& call, BindContext& context) {
   if (call.args().size() == 2) return BindSpatial<GeometryKind::kGeometry>(call, context);
@@ -52,7 +54,8 @@ Value EvalSrid(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, value.geometry, srid);
 }
 
-// ST_X, ST_Y, ST_Latitude, ST_Longitude: read, or with a second argument replaced.
+// Selects the coordinate that ST_X, ST_Y, ST_Latitude or ST_Longitude reads or, given a second
+// argument, replaces.
 
 enum class Coordinate { kX, kY, kLatitude, kLongitude };
 
@@ -61,7 +64,8 @@ void BindCoordinateOf(FunctionCall& call, BindContext& context) {
   BindDouble(call);
 }
 
-/// X is the first coordinate as texts have it, which is a geographic system's latitude.
+/// Returns a reference to a coordinate of a point. X is the first coordinate in the text form,
+/// which is the latitude in a geographic system.
 double& CoordinateOf(SpatialValue* value, Coordinate coordinate) {
   Point& point = value->geometry.points[0];
   switch (coordinate) {
@@ -100,11 +104,12 @@ Value EvalSwapXy(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, value.geometry, value.srid);
 }
 
-// Parts.
+// Functions that return the components of a geometry.
 
 bool HasKind(const SpatialValue& value, GeometryKind kind) { return value.geometry.kind == kind; }
 
-/// The i-th of the parts, from 1; NULL beyond them.
+/// Returns the component selected by the 1-based index in argument 1, not counting the first
+/// `skipped` components. Returns NULL if the index is NULL or out of range.
 Value Nth(const FunctionCall& call, EvalContext& context, const SpatialValue& value,
           const std::vector<Geometry>& parts, size_t skipped) {
   int64_t n;

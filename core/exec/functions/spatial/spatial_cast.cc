@@ -19,7 +19,7 @@ bool IsRing(const Geometry& line) {
   return line.points.size() >= kRingMin && line.points.front() == line.points.back();
 }
 
-/// The parts a collection is taken apart into; a single geometry is its own.
+/// Returns the members of a collection, or the geometry itself if it is not a collection.
 std::vector<Geometry> PartsOf(const Geometry& from) {
   return geometry::IsCollection(from.kind) ? from.parts : std::vector<Geometry>{from};
 }
@@ -40,7 +40,7 @@ Outcome ToLine(const Geometry& from, Geometry* out) {
   return Outcome::kDone;
 }
 
-/// Outer rings run counterclockwise, holes clockwise.
+/// Builds a polygon from `lines`. The outer ring must run counterclockwise and the holes clockwise.
 Outcome RingsToPolygon(const std::vector<Geometry>& lines, Geometry* out) {
   if (!AreAll(lines, GeometryKind::kLineString) || !std::all_of(lines.begin(), lines.end(), IsRing))
     return Outcome::kImpossible;

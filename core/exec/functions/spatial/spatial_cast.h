@@ -1,4 +1,4 @@
-// CAST(g AS POINT) … CAST(g AS GEOMETRYCOLLECTION).
+// Implements casts between geometry types, such as CAST(g AS POINT).
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -6,8 +6,9 @@
 
 namespace sixfold::exec::spatial {
 
-/// `value` is not NULL. 4032 where its points do not make the wanted kind, 4033 where a ring would
-/// run the wrong way round.
+/// Converts `value`, which must not be NULL, to the geometry type of `call`. Throws
+/// ER_INVALID_CAST_TO_GEOMETRY (4032) if it cannot be represented in that type, and
+/// ER_INVALID_CAST_POLYGON_RING_DIRECTION (4033) if a polygon ring would have the wrong direction.
 types::Value CastToSpatial(const FunctionCall& call, const types::Value& value,
                            EvalContext& context);
 

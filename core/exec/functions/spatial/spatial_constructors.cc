@@ -1,4 +1,5 @@
-// Point(), LineString(), Polygon() … and ST_MakeEnvelope, ST_Collect's sisters from parts.
+// Implements the functions that build a geometry from its components, such as Point(),
+// LineString(), Polygon() and ST_MakeEnvelope().
 #include <algorithm>
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
@@ -19,7 +20,8 @@ Value EvalPoint(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, Geometry::Of(point), 0);
 }
 
-/// Numbers are no geometries, which is an error before any row is read.
+/// Binds a geometry constructor. An argument whose type cannot hold a geometry is rejected at bind
+/// time.
 template <GeometryKind kKind>
 void BindParts(FunctionCall& call, BindContext& context) {
   for (size_t i = 0; i < call.args().size(); ++i) {
@@ -36,7 +38,8 @@ void BindParts(FunctionCall& call, BindContext& context) {
   BindSpatial<kKind>(call, context);
 }
 
-/// The parts of a line are points, those of a polygon lines.
+/// Returns the type of the components of `whole`: points for a line, lines for a polygon, and the
+/// member type for a collection.
 GeometryKind PartKind(GeometryKind whole) {
   if (whole == GeometryKind::kLineString) return GeometryKind::kPoint;
   if (whole == GeometryKind::kPolygon) return GeometryKind::kLineString;

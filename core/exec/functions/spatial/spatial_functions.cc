@@ -1,4 +1,4 @@
-// All spatial functions as one table.
+// Combines the tables of all spatial functions into one.
 #include <vector>
 
 #include "core/exec/functions/spatial/spatial_tables.h"

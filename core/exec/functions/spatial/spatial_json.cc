@@ -1,5 +1,6 @@
-// GeoJSON (RFC 7946, with the crs member of its forerunner). Positions are longitude, latitude
-// whatever the reference system's own order.
+// Implements conversion to and from GeoJSON (RFC 7946, plus the "crs" member of the earlier
+// specification). A position is always longitude followed by latitude, regardless of the axis order
+// of the spatial reference system.
 #include <cmath>
 
 #include "core/exec/functions/json/json_arguments.h"
@@ -52,7 +53,7 @@ class JsonReader {
   JsonReader(const FunctionCall& call, int64_t dimensions_option)
       : call_(call), strips_(dimensions_option != 1) {}
 
-  /// False: a feature without a geometry.
+  /// Reads a GeoJSON object into `*out`. Returns false for a Feature whose geometry is null.
   bool Read(const Json& object, Geometry* out) {
     RequireStack();
     if (object.type != Json::Type::kObject) Invalid();

@@ -1,4 +1,4 @@
-// Lengths, areas and distances, and points at a place along a line.
+// Implements the functions that compute lengths, areas, distances and points along a line.
 #include <cmath>
 #include <numbers>
 
@@ -28,7 +28,8 @@ Value Measured(const FunctionCall& call, double value) {
   return Value::Double(value);
 }
 
-/// Divides metres by the unit that argument i names, where there is one. False: NULL.
+/// Converts `*value` from metres to the unit named by argument `i`, if the call has that argument.
+/// Returns false if the argument is NULL.
 bool ToUnit(const FunctionCall& call, size_t i, EvalContext& context, uint32_t srid,
             double* value) {
   if (call.args().size() <= i) return true;
@@ -98,7 +99,8 @@ Value EvalDistance(const FunctionCall& call, EvalContext& context) {
   return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
 }
 
-// ST_Distance_Sphere: points only; in SRID 0 they are taken for degrees.
+// Returns the points of `which` for ST_Distance_Sphere, which supports only points and multipoints.
+// With SRID 0, their coordinates are interpreted as degrees.
 
 std::vector<Point> SpherePoints(const FunctionCall& call, const SpatialValue& a,
                                 const SpatialValue& b, const SpatialValue& which) {
@@ -163,7 +165,8 @@ Value EvalFrechetDistance(const FunctionCall& call, EvalContext& context) {
   return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
 }
 
-/// Points and lines, each also as multi-geometries, compare with their own kind.
+/// Returns all vertices of `shapes`. The Hausdorff distance is supported between points or
+/// multipoints, and between lines or multilines.
 std::vector<Point> HausdorffPoints(const Shapes& shapes) {
   std::vector<Point> points = shapes.points;
   for (const Line& line : shapes.lines) points.insert(points.end(), line.begin(), line.end());
@@ -183,7 +186,7 @@ Value EvalHausdorffDistance(const FunctionCall& call, EvalContext& context) {
   return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
 }
 
-// Places along a line.
+// Functions that find points along a line.
 
 Point PointAlong(const SpatialValue& line, const geometry::PointDistance& distance, double at) {
   const std::vector<Point>& points = line.geometry.points;

@@ -1,5 +1,5 @@
-// New geometries from old ones: set operations, hulls, simpler and transformed ones; and the tests
-// whether a geometry is valid or simple.
+// Implements the functions that derive a geometry from others (set operations, envelopes, hulls,
+// simplification and transformation) and those that test whether a geometry is valid or simple.
 #include <algorithm>
 
 #include "core/exec/functions/spatial/spatial_arguments.h"
@@ -81,7 +81,7 @@ Value EvalConvexHull(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, geometry::ConvexHullOf(std::move(points)), value.srid);
 }
 
-/// False: nothing is left of it.
+/// Simplifies `*geometry` in place. Returns false if the result is empty.
 bool Simplify(Geometry* geometry, double distance) {
   RequireStack();
   if (geometry::IsCollection(geometry->kind)) {
@@ -107,7 +107,7 @@ Value EvalSimplify(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, value.geometry, value.srid);
 }
 
-// Validity.
+// Functions that test validity.
 
 bool IsValid(const Geometry& geometry) {
   RequireStack();

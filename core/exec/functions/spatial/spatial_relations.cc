@@ -1,5 +1,6 @@
-// ST_Contains and its like, from the intersection matrix of both geometries; MBRContains and its
-// like, the same of the rectangles around them.
+// Implements the spatial relation functions. ST_Contains and similar functions use the DE-9IM
+// intersection matrix of the two geometries. MBRContains and similar functions apply the same tests
+// to their minimum bounding rectangles.
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
 #include "core/types/error/error_codes.h"
@@ -61,7 +62,8 @@ bool Overlap(const Matrix& m, int dimension) {
          m.any(kExterior, kInterior);
 }
 
-/// a and b: dimensions.
+/// Returns true if `relation` holds for two geometries with the intersection matrix `m` and the
+/// dimensions `a` and `b`.
 bool Holds(Relation relation, const Matrix& m, int a, int b) {
   switch (relation) {
     case Relation::kContains:
@@ -88,7 +90,7 @@ bool Holds(Relation relation, const Matrix& m, int a, int b) {
   return !Meet(m);
 }
 
-/// Some questions make no sense for some dimensions.
+/// Returns true if `relation` is defined for geometries of the dimensions `a` and `b`.
 bool IsApplicable(Relation relation, int a, int b) {
   switch (relation) {
     case Relation::kTouches:
@@ -133,7 +135,7 @@ Value EvalRelation(const FunctionCall& call, EvalContext& context) {
   return Value::Bool(Compare(call, kRelation, std::move(a_shapes), std::move(b_shapes)));
 }
 
-/// A rectangle without width is a line, one without height as well a point.
+/// Converts `box` to a polygon, or to a line or a point if the box is degenerate.
 Shapes ShapesOf(const Box& box) {
   Shapes shapes;
   const Point low{box.min_x, box.min_y}, high{box.max_x, box.max_y};
@@ -165,7 +167,7 @@ Value EvalBoxRelation(const FunctionCall& call, EvalContext& context) {
   if (kRelation == Relation::kEquals) return Value::Bool(a_box == b_box);
   const Shapes a_shapes = ShapesOf(a_box), b_shapes = ShapesOf(b_box);
   const Matrix m = geometry::Relate(a_shapes, b_shapes);
-  if (kRelation == Relation::kOverlaps) {  // of any dimensions
+  if (kRelation == Relation::kOverlaps) {  // The dimensions of the boxes may differ.
     return Value::Bool(m.any(kInterior, kInterior) && !AIsInside(m) && !BIsInside(m));
   }
   return Value::Bool(Holds(kRelation, m, a_shapes.dimension(), b_shapes.dimension()));

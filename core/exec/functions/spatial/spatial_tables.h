@@ -1,4 +1,4 @@
-// The families of spatial functions; spatial_functions.cc joins them.
+// Declares the table of each family of spatial functions. spatial_functions.cc combines them.
 #pragma once
 
 #include "core/exec/functions/tables.h"

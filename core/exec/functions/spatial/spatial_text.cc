@@ -1,7 +1,8 @@
-// Geometries from and to well-known text and well-known binary.
+// Implements conversion of geometries to and from well-known text (WKT) and well-known binary
+// (WKB).
 //
-// Texts and binaries of a geographic reference system have latitude and longitude in the order of
-// its definition unless the options say otherwise: 'axis-order=long-lat'.
+// In a geographic spatial reference system, latitude and longitude appear in the order that the
+// system defines, unless an option such as 'axis-order=long-lat' overrides it.
 #include "core/exec/functions/spatial/spatial_arguments.h"
 #include "core/exec/functions/spatial/spatial_tables.h"
 #include "core/types/error/diagnostics.h"
@@ -35,13 +36,14 @@ AxisOrder ParseOptions(const FunctionCall& call, std::string_view options) {
   throw MakeError(ErrorCode::kInvalidOptionValue, value, key, call.def().name);
 }
 
-/// Whether texts of the system begin with the latitude.
+/// Returns true if the latitude comes first in WKT and WKB for this system and axis order.
 bool LatitudeFirst(const geometry::ReferenceSystem& system, AxisOrder order) {
   if (!system.is_geographic()) return false;
   return order == AxisOrder::kDefined ? system.latitude_first : order == AxisOrder::kLatLong;
 }
 
-/// The SRID and options behind the text or binary. False: one of them is NULL.
+/// Reads the optional SRID and options arguments that follow the WKT or WKB. Returns false if one
+/// of them is NULL.
 bool ImportOptions(const FunctionCall& call, EvalContext& context, uint32_t* srid,
                    AxisOrder* order) {
   const size_t count = call.args().size();
@@ -80,7 +82,8 @@ Value EvalImport(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, geometry, srid);
 }
 
-/// The geometry as it is written out. False: NULL.
+/// Reads the geometry argument and puts its coordinates in the axis order for output. Returns false
+/// if an argument is NULL.
 bool ExportArg(const FunctionCall& call, EvalContext& context, Geometry* out) {
   SpatialValue value;
   if (!AnySpatialArg(call, 0, context, &value)) return false;

@@ -1,7 +1,11 @@
-// The collation that texts of different collations have together: the rules of the manual's
-// "Collation Coercibility in Expressions". Each operand has a strength (0: an explicit COLLATE, 6:
-// NULL) and may hold ASCII alone, which every set can take. Between equal strengths Unicode takes
-// what is not, bytes take text, and a _bin collation takes the others of its set.
+// Determines the common collation of several string operands, following "Collation Coercibility in
+// Expressions" in the MySQL manual.
+//
+// Each operand has a coercibility, from 0 (an explicit COLLATE clause) to 6 (NULL), and the lower
+// value takes precedence. An operand that contains only ASCII can be converted to any character
+// set. If the coercibilities are equal, Unicode takes precedence over other character sets, a
+// binary string over a nonbinary string, and a _bin collation over the other collations of its
+// character set.
 #include <algorithm>
 #include <array>
 
@@ -33,7 +37,7 @@ constexpr std::array<const char*, 7> kStrengthNames = {
 struct Operand {
   const Collation* collation = nullptr;
   uint8_t strength = kIgnorable;
-  bool ascii = true;  // holds ASCII alone
+  bool ascii = true;  // True if the operand contains only ASCII characters.
 };
 
 bool IsUnicode(const Collation& collation) {
@@ -45,7 +49,8 @@ bool HoldsSupplementary(const Collation& collation) {
          collation.charset->kind != types::CharsetKind::kUcs2;
 }
 
-// What is known at binding: literals, numbers, columns of the ASCII set, and calls of those.
+// Returns true if `expression` is treated as pure ASCII at bind time. This covers ASCII literals,
+// numbers, parameters, columns in the ascii character set, and calls on such arguments.
 bool HoldsAscii(const Expression& expression) {
   const types::DataType& type = expression.type();
   if (type.collation == nullptr) return type.id != TypeId::kJson;
@@ -67,7 +72,8 @@ bool HoldsAscii(const Expression& expression) {
                      [](const Expression* arg) { return HoldsAscii(*arg); });
 }
 
-// A literal with characters that the set lacks would be compared, or joined, as what it is not.
+// Returns true if `expression` is a literal with characters that `charset` cannot represent.
+// Converting it would change its value.
 bool IsLiteralBeyond(const Expression& expression, const types::Charset& charset) {
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
     return IsLiteralBeyond(*constant->inner(), charset);
@@ -90,14 +96,14 @@ Operand OperandOf(const Expression& expression, BindContext& context) {
   if (type.id == TypeId::kNull) return {};
   if (type.id == TypeId::kJson) return {&types::kUtf8mb4Bin, kImplicit, false};
   if (type.id == TypeId::kBit) return {&types::kBinaryCollation, kImplicit, false};
-  // Numbers and dates are ASCII text of the connection: they bend to anything.
+  // Numbers and dates become ASCII strings in the connection's collation, and are highly coercible.
   if (type.collation == nullptr) return {ConnectionCollation(context), kNumeric, true};
-  // By id: a column may have an earlier form of its collation.
+  // Look the collation up by ID, because a column may use an older version of it.
   return {types::FindCollation(type.collation->id), std::min(expression.coercibility(), kIgnorable),
           HoldsAscii(expression)};
 }
 
-// Whether all of b can be had in a's set.
+// Returns true if `a` takes precedence over `b` and its character set can represent all of `b`.
 bool Covers(const Operand& a, const Operand& b) {
   if (a.strength > b.strength) return false;
   const bool stronger = a.strength < b.strength;
@@ -109,7 +115,8 @@ bool Covers(const Operand& a, const Operand& b) {
   return b.ascii && (stronger || !a.ascii);
 }
 
-// Joins two of different sets; false: neither can take the other.
+// Merges `next` into `*all` when their character sets differ. Returns false if neither can be
+// converted to the other.
 bool JoinSets(const Operand& next, Operand* all) {
   if (all->collation->IsBinary()) {
     if (next.strength < all->strength) *all = next;
@@ -129,7 +136,8 @@ bool JoinSets(const Operand& next, Operand* all) {
   return true;
 }
 
-// Joins two of one set; false: explicit collations clash.
+// Merges `next` into `*all` when they have the same character set. Returns false if they have
+// different explicit collations.
 bool JoinCollations(const Operand& next, Operand* all) {
   if (all->strength < next.strength) return true;
   if (next.strength < all->strength) {
@@ -157,8 +165,8 @@ bool Join(const Operand& next, Operand* all) {
 }
 
 SqlError IllegalMix(const std::vector<Operand>& operands, std::string_view name) {
-  if (name == "in") name = " IN ";  // so MySQL says it
-  auto collation = [&](size_t i) {  // NULL has none
+  if (name == "in") name = " IN ";  // MySQL spells it this way in the message.
+  auto collation = [&](size_t i) {  // A NULL operand has no collation.
     const Collation* own = operands[i].collation;
     return own != nullptr ? own->name : types::kBinaryCollation.name;
   };
@@ -187,7 +195,7 @@ const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t 
   Operand all;
   std::vector<Operand> operands;
   bool agree = true;
-  bool sets_clash = false;  // which an explicit collation may still settle
+  bool sets_clash = false;  // A later explicit collation can still resolve the conflict.
   for (size_t i = from; i < std::min(to, call.args().size()); ++i) {
     const Operand next = OperandOf(call.arg(i), context);
     operands.push_back(next);
@@ -224,9 +232,10 @@ const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t 
     *coercibility = kIgnorable;
     return use == CollationUse::kResult ? &types::kBinaryCollation : ConnectionCollation(context);
   }
-  // Numbers alone make text of the connection.
+  // If all operands are numbers, the result is a coercible string in the connection's collation.
   *coercibility = all.strength == kNumeric ? kCoercible : all.strength;
-  // A column is compared as its indexes are ordered, be it by an earlier form of its collation.
+  // If a column uses an older version of the collation, return that version, so that comparisons
+  // agree with the order of the column's indexes.
   for (size_t i = 0; i < operands.size(); ++i) {
     const Collation* own = call.arg(from + i).type().collation;
     if (own != nullptr && own->id == all.collation->id && operands[i].strength == all.strength &&

@@ -1,4 +1,4 @@
-// Characters as numbers: ASCII, ORD, CHAR.
+// Implements ASCII, ORD and CHAR, which convert between characters and their numeric codes.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/string/text_of_bytes.h"
 #include "core/exec/functions/tables.h"
@@ -20,7 +20,7 @@ Value EvalAscii(const FunctionCall& call, EvalContext& context) {
   return Value::Int(text.empty() ? 0 : static_cast<unsigned char>(text[0]));
 }
 
-/// The bytes of the first character as one big-endian number.
+/// Returns the bytes of the first character as one big-endian number.
 Value EvalOrd(const FunctionCall& call, EvalContext& context) {
   string_view text;
   if (!BytesArg(call, 0, context, &text)) return Value::Null();
@@ -41,7 +41,8 @@ void BindChar(FunctionCall& call, BindContext&) {
   call.set_type(type);
 }
 
-/// The number's bytes, in whole characters: zeros before those that are too few.
+/// Appends the significant bytes of `number`, padded on the left with zeros to a multiple of the
+/// character set's minimum character length.
 void AppendCode(uint32_t number, const Charset& charset, std::string* bytes) {
   std::string code;
   for (int shift = 24; shift > 0; shift -= 8) {

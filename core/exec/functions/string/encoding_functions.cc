@@ -1,4 +1,5 @@
-// Number bases, hex, base64, hashes, ciphers, compression, network addresses, FORMAT.
+// Implements base conversion, hexadecimal and Base64 encoding, hashes, compression and the IPv4
+// address functions.
 #include <openssl/evp.h>
 #include <zlib.h>
 
@@ -36,7 +37,7 @@ std::string InBase(uint64_t value, unsigned base) {
   return text;
 }
 
-/// Bytes the argument has at most.
+/// Binds HEX, which produces two digits for each byte of the argument.
 void BindHex(FunctionCall& call, BindContext& context) {
   BindPlainText(call, context, IsNumber(call, 0) ? 2 * sizeof(uint64_t) : ArgBytes(call, 0) * 2);
 }
@@ -82,7 +83,8 @@ Value EvalUnhex(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, bytes);
 }
 
-/// CONV: digits of the base as far as they go; a sign; saturates at 64 bits.
+/// Parses an optional sign and the leading digits of `text` in the given base, as CONV does.
+/// Returns the magnitude, or UINT64_MAX on overflow. Sets `*found` to true if there was a digit.
 uint64_t ParseBase(string_view text, unsigned base, bool* negative, bool* found) {
   *found = false;
   while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
@@ -103,7 +105,8 @@ uint64_t ParseBase(string_view text, unsigned base, bool* negative, bool* found)
   return value;
 }
 
-// The text whose digits are converted; of a BIT those of its number.
+// Reads argument 0 as the string of digits to convert. A BIT value yields its decimal digits.
+// Returns false if the argument is NULL.
 bool DigitsArg(const FunctionCall& call, EvalContext& context, string_view* text) {
   if (call.arg(0).type().id != types::TypeId::kBit) return AsciiArg(call, 0, context, text);
   int64_t bits;
@@ -112,7 +115,7 @@ bool DigitsArg(const FunctionCall& call, EvalContext& context, string_view* text
   return true;
 }
 
-// The number that a text of digits begins with; a warning where it begins with none.
+// Returns the number at the start of `text`. Adds a warning if there is none.
 uint64_t ReadDigits(string_view text, unsigned base, EvalContext& context) {
   bool negative, found;
   const uint64_t value = ParseBase(text, base, &negative, &found);
@@ -135,7 +138,8 @@ Value EvalConv(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, InBase(value, static_cast<unsigned>(to_base)));
 }
 
-// BIN and OCT are CONV(x, 10, base): they read the argument's text.
+// Evaluates BIN or OCT. Both are equivalent to CONV(x, 10, base), so they parse the argument as
+// text.
 template <unsigned base>
 Value EvalBase(const FunctionCall& call, EvalContext& context) {
   string_view text;
@@ -178,7 +182,8 @@ const EVP_MD* Sha2Of(int64_t bits) {
   }
 }
 
-// A literal size tells how long the digest is, also where there is none of that size.
+// Binds SHA2. A literal hash length determines the length of the result. An unsupported hash length
+// is sized like SHA-256.
 void BindSha2(FunctionCall& call, BindContext& context) {
   Arena arena;
   const Value bits = KnownValue(call.arg(1), &arena);
@@ -214,7 +219,7 @@ void BindToBase64(FunctionCall& call, BindContext& context) {
   BindPlainText(call, context, chars == 0 ? 0 : chars + (chars - 1) / kBase64Line);
 }
 
-/// Lines of 76 characters, as MySQL breaks them.
+/// Evaluates TO_BASE64. Like MySQL, it inserts a newline after every 76 characters.
 Value EvalToBase64(const FunctionCall& call, EvalContext& context) {
   string_view bytes;
   if (!BytesArg(call, 0, context, &bytes)) return Value::Null();
@@ -260,7 +265,8 @@ void BindCompress(FunctionCall& call, BindContext&) {
   BindBinary(call, compressBound(ArgBytes(call, 0)) + kLengthAndDot);
 }
 
-/// COMPRESS: length in 4 little-endian bytes, zlib data, a '.' where it would end in a blank.
+/// Evaluates COMPRESS. The result is the uncompressed length as 4 little-endian bytes, followed by
+/// the zlib data. A '.' is appended if it would end in a space.
 Value EvalCompress(const FunctionCall& call, EvalContext& context) {
   string_view text;
   if (!BytesArg(call, 0, context, &text)) return Value::Null();

@@ -1,4 +1,4 @@
-// Where the bytes of one text stand in another, at the start of a character.
+// Provides bytewise substring search that matches only at character boundaries.
 #pragma once
 
 #include <cstddef>
@@ -10,10 +10,12 @@ struct Charset;
 
 namespace sixfold::exec {
 
-/// From `from` (the start of a character) on; npos: nowhere.
+/// Returns the byte offset of the first occurrence of `needle` in `text` at or after `from`, or
+/// npos if there is none. `from` must be at a character boundary.
 size_t FindText(const types::Charset& charset, std::string_view text, std::string_view needle,
                 size_t from);
-/// The last such place before `end`.
+/// Returns the byte offset of the last occurrence of `needle` that ends at or before `end`, or npos
+/// if there is none.
 size_t FindLastText(const types::Charset& charset, std::string_view text, std::string_view needle,
                     size_t end);
 

@@ -1,4 +1,4 @@
-// What an index can know of LIKE.
+// Extracts the constant prefix of a LIKE pattern, which an index range scan can use.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace sixfold::exec {
 
-/// What all texts that match the call's pattern begin with, in the character set that they are
-/// compared in. Nothing: the pattern is NULL.
+/// Returns the prefix shared by all strings that match the pattern of the call `like`, in the
+/// character set of the comparison. Returns nullopt if the pattern is NULL.
 std::optional<std::string> BeginningOfLike(const FunctionCall& like, EvalContext& context);
 
 }  // namespace sixfold::exec

@@ -1,5 +1,5 @@
-// REGEXP_LIKE (REGEXP, RLIKE), REGEXP_INSTR, REGEXP_REPLACE, REGEXP_SUBSTR over ICU, as MySQL 8.0
-// does.
+// Implements REGEXP_LIKE (also written REGEXP or RLIKE), REGEXP_INSTR, REGEXP_REPLACE and
+// REGEXP_SUBSTR. Like MySQL 8.0, it uses ICU.
 #include <unicode/regex.h>
 #include <unicode/unistr.h>
 
@@ -19,13 +19,14 @@ namespace {
 using std::string_view;
 using types::Value;
 
-/// What binding settles: how to compare, and the pattern where it is constant.
+/// The collation and the default case sensitivity of a call, which are determined at bind time.
 struct RegexpState : CallState {
   const types::Collation* collation = nullptr;
   bool ignore_case = true;
 };
 
-constexpr int kMaxBacktracking = 8'000'000;  // regexp_time_limit and regexp_stack_limit in one
+// A fixed limit that takes the place of both regexp_time_limit and regexp_stack_limit.
+constexpr int kMaxBacktracking = 8'000'000;
 
 void BindPattern(FunctionCall& call, BindContext& context) {
   uint8_t coercibility;
@@ -74,7 +75,9 @@ void RequireOk(UErrorCode status) {
   if (U_FAILURE(status)) RaiseRegexpError(status);
 }
 
-/// "c" case-sensitive, "i" not, "m" multi-line, "n" dot matches line ends, "u" Unix lines only.
+/// Converts a match_type argument to ICU flags: "c" is case-sensitive, "i" is case-insensitive, "m"
+/// is multi-line mode, "n" lets a dot match line terminators, and "u" recognizes only Unix line
+/// endings.
 uint32_t ParseFlags(string_view match_type, bool ignore_case) {
   uint32_t flags = 0;
   for (const char c : match_type) {
@@ -106,7 +109,7 @@ icu::UnicodeString ToUnicode(string_view text) {
       icu::StringPiece(text.data(), static_cast<int32_t>(text.size())));
 }
 
-/// A pattern ready to run; compiled once for as long as pattern and flags stay the same.
+/// Caches one compiled pattern, and recompiles it when the pattern or the flags change.
 class CompiledPattern {
  public:
   icu::RegexMatcher& Get(string_view pattern, uint32_t flags) {
@@ -114,7 +117,8 @@ class CompiledPattern {
       if (pattern.empty()) throw MakeError(ErrorCode::kRegexpIllegalArgument);
       UErrorCode status = U_ZERO_ERROR;
       auto matcher = std::make_unique<icu::RegexMatcher>(ToUnicode(pattern), flags, status);
-      RequireOk(status);  // or what is kept stays: a broken one under its name would be used
+      // Check before changing the cache, so that a failed matcher is never reused.
+      RequireOk(status);
       matcher_ = std::move(matcher);
       matcher_->setTimeLimit(kMaxBacktracking / 10'000, status);
       matcher_->setStackLimit(kMaxBacktracking, status);
@@ -130,7 +134,8 @@ class CompiledPattern {
   uint32_t flags_ = 0;
 };
 
-/// Recently used patterns of this thread: rows of one statement share one.
+/// Returns a matcher from a small thread-local cache, so that the rows of a statement share one
+/// compiled pattern.
 icu::RegexMatcher& MatcherFor(string_view pattern, uint32_t flags) {
   static thread_local CompiledPattern cache[8];
   return cache[(pattern.size() * 31 + flags) % 8].Get(pattern, flags);
@@ -143,14 +148,16 @@ struct Subject {
   int64_t position = 1, occurrence = 1;
   icu::RegexMatcher* matcher = nullptr;
 
-  /// Once every argument is known: one may be a call that uses the same matcher.
+  /// Acquires and resets the matcher. Call this only after all arguments have been evaluated,
+  /// because an argument may be a call that uses the same cached matcher.
   void Start() {
     matcher = &MatcherFor(pattern, flags);
     matcher->reset(unicode);
   }
 };
 
-/// Reads text, pattern and match type (argument `type_at`). False: NULL.
+/// Reads the text, the pattern and the match type (argument `type_at`) into `*subject`. Returns
+/// false if one of them is NULL.
 bool Prepare(const FunctionCall& call, EvalContext& context, size_t type_at, Subject* subject) {
   string_view text, match_type;
   if (!AsciiArg(call, 0, context, &text) || !AsciiArg(call, 1, context, &subject->pattern))
@@ -170,7 +177,7 @@ bool Position(const FunctionCall& call, EvalContext& context, size_t at, Subject
   return true;
 }
 
-/// The n-th match at or after the position.
+/// Finds the requested occurrence at or after the start position. Returns false if there is none.
 bool FindMatch(Subject* subject) {
   subject->Start();
   UErrorCode status = U_ZERO_ERROR;
@@ -242,15 +249,16 @@ Value EvalRegexpReplace(const FunctionCall& call, EvalContext& context) {
   std::string text;
   icu::UnicodeString piece;
   const size_t group_references = static_cast<size_t>(std::ranges::count(with, '$'));
-  // appendReplacement begins at the last append position, the start of the text: MySQL keeps what
-  // stands before the position too.
+  // appendReplacement() starts at the last append position, which is initially the start of the
+  // text. This preserves the text before the start position, as MySQL does.
   int64_t n = 0;
   for (bool found = subject.matcher->find(start, status); found && U_SUCCESS(status);
        found = subject.matcher->find(status)) {
     if (only != 0 && ++n != only) continue;
     const auto matched =
         static_cast<size_t>(subject.matcher->end(status) - subject.matcher->start(status));
-    text.reserve(text.size() + group_references * matched);  // refused if it exceeds the limit
+    // Fails early if the result would exceed the session's memory limit.
+    text.reserve(text.size() + group_references * matched);
     subject.matcher->appendReplacement(piece.remove(), replacement, status);
     piece.toUTF8String(text);
     CountWork(1 + static_cast<size_t>(piece.length()));
@@ -273,7 +281,8 @@ void BindRegexpInstr(FunctionCall& call, BindContext& context) {
 
 void BindRegexpText(FunctionCall& call, BindContext& context) {
   BindPattern(call, context);
-  // A replacement makes a text of any length, a part is never longer than the text.
+  // A replacement can produce a string of any length, but a substring is never longer than the
+  // input.
   const bool replaces = call.def().name == "regexp_replace";
   if (replaces) {
     BindTextLike(call, context, 0, UINT32_MAX);

@@ -1,5 +1,5 @@
-// Functions that look for a text in another: LOCATE, INSTR, FIND_IN_SET, STRCMP in the collation
-// the two agree on; REPLACE and SUBSTRING_INDEX by bytes.
+// Implements the functions that search for one string in another. LOCATE, INSTR, FIND_IN_SET and
+// STRCMP use the common collation of their arguments. REPLACE and SUBSTRING_INDEX compare bytes.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/string/find_text.h"
 #include "core/exec/functions/string/text_types.h"
@@ -14,7 +14,8 @@ using std::string_view;
 using types::Charset;
 using types::Value;
 
-/// The collation to compare in stands in the state, since the result is a number.
+/// Stores the collation for the comparison. The call's type cannot hold it, because the result is a
+/// number.
 struct SearchState : CallState {
   const types::Collation* collation;
 };
@@ -32,7 +33,7 @@ const types::Collation& SearchCollation(const FunctionCall& call) {
   return *static_cast<const SearchState*>(call.state())->collation;
 }
 
-/// The argument in the set of the collation it is searched with.
+/// Reads argument `i` in the character set of the search collation. Returns false if it is NULL.
 bool SearchArg(const FunctionCall& call, size_t i, EvalContext& context, string_view* out) {
   const Value value = call.EvalArg(i, context);
   if (value.is_null()) return false;
@@ -48,7 +49,7 @@ Value Locate(const types::Collation& collation, string_view text, string_view ne
   if (from < 1 || from > length + 1) return Value::Int(0);
   if (needle.empty()) return Value::Int(from);
   size_t found_length, at = types::PrefixBytes(charset, text, static_cast<size_t>(from - 1));
-  // MySQL only compares as many bytes as are looked for: 'é' is not found in 'hello'.
+  // MySQL accepts only a match with as many bytes as the needle, so 'é' is not found in 'hello'.
   while ((at = collation.Find(text, needle, at, &found_length)) != string_view::npos &&
          found_length != needle.size())
     at += types::PrefixBytes(charset, text.substr(at), 1);
@@ -106,7 +107,7 @@ Value EvalStrcmp(const FunctionCall& call, EvalContext& context) {
   return Value::Int(order < 0 ? -1 : order > 0 ? 1 : 0);
 }
 
-/// REPLACE compares bytes, whatever the collation.
+/// Evaluates REPLACE, which compares bytes regardless of the collation.
 Value EvalReplace(const FunctionCall& call, EvalContext& context) {
   string_view text, from, to;
   if (!TextArg(call, 0, context, &text) || !TextArg(call, 1, context, &from) ||

@@ -1,5 +1,5 @@
-// Functions that make a text of others, character-wise: CONCAT … TRIM. All count characters of the
-// result's character set.
+// Implements the general string functions, such as CONCAT, SUBSTRING and TRIM. Positions and counts
+// are in characters of the result's character set.
 #include <algorithm>
 
 #include "core/exec/functions/arguments.h"
@@ -133,7 +133,8 @@ Value EvalSpace(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, std::string(static_cast<size_t>(count), ' '));
 }
 
-/// From the 1-based start (negative: from the end), `count` characters.
+/// Returns up to `count` characters from the 1-based position `start`. A negative position counts
+/// from the end.
 string_view Substring(const Charset& charset, string_view text, int64_t start, int64_t count) {
   const auto length = static_cast<int64_t>(types::CharLength(charset, text));
   if (start < 0) start += length + 1;
@@ -204,7 +205,7 @@ Value EvalTrim(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, TrimText(charset, text, remove, side != 2, side != 1));
 }
 
-/// LPAD and RPAD: to `length` characters, cut or filled with `pad`.
+/// Evaluates LPAD or RPAD, which truncate the string or pad it with `pad` to `length` characters.
 template <bool left>
 Value EvalPad(const FunctionCall& call, EvalContext& context) {
   const Charset& charset = CharsetOf(call);
@@ -227,7 +228,8 @@ Value EvalPad(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, left ? fill + std::string(text) : std::string(text) + fill);
 }
 
-/// "full length" (value of a CHAR column): as the sql_mode PAD_CHAR_TO_FULL_LENGTH gives it.
+/// Binds the internal function "full length", which pads the value of a CHAR column with spaces for
+/// the SQL mode PAD_CHAR_TO_FULL_LENGTH.
 void BindFullLength(FunctionCall& call, BindContext&) {
   call.set_type(call.arg(0).type());
   call.set_coercibility(call.arg(0).coercibility());
@@ -304,8 +306,8 @@ void BindSoundex(FunctionCall& call, BindContext& context) {
   BindTextLike(call, context, 0, std::max<uint64_t>(ArgLength(call, 0), 4));
 }
 
-/// Knuth's Soundex, extended as MySQL does: all consonants, not only four characters, and a first
-/// letter of any alphabet.
+/// Evaluates SOUNDEX with Knuth's algorithm. As in MySQL, the result is not limited to four
+/// characters, and the first letter may be from any alphabet.
 Value EvalSoundex(const FunctionCall& call, EvalContext& context) {
   string_view text;
   if (!AsciiArg(call, 0, context, &text)) return Value::Null();
@@ -325,7 +327,7 @@ Value EvalSoundex(const FunctionCall& call, EvalContext& context) {
     const char digit = is_latin ? kCodes[c - 'A'] : '0';
     if (chars == 0) {
       code = is_latin ? std::string(1, c) : std::string(letter);
-    } else if (digit != '0' && digit != last) {  // vowels between two of a kind keep them one
+    } else if (digit != '0' && digit != last) {  // Equal codes are merged even across vowels.
       code += digit;
     } else {
       continue;

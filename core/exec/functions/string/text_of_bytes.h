@@ -1,4 +1,4 @@
-// Bytes taken as a text of some character set, which they need not be.
+// Validates bytes that are reinterpreted as a string in some character set.
 #pragma once
 
 #include <string_view>
@@ -9,8 +9,10 @@
 
 namespace sixfold::exec {
 
-/// Leaves in `text` what is well formed, with warning 1300 where that is not all. False: the result
-/// is NULL, as it is then in strict mode. Sets of one byte a character take all.
+/// Truncates `*text` to its longest well-formed prefix, and adds the warning
+/// ER_INVALID_CHARACTER_STRING (1300) if that removes anything. Returns false if the caller must
+/// return NULL, which is the case after a truncation in strict SQL mode. Any bytes are valid in a
+/// single-byte character set.
 bool CutToWellFormed(const types::Charset& charset, EvalContext& context, std::string_view* text);
 
 }  // namespace sixfold::exec

@@ -8,7 +8,7 @@
 namespace sixfold::exec {
 namespace {
 
-// The integer a literal argument is; nothing where it varies or is NULL.
+// Returns argument `i` as an integer, or nullopt if it is absent, NULL or unknown at bind time.
 std::optional<int64_t> KnownInteger(const FunctionCall& call, size_t i) {
   if (i >= call.args().size()) return std::nullopt;
   Arena arena;
@@ -78,8 +78,8 @@ void BindReplace(FunctionCall& call, BindContext& context) {
   BindText(
       call, context,
       [](const FunctionCall& texts, ArgMeasure length_of) {
-        // MySQL's estimate, which can be too short: each character may give way to a text, less
-        // one.
+        // Use MySQL's estimate, which can be too small: each character becomes a string that is one
+        // character shorter than the replacement.
         return length_of(texts, 0) * (std::max<uint64_t>(length_of(texts, 2), 2) - 1);
       },
       0, 1);
@@ -98,7 +98,7 @@ void BindMakeSet(FunctionCall& call, BindContext& context) {
   BindText(
       call, context,
       [](const FunctionCall& texts, ArgMeasure length_of) {
-        uint64_t length = texts.args().size() - 2;  // the commas
+        uint64_t length = texts.args().size() - 2;  // One comma between each two strings.
         for (size_t i = 1; i < texts.args().size(); ++i) length += length_of(texts, i);
         return length;
       },

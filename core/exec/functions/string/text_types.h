@@ -1,5 +1,6 @@
-// Result types of the text functions: how long their results can be, as far as literal arguments
-// tell, and TEXT where nothing tells.
+// Provides the bind functions of string functions whose result length depends on their arguments.
+// They derive the maximum length from literal arguments where possible, and use a TEXT type if it
+// has no known bound.
 #pragma once
 
 #include "core/exec/functions/arguments.h"
@@ -8,25 +9,25 @@
 
 namespace sixfold::exec {
 
-/// LEFT, RIGHT (text, count)
+/// Binds LEFT(text, count) and RIGHT(text, count).
 void BindLeading(FunctionCall& call, BindContext& context);
-/// SUBSTRING (text, start [, count])
+/// Binds SUBSTRING(text, start [, count]).
 void BindSubstring(FunctionCall& call, BindContext& context);
-/// REPEAT (text, count)
+/// Binds REPEAT(text, count).
 void BindRepeat(FunctionCall& call, BindContext& context);
-/// SPACE (count)
+/// Binds SPACE(count).
 void BindSpace(FunctionCall& call, BindContext& context);
-/// LPAD, RPAD (text, length [, pad])
+/// Binds LPAD(text, length, pad) and RPAD(text, length, pad).
 void BindPad(FunctionCall& call, BindContext& context);
-/// INSERT (text, position, count, with)
+/// Binds INSERT(text, position, count, replacement).
 void BindInsertText(FunctionCall& call, BindContext& context);
-/// REPLACE (text, from, to)
+/// Binds REPLACE(text, from, to).
 void BindReplace(FunctionCall& call, BindContext& context);
-/// ELT (index, text …)
+/// Binds ELT(index, text, ...).
 void BindElt(FunctionCall& call, BindContext& context);
-/// MAKE_SET (bits, text …)
+/// Binds MAKE_SET(bits, text, ...).
 void BindMakeSet(FunctionCall& call, BindContext& context);
-/// EXPORT_SET (bits, on, off [, separator [, count]])
+/// Binds EXPORT_SET(bits, on, off [, separator [, count]]).
 void BindExportSet(FunctionCall& call, BindContext& context);
 
 }  // namespace sixfold::exec

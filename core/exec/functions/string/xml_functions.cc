@@ -1,7 +1,9 @@
-// ExtractValue and UpdateXML. They work in utf8mb4, whatever the arguments' character set.
+// Implements ExtractValue and UpdateXML. They work in utf8mb4, regardless of the character set of
+// their arguments.
 //
-// In a stored program a path may name its variables: `$name`. The parser then calls the functions
-// "… with variables", whose last arguments are, in pairs, the names and the values.
+// In a stored program, an XPath expression can refer to a local variable as `$name`. The parser
+// then calls the variant "... with variables", whose trailing arguments are pairs of a name and a
+// value.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/plan/session_context.h"
@@ -21,7 +23,7 @@ types::DataType TextType() {
   return {.id = types::TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
 }
 
-/// What a path may name, and where its value stands.
+/// The variables that an XPath expression can refer to, and the argument positions of their values.
 struct Variables {
   explicit Variables(const FunctionCall& call, size_t begin) {
     Arena arena;
@@ -40,7 +42,7 @@ struct Variables {
 constexpr size_t kExtractArgs = 2;
 constexpr size_t kUpdateArgs = 3;
 
-// A literal path is checked before there are rows.
+// Binds an XML function. A literal XPath expression is validated at bind time.
 template <size_t args>
 void BindXml(FunctionCall& call, BindContext& context) {
   BindText(
@@ -67,7 +69,8 @@ types::XPathContext ContextOf(const FunctionCall& call, const std::vector<types:
       value = context.session->UserVariable(name.substr(1), &type);
     } else {
       size_t i = 0;
-      while (!EqualNames(variables.names[i], name)) i++;  // the path was parsed with them
+      // The parser checked that the name exists.
+      while (!EqualNames(variables.names[i], name)) i++;
       type = call.arg(variables.values[i]).type();
       value = call.EvalArg(variables.values[i], context);
     }

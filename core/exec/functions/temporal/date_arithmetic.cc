@@ -1,4 +1,5 @@
-// NOW and its kin, arithmetic on dates and times, Unix time, time zones.
+// Implements NOW and related functions, date and time arithmetic, Unix timestamps and time zone
+// conversion.
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
@@ -20,7 +21,8 @@ using types::IntervalUnit;
 using types::TypeId;
 using types::Value;
 
-/// The literal fsp argument of NOW(3) and the like.
+/// Returns the literal fractional seconds precision of a call such as NOW(3), or 0 if it has no
+/// argument.
 int FspArgument(const FunctionCall& call, BindContext& context) {
   if (call.args().empty()) return 0;
   Arena arena;
@@ -85,7 +87,8 @@ Value EvalUtcTime(const FunctionCall& call, EvalContext& context) {
   return Value::Time(types::TimeMicros(UtcNow(call, context)));
 }
 
-/// The amount of an INTERVAL; false: NULL.
+/// Reads argument `i` as the amount of an INTERVAL in `unit`. Returns false if it is NULL or
+/// invalid.
 bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalContext& context,
                  types::Interval* interval) {
   if (types::IsCompositeUnit(unit)) {
@@ -94,7 +97,7 @@ bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalCont
     return types::ParseInterval(text, unit, interval);
   }
   if (unit == IntervalUnit::kSecond && !call.arg(i).type().IsInteger()) {
-    // SECOND alone takes fractions.
+    // SECOND is the only simple unit that accepts a fraction.
     double seconds;
     if (!DoubleArg(call, i, context, &seconds) || std::fabs(seconds) > 9e15) return false;
     interval->negative = seconds < 0;
@@ -108,7 +111,7 @@ bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalCont
   bool is_unsigned;
   if (!IntArg(call, i, context, &amount, &is_unsigned)) return false;
   const bool is_text = call.arg(i).type().IsString();
-  if (is_unsigned && amount < 0 && !is_text) amount = INT64_MAX;  // beyond every calendar
+  if (is_unsigned && amount < 0 && !is_text) amount = INT64_MAX;  // Out of range for any date.
   *interval = types::IntervalOf(amount, unit);
   return true;
 }
@@ -134,7 +137,8 @@ void BindDateAdd(FunctionCall& call, BindContext& context) {
   if (id == TypeId::kTime)
     return types::UnitHasDate(unit) ? BindDatetime(call, fsp) : BindTime(call, fsp);
   if (call.arg(0).type().IsTemporal()) return BindDatetime(call, fsp);
-  // Of text nobody knows yet whether it is a date or a datetime: the result is text.
+  // It is not known until execution whether a string holds a date or a datetime, so the result is a
+  // string.
   BindTemporalText(call, context);
 }
 
@@ -147,7 +151,8 @@ std::string DateText(const DateTime& t) {
   return text;
 }
 
-// The date is read before the interval: what is wrong with it is told even where that is NULL.
+// Evaluates DATE_ADD or DATE_SUB. The date is read first, so that an invalid date causes a warning
+// even if the interval is NULL.
 template <bool subtract>
 Value EvalDateAdd(const FunctionCall& call, EvalContext& context) {
   const IntervalUnit unit = UnitOf(call);
@@ -172,7 +177,8 @@ Value EvalDateAdd(const FunctionCall& call, EvalContext& context) {
 
 void BindDateText(FunctionCall& call, BindContext&) { BindDouble(call); }
 
-/// 2024-02-29 10:00:00 is 20240229100000, as the datetime itself would be.
+/// Evaluates the internal function "date text", which converts a date string to a number in the
+/// same way as a DATETIME: '2024-02-29 10:00:00' becomes 20240229100000.
 Value EvalDateText(const FunctionCall& call, EvalContext& context) {
   std::string_view text;
   if (!AsciiArg(call, 0, context, &text)) return Value::Null();
@@ -186,7 +192,8 @@ bool IsTimeType(const FunctionCall& call, size_t i) {
   return call.arg(i).type().id == TypeId::kTime;
 }
 
-/// Whether the argument is a time alone; decides with its text where the type does not tell.
+/// Returns true if argument `i` is a time without a date. If its type is not temporal, its text is
+/// parsed to decide.
 bool ReadsAsTime(const FunctionCall& call, size_t i, EvalContext& context) {
   if (call.arg(i).type().IsTemporal()) return IsTimeType(call, i);
   std::string_view text;
@@ -204,7 +211,8 @@ void BindAddTime(FunctionCall& call, BindContext& context) {
   BindTemporalText(call, context);
 }
 
-// No TIME has more than 838 hours.
+// Clamps `micros` to the range of TIME (at most 838 hours), and adds a warning if it was out of
+// range.
 int64_t ClampedTime(int64_t micros, EvalContext& context) {
   if (std::abs(micros) <= types::kMaxTimeMicros) return micros;
   const int64_t seconds = std::abs(micros) / types::kMicrosPerSecond;
@@ -221,7 +229,7 @@ Value EvalAddTime(const FunctionCall& call, EvalContext& context) {
   DateTime t;
   int64_t micros, add;
   bool has_date = type == TypeId::kDatetime;
-  if (is_text) {  // with a date in it or not
+  if (is_text) {  // The string may or may not include a date.
     std::string_view text;
     if (!AsciiArg(call, 0, context, &text)) return Value::Null();
     types::ParsedTemporal parsed;
@@ -249,7 +257,7 @@ void BindTimeDiff(FunctionCall& call, BindContext&) {
   BindTime(call, std::max(FspOf(call, 0), FspOf(call, 1)));
 }
 
-// Beside a datetime every text is read as one.
+// Evaluates TIMEDIFF. If one argument is a datetime, a string argument is read as a datetime too.
 Value EvalTimeDiff(const FunctionCall& call, EvalContext& context) {
   const auto is_datetime = [&](size_t i) {
     return call.arg(i).type().IsTemporal() && !IsTimeType(call, i);
@@ -297,7 +305,8 @@ void BindUnixTimestamp(FunctionCall& call, BindContext&) {
   call.set_type(type);
 }
 
-/// Microseconds since 1970 UTC of a local datetime; false: out of TIMESTAMP's range.
+/// Converts the local datetime `t` to microseconds since the Unix epoch. Returns false if it is
+/// outside the supported range.
 bool ToUnixMicros(const DateTime& t, EvalContext& context, int64_t* micros) {
   const int64_t local = types::UnixMicrosOfDatetime(types::PackDatetime(t));
   const int64_t fraction = t.microsecond;
@@ -312,7 +321,8 @@ Value EvalUnixTimestamp(const FunctionCall& call, EvalContext& context) {
   DateTime t;
   int64_t micros;
   if (call.arg(0).type().id == TypeId::kTimestamp) {
-    // In UTC: of an hour that the clock shows twice it is known which one is meant.
+    // Use the stored UTC value, which is unambiguous even in the hour that repeats when daylight
+    // saving time ends.
     const Value value = call.EvalArg(0, context);
     if (value.is_null()) return value;
     micros = value.int_value() == 0 ? 0 : types::UnixMicrosOfDatetime(value.int_value());
@@ -366,7 +376,7 @@ Value EvalConvertTz(const FunctionCall& call, EvalContext& context) {
   return Value::Datetime(to_zone->TimestampToLocal(utc));
 }
 
-// The operand of CAST(… AT TIME ZONE 'UTC' AS DATETIME).
+// Binds the operand of CAST(... AT TIME ZONE 'UTC' AS DATETIME).
 
 void BindAtUtc(FunctionCall& call, BindContext& context) {
   const types::TypeId from = call.arg(0).type().id;
@@ -376,7 +386,8 @@ void BindAtUtc(FunctionCall& call, BindContext& context) {
   BindConvertTz(call, context);
 }
 
-/// A TIMESTAMP does not go by the session's time, which is the same twice when clocks are set back.
+/// Returns the argument as a datetime in UTC. A TIMESTAMP is not converted through the session's
+/// time zone, because local time is ambiguous when clocks are set back.
 Value EvalAtUtc(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;

@@ -1,4 +1,4 @@
-// DATE_FORMAT, TIME_FORMAT, STR_TO_DATE, GET_FORMAT.
+// Implements DATE_FORMAT, TIME_FORMAT, STR_TO_DATE and GET_FORMAT.
 #include <algorithm>
 
 #include "core/exec/functions/tables.h"
@@ -17,7 +17,7 @@ using std::string_view;
 using types::DateTime;
 using types::Value;
 
-// STR_TO_DATE reads English, whatever lc_time_names is.
+// STR_TO_DATE accepts only English names, regardless of lc_time_names.
 constexpr string_view kFormatDays[] = {"Monday", "Tuesday",  "Wednesday", "Thursday",
                                        "Friday", "Saturday", "Sunday"};
 constexpr string_view kFormatMonths[] = {"January",   "February", "March",    "April",
@@ -40,7 +40,8 @@ string_view OrdinalSuffix(int day) {
 
 int Week(const DateTime& t, int mode, int* year) { return types::WeekOfYear(t, mode, year); }
 
-/// One conversion; false: the date lacks what it needs, and the result is NULL.
+/// Appends the output of one format specifier. Returns false if the date lacks a part that the
+/// specifier needs, in which case the result is NULL.
 bool FormatOne(const DateTime& t, char what, const DateNames& names, std::string* out) {
   using types::LocaleWords;
   const auto put = [&](int value, int width) { out->append(fmt::format("{:0{}}", value, width)); };
@@ -156,7 +157,8 @@ bool FormatOne(const DateTime& t, char what, const DateNames& names, std::string
   }
 }
 
-// How many characters a specifier can become: names in any language, hours of a TIME.
+// Returns the maximum number of characters that `specifier` produces, allowing for names in any
+// locale and for the large hour values of TIME.
 uint64_t LongestPart(char specifier) {
   switch (specifier) {
     case 'M':
@@ -210,14 +212,16 @@ Value EvalTimeFormat(const FunctionCall& call, EvalContext& context) {
   return done ? TextResult(context, text) : Value::Null();
 }
 
-/// Reads text by a format, as STR_TO_DATE does: blanks in the format match any, names by prefix.
+/// Parses a string according to a STR_TO_DATE format. A space in the format matches any amount of
+/// whitespace, and month and day names may be abbreviated.
 class FormatReader {
  public:
   FormatReader(string_view text, string_view format) : text_(text), format_(format) {}
 
   bool Read(DateTime* out);
   bool leftover() const { return !SkipBlanks(text_).empty(); }
-  /// Where the text of a %T or %r began that could not be read; else empty.
+  /// Returns the input from the start of a %T or %r field that could not be parsed, or an empty
+  /// string if there was none.
   string_view time() const { return time_; }
 
  private:
@@ -248,8 +252,8 @@ bool FormatReader::Number(size_t digits_max, int* out) {
   return true;
 }
 
-// The word at the front, of letters, is the name or as much of its start as tells it from the
-// others.
+// Consumes a word that equals one of `names`, truncated to `length`, or is an unambiguous prefix of
+// one. Stores the index of the name in `*out`. Returns false if there is no such word.
 bool FormatReader::Name(const string_view* names, int count, size_t length, int* out) {
   size_t word = 0;
   while (word < text_.size() && ((text_[word] | 0x20) >= 'a' && (text_[word] | 0x20) <= 'z'))
@@ -324,7 +328,7 @@ bool FormatReader::One(char what, DateTime* t) {
       for (size_t digits = before - text_.size(); digits < 6; ++digits) t->microsecond *= 10;
       return true;
     }
-    case 'p':  // only behind hours that go to 12
+    case 'p':  // Valid only after an hour on the 12-hour clock.
       if (!twelve_ || text_.size() < 2 || (text_[1] | 0x20) != 'm') return false;
       pm_ = (text_[0] | 0x20) == 'p';
       if (!pm_ && (text_[0] | 0x20) != 'a') return false;
@@ -419,7 +423,7 @@ bool FormatReader::Read(DateTime* t) {
   if (twelve_ && pm_) t->hour += 12;
   if (year_day_ > 0) types::DateFromDayNumber(types::DayNumber(t->year, 1, 1) + year_day_ - 1, t);
   if (week_ >= 0 && weekday_ >= 0) {
-    // %V goes with %X, %v with %x, and the others with %Y.
+    // %V requires %X, %v requires %x, and %U and %u use %Y.
     if (iso_ ? week_year_monday_first_ != monday_first_ : week_year_ >= 0) return false;
     const int year = iso_ ? week_year_ : t->year;
     if (year < 0 || week_ > 53) return false;
@@ -442,7 +446,7 @@ bool FormatReader::Read(DateTime* t) {
   return true;
 }
 
-/// What a format yields: a date, a time, or both, and with microseconds or not.
+/// The parts that a format contains: a date, a time and microseconds.
 struct FormatKind {
   bool date = false, time = false, microseconds = false;
 };
@@ -452,7 +456,7 @@ FormatKind KindOfFormat(string_view format) {
   for (size_t i = 0; i + 1 < format.size(); ++i) {
     if (format[i] != '%') continue;
     const char c = format[++i];
-    // A day alone is none: beside hours it counts as 24 of them.
+    // A day alone does not make a date. Combined with a time, each day counts as 24 hours.
     if (string_view("abcMmUuVvWwXxYyj").find(c) != string_view::npos) kind.date = true;
     if (string_view("fHhIiklprSsT").find(c) != string_view::npos) kind.time = true;
     if (c == 'f') kind.microseconds = true;
@@ -461,7 +465,7 @@ FormatKind KindOfFormat(string_view format) {
 }
 
 void BindStrToDate(FunctionCall& call, BindContext& context) {
-  // A constant format tells the result's type; another leaves DATETIME(6).
+  // A constant format determines the result type. Otherwise the type is DATETIME(6).
   Arena arena;
   const Value format = KnownValue(call.arg(1), &arena);
   if (!format.is_string()) return BindDatetime(call, 6);
@@ -481,14 +485,14 @@ Value EvalStrToDate(const FunctionCall& call, EvalContext& context) {
   types::TemporalWarnings warnings;
   const types::TypeId type = call.type().id;
   types::DateRules rules;
-  // NO_ZERO_DATE and NO_ZERO_IN_DATE count here as in any other date text.
+  // NO_ZERO_DATE and NO_ZERO_IN_DATE apply here as they do to any other date string.
   rules.allow_zero_date = rules.allow_zero_in_date =
       (context.session->sql_mode() & (3ull << 23)) == 0;
-  // A time alone is no datetime where zero dates are forbidden.
+  // A time without a date is not a valid datetime if zero dates are forbidden.
   const bool ok =
       reader.Read(&t) && (type == types::TypeId::kTime || types::CheckDate(t, rules, &warnings));
   if (!ok || warnings.zero_date || warnings.zero_in_date || warnings.out_of_range) {
-    const string_view time = reader.time();  // of %T and %r, which are read for themselves
+    const string_view time = reader.time();  // A failed %T or %r field is reported separately.
     context.diagnostics->Warn(ErrorCode::kWrongValueForType, time.empty() ? "datetime" : "time",
                               time.empty() ? text : time, "str_to_date");
     return Value::Null();

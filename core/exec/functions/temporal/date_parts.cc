@@ -1,4 +1,5 @@
-// Functions that take a date or time apart or put one together: YEAR … MAKETIME, EXTRACT, TO_DAYS.
+// Implements the functions that extract parts of dates and times or construct them from parts, such
+// as YEAR, EXTRACT, TO_DAYS and MAKETIME.
 #include <algorithm>
 
 #include "core/exec/functions/tables.h"
@@ -64,7 +65,7 @@ Value EvalWeek(const FunctionCall& call, EvalContext& context) {
   if (!RealDateArg(call, 0, context, &t)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &mode)) mode = 0;
   int year;
-  // YEARWEEK counts weeks from 1 always: week 0 belongs to the year before.
+  // YEARWEEK always numbers weeks from 1, so week 0 belongs to the previous year.
   const int week = types::WeekOfYear(t, static_cast<int>(mode & 7) | (with_year ? 2 : 0), &year);
   return Value::Int(with_year ? int64_t{year} * 100 + week : week);
 }
@@ -163,7 +164,8 @@ Value EvalDateDiff(const FunctionCall& call, EvalContext& context) {
   return Value::Int(DayOf(a) - DayOf(b));
 }
 
-/// YYMM or YYYYMM to months.
+/// Converts a period in the form YYMM or YYYYMM to a number of months. Returns false if the period
+/// is invalid.
 bool PeriodMonths(int64_t period, int64_t* months) {
   if (period < 0 || period % 100 == 0 || period % 100 > 12) return false;
   int64_t year = period / 100;
@@ -176,7 +178,7 @@ Value EvalPeriodAdd(const FunctionCall& call, EvalContext& context) {
   int64_t period, add, months;
   if (!IntArg(call, 0, context, &period) || !IntArg(call, 1, context, &add)) return Value::Null();
   if (!PeriodMonths(period, &months)) throw MakeError(ErrorCode::kWrongArguments, "period_add");
-  // Without a sign, as MySQL's.
+  // Use unsigned arithmetic, as MySQL does.
   const uint64_t sum = static_cast<uint64_t>(months) + static_cast<uint64_t>(add);
   if (sum == 0) return Value::Int(0);
   uint64_t year = sum / 12;
@@ -210,7 +212,8 @@ bool ExtractsTimeOnly(IntervalUnit unit) {
   }
 }
 
-/// From a day on there may be a date or a time alone, whose days count as hours.
+/// Returns true for the composite units that start with DAY. Their operand may be a date or only a
+/// time, in which case its days count as hours.
 bool ExtractsFromDay(IntervalUnit unit) {
   return unit == IntervalUnit::kDayMicrosecond || unit == IntervalUnit::kDaySecond ||
          unit == IntervalUnit::kDayMinute || unit == IntervalUnit::kDayHour;
@@ -306,7 +309,7 @@ Value EvalTimestamp(const FunctionCall& call, EvalContext& context) {
   if (!WholeDateArg(call, 0, context, &t)) return Value::Null();
   if (call.args().size() > 1) {
     int64_t micros;
-    // Of a constant datetime the time of day counts, a varying one is no time.
+    // A constant datetime contributes its time of day. A non-constant one makes the result NULL.
     const types::DataType& type = call.arg(1).type();
     const bool is_datetime = type.IsTemporal() && type.id != types::TypeId::kTime;
     if (is_datetime && !call.arg(1).IsConstant()) return Value::Null();
@@ -324,7 +327,7 @@ template <uint32_t length>
 void BindPeriod(FunctionCall& call, BindContext&) {
   BindInt(call, length);
 }
-// The longest value and its sign, by IntervalUnit.
+// Binds EXTRACT. kLengths holds the display width, including a sign, for each IntervalUnit.
 void BindExtract(FunctionCall& call, BindContext&) {
   static constexpr uint8_t kLengths[] = {7,  3, 3,  4, 3, 3,  3,  2,  5, 9,
                                          11, 5, 14, 8, 6, 20, 13, 11, 9, 7};

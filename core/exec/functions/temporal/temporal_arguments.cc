@@ -26,8 +26,8 @@ bool DatetimeArg(const FunctionCall& call, size_t i, EvalContext& context, types
 bool ReadDatetime(const Value& value, const DataType& type, EvalContext& context,
                   types::DateTime* out) {
   types::DateRules rules;
-  // Functions take zero dates and zero parts; those that cannot use them return NULL themselves. Of
-  // a text NO_ZERO_DATE allows none.
+  // Zero dates and zero parts are accepted here, and functions that cannot use them return NULL.
+  // NO_ZERO_DATE rejects a zero date only if it is given as a string.
   rules.allow_zero_date =
       !value.is_string() || (context.session->sql_mode() & types::kSqlModeNoZeroDate) == 0;
   return types::ToDatetime(value, type, rules, ConversionOf(context), out);
@@ -117,7 +117,7 @@ int FspOf(const FunctionCall& call, size_t i) {
   const DataType& type = call.arg(i).type();
   if (type.id == TypeId::kNull) return 0;
   if (!type.IsString() || !call.arg(i).IsConstant()) return std::min(types::ScaleOf(type), kMax);
-  // A literal shows how many digits it has.
+  // For a literal, count the digits after the decimal point.
   Arena arena;
   const Value value = KnownValue(call.arg(i), &arena);
   const types::ConversionContext quiet{.arena = &arena};

@@ -1,5 +1,8 @@
-// How date and time functions read temporal arguments, whatever their type, and give temporal
-// results. Text that is none warns with 1292 and reads as NULL.
+// Provides the functions with which date and time functions read arguments of any type as temporal
+// values and return temporal results. A string that is not a valid date or time causes the warning
+// ER_TRUNCATED_WRONG_VALUE (1292) and is read as NULL.
+//
+// Throughout, `fsp` is the fractional seconds precision, from 0 to 6.
 #pragma once
 
 #include <cstdint>
@@ -13,52 +16,70 @@
 
 namespace sixfold::exec {
 
-/// False: NULL or no date. A TIME counts from today. TIMESTAMPs arrive in the session's zone.
-/// Zero dates and zero parts pass.
+/// Reads argument `i` as a datetime. Returns false if it is NULL or not a valid date. A TIME is
+/// added to the current date, and a TIMESTAMP is converted to the session's time zone. Zero dates
+/// and zero parts are accepted, except for a zero date in a string under NO_ZERO_DATE.
 bool DatetimeArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
-/// The same of an argument's value, which is not NULL.
+/// Converts the non-NULL `value` to a datetime under the rules of DatetimeArg(). Returns false if
+/// it is not a valid date.
 bool ReadDatetime(const types::Value& value, const types::DataType& type, EvalContext& context,
                   types::DateTime* out);
-/// For functions that give the date back: a number is no zero date under NO_ZERO_DATE.
+/// Reads argument `i` like DatetimeArg(), for functions that return the date itself. Under
+/// NO_ZERO_DATE, it also rejects a number that denotes the zero date, with a warning.
 bool WholeDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
-/// A number of more than 838:59:59 is no TIME, where a text is the last one; from ten digits on it
-/// is a datetime.
+/// Returns true if `value` is a number that exceeds 838:59:59 and is not in the range of datetime
+/// numbers (from 10^10). Such a number is not a valid TIME, whereas an equally large string is
+/// clamped to the maximum.
 bool IsNumberBeyondTime(const types::Value& value, const types::DataType& type,
                         const types::ConversionContext& conversion);
-/// For functions that need a real date: false where month or day is zero, of which a text warns.
+/// Reads argument `i` as a datetime with a nonzero month and day. Returns false if it is NULL, is
+/// invalid or has a zero month or day. A zero month or day causes a warning unless the argument has
+/// a temporal type.
 bool RealDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
-/// As a TIME: the time of day of a datetime. False: NULL or no time.
+/// Reads argument `i` as a TIME in microseconds. A datetime yields its time of day. Returns false
+/// if the argument is NULL or not a valid time.
 bool TimeArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* micros);
 
-/// The datetime so much later, or earlier; false where that is not between the years 1 and 9999.
+/// Adds `micros`, which may be negative, to `*t`. Returns false if the result is outside the years
+/// 1 to 9999.
 inline bool AddMicros(int64_t micros, types::DateTime* t) {
   return types::DatetimeFromMicros(types::DatetimeMicros(*t) + micros, t) && !t->IsZeroDate();
 }
 
-/// The same for ADDTIME and its like, which tell where a date gets there.
+/// Adds `micros` to `*t` like AddMicros(), for ADDTIME and similar functions. On overflow, it also
+/// adds the warning ER_DATETIME_FUNCTION_OVERFLOW (1441), unless `*t` was the zero date.
 bool AddTimeOf(int64_t micros, EvalContext& context, types::DateTime* t);
 
+/// Returns true if neither the month nor the day of `t` is zero.
 inline bool HasRealDate(const types::DateTime& t) { return t.month != 0 && t.day != 0; }
 
-/// NOW() in the session's zone, cut to fsp digits.
+/// Returns the statement's start time in the session's time zone, truncated to `fsp` fractional
+/// digits.
 types::DateTime LocalNow(EvalContext& context, int fsp);
 
+/// Sets the result type to a nullable DATE.
 void BindDate(FunctionCall& call);
+/// Sets the result type to a nullable DATETIME(fsp).
 void BindDatetime(FunctionCall& call, int fsp);
+/// Sets the result type to a nullable TIME(fsp).
 void BindTime(FunctionCall& call, int fsp);
-/// A TIME that has no sign and no more than two digits of hours.
+/// Sets the result type to a TIME(fsp) whose display width allows for no sign and two hour digits.
 void BindTimeOfDay(FunctionCall& call, int fsp);
-/// The text of a date, where the argument's type does not say whether it is one.
+/// Sets the result type to a string that can hold any temporal value, for calls whose argument type
+/// does not determine the temporal type of the result.
 void BindTemporalText(FunctionCall& call, BindContext& context);
-/// Fractional digits a temporal made of the argument has.
+/// Returns the fractional seconds precision of argument `i` when it is read as a temporal value, or
+/// 0 if the call has no such argument.
 int FspOf(const FunctionCall& call, size_t i);
 
 types::Value DateResult(const types::DateTime& t);
 types::Value DatetimeResult(const types::DateTime& t);
-/// Months and days as lc_time_names calls them, in the character set of a call's result.
+/// Supplies month and day names in the locale of lc_time_names, in the character set of a call's
+/// result.
 class DateNames {
  public:
   DateNames(const FunctionCall& call, EvalContext& context);
+  /// Appends the name at the 0-based `position` of `list` to `out`.
   void Append(std::string_view types::LocaleWords::*list, int position, std::string* out) const;
 
  private:
@@ -66,9 +87,10 @@ class DateNames {
   const types::Charset& charset_;
 };
 
-/// The result type of what writes argument 0 by the format that is argument 1.
+/// Sets the result type of a function that formats argument 0 with the format string in argument 1.
 void BindFormatted(FunctionCall& call, BindContext& context);
-/// DATE_FORMAT; false: the date lacks what a conversion needs.
+/// Appends `t` to `out`, formatted as by DATE_FORMAT. Returns false if the date lacks a part that a
+/// specifier needs.
 bool FormatDateTime(const types::DateTime& t, std::string_view format, const DateNames& names,
                     std::string* out);
 

@@ -46,7 +46,7 @@ class CountAccumulator final : public Accumulator {
 };
 
 Decimal DecimalOf128(__int128 value) {
-  // Two halves of 18 digits each way, added exactly.
+  // Split the value into a high part and the low 18 digits, and combine them exactly.
   constexpr int64_t kHalf = 1'000'000'000'000'000'000;
   const Decimal low = Decimal::FromInt(static_cast<int64_t>(value % kHalf));
   const Decimal high = Decimal::FromInt(static_cast<int64_t>(value / kHalf));
@@ -57,7 +57,8 @@ Decimal DecimalOf128(__int128 value) {
   return result;
 }
 
-// What DOUBLE(m, d) columns hold has d decimals, and so has their sum.
+// Rounds to `scale` decimals. The values of a DOUBLE(m, d) column have d decimals, and so does
+// their sum.
 double RoundToScale(double value, int scale) {
   constexpr int kNotFixed = 31;
   if (scale >= kNotFixed) return value;
@@ -66,7 +67,8 @@ double RoundToScale(double value, int scale) {
   return std::isfinite(rounded) ? rounded : value;
 }
 
-/// SUM and AVG: integers exactly in 128 bits, decimals exactly, everything else as double.
+/// Computes SUM and AVG. Integers are summed exactly in 128 bits, decimals exactly, and other
+/// values as doubles.
 class SumAccumulator final : public Accumulator {
  public:
   SumAccumulator(const types::DataType& type, bool average) : type_(type), average_(average) {}
@@ -118,7 +120,7 @@ class SumAccumulator final : public Accumulator {
         Decimal::Subtract(decimal_, v.decimal(), &decimal_);
         break;
       default:
-        return false;  // what a double has rounded away does not come back
+        return false;  // Floating-point rounding cannot be undone.
     }
     count_--;
     return true;
@@ -157,7 +159,7 @@ class SumAccumulator final : public Accumulator {
 class ExtremeAccumulator final : public Accumulator {
  public:
   ExtremeAccumulator(const types::DataType& type, bool maximum) : type_(type), maximum_(maximum) {
-    // Labels go by their texts here, not by their numbers.
+    // MIN and MAX compare ENUM and SET values as strings, not by their index.
     if (type_.id == types::TypeId::kEnum || type_.id == types::TypeId::kSet)
       type_.id = types::TypeId::kVarchar;
   }
@@ -233,8 +235,8 @@ class BitAccumulator final : public Accumulator {
   uint64_t bits_ = 0;
 };
 
-/// The same of binary strings, byte by byte; all of them are of one length. Without any the result
-/// is the neutral value of the column's length.
+/// Computes BIT_AND, BIT_OR and BIT_XOR over binary strings, byte by byte. All values must have the
+/// same length. With no values, the result is the neutral value at the column's length.
 class BytesBitAccumulator final : public Accumulator {
  public:
   BytesBitAccumulator(plan::AggregateKind kind, uint32_t length) : kind_(kind), length_(length) {
@@ -268,7 +270,7 @@ class BytesBitAccumulator final : public Accumulator {
   std::string bytes_;
 };
 
-/// Welford's recurrence, as MySQL computes it.
+/// Computes variance and standard deviation with Welford's algorithm, as MySQL does.
 class VarianceAccumulator final : public Accumulator {
  public:
   explicit VarianceAccumulator(plan::AggregateKind kind) : kind_(kind) {}
@@ -316,7 +318,8 @@ class VarianceAccumulator final : public Accumulator {
   double mean_ = 0, sum_ = 0;
 };
 
-/// args[0] is the text of the row; with ORDER BY all rows are kept and sorted at the end.
+/// Computes GROUP_CONCAT. args[0] is the row's string. With ORDER BY, all rows are stored and then
+/// sorted in Result().
 class GroupConcatAccumulator final : public Accumulator {
  public:
   GroupConcatAccumulator(const Aggregate& aggregate, Execution& execution)
@@ -348,7 +351,7 @@ class GroupConcatAccumulator final : public Accumulator {
   }
   Value Result(Arena* arena) override {
     if (!order_.empty()) {
-      // MySQL puts each row before those it ties with.
+      // MySQL places a row before earlier rows that have the same sort key.
       std::reverse(rows_.rows().begin(), rows_.rows().end());
       SortRows(&rows_.rows(), order_);
       text_.clear();
@@ -364,7 +367,7 @@ class GroupConcatAccumulator final : public Accumulator {
   }
 
  private:
-  /// In the character set of the result.
+  /// Returns the separator in the character set of the result.
   static std::string SeparatorOf(const Aggregate& aggregate) {
     const types::Collation* collation = aggregate.type.collation;
     if (collation == nullptr || collation->charset->IsAsciiBased()) return aggregate.separator;
@@ -400,7 +403,7 @@ class GroupConcatAccumulator final : public Accumulator {
   uint64_t appended_ = 0;
 };
 
-/// GROUPING(): the aggregation operator knows the answer.
+/// A placeholder for GROUPING(), whose value the aggregation operator computes itself.
 class NullAccumulator final : public Accumulator {
  public:
   void Reset() override {}

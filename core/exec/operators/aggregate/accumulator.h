@@ -1,4 +1,4 @@
-// Accumulators: the running state of one aggregate over one group (or one window frame).
+// Accumulators, which compute aggregate functions incrementally.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -7,27 +7,31 @@
 
 namespace sixfold::exec {
 
+/// The running state of one aggregate function over one group or window frame.
 class Accumulator {
  public:
   virtual ~Accumulator() = default;
+  /// Restores the initial state, in which no rows have been added.
   virtual void Reset() = 0;
-  /// The aggregate's arguments for one row, then GROUP_CONCAT's sort keys. The values need not
-  /// outlive the call.
+  /// Adds one row. `args` holds the aggregate's arguments, followed by the sort keys of
+  /// GROUP_CONCAT. The values need not outlive the call.
   virtual void Add(const types::Value* args) = 0;
-  /// Undoes an Add() of these. False: it cannot, and has to be reset.
+  /// Reverses an earlier Add() of `args`. Returns false if that cannot be done exactly, in which
+  /// case the caller must reset the accumulator.
   virtual bool Remove(const types::Value* /*args*/) { return false; }
-  /// NULL where MySQL says so for no rows. The value lives in `arena`, or as long as the
-  /// accumulator.
+  /// Returns the aggregate's value. With no rows, this is NULL for the functions for which MySQL
+  /// specifies that. The value's data is allocated in `arena` or owned by the accumulator.
   virtual types::Value Result(Arena* arena) = 0;
 };
 
-/// In `arena`. DISTINCT is part of it.
+/// Creates an accumulator for `aggregate` in `arena`. The accumulator handles DISTINCT itself.
 Accumulator* NewAccumulator(const Aggregate& aggregate, Execution& execution, Arena* arena);
-/// How many values Add() reads.
+/// Returns the number of values that Accumulator::Add() reads for `aggregate`.
 inline size_t AccumulatorInputs(const Aggregate& aggregate) {
   return aggregate.args.size() + aggregate.order_by.size();
 }
-/// Writes as many.
+/// Evaluates the inputs of `aggregate` for the current row. `inputs` must have room for
+/// AccumulatorInputs() values.
 inline void EvaluateAccumulatorInputs(const Aggregate& aggregate, EvalContext& context,
                                       types::Value* inputs) {
   for (Expression* arg : aggregate.args) *inputs++ = arg->Eval(context);

@@ -1,6 +1,9 @@
-// Grouping by hashing: all groups in one table while it fits into memory. Rows of groups that come
-// after that are parted on disk, and each part is grouped by itself once the table was given out.
-// Where groups come in order (ROLLUP), each part becomes a sorted run, and the runs are merged.
+// Implements hash aggregation.
+//
+// All groups are held in one hash table while it fits in memory. After that, the rows of new groups
+// are partitioned to disk, and each partition is aggregated separately once the groups in the table
+// have been returned. If the groups must be returned in order, as for ROLLUP, each partition
+// becomes a sorted run and the runs are merged.
 #include <numeric>
 
 #include "core/exec/operators/aggregate/accumulator.h"
@@ -118,7 +121,8 @@ class HashAggregateCursor final : public Cursor {
 
   bool IsOrdered() const { return (block_.rollup || block_.sorted_groups) && KeyCount() > 0; }
 
-  /// A row of a run is a row of the result, then for each key whether it is summed over.
+  /// Writes the groups of each partition as a sorted run and starts merging the runs. A row in a
+  /// run consists of the result row and one flag per key, which is 1 if the key is rolled up.
   void MergeParts() {
     run_order_.clear();
     for (uint32_t k = 0; k < KeyCount(); k++) {
@@ -154,7 +158,7 @@ class HashAggregateCursor final : public Cursor {
     return rows == 0 ? nullptr : &batch_;
   }
 
-  /// The next part of what did not fit.
+  /// Aggregates the next spilled partition.
   void LoadPart() {
     const PendingPart source = pending_.back();
     pending_.pop_back();
@@ -206,8 +210,8 @@ class HashAggregateCursor final : public Cursor {
     }
   }
 
-  /// The row's group, by key_, takes inputs_. First values are those of the context's row, or are
-  /// known already.
+  /// Adds `inputs_` to the group identified by `key_`. A new group takes its first values from the
+  /// current row of `context` or, if that is null, from `firsts`.
   void AddTo(EvalContext* context, const Value* firsts) {
     uint32_t group = 0;
     if (KeyCount() > 0 || groups_.empty()) {
@@ -290,7 +294,7 @@ class HashAggregateCursor final : public Cursor {
     return Value::Int(bits);
   }
 
-  /// By their keys; totals stand after the groups they sum up.
+  /// Sorts the groups by key. Each ROLLUP total follows the groups that it summarizes.
   void SortGroups() {
     const uint32_t keys = KeyCount();
     order_.resize(groups_.size());
@@ -317,11 +321,11 @@ class HashAggregateCursor final : public Cursor {
   HashIndex index_;
   std::vector<Value> key_;
   std::vector<Value> inputs_;
-  std::vector<Value> row_;  // what goes to disk: key, inputs, first values
+  std::vector<Value> row_;  // A row to spill: the key, the aggregate inputs and the first values.
   std::shared_ptr<SpillPartitions> spilled_;
   std::vector<PendingPart> pending_;
   uint32_t depth_ = 0;
-  uint64_t charged_ = 0;  // for the groups, beside their keys
+  uint64_t charged_ = 0;  // The estimated memory of the groups in bytes, excluding their keys.
   std::vector<Group> groups_;
   std::vector<size_t> order_;
   std::vector<SortColumn> run_order_;

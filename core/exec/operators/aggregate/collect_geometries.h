@@ -1,4 +1,4 @@
-// ST_COLLECT: all geometries of a group in one.
+// Implements the ST_COLLECT aggregate function.
 #pragma once
 
 #include <optional>
@@ -8,12 +8,15 @@
 
 namespace sixfold::exec {
 
+/// Combines all geometries of a group into one. Add() throws if a value is not a valid geometry or
+/// if the SRIDs differ.
 class CollectAccumulator final : public Accumulator {
  public:
   void Reset() override;
   void Add(const types::Value* args) override;
-  /// A MULTIPOINT, MULTILINESTRING or MULTIPOLYGON where all are of one such kind, else a
-  /// GEOMETRYCOLLECTION; NULL of none.
+  /// Returns a MULTIPOINT, MULTILINESTRING or MULTIPOLYGON if all values are points, all are line
+  /// strings or all are polygons. Otherwise returns a GEOMETRYCOLLECTION, or NULL if there are no
+  /// values.
   types::Value Result(Arena* arena) override;
 
  private:

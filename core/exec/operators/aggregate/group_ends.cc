@@ -1,4 +1,5 @@
-// AccessReader for a path with GroupEnds: a few seeks for each group instead of all of its rows.
+// Implements the loose index scan of AccessReader, for a path that has `group_ends`. It makes a few
+// seeks per group instead of reading all of the group's rows.
 #include "core/exec/operators/scan/access_reader.h"
 #include "core/types/compare_values.h"
 

@@ -1,5 +1,5 @@
-// Grouping of rows that come group by group: each is given out when the next begins, and only one
-// is held.
+// Implements streaming aggregation for input that is ordered by group. Only one group is held in
+// memory, and it is returned when the next one begins.
 #include "core/exec/operators/aggregate/accumulator.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/plan/expression/nodes.h"
@@ -104,7 +104,7 @@ class OrderedAggregateCursor final : public Cursor {
   std::unique_ptr<Cursor> child_;
   const EvalContext* outer_ = nullptr;
   RowBatch* input_ = nullptr;
-  uint32_t next_ = 0;  // of input_'s rows
+  uint32_t next_ = 0;  // The next row of `input_`.
   bool ended_ = false;
 
   Arena arena_;

@@ -1,12 +1,13 @@
-// Hash joins, in one of three ways, decided when the first rows are wanted:
+// Implements the hash join. One of three strategies is chosen when rows are first requested:
 //
-//   short left   all left rows are kept and hashed, the right ones pass by
-//   right kept   the right rows are kept and hashed, the left ones pass by; of an outer join whose
-//                left rows are few only those right rows that match one
-//   parted       the right rows do not fit into memory: both sides are parted on disk by the hash
-//                of their keys, and joined part by part
+// - Build left: the left input is small. All its rows are hashed, and the right rows probe the
+//   table.
+// - Build right: the right rows are hashed, and the left rows probe the table. For an outer join
+//   with few left rows, only the right rows that match one of them are stored.
+// - Partitioned (grace hash join): the right rows do not fit in memory. Both inputs are partitioned
+//   to disk by the hash of their keys and joined one partition at a time.
 //
-// A kept row is [keys…, slots of its side…].
+// A stored row consists of the join keys followed by the slots of its input.
 #include <numeric>
 
 #include "core/exec/operators/join/join_cursor.h"
@@ -69,7 +70,7 @@ class HashJoinCursor final : public JoinCursor {
     return list;
   }
 
-  /// The keys of a row; false when one is NULL and so matches nothing.
+  /// Evaluates the join keys of a row into `row_`. Returns false if a NULL key prevents any match.
   bool EvaluateKeys(EvalContext& context, bool left) {
     for (uint32_t k = 0; k < KeyCount(); k++) {
       const plan::HashJoin::Key& key = op_.keys[k];
@@ -85,7 +86,7 @@ class HashJoinCursor final : public JoinCursor {
     for (uint32_t s = begin; s < end; s++) row_[KeyCount() + s - begin] = batch.at(s, row);
   }
 
-  // ---- Which way.
+  // ---- Choosing the strategy.
 
   void Decide() {
     way_ = Way::kRightKept;
@@ -100,15 +101,16 @@ class HashJoinCursor final : public JoinCursor {
     if (!left_store_.empty()) right_->Open(outer_);
   }
 
-  /// Without ORDER BY people still count on an outer join's rows to come as its left table has
-  /// them.
+  /// Returns true if the output should follow the order of the left input. Applications rely on
+  /// that order for outer joins even without ORDER BY.
   bool GivesLeftOrder() const {
     return kind_ == plan::JoinKind::kLeft &&
            (KeyCount() > 0 || op_.right->estimated_rows <= kShortLeftRows);
   }
 
-  /// Keeps the left rows, as long as they are few or fewer than the right ones; false: there are
-  /// more to come. Rows whose keys match nothing are kept without them.
+  /// Stores and hashes the left rows, as long as they are few or fewer than the estimated right
+  /// rows and fit in memory. Returns false if it stopped early. A row whose keys cannot match is
+  /// stored with NULL keys.
   bool KeepLeft() {
     const double most = std::max(kShortLeftRows, op_.right->estimated_rows);
     while (RowBatch* batch = left_->Next()) {
@@ -129,13 +131,14 @@ class HashJoinCursor final : public JoinCursor {
     return true;
   }
 
-  // ---- Short left: the right rows pass by.
+  // ---- Build left: the right rows probe the table.
 
   RowBatch* NextByRight() {
     output_.Clear(right_batch_ != nullptr);
     while (!right_done_ && !left_store_.empty()) {
       if (right_batch_ == nullptr || right_row_ >= right_batch_->rows()) {
-        if (!output_.empty()) return &output_.batch();  // its values are the right batch's
+        // The output refers to data in the right batch.
+        if (!output_.empty()) return &output_.batch();
         execution_.session().CheckInterrupted();
         right_batch_ = right_->Next();
         right_row_ = 0;
@@ -182,7 +185,8 @@ class HashJoinCursor final : public JoinCursor {
       output_.batch().at(s, at) = values[s - layout_.left_begin];
   }
 
-  /// When the right rows are through: left rows without a match, or those with one of a semi-join.
+  /// After all right rows have been read, emits the unmatched left rows or, for a semi-join, the
+  /// matched ones.
   void AddLeftAlone() {
     if (kind_ == plan::JoinKind::kInner) return;
     const bool wanted = kind_ == plan::JoinKind::kSemi;
@@ -196,9 +200,9 @@ class HashJoinCursor final : public JoinCursor {
     }
   }
 
-  // ---- Right kept, or parted: the left rows pass by.
+  // ---- Build right, or partitioned: the left rows probe the table.
 
-  /// The rows that were kept in vain come first.
+  /// Returns the left rows that were buffered while choosing the strategy, followed by the rest.
   RowBatch* NextLeftBatch() override {
     if (way_ == Way::kParted) return NextOfParts();
     RowBatch* batch = ReplayLeft();
@@ -236,7 +240,8 @@ class HashJoinCursor final : public JoinCursor {
       stored_batch_.Reserve(types::kMaxBatchRows);
   }
 
-  /// False: there are too many, and all are in right_parts_ now.
+  /// Builds the hash table from the right input. Returns false if the rows did not fit in memory
+  /// and have all been moved to `right_parts_`.
   bool Build() {
     right_->Open(outer_);
     while (RowBatch* batch = right_->Next()) {
@@ -262,7 +267,7 @@ class HashJoinCursor final : public JoinCursor {
     return right_parts_ == nullptr;
   }
 
-  /// Of the right row whose keys are in row_, as far as that is known already.
+  /// Returns true if the right row whose keys are in `row_` is known to match no left row.
   bool MatchesNoLeft() const {
     return left_whole_ && KeyCount() > 0 &&
            left_index_.Find(row_.data(), left_index_.Hash(row_.data())) == HashIndex::kNone;
@@ -280,7 +285,8 @@ class HashJoinCursor final : public JoinCursor {
     right_index_.Clear();
   }
 
-  /// Left rows whose keys match nothing go to the first part, where they match nothing.
+  /// Partitions the left input. Rows whose keys cannot match go to the first partition if the join
+  /// has to return unmatched rows.
   void PartLeft(RowBatch* batch) {
     left_parts_ = std::make_unique<SpillPartitions>(execution_, LeftWidth(), 0);
     for (; batch != nullptr; batch = ReplayLeft()) {
@@ -373,16 +379,16 @@ class HashJoinCursor final : public JoinCursor {
   Arena scratch_;
   uint32_t match_ = HashIndex::kNone;
 
-  // Short left.
-  std::vector<bool> hits_;  // left rows that have met a match
+  // State of the build-left strategy.
+  std::vector<bool> hits_;  // For each left row, true if it has found a match.
   RowBatch* right_batch_ = nullptr;
   uint32_t right_row_ = 0;
   uint32_t next_unpaired_ = 0;
   bool right_done_ = false;
 
-  // Otherwise.
+  // State of the other two strategies.
   RowBatch stored_batch_;
-  bool left_whole_ = false;  // left_store_ has all left rows until they are replayed
+  bool left_whole_ = false;  // True if the whole left input was read into `left_store_`.
   bool built_ = false;
   size_t replay_next_ = 0;
   std::unique_ptr<SpillPartitions> left_parts_, right_parts_;

@@ -53,7 +53,7 @@ std::unique_ptr<Cursor> MakeCursor(const plan::IndexJoin& node, Execution& execu
 
 namespace {
 
-/// What a LateralJoin tells its LeftRow.
+/// Passes the current left row from a LateralJoin to the LeftRow node in its right input.
 struct CurrentLeftRow final : RunState {
   const RowBatch* batch = nullptr;
   uint32_t row = 0;
@@ -123,7 +123,7 @@ class LateralJoinCursor final : public JoinCursor {
   }
 
   std::unique_ptr<Cursor> right_;
-  CurrentLeftRow* current_;  // null: the left row is the outer row
+  CurrentLeftRow* current_;  // If null, the left row is passed as the outer row instead.
   EvalContext outer_row_;
   RowBatch* right_batch_ = nullptr;
   uint32_t right_row_ = 0;

@@ -1,10 +1,4 @@
-// What the joins have in common.
-//
-// JoinOutput   the batch a join fills, pair by pair. A batch goes out before the left batch moves
-// on,
-//              so left values need no copy; right values are copied by the caller where its memory
-//              moves on.
-// JoinCursor   goes through the left rows; how one of them is joined is the subclass's business.
+// Building blocks shared by the join operators.
 #pragma once
 
 #include "core/exec/operators/cursor.h"
@@ -15,6 +9,10 @@
 
 namespace sixfold::exec {
 
+/// The output batch of a join, which is filled one pair of rows at a time.
+///
+/// The batch is returned before the left input advances to its next batch, so left values need no
+/// deep copy. The caller must deep-copy right values if their memory can be reused before then.
 class JoinOutput {
  public:
   JoinOutput(const JoinLayout& layout, const std::vector<Expression*>& conditions,
@@ -26,19 +24,20 @@ class JoinOutput {
   bool full() const { return batch_.full(); }
   bool empty() const { return batch_.rows() == 0; }
 
-  /// Before filling again.
+  /// Empties the batch so that it can be filled again, and enlarges it if `grow` is true.
   void Clear(bool grow) {
     batch_.Reset();
     scratch_.Reset();
     if (grow) GrowBatch(&batch_);
   }
-  /// The next row gets the left values; the caller then sets the right ones and calls Accept().
+  /// Starts an output row with the values of a left row and returns its position. The caller then
+  /// sets the right values and calls Accept().
   uint32_t Begin(const RowBatch& left, uint32_t row) {
     const uint32_t at = batch_.rows();
     CopySlots(left, row, &batch_, at, layout_.left_begin, layout_.left_end);
     return at;
   }
-  /// Keeps the row begun if the conditions hold.
+  /// Adds the row started by Begin() and returns true if it satisfies the join conditions.
   bool Accept() {
     if (!conditions_.empty()) {
       EvalContext context = execution_.Context(&scratch_, outer_);
@@ -51,13 +50,16 @@ class JoinOutput {
     batch_.AddRow();
     return true;
   }
+  /// Removes the row that was added last.
   void Drop() { batch_.set_rows(batch_.rows() - 1); }
+  /// Adds a left row with NULL in all right slots.
   void AddNullComplemented(const RowBatch& left, uint32_t row) {
     const uint32_t at = Begin(left, row);
     for (uint32_t s = layout_.right_begin; s < layout_.right_end; s++)
       batch_.at(s, at) = Value::Null();
     batch_.AddRow();
   }
+  /// Returns a context for evaluating expressions on the given row.
   EvalContext ContextOf(const RowBatch& left, uint32_t row) {
     EvalContext context = execution_.Context(&scratch_, outer_);
     context.batch = &left;
@@ -74,6 +76,8 @@ class JoinOutput {
   const EvalContext* outer_ = nullptr;
 };
 
+/// The base class of the join cursors. It iterates over the left rows, and the subclass finds the
+/// matches of each.
 class JoinCursor : public Cursor {
  public:
   JoinCursor(const PlanNode& left, const plan::JoinLayout& layout, plan::JoinKind kind,
@@ -115,32 +119,36 @@ class JoinCursor : public Cursor {
   }
 
  protected:
-  /// Where the left rows come from.
+  /// Returns the next batch of left rows, or null at the end.
   virtual RowBatch* NextLeftBatch() { return left_->Next(); }
-  /// A new left row: looks for its first match.
+  /// Prepares to find the matches of a new left row.
   virtual void StartRow() = 0;
-  /// Adds pairs of the current left row until the output is full or, with FinishRow() or
-  /// NextLeft(), the row is done.
+  /// Adds the matches of the current left row until the output is full or the row is complete. An
+  /// implementation completes the row by calling FinishRow() or NextLeft().
   virtual void JoinRow() = 0;
 
   const RowBatch& left_batch() const { return *left_batch_; }
   uint32_t left_row() const { return left_row_; }
+  /// Returns true if unmatched left rows are part of the output.
   bool complements_nulls() const {
     return kind_ == plan::JoinKind::kLeft || kind_ == plan::JoinKind::kAnti;
   }
 
-  /// Keeps the pair begun if the conditions hold. True when the left row needs no more of them.
+  /// Tests the row started by JoinOutput::Begin() against the join conditions, and adds it on a
+  /// match unless this is an anti-join. Returns true if the left row needs no further matches.
   bool AcceptPair() {
     if (!output_.Accept()) return false;
     matched_ = true;
     if (kind_ == plan::JoinKind::kAnti) output_.Drop();
     return kind_ == plan::JoinKind::kSemi || kind_ == plan::JoinKind::kAnti;
   }
-  /// All right rows were tried; needs room for one row in the output.
+  /// Completes the current left row after all right rows have been tried, adding a
+  /// NULL-complemented row if necessary. The output must have room for one row.
   void FinishRow() {
     if (!matched_ && complements_nulls()) output_.AddNullComplemented(*left_batch_, left_row_);
     NextLeft();
   }
+  /// Advances to the next left row.
   void NextLeft() {
     in_row_ = false;
     left_row_++;

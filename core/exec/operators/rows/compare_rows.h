@@ -1,4 +1,4 @@
-// The order of rows by some of their columns.
+// Compares and sorts rows by a list of sort columns.
 #pragma once
 
 #include <algorithm>
@@ -9,6 +9,7 @@
 
 namespace sixfold::exec {
 
+/// Returns a negative value, zero or a positive value if `a` sorts before, equal to or after `b`.
 inline int CompareRows(const types::Value* a, const types::Value* b,
                        const std::vector<plan::SortColumn>& columns) {
   for (const plan::SortColumn& column : columns) {
@@ -18,7 +19,7 @@ inline int CompareRows(const types::Value* a, const types::Value* b,
   return 0;
 }
 
-/// Rows that tie keep their order.
+/// Sorts `rows` by `columns`. The sort is stable.
 inline void SortRows(std::vector<types::Value*>* rows,
                      const std::vector<plan::SortColumn>& columns) {
   std::stable_sort(rows->begin(), rows->end(), [&](const types::Value* a, const types::Value* b) {

@@ -1,5 +1,4 @@
-// HashIndex: finds rows of a RowStore by the values of some columns. Open addressing over row
-// numbers; equal rows are chained in order of insertion.
+// A hash index over the rows of a RowStore.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +10,8 @@
 
 namespace sixfold::exec {
 
+/// Finds the rows of a RowStore by the values of its key columns. The table uses open addressing
+/// and stores row numbers. Rows with equal keys are chained in insertion order. NULL equals NULL.
 class HashIndex {
  public:
   static constexpr uint32_t kNone = UINT32_MAX;
@@ -29,7 +30,7 @@ class HashIndex {
     distinct_ = 0;
   }
 
-  /// Of values in the order of the columns.
+  /// Returns the hash of `key`, which has one value per key column.
   uint64_t Hash(const types::Value* key) const {
     uint64_t hash = 0x9e3779b97f4a7c15ull;
     for (size_t i = 0; i < types_.size(); i++) {
@@ -39,7 +40,7 @@ class HashIndex {
     return hash;
   }
 
-  /// First row with these values; kNone where there is none.
+  /// Returns the number of the first row with this key, or kNone if there is none.
   uint32_t Find(const types::Value* key, uint64_t hash) const {
     for (size_t slot = hash & (slots_.size() - 1);; slot = (slot + 1) & (slots_.size() - 1)) {
       const uint32_t row = slots_[slot];
@@ -47,9 +48,11 @@ class HashIndex {
       if (hashes_[row] == hash && Matches(row, key)) return row;
     }
   }
+  /// Returns the number of the next row with the same key as `row`, or kNone if there is none.
   uint32_t NextEqual(uint32_t row) const { return next_[row]; }
 
-  /// Row `store->size() - 1`, which was just appended and has these values.
+  /// Indexes the row that was just appended to the store, whose key is `key`. This must be called
+  /// once for each row of the store, in order.
   void Add(const types::Value* key, uint64_t hash) {
     const auto row = static_cast<uint32_t>(next_.size());
     next_.push_back(kNone);
@@ -91,9 +94,9 @@ class HashIndex {
   const RowStore* store_;
   std::vector<uint32_t> columns_;
   std::vector<types::DataType> types_;
-  std::vector<uint32_t> slots_;  // first row of each distinct key
-  std::vector<uint32_t> next_;   // of equal rows
-  std::vector<uint32_t> tail_;   // last of the chain, kept at its first row
+  std::vector<uint32_t> slots_;  // The first row of each distinct key.
+  std::vector<uint32_t> next_;   // For each row, the next row with the same key.
+  std::vector<uint32_t> tail_;   // For the first row of each chain, the last row of the chain.
   std::vector<uint64_t> hashes_;
   size_t distinct_ = 0;
 };

@@ -8,9 +8,10 @@
 namespace sixfold::exec {
 
 namespace {
-/// A page ends with the row that reaches this: most are one read of the file.
+/// A page ends with the row that reaches this size, so most pages take one read of the file.
 constexpr uint64_t kRowPageBytes = uint64_t{60} << 10;
-/// However small tmp_table_size is: a page read anew for each row would take forever.
+/// The minimum cache size, however small tmp_table_size is. Rereading a page for every row would be
+/// far too slow.
 constexpr uint64_t kKeptPageBytesMin = uint64_t{4} << 20;
 }  // namespace
 

@@ -1,7 +1,4 @@
-// PagedRows: rows in a spill file that are read by their number. The pages that were read last stay
-// in memory, so several places that each move on slowly read the file once each.
-//
-// First all rows are appended, then they are read. Errors: those of SpillFile, and 1317.
+// Random access to rows in a spill file, through a page cache.
 #pragma once
 
 #include <memory>
@@ -12,9 +9,14 @@
 
 namespace sixfold::exec {
 
+/// Rows in a spill file that can be read by row number. The most recently used pages are cached, so
+/// several readers that each advance sequentially read the file only once each.
+///
+/// All rows must be appended before any is read. Methods throw the errors of SpillFile, and
+/// ER_QUERY_INTERRUPTED (1317) if the statement is killed.
 class PagedRows {
  public:
-  /// So many rows can be looked at together.
+  /// The minimum number of cached pages, and thus of rows that can be in use at the same time.
   static constexpr size_t kPagesKeptMin = 4;
 
   PagedRows(Execution& execution, uint32_t width);
@@ -22,15 +24,15 @@ class PagedRows {
   uint32_t width() const { return width_; }
   size_t size() const { return file_.rows(); }
   void Append(const types::Value* row);
-  /// The values stay until kPagesKeptMin other rows have been asked for.
+  /// Returns row `i`. The values remain valid until kMinCachedPages other rows have been requested.
   const types::Value* row(size_t i);
 
  private:
   struct Page {
     size_t first_row = 0;
-    uint64_t position = 0;           // in the file, bytes
-    uint64_t used_at = 0;            // by the count of turns_
-    std::unique_ptr<RowStore> rows;  // null: not in memory
+    uint64_t position = 0;           // The byte offset in the file.
+    uint64_t used_at = 0;            // The value of `access_counter_` at the last use.
+    std::unique_ptr<RowStore> rows;  // Null if the page is not cached.
   };
 
   void TurnTo(size_t row);

@@ -1,5 +1,4 @@
-// RowStore: rows kept in memory past their batch, values copied. What sorts, hash joins, windows
-// and materialised tables hold.
+// In-memory row storage for sorts, hash joins, window functions and materialized tables.
 #pragma once
 
 #include <vector>
@@ -13,6 +12,7 @@
 
 namespace sixfold::exec {
 
+/// A list of rows that owns deep copies of their values, so that they outlive their source batches.
 class RowStore {
  public:
   explicit RowStore(uint32_t width) : width_(width) {}
@@ -26,29 +26,32 @@ class RowStore {
   const types::Value* row(size_t i) const { return rows_[i]; }
   std::vector<types::Value*>& rows() { return rows_; }
   Arena* arena() { return &arena_; }
-  /// Returns the approximate size of the rows, by which operators decide to spill.
+  /// Returns the approximate size of the rows in bytes. Operators use it to decide when to spill.
   uint64_t bytes() const { return charged_; }
 
-  /// Columns [begin, begin + width) of a batch's row.
+  /// Appends a copy of columns [begin, begin + width()) of a batch row, and returns the copy.
   types::Value* Append(const types::RowBatch& batch, uint32_t row, uint32_t begin = 0) {
     types::Value* values = NewRow();
     for (uint32_t c = 0; c < width_; c++) values[c] = KeepCharged(batch.at(begin + c, row));
     rows_.push_back(values);
     return values;
   }
+  /// Appends a copy of the width() values at `from`, and returns the copy.
   types::Value* Append(const types::Value* from) {
     types::Value* values = NewRow();
     for (uint32_t c = 0; c < width_; c++) values[c] = KeepCharged(from[c]);
     rows_.push_back(values);
     return values;
   }
-  /// Drops the row appended last (its bytes stay until Clear).
+  /// Removes the last row. Its memory is not freed until Clear().
   void PopBack() { rows_.pop_back(); }
   void Clear() {
     rows_.clear();
     arena_.Reset();
     charged_ = 0;
   }
+  /// Copies row `i` into row `to_row` of `batch`, starting at column `begin`. The copies refer to
+  /// string data in this store.
   void CopyTo(size_t i, types::RowBatch* batch, uint32_t to_row, uint32_t begin = 0) const {
     for (uint32_t c = 0; c < width_; c++) batch->at(begin + c, to_row) = rows_[i][c];
   }

@@ -1,5 +1,4 @@
-// RunMerger: sorted runs on disk as one sorted sequence. Rows that tie come in the order of the
-// runs.
+// The merge phase of an external merge sort.
 #pragma once
 
 #include <memory>
@@ -13,21 +12,25 @@
 
 namespace sixfold::exec {
 
+/// Merges sorted runs on disk into one sorted sequence. Rows with equal keys are returned in the
+/// order in which their runs were added.
 class RunMerger {
  public:
-  /// `width`: of the runs' rows. `columns` must outlive it.
+  /// `width` is the number of values in each row. `columns` must outlive the merger.
   RunMerger(uint32_t width, const std::vector<plan::SortColumn>& columns)
       : width_(width), columns_(columns) {}
 
+  /// Adds a file whose rows are already sorted.
   void AddRun(std::unique_ptr<SpillFile> file);
-  /// Sorts the rows and writes them as one more run. They are gone afterwards.
+  /// Sorts `rows`, writes them as a new run and clears the store.
   void SpillRun(RowStore* rows, Execution& execution);
   bool empty() const { return runs_.empty(); }
   void Clear();
 
-  /// After the last run was added.
+  /// Starts merging. Call this after the last run has been added.
   void Start();
-  /// The first `values` values of the next row become that row of the batch; false at the end.
+  /// Copies the first `values` values of the next row into row `row` of `batch`. Returns false at
+  /// the end.
   bool Next(RowBatch* batch, uint32_t row, uint32_t values);
 
  private:
@@ -36,7 +39,8 @@ class RunMerger {
     std::vector<Value> row;
     Arena arena;
   };
-  /// Of two runs, the one whose row comes later.
+  /// The heap comparator. It returns true if the current row of run `a` sorts after that of run
+  /// `b`.
   struct Later {
     const RunMerger* merger;
     bool operator()(uint32_t a, uint32_t b) const;

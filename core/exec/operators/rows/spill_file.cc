@@ -113,7 +113,7 @@ SpillFile::SpillFile(Execution& execution, uint32_t width)
   ++execution.work().temporary_files;
   file_ = ::open(directory_.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
-  std::string name = directory_ + "/spill-XXXXXX";  // file systems without nameless files
+  std::string name = directory_ + "/spill-XXXXXX";  // The file system may not support O_TMPFILE.
   file_ = ::mkostemp(name.data(), O_CLOEXEC);
   if (file_ < 0) FailSpill(ErrorCode::kCantCreateFile, directory_);
   ::unlink(name.c_str());
@@ -189,7 +189,7 @@ bool SpillFile::Reader::Next(Value* row, Arena* arena) {
   if (!Fill(sizeof(uint32_t))) return false;
   uint32_t length = 0;
   std::memcpy(&length, buffer_.data() + at_, sizeof length);
-  CHECK(Fill(sizeof length + length), "row of {} bytes is cut off", length);
+  CHECK(Fill(sizeof length + length), "spilled row of {} bytes is truncated", length);
   const char* at = buffer_.data() + at_ + sizeof length;
   for (uint32_t c = 0; c < file_->width_; c++) row[c] = TakeValue(&at, arena);
   at_ += sizeof length + length;

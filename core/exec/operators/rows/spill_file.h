@@ -1,13 +1,11 @@
-// SpillFile: rows that an operator does not keep in memory: a nameless file in the instance's
-// directory for temporary files, gone with the object.
+// Temporary files for rows that an operator cannot hold in memory. An operator spills when it holds
+// more than Execution::SpillBytes().
 //
-// First rows are appended; Rewind() begins reading them in that order, any number of times, and so
-// does each Reader for itself. A file
-// is rows of {length (uint32), then for each value its kind and bytes}, in this machine's byte
-// order: nobody else ever reads it. Errors: 1004, 1024, 1026, and ER_RECORD_FILE_FULL (1114) at the
-// limit of temporary files.
+// Each row is stored as its length (uint32), followed by the kind and the bytes of each value. The
+// format uses native byte order, because only the process that wrote a file reads it.
 //
-// Who spills when: an operator that holds more than Execution::SpillBytes().
+// Methods throw ER_CANT_CREATE_FILE (1004), ER_ERROR_ON_READ (1024) or ER_ERROR_ON_WRITE (1026) on
+// I/O errors, and ER_RECORD_FILE_FULL (1114) when the limit on temporary space is reached.
 #pragma once
 
 #include <cstdint>
@@ -33,25 +31,31 @@ class RowBatch;
 
 namespace sixfold::exec {
 
+/// An unnamed file of rows in the instance's temporary directory. It is deleted with the object.
+///
+/// All rows are appended first. They can then be read in the same order any number of times, either
+/// after Rewind() or through independent Readers.
 class SpillFile {
  public:
-  /// One pass over the rows. The file must outlive it.
+  /// Reads the rows sequentially. The file must outlive the reader.
   class Reader {
    public:
-    /// `position`: what bytes() said before the row to begin with was appended.
+    /// Starts reading at byte offset `position`, which must be the value that bytes() returned just
+    /// before a row was appended.
     explicit Reader(SpillFile& file, uint64_t position = 0);
 
-    /// False at the end. Bytes of the values live in `arena`.
+    /// Reads the next row, allocating its string data in `arena`. Returns false at the end.
     bool Next(types::Value* row, Arena* arena);
-    /// Empties the batch, which is as wide as the file, and fills it. False at the end.
+    /// Replaces the contents of `batch`, which must be as wide as the file, with the next rows.
+    /// Returns false at the end.
     bool Next(types::RowBatch* batch);
 
    private:
-    /// Makes at least `bytes` bytes available at `at_`; false at the end of the file.
+    /// Buffers at least `bytes` bytes starting at `at_`. Returns false if the file ends first.
     bool Fill(size_t bytes);
 
     const SpillFile* file_;
-    uint64_t position_;  // of what is read next into the buffer
+    uint64_t position_;  // The file offset of the next read into the buffer.
     std::string buffer_;
     size_t at_ = 0;
   };
@@ -63,8 +67,9 @@ class SpillFile {
 
   void Append(const types::Value* row);
   void Append(const types::RowBatch& batch, uint32_t row);
+  /// Positions the built-in reader at the first row.
   void Rewind() { reader_.emplace(*this); }
-  /// As a Reader's, after Rewind().
+  /// Reads from the built-in reader; see Reader::Next(). Rewind() must have been called.
   bool Next(types::Value* row, Arena* arena) { return reader_->Next(row, arena); }
   bool Next(types::RowBatch* batch) { return reader_->Next(batch); }
   uint64_t rows() const { return rows_; }
@@ -76,23 +81,25 @@ class SpillFile {
   void Flush();
   void ReserveSpace();
 
-  plan::TemporarySpace* const space_;  // null: no limit
+  plan::TemporarySpace* const space_;  // Null if temporary space is not limited.
   const uint64_t limit_bytes_;
   uint64_t reserved_bytes_ = 0;
   std::string directory_;
   uint32_t width_;
   int file_ = -1;
   uint64_t rows_ = 0;
-  uint64_t written_ = 0;  // bytes in the file
+  uint64_t written_ = 0;  // The number of bytes written to the file.
   std::string unwritten_;
   std::optional<Reader> reader_;
 };
 
-/// Rows parted by a hash, so that each part can be worked on by itself.
+/// A set of spill files among which rows are partitioned by hash, so that each partition can be
+/// processed separately.
 class SpillPartitions {
  public:
   static constexpr uint32_t kCount = 16;
-  /// `depth`: how often the rows were parted before; each time other bits decide.
+  /// `depth` is the number of times the rows have been partitioned before. It selects which bits of
+  /// the hash are used.
   SpillPartitions(Execution& execution, uint32_t width, uint32_t depth);
 
   uint32_t depth() const { return depth_; }
@@ -108,11 +115,12 @@ class SpillPartitions {
   std::vector<std::unique_ptr<SpillFile>> parts_;
 };
 
-/// Parts still to be worked on, the last first.
+/// A spilled partition that has not been processed yet.
 struct PendingPart {
   std::shared_ptr<SpillPartitions> of;
   uint32_t part = 0;
 };
+/// Pushes the nonempty partitions onto the stack `pending`, so that they are popped in order.
 void AddPending(const std::shared_ptr<SpillPartitions>& partitions,
                 std::vector<PendingPart>* pending);
 

@@ -1,4 +1,4 @@
-// Operators whose rows do not fit into memory give what they give otherwise.
+// Checks that operators return the same results whether or not they spill to disk.
 #include "test/lib/exec_test_support.h"
 
 namespace sixfold::exec {
@@ -16,7 +16,7 @@ class SpillTest : public ExecTest {
     ASSERT_EQ(Run("INSERT INTO n VALUES " + rows), "");
   }
 
-  /// The same answer with memory for all rows and for nearly none.
+  /// Expects `sql` to succeed with the same result under a large and a tiny memory limit.
   void ExpectSame(const std::string& sql) {
     session_.unsigned_variables["tmp_table_size"] = 1 << 24;
     const std::string whole = Run(sql);

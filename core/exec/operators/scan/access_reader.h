@@ -1,4 +1,4 @@
-// AccessReader: reads a TableAccess for one evaluation of its bounds after another.
+// Reads a table through the access path that the planner chose.
 #pragma once
 
 #include <memory>
@@ -13,15 +13,20 @@
 
 namespace sixfold::exec {
 
+/// Reads the rows of a TableAccess by point lookup, range scan, full-text match or loose index
+/// scan. It can be reopened with new bounds, for example for each left row of an index join.
 class AccessReader {
  public:
   AccessReader(const TableAccess& access, Execution& execution);
   ~AccessReader();
 
+  /// Evaluates the bounds of the access path in `context` and starts a new read.
   void Open(EvalContext& context);
-  /// Fills columns [0, columns.size()) of the batch from row 0; false at the end.
+  /// Fills the first `access.columns.size()` columns of the empty `batch` with the next rows.
+  /// Returns false at the end.
   bool Next(RowBatch* batch);
-  /// See txn::ScanRequest.
+  /// Sets the test that a semi-consistent read uses to decide whether to wait for a locked row. See
+  /// txn::ScanRequest.
   void set_worth_waiting(txn::RowTest test) { worth_waiting_ = std::move(test); }
   txn::TableReader& reader() { return *reader_; }
 
@@ -30,28 +35,33 @@ class AccessReader {
   void OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward);
   bool NextPoint(RowBatch* batch);
 
-  // group_ends.cc
+  // The loose index scan, which is defined in aggregate/loose_index_scan.cc.
   bool NextGroupEnds(RowBatch* batch);
-  /// False: the range has no further one.
+  /// Appends the boundary rows of the next group in `range`. Returns false if no more groups
+  /// follow.
   bool AppendGroup(const KeyRange& range, RowBatch* batch);
-  /// The first row between the bounds, if any; it stays in one_row_.
+  /// Appends the first row between the bounds and also leaves it in `one_row_`. Returns false if
+  /// there is no such row.
   bool AppendOne(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward,
                  RowBatch* batch);
 
   const TableAccess& access_;
   std::unique_ptr<txn::TableReader> reader_;
-  txn::RowTest worth_waiting_;  // may be empty
+  txn::RowTest worth_waiting_;  // May be empty.
   std::vector<KeyRange> ranges_;
-  const std::vector<std::string>* rows_ = nullptr;  // instead of a range
-  std::unordered_set<std::string> given_;           // where the index repeats rows
+  /// The full-text matches to read instead of a range.
+  const std::vector<std::string>* rows_ = nullptr;
+  /// The rows already returned, if the index can have several entries for one row.
+  std::unordered_set<std::string> given_;
   std::vector<Value> key_;
   size_t next_range_ = 0;
   bool range_open_ = false;
   PointState point_ = PointState::kRanges;
   Arena arena_;
 
-  std::unique_ptr<RowBatch> one_row_;  // for group ends only, as the next two
-  std::vector<Value> group_;           // the last that was read
+  /// The remaining members are used only by the loose index scan.
+  std::unique_ptr<RowBatch> one_row_;
+  std::vector<Value> group_;  // The key of the group that was read last.
   Arena group_arena_;
 };
 

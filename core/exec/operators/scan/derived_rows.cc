@@ -7,7 +7,7 @@ namespace sixfold::exec {
 DerivedRows::Reader::Reader(DerivedRows& rows) : in_memory_(&rows.in_memory_) {
   if (rows.on_disk_ == nullptr) return;
   on_disk_.emplace(*rows.on_disk_);
-  row_.resize(in_memory_->width() + 1);  // rows without columns have an address, too
+  row_.resize(in_memory_->width() + 1);  // The extra element keeps data() non-null at width 0.
 }
 
 const types::Value* DerivedRows::Reader::NextFromDisk(Arena* arena) {

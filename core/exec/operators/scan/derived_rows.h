@@ -1,5 +1,5 @@
-// Rows kept for a whole execution: of derived tables read in several places, and of recursive
-// tables. The first ones are in memory, what comes after Execution::SpillBytes() is on disk.
+// Materialized rows of derived tables that are read in several places, and of recursive common
+// table expressions.
 #pragma once
 
 #include <memory>
@@ -11,16 +11,19 @@
 
 namespace sixfold::exec {
 
-/// All rows are appended before the first is read.
+/// A materialized table. Rows are held in memory up to Execution::SpillBytes(), and the rest are
+/// written to a spill file. All rows must be appended before any is read.
 class DerivedRows final : public RunState {
  public:
-  /// One pass over the rows, which must outlive it.
+  /// Reads the rows sequentially. The DerivedRows must outlive the reader.
   class Reader {
    public:
     explicit Reader(DerivedRows& rows);
-    /// It gave rows and has more: larger batches pay.
+    /// Returns true if some rows have been read and more may remain, so a larger batch is
+    /// worthwhile.
     bool is_amid() const { return next_ > 0 && (next_ < in_memory_->size() || on_disk_); }
-    /// Null at the end. Valid until the next call; bytes of rows from disk are put into `arena`.
+    /// Returns the next row, or null at the end. The row is valid until the next call. String data
+    /// read from disk is allocated in `arena`.
     const types::Value* Next(Arena* arena) {
       return next_ < in_memory_->size() ? in_memory_->row(next_++) : NextFromDisk(arena);
     }
@@ -46,7 +49,8 @@ class DerivedRows final : public RunState {
   std::unique_ptr<SpillFile> on_disk_;
 };
 
-/// Of a recursive table: the last round's rows, which the next one is made from.
+/// The working table of a recursive common table expression: the rows of the previous iteration,
+/// which are the input of the next.
 struct WorkingRows final : RunState {
   std::unique_ptr<DerivedRows> last_round;
 };

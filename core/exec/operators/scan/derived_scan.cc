@@ -11,7 +11,7 @@ namespace sixfold::exec {
 
 namespace {
 
-/// Fills the emptied batch with the scan's columns of the next rows; false at the end.
+/// Fills the empty batch with the scan's columns of the next rows. Returns false at the end.
 bool ReadKeptRows(DerivedRows::Reader* reader, const plan::ScanOutput& output, RowBatch* batch) {
   if (reader->is_amid()) GrowBatch(batch);
   uint32_t rows = 0;

@@ -1,5 +1,5 @@
-// ConvertForIndex: a constant brought into a column's type without changing what the comparison
-// says.
+// Implements ConvertForIndex(), which converts a search value to a column's type without changing
+// the result of the comparison.
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -41,7 +41,7 @@ IndexFit ToIntegerColumn(__int128 wanted, IndexFit fit, const DataType& column, 
 IndexFit DoubleToInteger(double wanted, const DataType& column, Value* out) {
   if (std::isnan(wanted)) return IndexFit::kUnusable;
   if (std::fabs(wanted) > 9e15 && std::fabs(wanted) < 4e19)
-    return IndexFit::kUnusable;  // doubles skip integers there
+    return IndexFit::kUnusable;  // Doubles cannot represent every integer in this range.
   if (wanted <= -4e19)
     return ToIntegerColumn(-(static_cast<__int128>(1) << 100), IndexFit::kExact, column, out);
   if (wanted >= 4e19)
@@ -51,7 +51,8 @@ IndexFit DoubleToInteger(double wanted, const DataType& column, Value* out) {
                          floor == wanted ? IndexFit::kExact : IndexFit::kBelow, column, out);
 }
 
-/// A text that is a whole number compares exactly, any other as a double.
+/// Converts a string for an integer column. It is compared exactly if it is a whole number, and as
+/// a double otherwise.
 IndexFit TextToInteger(const Value& text, const DataType& from, const DataType& column,
                        const types::ConversionContext& context, Value* out) {
   size_t consumed = 0;
@@ -107,8 +108,9 @@ IndexFit BitFit(const Value& value, const DataType& from, const DataType& column
   return IndexFit::kBelow;
 }
 
-/// A double, or a text, as the decimal that orders among the column's values as it does. False:
-/// those near it have more digits than doubles tell apart.
+/// Converts a double or a string to a decimal that compares with the column's values in the same
+/// way. Returns false if column values of that magnitude have more digits than a double can
+/// distinguish.
 bool AsShortDecimal(const Value& value, const DataType& from, const DataType& column,
                     const types::ConversionContext& context, Decimal* out) {
   constexpr int kDigitsOfDouble = 15;
@@ -152,7 +154,7 @@ IndexFit DecimalFit(const Value& value, const DataType& from, const DataType& co
 }
 
 IndexFit FloatFit(double wanted, const DataType& column, Value* out) {
-  // FLOAT(M,D) is compared up to its decimals.
+  // FLOAT(M,D) values are compared only to D decimals.
   const bool is_rounded = column.length > 0 && column.scale < types::kNotFixedScale;
   if (is_rounded || !(std::fabs(wanted) <= std::numeric_limits<float>::max()))
     return IndexFit::kUnusable;
@@ -183,7 +185,8 @@ IndexFit TemporalFit(const Value& value, const DataType& from, const DataType& c
   }
   types::DateTime t;
   if (from.id == TypeId::kTime) return IndexFit::kUnusable;
-  // What sql_mode takes for no date is left to the comparison, which may have to refuse it.
+  // A date that sql_mode rejects is left to the comparison itself, which may have to raise an
+  // error.
   const types::DateRules rules =
       value.is_string() ? types::DateRulesOf(context.sql_mode) : types::DateRules();
   if (!types::ToDatetime(value, from, rules, quiet, &t)) return IndexFit::kUnusable;
@@ -218,7 +221,8 @@ IndexFit StringFit(const Value& value, const DataType& from, const DataType& col
   return IndexFit::kExact;
 }
 
-/// For equality only: labels are indexed by their numbers.
+/// Converts a string to the ENUM member that equals it. This works only for equality, because the
+/// index is ordered by member number.
 IndexFit LabelFit(const Value& value, const DataType& from, const DataType& column,
                   const types::ConversionContext& context, Value* out) {
   Value text;

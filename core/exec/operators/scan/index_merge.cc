@@ -1,5 +1,5 @@
-// Reads a table through several indexes, one after the other; a row that came before is left out,
-// by its primary key.
+// Implements index merge, which reads a table through several indexes in turn. Duplicate rows are
+// detected by primary key and skipped.
 #include <numeric>
 
 #include "core/exec/operators/node_cursors.h"
@@ -41,7 +41,7 @@ class IndexMergeCursor final : public Cursor {
       FilterBatch(op_.filters, context, &batch_, first_.slot_begin,
                   first_.slot_begin + read_.column_count());
       if (batch_.rows() > 0) return &batch_;
-      // Locking reads give one row a time.
+      // Locking reads return one row at a time, so the rejected row is the last one locked.
       if (first_.lock != txn::LockMode::kNone) readers_[next_]->reader().UnlockLast();
     }
     return nullptr;

@@ -9,19 +9,20 @@
 namespace sixfold::exec {
 namespace {
 
-/// A place between two values: just before or just behind a bound's.
+/// A position between two values: immediately before or after the value of a bound.
 struct Cut {
   const Interval::Bound& bound;
   bool behind;
-  int infinity;  // where the bound is absent: -1 or 1
+  int infinity;  // -1 or 1 if the bound is absent, otherwise 0.
 };
 
 Cut LowerCut(const Interval& i) { return {i.lower, !i.lower.inclusive, i.lower.present ? 0 : -1}; }
 Cut UpperCut(const Interval& i) { return {i.upper, i.upper.inclusive, i.upper.present ? 0 : 1}; }
 
-/// The first key behind it. No value stands for where the texts with some beginning end.
+/// Returns the first encoded key after the cut. Keys are needed because no value marks the end of
+/// all strings with a given prefix.
 std::string KeyAtCut(const Cut& cut, const types::DataType& type) {
-  std::string key(1, '\0');  // so that something lies behind all keys
+  std::string key(1, '\0');  // The leading byte ensures that every key has an upper bound.
   if (cut.bound.begins_texts) {
     types::AppendKeyPartBeginning(cut.bound.value.bytes(), type, {}, &key);
   } else {

@@ -1,4 +1,5 @@
-// Intervals of the values of one column, in the order of its index: NULL first.
+// Intervals of column values and set operations on them. Values are ordered as in an ascending
+// index, with NULL first.
 #pragma once
 
 #include <vector>
@@ -8,11 +9,12 @@
 
 namespace sixfold::exec {
 
+/// An interval of the values of one column. A bound that is not `present` is unbounded.
 struct Interval {
   struct Bound {
     bool present = false;
     bool inclusive = true;
-    /// The value stands for all texts that begin with it; then the bound is inclusive.
+    /// True if the bound stands for all strings that start with `value`. It is then inclusive.
     bool begins_texts = false;
     types::Value value;
   };
@@ -22,18 +24,20 @@ struct Interval {
     const Bound bound{.present = true, .value = value};
     return {bound, bound};
   }
+  /// Returns the interval of all values except NULL.
   static Interval NotNull() { return {{.present = true, .inclusive = false}, {}}; }
 
+  /// Returns true if both bounds are inclusive and denote the same single value.
   bool IsPoint(const types::DataType& type) const;
 };
 
 using Intervals = std::vector<Interval>;
 
-/// Sorts them, drops empty ones and joins those that overlap.
+/// Sorts the intervals, removes empty ones and merges those that overlap.
 void Normalize(Intervals* list, const types::DataType& type);
-/// Both are normalized, and so is the result.
+/// Returns the intersection of two normalized lists. The result is normalized.
 Intervals Intersect(const Intervals& a, const Intervals& b, const types::DataType& type);
-/// All values but NULL and these normalized points.
+/// Returns the intervals that cover all values except NULL and `points`, which must be normalized.
 Intervals AllBut(const Intervals& points);
 
 }  // namespace sixfold::exec

@@ -1,5 +1,5 @@
-// The cursor of a JSON_TABLE: reads the document when opened, and makes its rows by walking the
-// paths.
+// Implements JSON_TABLE. The cursor evaluates the document when it is opened, and produces its rows
+// by walking the paths.
 #include "core/exec/functions/json/json_arguments.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/rows/row_store.h"
@@ -21,7 +21,8 @@ using types::Json;
 using types::JsonView;
 using types::TypeId;
 
-// A JSON scalar as SQL has it: numbers as numbers for columns of numbers, all else as text.
+// Converts a JSON scalar to an SQL value. A boolean becomes an integer if the column is numeric;
+// everything else becomes a string.
 Value SqlValueOf(JsonView json, bool wants_number, Arena* arena, DataType* type) {
   if (wants_number && json.type() == Json::Type::kBool) {
     *type = {.id = TypeId::kBigInt};
@@ -61,7 +62,8 @@ class JsonTableCursor final : public Cursor {
   }
 
  private:
-  // Makes the rows of a path below a value; false: there are none.
+  // Produces the rows of `path`, evaluated relative to `above`. Returns false if it matches
+  // nothing.
   bool Walk(const JsonTablePath& path, JsonView above) {
     const types::JsonViews found = types::FindInJson(above, path.path);
     int64_t ordinal = 0;
@@ -77,7 +79,7 @@ class JsonTableCursor final : public Cursor {
     return !found.empty();
   }
 
-  // The columns are NULL while the paths beside this one give their rows.
+  // Sets the path's columns to NULL, as they must be in the rows of its sibling paths.
   void Forget(const JsonTablePath& path) {
     for (const JsonTableColumn& column : path.columns) row_[column.output] = Value::Null();
   }
@@ -107,7 +109,8 @@ class JsonTableCursor final : public Cursor {
                                         : Stored(column, ViewOf(fallback.value), nullptr);
   }
 
-  // The value in the column's type. on_error: what stands for one that does not fit; null: NULL.
+  // Converts `json` to the column's type. If it does not fit, applies the ON ERROR clause
+  // `on_error`, or returns NULL if that is null.
   Value Stored(const JsonTableColumn& column, JsonView json,
                const JsonTableColumn::Fallback* on_error) {
     if (column.type.id == TypeId::kJson) return json.ToValue(&scratch_);
@@ -130,7 +133,7 @@ class JsonTableCursor final : public Cursor {
   Execution& execution_;
   RowBatch batch_;
   RowStore rows_;
-  std::vector<Value> row_;  // being put together
+  std::vector<Value> row_;  // The row being built.
   Arena scratch_;
   size_t next_ = 0;
 };

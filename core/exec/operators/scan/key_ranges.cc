@@ -20,7 +20,8 @@ namespace {
 
 using types::Value;
 
-/// Adds the one value that an index has for all that equal this one, if any. False: it has none.
+/// Adds the point interval for the column value that equals `value`, if there is one. Returns false
+/// if the index cannot be used for this comparison.
 bool AddEqual(const Value& value, const types::DataType& from, const types::DataType& type,
               EvalContext& context, Arena* arena, Intervals* out) {
   Value converted;
@@ -72,13 +73,14 @@ void AddBeginning(const IntervalSpec& spec, EvalContext& context, Arena* arena, 
 void AddAllIf(const IntervalSpec& spec, EvalContext& context, Arena* arena, Intervals* out) {
   const Value value = spec.all_if->Eval(context);
   types::ConversionContext quiet = context.execution->Conversion(arena);
-  quiet.diagnostics = nullptr;  // the condition itself is tested, too
+  // The filter evaluates the condition again and reports any warnings.
+  quiet.diagnostics = nullptr;
   if (!value.is_null() && types::ToDouble(value, spec.all_if->type(), quiet) != 0)
     out->push_back({});
 }
 
-/// Of a row that has them all it is enough to look for one; where there is none to look for, that
-/// is every row.
+/// Adds a point for each array element, for a multi-valued index. If rows must contain all the
+/// elements, searching for the first is enough, and an empty array matches every row.
 void AddElements(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
                  Arena* arena, Intervals* out) {
   const Value array = spec.elements->Eval(context);
@@ -92,7 +94,8 @@ void AddElements(const IntervalSpec& spec, const types::DataType& type, EvalCont
   }
 }
 
-/// `inward`: the fit of a converted value that lies inside the interval. False: no value does.
+/// Sets `*bound` from `expression`. `inward` is the fit for which the converted value lies inside
+/// the interval. Returns false if the interval is empty.
 bool SetBound(const Expression* expression, bool inclusive, IndexFit inward,
               const types::DataType& type, EvalContext& context, Arena* arena,
               Interval::Bound* bound) {
@@ -118,8 +121,9 @@ void AddRange(const IntervalSpec& spec, const types::DataType& type, EvalContext
     out->push_back(range);
 }
 
-/// The cells of all geometries whose boxes meet the value's. Where the value cannot be compared,
-/// every row is looked at, so that the function itself says why.
+/// Adds the cell ranges of all geometries whose bounding boxes intersect that of the value. If the
+/// value is invalid or has the wrong SRID, all rows are scanned so that the function reports the
+/// error.
 void AddCells(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
               Arena* arena, Intervals* out) {
   const Value value = spec.meets->Eval(context);
@@ -143,7 +147,8 @@ void AddCells(const IntervalSpec& spec, const types::DataType& type, EvalContext
   }
 }
 
-/// The key has beginnings of values only: all that begin like a bound may be meant.
+/// Widens the interval for a prefix index, whose keys contain only the first characters of each
+/// value.
 void CutToPrefix(const KeyPartAccess& part, Interval* i) {
   const auto cut = [&](Value* bound) {
     if (!bound->is_string()) return;
@@ -191,12 +196,12 @@ Intervals IntersectPredicates(std::span<const std::vector<IntervalSpec>> predica
   return list;
 }
 
-/// In the order of the keys.
+/// Returns the intervals of one key part, in index order.
 Intervals EvaluatePart(const KeyPartAccess& part, EvalContext& context, Arena* arena) {
   Intervals result = IntersectPredicates(part.predicates, part.type, context, arena);
   if (part.prefix_length != 0) {
     for (Interval& i : result) CutToPrefix(part, &i);
-    Normalize(&result, part.type);  // 'ab' and 'abc' may be one now
+    Normalize(&result, part.type);  // Truncation may have made intervals overlap.
   }
   if (part.descending) std::ranges::reverse(result);
   return result;

@@ -1,5 +1,5 @@
-// The key ranges of an AccessPath, once the constants or the outer row of a join are known:
-// disjoint and in key order.
+// Computes the key ranges of an AccessPath at run time, once the constants or the current left row
+// of a join are known.
 #pragma once
 
 #include <vector>
@@ -11,6 +11,7 @@
 
 namespace sixfold::exec {
 
+/// A range of index keys. Each bound holds the values of a leading subset of the key parts.
 struct KeyRange {
   std::vector<types::Value> lower, upper;
   bool lower_inclusive = true, upper_inclusive = true;
@@ -20,19 +21,28 @@ struct KeyRange {
   txn::KeyBound Upper() const { return {upper, upper_inclusive, upper_begins_texts}; }
 };
 
-/// Evaluates the bounds; values live in `arena`. No ranges: no row can match.
+/// Replaces `*ranges` with the ranges of `path`, which are disjoint and in key order. Their values
+/// are allocated in `arena`. An empty result means that no row can match.
 void EvaluateRanges(const AccessPath& path, EvalContext& context, Arena* arena,
                     std::vector<KeyRange>* ranges);
+/// The result of EvaluatePoint().
 enum class PointState : uint8_t { kNoRow, kKey, kRanges };
-/// For unique_point: fills the key. kNoRow: none can match. kRanges: a value does not compare in
-/// the order of its column (text beside a number may be like several), so that ranges must do.
+/// Evaluates the key of a `unique_point` path into `key` and returns kKey. Returns kNoRow if no row
+/// can match. Returns kRanges if the caller must use EvaluateRanges() instead, because a value does
+/// not compare in the order of its column. For example, many different strings equal the same
+/// number.
 PointState EvaluatePoint(const AccessPath& path, EvalContext& context, Arena* arena,
                          types::Value* key);
 
+/// The relation of a converted value to the original. See ConvertForIndex().
 enum class IndexFit : uint8_t { kExact, kBelow, kAbove, kNone, kUnusable };
-/// The value as one of the column's type, for comparing with the column's values: kBelow means that
-/// the converted value is the next one below, kAbove the next above, kNone that no row compares
-/// equal (NULL), kUnusable that the comparison is not in the column's order.
+/// Converts `value` from type `from` to the type of an indexed `column`, for use as a search key.
+/// Returns one of the following:
+/// - kExact: `*converted` equals the value.
+/// - kBelow: `*converted` is the nearest column value below it.
+/// - kAbove: `*converted` is the nearest column value above it.
+/// - kNone: no row can match, for example because the value is NULL.
+/// - kUnusable: the comparison does not follow the order of the column.
 IndexFit ConvertForIndex(const types::Value& value, const types::DataType& from,
                          const types::DataType& column, const types::ConversionContext& context,
                          types::Value* converted);

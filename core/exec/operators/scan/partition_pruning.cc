@@ -30,7 +30,8 @@ class Pruning {
     return catalog::PartitionKey(table_, table_.partitioning.by, values);
   }
 
-  /// A bound of fewer values than columns takes in all that begin with them.
+  /// Selects the RANGE partitions that overlap `range`. A bound with fewer values than there are
+  /// partitioning columns covers all keys that start with those values.
   void AddOfRange(const KeyRange& range) {
     const catalog::Partitioning& partitioning = table_.partitioning;
     const auto count = static_cast<uint32_t>(kept_.size());
@@ -39,7 +40,8 @@ class Pruning {
     if (!range.upper.empty()) {
       const std::string key = KeyOf(range.upper);
       const bool below = !range.upper_inclusive;
-      const bool whole = below || !partitioning.by.by_columns;  // nothing begins with it but itself
+      // True if no longer key with this prefix is in the range.
+      const bool whole = below || !partitioning.by.by_columns;
       last = catalog::RangePartitionOf(partitioning, whole ? key : key + '\xFF');
       if (below && last > 0 && partitioning.partitions[last - 1].values[0].key == key) last--;
     }

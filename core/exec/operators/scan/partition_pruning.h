@@ -1,4 +1,4 @@
-// Which partitions can have rows that an access looks for.
+// Partition pruning: determines which partitions can contain the rows that a table access needs.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 namespace sixfold::exec {
 
-/// Ordinals of the stores of TableAccess::stores that AccessPath::partition_parts leave; the values
-/// compared live in `arena`.
+/// Returns the ordinals of the stores to read: those in `access.stores` (all, if it is empty) that
+/// can satisfy `access.path.partition_parts`. The evaluated bounds are allocated in `arena`.
 std::vector<uint32_t> StoresToRead(const plan::TableAccess& access, plan::EvalContext& context,
                                    Arena* arena);
 

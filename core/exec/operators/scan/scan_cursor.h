@@ -1,5 +1,4 @@
-// ScanCursor: what the scans of rows made elsewhere have in common: where the rows go in a batch of
-// their block, and the conditions on them.
+// The base class of scans over derived, recursive and virtual tables.
 #pragma once
 
 #include "core/exec/operators/cursor.h"
@@ -7,12 +6,14 @@
 
 namespace sixfold::exec {
 
+/// Holds the output batch, which has the slot layout of the query block, and applies the scan's
+/// filters to it.
 class ScanCursor : public Cursor {
  protected:
   ScanCursor(const plan::ScanOutput& output, Execution& execution)
       : execution_(execution), output_(output), batch_(output.width) {}
 
-  /// Lets the rows of the batch through for which the conditions hold; false: none is left.
+  /// Removes the rows of `batch_` that fail the filters. Returns false if no rows remain.
   bool FilterRows() {
     if (!output_.filters.empty()) {
       scratch_.Reset();

@@ -41,7 +41,7 @@ class TableScanCursor final : public Cursor {
       const uint32_t before = batch_.rows();
       FilterBatch(scan_.filters, context, &batch_, access_.slot_begin,
                   access_.slot_begin + static_cast<uint32_t>(access_.columns.size()), numbers);
-      // Locking reads give one row a time.
+      // Locking reads return one row at a time, so the rejected row is the last one locked.
       if (access_.lock != txn::LockMode::kNone && before == 1 && batch_.rows() == 0)
         reader_.reader().UnlockLast();
       if (batch_.rows() > 0) return &batch_;
@@ -73,7 +73,8 @@ class TableScanCursor final : public Cursor {
     return one.rows() > 0;
   }
 
-  /// Null: nobody asks.
+  /// Numbers the rows of the batch, for the row numbers in UPDATE's messages. Returns null if the
+  /// statement does not need numbers from this scan.
   std::vector<uint64_t>* NumberRows() {
     auto& numbers = execution_.read_numbers;
     if (numbers.scan != &scan_) return nullptr;

@@ -1,5 +1,6 @@
-// Window functions. For each pass the rows of a part are sorted by its keys, and its calls write
-// their results into them: in place where the part is in memory, else from one file to the next.
+// Implements the window operator. The input is processed in chunks (see window_input.h). For each
+// pass, the chunk's rows are sorted by the pass's keys, and its calls store their results in the
+// rows. A chunk in memory is updated in place; a chunk on disk is copied to a new file.
 #include <deque>
 
 #include "core/exec/operators/node_cursors.h"
@@ -12,10 +13,10 @@ namespace sixfold::exec {
 
 namespace {
 
-/// However small tmp_table_size is: each run is an open file.
+/// The minimum size of a sorted run, however small tmp_table_size is. Each run uses an open file.
 constexpr uint64_t kWindowRunBytesMin = uint64_t{256} << 10;
 
-/// Rows that tie keep their order.
+/// Sorts `rows` with a stable external merge sort.
 std::unique_ptr<PagedRows> SortedOnDisk(std::unique_ptr<PagedRows> rows,
                                         const std::vector<plan::SortColumn>& keys,
                                         Execution& execution) {
@@ -31,7 +32,7 @@ std::unique_ptr<PagedRows> SortedOnDisk(std::unique_ptr<PagedRows> rows,
   merger.SpillRun(&run, execution);
   rows = std::make_unique<PagedRows>(execution, width);
   merger.Start();
-  // A batch of one row has its values side by side.
+  // The values of a one-row batch are contiguous.
   for (RowBatch one(width, 1); merger.Next(&one, 0, width); one.Reset()) {
     rows->Append(one.column(0));
     if (rows->size() % types::kMaxBatchRows == 0) execution.session().CheckInterrupted();
@@ -39,7 +40,7 @@ std::unique_ptr<PagedRows> SortedOnDisk(std::unique_ptr<PagedRows> rows,
   return rows;
 }
 
-/// The calls of one pass over rows that are sorted for it.
+/// Evaluates the calls of one pass over rows that are sorted by its keys.
 class PassCalls {
  public:
   PassCalls(const WindowPass& pass, WindowRows rows, Execution& execution, const EvalContext* outer)
@@ -48,7 +49,8 @@ class PassCalls {
       functions_.emplace_back(slots, pass, rows, execution, outer);
   }
 
-  /// For each row in turn; `take` gets the slot and the value of each result.
+  /// Computes the results for `row` and calls `take(slot, value)` for each. Rows must be passed in
+  /// order.
   template <typename Take>
   void Compute(size_t row, const Take& take) {
     if (row % types::kMaxBatchRows == 0) execution_.session().CheckInterrupted();
@@ -140,7 +142,7 @@ class WindowCursor final : public Cursor {
     on_disk_ = std::make_unique<PagedRows>(execution_, rows->width());
     PassCalls calls(pass, WindowRows(*rows), execution_, outer_);
     std::vector<Value> row(rows->width());
-    Arena arena;  // the calls read other rows, which may push any page out
+    Arena arena;  // Holds a copy of the row, because the calls may evict its page.
     for (size_t i = 0; i < rows->size(); i++, arena.Reset()) {
       const Value* values = rows->row(i);
       for (uint32_t c = 0; c < row.size(); c++) row[c] = Keep(values[c], &arena);
@@ -153,8 +155,8 @@ class WindowCursor final : public Cursor {
   Execution& execution_;
   std::unique_ptr<Cursor> child_;
   WindowInput input_;
-  std::unique_ptr<PagedRows> on_disk_;  // the current part; null: it is input_.rows()
-  RowRange unsent_;                     // of it
+  std::unique_ptr<PagedRows> on_disk_;  // The current chunk, or null if it is in input_.rows().
+  RowRange unsent_;                     // The rows of the chunk that have not been returned yet.
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
   bool loaded_ = false;

@@ -86,7 +86,8 @@ size_t WindowFrame::RangeBound(size_t row, Side side) {
   const bool start = side == Side::kStart;
   if (rows_[row][key.column].is_null()) return PeerBound(row, side);
   scratch_.Reset();
-  pair_.at(0, 0) = Keep(rows_[row][key.column], &scratch_);  // many others are read meanwhile
+  // Copy the key, because its page may be evicted.
+  pair_.at(0, 0) = Keep(rows_[row][key.column], &scratch_);
   pair_.at(1, 0) = (start ? call_.range_start : call_.range_end)->Eval(context_);
   Expression* before = start ? call_.range_start_less : call_.range_end_less;
   Expression* after = start ? call_.range_start_greater : call_.range_end_greater;
@@ -96,7 +97,7 @@ size_t WindowFrame::RangeBound(size_t row, Side side) {
     pair_.at(0, 0) = rows_[at][key.column];
     if (pair_.at(0, 0).is_null()) {
       if (key.descending) break;
-      continue;  // NULLs come first
+      continue;  // NULLs sort first in ascending order.
     }
     if (start ? !IsTrue(before->Eval(context_)) : IsTrue(after->Eval(context_))) break;
   }

@@ -1,6 +1,4 @@
-// WindowFrame: the peers and the frame of each row of a partition, for one call.
-//
-// Rows are asked about in their order. So no edge ever goes back, and nothing is kept for each row.
+// Computes peer groups and frames for window functions.
 #pragma once
 
 #include "core/exec/operators/cursor.h"
@@ -9,24 +7,30 @@
 
 namespace sixfold::exec {
 
+/// Finds the peers and the frame of each row of a partition, for one window function call.
+///
+/// Rows must be queried in ascending order. The frame edges then only move forward, so no per-row
+/// state is needed.
 class WindowFrame {
  public:
-  /// `rows` are sorted by the keys of `pass`. `outer`: the enclosing block's row.
+  /// `rows` must be sorted by the keys of `pass`. `outer` is the current row of the enclosing query
+  /// block.
   WindowFrame(const WindowCall& call, const WindowPass& pass, WindowRows rows, Execution& execution,
               const EvalContext* outer);
 
-  /// Throws 3586 for an offset that is NULL or negative.
+  /// Starts a new partition. Throws ER_WINDOW_FRAME_ILLEGAL (3586) if a frame offset is NULL or
+  /// negative.
   void Begin(RowRange partition);
-  /// The rows that tie with this one, and itself.
+  /// Returns the rows that have the same ORDER BY values as `row`, including `row` itself.
   RowRange PeersOf(size_t row);
-  /// May be empty.
+  /// Returns the frame of `row`, which may be empty.
   RowRange Of(size_t row);
 
  private:
   enum class Side : uint8_t { kStart, kEnd };
   struct Edge {
-    size_t distance = 0;  // of ROWS
-    size_t reached = 0;   // of RANGE, for the row before
+    size_t distance = 0;  // The offset of a ROWS frame.
+    size_t reached = 0;   // The position of a RANGE frame's edge for the previous row.
   };
 
   Edge FirstEdge(Expression* offset);
@@ -39,14 +43,16 @@ class WindowFrame {
   const WindowRows rows_;
   Arena scratch_;
   EvalContext context_;
-  RowBatch pair_;  // an order key, and the value at the edge of a RANGE
+  /// Slot 0 holds an ORDER BY value, and slot 1 the value at the edge of a RANGE frame.
+  RowBatch pair_;
   RowRange partition_, peers_;
   Edge start_, end_;
 };
 
-/// Of a count or an offset.
+/// Returns true if `value` is a negative number.
 bool IsBelowZero(const Value& value);
-/// As a number of rows, which can be added to any row's without overflow.
+/// Converts a count or offset to a number of rows, capped so that adding it to a row number cannot
+/// overflow.
 size_t ToDistance(const Value& value);
 
 }  // namespace sixfold::exec

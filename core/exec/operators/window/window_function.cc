@@ -72,7 +72,7 @@ Value WindowFunction::Ranking(size_t row) {
   }
 }
 
-// The first tiles have one row more than the others.
+// Computes NTILE. If the rows do not divide evenly, the first buckets get one extra row.
 Value WindowFunction::Tile(size_t row) const {
   const size_t tiles = ToDistance(Arguments(row)[0]);
   if (tiles == 0) throw MakeError(ErrorCode::kWrongArguments, "ntile");

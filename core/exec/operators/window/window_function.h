@@ -1,7 +1,4 @@
-// WindowFunction: the value of one call for each row, in the order of the rows.
-//
-// An aggregate keeps what it has of the frame before: it adds the rows that come into the frame and
-// takes out those that leave it, or begins anew where its accumulator cannot do that exactly.
+// Evaluates window functions and aggregates with an OVER clause.
 #pragma once
 
 #include "core/exec/operators/aggregate/accumulator.h"
@@ -9,20 +6,27 @@
 
 namespace sixfold::exec {
 
+/// Computes the value of one window function call for each row, in row order.
+///
+/// An aggregate is updated incrementally from the previous frame, by adding the rows that enter the
+/// frame and removing those that leave it. It is recomputed if its accumulator cannot remove rows
+/// exactly.
 class WindowFunction {
  public:
-  /// `rows` are sorted by the keys of `pass`, of which `slots` is one call.
+  /// `rows` must be sorted by the keys of `pass`, and `slots` must be one of the calls of `pass`.
   WindowFunction(const WindowSlots& slots, const WindowPass& pass, WindowRows rows,
                  Execution& execution, const EvalContext* outer);
 
+  /// Starts a new partition.
   void Begin(RowRange partition);
-  /// For each row of the partition in turn. The value lives as long as rows in memory do; of those
-  /// on disk until any is read again. Throws 1210 for a count that cannot be one.
+  /// Returns the value for `row`. Must be called for each row of the partition, in order. If the
+  /// rows are in memory, the value is valid as long as they are. If they are on disk, it is valid
+  /// until a row is next read. Throws ER_WRONG_ARGUMENTS (1210) for an invalid count or offset.
   Value At(size_t row);
 
  private:
   const Value* Arguments(size_t row) const { return rows_[row] + args_; }
-  /// For a result that takes the place of the one before.
+  /// Returns the arena for a new result. If the rows are on disk, this frees the previous result.
   Arena* ResultArena();
   Value Ranking(size_t row);
   Value Tile(size_t row) const;
@@ -38,13 +42,13 @@ class WindowFunction {
   WindowFrame frame_;
   RowRange partition_;
   int64_t dense_rank_ = 0;
-  Arena result_arena_;  // where the rows have none
+  Arena result_arena_;  // Used only if the rows are on disk.
 
   Aggregate aggregate_;
   Arena accumulator_arena_;
   Accumulator* accumulator_ = nullptr;
   RowRange accumulated_;
-  Value result_;  // of these, unless there are none
+  Value result_;  // The aggregate over `accumulated_`, if that is not empty.
 };
 
 }  // namespace sixfold::exec

@@ -11,10 +11,11 @@
 namespace sixfold::exec {
 
 namespace {
-/// What is too large still, after so many partings, is a few large partitions.
+/// The maximum depth of recursive splitting. A chunk that is still too large at this depth consists
+/// of a few large window partitions.
 constexpr uint32_t kWindowPartingsMax = 3;
-/// Sorting on disk for each pass is much slower than parting: it begins so many times later, at no
-/// more than half of a statement's memory.
+/// Sorting on disk for every pass is much slower than splitting by hash, so a chunk moves to disk
+/// only at this multiple of the spill threshold. That is at most half of a statement's memory.
 constexpr uint64_t kWindowSpillFactor = 4;
 
 bool HaveSameKeys(const WindowCall& a, const WindowCall& b) {
@@ -83,8 +84,10 @@ void WindowInput::Clear() {
 void WindowInput::Add(EvalContext& context) {
   for (uint32_t c = 0; c < input_width_; c++) row_[c] = context.batch->at(c, context.row);
   size_t at = input_width_;
-  for (; at < row_.size() - inputs_.size(); at++) row_[at] = types::Value::Null();  // the results
-  // MySQL keeps them in a table, where a quotient has the digits of its type and no more.
+  // The result slots.
+  for (; at < row_.size() - inputs_.size(); at++) row_[at] = types::Value::Null();
+  // MySQL stores these values in a temporary table, which rounds a quotient to the scale of its
+  // type.
   for (Expression* input : inputs_)
     row_[at++] = AsKey(input->Eval(context), input->type(), context.arena);
   Take(row_.data());

@@ -1,7 +1,7 @@
-// What window functions work on: sorted rows, in memory or on disk, and where their inputs stand.
+// The data that window functions operate on: sorted rows, in memory or on disk, and their layout.
 //
-// A row is the input row, a result for each call, and then for each pass its partition keys, its
-// order keys and the arguments of its calls.
+// A stored row consists of the input row, one result slot per call and then, for each pass, its
+// PARTITION BY keys, its ORDER BY keys and the arguments of its calls.
 #pragma once
 
 #include <vector>
@@ -13,7 +13,7 @@
 
 namespace sixfold::exec {
 
-/// Rows [begin, end) by their numbers.
+/// The half-open range [begin, end) of row numbers.
 struct RowRange {
   size_t begin = 0, end = 0;
 
@@ -22,19 +22,22 @@ struct RowRange {
   bool operator==(const RowRange&) const = default;
 };
 
+/// A window function call, with the slots of its first argument and of its result.
 struct WindowSlots {
   const WindowCall* call = nullptr;
   uint32_t args = 0, result = 0;
 };
 
-/// Calls that follow each other and have the same keys: the rows are sorted once for all of them.
+/// A sequence of consecutive calls that have the same keys. The rows are sorted once for all of
+/// them.
 struct WindowPass {
   std::vector<plan::SortColumn> partition, order;
-  std::vector<plan::SortColumn> keys;  // both
+  std::vector<plan::SortColumn> keys;  // `partition` followed by `order`.
   std::vector<WindowSlots> calls;
 };
 
-/// A view; what it looks at must outlive it. Values stay as long as PagedRows::row() says.
+/// A non-owning view of rows in memory or on disk. The rows must outlive the view. Values read from
+/// disk remain valid only as long as PagedRows::row() guarantees.
 class WindowRows {
  public:
   explicit WindowRows(RowStore& rows) : in_memory_(&rows) {}
@@ -44,10 +47,10 @@ class WindowRows {
   const types::Value* operator[](size_t i) const {
     return in_memory_ != nullptr ? in_memory_->row(i) : on_disk_->row(i);
   }
-  /// Where values live as long as the rows do; null: these come and go.
+  /// Returns an arena that lives as long as the rows, or null if the rows are on disk.
   Arena* arena() const { return in_memory_ != nullptr ? in_memory_->arena() : nullptr; }
 
-  /// Those at the beginning of `within` that have the same values of the columns.
+  /// Returns the rows at the start of `within` that equal its first row in all of `columns`.
   RowRange FirstEqual(RowRange within, const std::vector<plan::SortColumn>& columns) const {
     if (columns.empty()) return within;
     RowRange equal{within.begin, within.begin + 1};

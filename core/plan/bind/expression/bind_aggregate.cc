@@ -1,9 +1,9 @@
-// Aggregates, and which query they belong to: the innermost one whose columns their arguments read.
-// Where that is an enclosing query, the subquery sees a result of that query's group.
+// Binds aggregates. An aggregate belongs to the innermost query whose columns its arguments read.
+// If that is an enclosing query, the subquery reads the result for that query's current group.
 //
-// Only binding tells what the arguments read. They are bound where they stand first, and once more
-// in the enclosing query if they are its: the depths of all columns in them, also within their own
-// subqueries, count from there.
+// Only binding reveals which columns the arguments read. The arguments are therefore bound in place
+// first. If the aggregate belongs to an enclosing query, they are bound again in that query, so
+// that the depths of all their columns, including those in subqueries, are relative to it.
 #include <algorithm>
 #include <optional>
 
@@ -20,7 +20,8 @@
 namespace sixfold::plan {
 namespace {
 
-/// Of the queries whose columns it reads, those of its own subqueries apart; none: it reads none.
+/// Returns the level of the innermost query whose columns the aggregate reads, not counting its own
+/// subqueries. Returns nullopt if it reads no columns.
 std::optional<uint32_t> InnermostLevelRead(const Aggregate& aggregate) {
   std::optional<uint32_t> innermost;
   const auto look = [&](Expression* node) {
@@ -33,7 +34,7 @@ std::optional<uint32_t> InnermostLevelRead(const Aggregate& aggregate) {
   return innermost;
 }
 
-/// The nearest one around `scope` that passes the test; null: none does.
+/// Returns the nearest enclosing scope whose block passes `test`, or null if there is none.
 Scope* EnclosingScope(const Scope& scope, const auto& test) {
   Scope* outer = scope.parent;
   while (outer != nullptr &&
@@ -116,7 +117,7 @@ Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
 
 Scope* Binder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
   const std::optional<uint32_t> read = InnermostLevelRead(aggregate);
-  if (!read) {  // COUNT(*) in a WHERE is of the nearest query that can have it
+  if (!read) {  // COUNT(*) in WHERE belongs to the nearest query that allows aggregates.
     const auto can_have_it = [this](const QueryBlock& block) {
       return block.level < level_ && block.aggregates_allowed;
     };
@@ -172,7 +173,7 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   const bool is_grouping = call.function == sql::AggregateFunction::kGrouping;
   if (is_grouping && scope_->specification != nullptr && !scope_->specification->with_rollup)
     throw MakeError(ErrorCode::kInvalidGroupFuncUse);
-  // A subquery has named an enclosing query's item by its alias.
+  // A subquery refers to a select item of an enclosing query by its alias.
   if (scope_->block->level < level_) return BindEnclosingAggregate(call, scope_);
   if (inside_aggregate_ && binding_alias_ > 0) throw MakeError(ErrorCode::kInvalidGroupFuncUse);
   const bool allowed = scope_->block->aggregates_allowed;
@@ -195,7 +196,7 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
   return AddAggregate(std::move(aggregate), scope_->block);
 }
 
-/// No aggregate: its argument, for which ONLY_FULL_GROUP_BY asks nothing.
+/// ANY_VALUE is not an aggregate. It is bound as its argument, which ONLY_FULL_GROUP_BY then skips.
 Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
   if (call.arguments.size() != 1)
     throw MakeError(ErrorCode::kWrongParamcountToNativeFct, "ANY_VALUE");
@@ -206,8 +207,8 @@ Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
   return value;
 }
 
-/// Brings the arguments into the form the accumulators take: text for GROUP_CONCAT, numbers for
-/// sums.
+/// Converts the arguments to the types that the accumulators expect: a string for GROUP_CONCAT, and
+/// numbers for sums and bit aggregates.
 void Binder::PrepareArguments(Aggregate* aggregate) {
   auto is_number = [](const types::DataType& type) {
     return type.IsNumeric() || type.id == types::TypeId::kNull;
@@ -222,7 +223,7 @@ void Binder::PrepareArguments(Aggregate* aggregate) {
     case AggregateKind::kBitXor:
       if (aggregate->args[0]->type().IsInteger() || IsByteString(aggregate->args[0]->type()))
         return;
-      // The bit operators read their operands as these do.
+      // The | operator converts its operands in the same way as the bit aggregates.
       aggregate->args[0] = Call("|", {aggregate->args[0], IntLiteral(0)});
       return;
     case AggregateKind::kSum:

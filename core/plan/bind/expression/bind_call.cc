@@ -1,4 +1,4 @@
-// Calls: functions by name, forms with syntax of their own.
+// Binds function calls, including functions that have a special syntax, such as CAST and TRIM.
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/expression/type_syntax.h"
 #include "core/plan/expression/function.h"
@@ -37,7 +37,7 @@ types::DataType TypeWithCollation(const types::Collation* collation) {
   return type;
 }
 
-/// The view, unless it is one of the server's own: no account stands behind these.
+/// Returns `view`, or null if it is a built-in view, whose definer is not a real account.
 catalog::ViewPtr WithDefiner(const catalog::ViewPtr& view) {
   return view != nullptr && view->version != 0 ? view : nullptr;
 }
@@ -75,7 +75,7 @@ Expression* Binder::BindFunction(const sql::FunctionCall& call) {
 Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   StoredPrograms* programs = session_.stored_programs();
   if (programs == nullptr) return nullptr;
-  // A view means the functions of its own database, whichever is its reader's.
+  // In a view, an unqualified name refers to the view's database rather than the current one.
   const std::string_view schema =
       call.schema.empty() && InView() ? std::string_view(inner_view_->schema) : call.schema;
   std::shared_ptr<StoredFunction> function;
@@ -101,7 +101,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
     args.push_back(CacheConstant(BindScalar(*argument)));
   }
   memory_.used_functions.push_back({function->schema, function->name, function->version, view});
-  memory_.session_only = true;  // another account may not be allowed to execute it
+  memory_.session_only = true;  // Another account may not be allowed to execute it.
   for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
   auto* bound = arena()->New<StoredCallExpr>(std::move(function), std::move(args));
   bound->set_coercibility(bound->type().collation != nullptr ? 4 : 5);

@@ -1,4 +1,5 @@
-// Expressions: each kind of syntax has a function of its own, most of them in other files.
+// Dispatches the binding of an expression by its kind of syntax. Most of the functions that it
+// calls are in the other files of this directory.
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
@@ -185,7 +186,7 @@ void Binder::BindConjuncts(const sql::Expression& expression, Scope* scope, Clau
   if (out == &scope->block->conditions) AddImplied(expression, bound, scope);
   if (BecomesJoin(expression, bound, scope)) return;
   std::vector<Expression*> pending{bound};
-  while (!pending.empty()) {  // row comparisons came apart into calls of AND
+  while (!pending.empty()) {  // Split the AND calls that row comparisons were expanded to.
     Expression* next = pending.back();
     pending.pop_back();
     if (IsCallOf(next, "and")) {

@@ -1,4 +1,4 @@
-// Columns: which of the names in reach is meant.
+// Resolves column names and select list aliases.
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
@@ -32,7 +32,7 @@ int CountColumns(const Scope& scope, std::string_view name) {
   return matches;
 }
 
-/// `_rowid`: another name of a whole number that is the table's key by itself.
+/// Resolves `_rowid`, which is a synonym for a primary key that consists of one integer column.
 bool FindRowId(const Scope& scope, const sql::ColumnReference& name, FromColumn* storage) {
   if (!EqualNames(name.column, "_rowid")) return false;
   for (const FromTable& table : scope.tables) {
@@ -93,7 +93,7 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
       found = &column;
     }
     if (found != nullptr) return found;
-    for (const FromTable& table : scope.tables) {  // invisible columns can be named
+    for (const FromTable& table : scope.tables) {  // Invisible columns can be named explicitly.
       if (table.invisible.empty()) continue;
       for (uint32_t c = 0; c < table.column_names.size(); c++) {
         if (!table.invisible[c] || !EqualNames(table.column_names[c], name.column)) continue;
@@ -133,7 +133,7 @@ Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   if (alias.expression == nullptr) return BindFromColumn(alias.column);
   if (binding_alias_ > 16)
     throw MakeError(ErrorCode::kIllegalReference, alias.name, "forward reference in item list");
-  // Windows are computed last: only the query's own ORDER BY sees them.
+  // Window functions are computed last, so only the ORDER BY of the same query can refer to them.
   const bool sorts_by_it = clause_ == Clause::kOrderBy && scope.block->level == level_;
   if (!sorts_by_it && ContainsWindowCall(*alias.expression))
     throw MakeError(ErrorCode::kWindowInvalidWindowFuncAliasUse, alias.name);
@@ -146,8 +146,8 @@ Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   return bound;
 }
 
-/// A column of FROM that GROUP BY names is meant by its name in HAVING, even where an alias is
-/// alike.
+/// Returns true if `name` is a table column that is listed in GROUP BY. In HAVING, such a column
+/// takes precedence over an alias with the same name.
 bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name) {
   FromColumn storage;
   if (CountColumns(scope, name.column) != 1) return false;
@@ -162,7 +162,8 @@ bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name)
   return false;
 }
 
-/// HAVING reads what the select list and GROUP BY have; other names mean queries further out.
+/// Returns true if `column` is in the select list or in GROUP BY. Any other name in HAVING is
+/// looked up in the enclosing queries.
 bool Binder::HavingSees(const Scope& scope, const FromColumn& column) {
   if (scope.aliases == nullptr) return true;
   for (const SelectAlias& alias : *scope.aliases) {
@@ -183,8 +184,9 @@ bool Binder::HavingSees(const Scope& scope, const FromColumn& column) {
   return false;
 }
 
-/// The group's key that GROUP BY named by this item; null: it is none, or a column, which is found
-/// again by itself. Subqueries are not run twice, and ROLLUP's NULLs are seen.
+/// Returns a reference to the group key that GROUP BY named through `alias`. Reading the key avoids
+/// running a subquery twice, and yields the NULLs of ROLLUP. Returns null if the item is not a
+/// group key, or if it is a plain column, which RewriteGrouped() matches anyway.
 Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
   const QueryBlock& block = *scope.block;
   const auto output = static_cast<int>(&alias - scope.aliases->data());
@@ -198,7 +200,7 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
     uint32_t first = 0;
     while (first < k && !SameExpression(block.group_by[first], item)) first++;
     if (first == k && column != nullptr && column->depth() == 0 && column->table() != nullptr) {
-      // As a column it is found again inside other keys.
+      // Use a column reference, so that other keys that contain the column still match.
       Expression* copy = NewColumn(column->table(), column->ordinal());
       copy->set_type(type);
       return copy;
@@ -210,7 +212,8 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
   return nullptr;
 }
 
-/// Within an expression of ORDER BY a view's text has the column of the item that is meant.
+/// Records the column that an unaliased select item refers to, so that the stored definition of a
+/// view has the qualified column name in ORDER BY and HAVING.
 void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name,
                             const SelectAlias& alias) {
   if (resolved == nullptr || InView() || alias.is_explicit) return;
@@ -224,14 +227,14 @@ void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name
 }
 
 Expression* Binder::BindColumn(const sql::ColumnReference& name) {
-  // A name in LIMIT can only be a routine's variable: there is no row to take a column from.
+  // A name in LIMIT can only be a stored program variable, because there is no current row.
   if (clause_ == Clause::kLimit)
     throw MakeError(ErrorCode::kSpUndeclaredVar, std::string(name.column));
   FromColumn storage;
   Scope* start = scope_;
   for (Scope* scope = start; scope != nullptr; scope = scope->parent) {
     const bool here = scope == start;
-    // HAVING and ORDER BY look at the select list first, GROUP BY at the tables.
+    // HAVING and ORDER BY search the select list first. GROUP BY searches the tables first.
     const bool aliases =
         name.table.empty() && (here ? aliases_visible_ : true) && scope->aliases != nullptr;
     const bool alias_first = here && aliases && !inside_aggregate_ &&
@@ -246,7 +249,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     }
     if (here && aliases && clause_ == Clause::kGroupBy && !inside_aggregate_ &&
         CountColumns(*scope, name.column) > 1) {
-      // Which table's column it is, the select list says.
+      // The name is ambiguous among the tables, so the select list decides.
       const SelectAlias* alias = FindAlias(*scope, name.column);
       if (alias != nullptr) return BindAlias(*scope, *alias);
     }
@@ -262,7 +265,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
       const SelectAlias* alias = FindAlias(*scope, name.column);
       if (alias != nullptr && here) return BindAlias(*scope, *alias);
       if (alias != nullptr) {
-        // An alias of an enclosing query: bound with that query's names, seen from this depth.
+        // The alias belongs to an enclosing query. Bind it in that scope, but at the current level.
         if (clause_ != Clause::kHaving && alias->expression != nullptr &&
             ContainsAggregate(*alias->expression))
           throw MakeError(ErrorCode::kIllegalReference, alias->name, "reference to group function");
@@ -339,7 +342,7 @@ Expression* Unpadded(Expression* expression) {
   return const_cast<Expression*>(Unpadded(static_cast<const Expression*>(expression)));
 }
 
-// Rows and keys have no trailing blanks, whatever the mode: they are added to what is read.
+// Rows and keys are stored without trailing spaces in every SQL mode, so reads add the padding.
 Expression* Binder::PadIfAsked(Expression* stored) {
   const bool pads = stored->type().id == types::TypeId::kChar && definition_depth_ == 0 &&
                     (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0;
@@ -355,13 +358,13 @@ Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
   auto* column = arena()->New<ColumnExpr>(table, ordinal, depth, std::move(type));
   const bool is_text =
       column->type().collation != nullptr || column->type().id == types::TypeId::kBit;
-  // The texts of a derived table are as ready to take another collation as what they were made of.
+  // A string column of a derived table keeps the coercibility of the expression that defines it.
   const bool is_computed =
       table->kind == TableKind::kDerived || table->kind == TableKind::kRecursive;
   const uint8_t of_text = is_computed ? table->columns[ordinal].coercibility : 2;
   column->set_coercibility(is_text ? of_text : 5);
   table->references.push_back(column);
-  // Every query between here and the table depends on its outer row.
+  // Every query between the current one and the table's own query becomes correlated.
   for (auto open = open_queries_.rbegin();
        open != open_queries_.rend() && open->level > table_level; ++open) {
     open->query->outer_references.push_back(

@@ -1,5 +1,5 @@
-// Operators: each becomes a call of the function under its SQL spelling. Comparisons of rows are
-// taken apart here, so that functions see scalars only.
+// Binds operators. Each operator becomes a call of the function that has its SQL spelling as its
+// name. Row comparisons are decomposed here, so functions receive only scalars.
 #include <algorithm>
 
 #include "core/plan/bind/binder.h"
@@ -144,7 +144,7 @@ Expression* Binder::CompareRows(BinaryOperator op, const std::vector<Expression*
     for (size_t i = 0; i < left.size(); i++) parts.push_back(Compare(op, left[i], right[i]));
     return Call(op == BinaryOperator::kNotEqual ? "or" : "and", std::move(parts));
   }
-  // (a, b) < (c, d)  is  a < c OR (a = c AND b < d)
+  // (a, b) < (c, d) is equivalent to a < c OR (a = c AND b < d).
   const bool less = op == BinaryOperator::kLess || op == BinaryOperator::kLessEqual;
   const BinaryOperator strict = less ? BinaryOperator::kLess : BinaryOperator::kGreater;
   Expression* result = nullptr;
@@ -196,7 +196,7 @@ Expression* Binder::BindIsTest(const sql::IsTest& test) {
     }
   }
   if (filters && IsNotNullDate(*operand)) {
-    // A NOT NULL date column IS NULL where it holds the zero date; only as a condition of WHERE.
+    // As a condition of WHERE, IS NULL on a NOT NULL date column also matches the zero date.
     const types::Value zero = operand->type().id == types::TypeId::kDate
                                   ? types::Value::Date(0)
                                   : types::Value::Datetime(0);
@@ -226,7 +226,7 @@ Expression* Binder::BindInList(const sql::InList& in) {
     for (const sql::Expression* item : in.items) {
       const std::vector<Expression*> right = RowItems(Bind(*item));
       if (right.size() != left.size()) throw MakeError(ErrorCode::kOperandColumns, left.size());
-      // Operands are used once per alternative; they are bound anew, as nodes are never shared.
+      // Bind the operand again for each alternative, because nodes are never shared.
       const std::vector<Expression*> fresh =
           alternatives.empty() ? left : RowItems(Bind(*in.operand));
       alternatives.push_back(CompareRows(BinaryOperator::kEqual, fresh, right));
@@ -243,7 +243,8 @@ Expression* Binder::BindLike(const sql::Like& like) {
   return like.negated ? Call("not", {call}) : call;
 }
 
-// CASE x WHEN y does not know JSON: a document meets a number as a number, anything else as text.
+// CASE x WHEN y does not use JSON comparison. A JSON value is compared with a number as a number,
+// and with anything else as a string.
 Expression* Binder::CompareCase(Expression* operand, Expression* when) {
   const auto is_json = [](const Expression& e) { return e.type().id == types::TypeId::kJson; };
   const auto plain = [&](Expression* document, const Expression& other) -> Expression* {

@@ -1,4 +1,4 @@
-// @variables and @@variables.
+// Binds user variables and system variables.
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/user_variable.h"
@@ -9,7 +9,7 @@
 
 namespace sixfold::plan {
 
-/// A view means the same for everybody.
+/// A view must have the same meaning in every session.
 void Binder::RefuseInView() const {
   if (resolved != nullptr) throw MakeError(ErrorCode::kViewSelectVariable);
 }
@@ -22,7 +22,7 @@ Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
   auto* node = arena()->New<UserVariableExpr>(LowerName(variable.name), type);
   node->set_coercibility(2);
   for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
-  memory_.volatile_plan = true;  // its type may be another one at the next run
+  memory_.volatile_plan = true;  // The variable may have another type in the next execution.
   return node;
 }
 
@@ -47,7 +47,7 @@ Expression* Binder::BindSystemVariable(const sql::SystemVariable& variable) {
   if (!variable.base.empty()) name = std::string(variable.base) + "." + name;
   types::DataType type;
   session_.SystemVariable(name, scope, &type, arena());
-  memory_.session_only = true;  // the type has the length of this session's value
+  memory_.session_only = true;  // The type has the length of this session's value.
   auto* node = arena()->New<SystemVariableExpr>(LowerName(name), static_cast<uint8_t>(scope), type);
   node->set_coercibility(3);
   return node;

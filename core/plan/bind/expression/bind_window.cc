@@ -1,4 +1,4 @@
-// Window functions: their windows, named ones with what they inherit, and frames.
+// Binds window functions, their frames, and named windows with their inheritance.
 #include <unordered_map>
 
 #include "core/base/work_monitor.h"
@@ -27,7 +27,8 @@ const sql::WindowSpecification* NamedWindow(const Scope& scope, std::string_view
   throw MakeError(ErrorCode::kWindowNoSuchWindow, std::string(name));
 }
 
-/// What a window built on another must leave to it.
+/// Throws if `over` inherits from `base` in a way that SQL forbids: by adding PARTITION BY, by
+/// redefining ORDER BY, or by inheriting a frame.
 void CheckInheritance(const sql::WindowSpecification& over, const sql::WindowSpecification& base,
                       const std::string& name) {
   if (over.is_reference) return;
@@ -37,7 +38,7 @@ void CheckInheritance(const sql::WindowSpecification& over, const sql::WindowSpe
     throw MakeError(ErrorCode::kWindowNoRedefineOrderBy, name, std::string(base.name));
 }
 
-/// Bounds in an order that no row can satisfy.
+/// Throws if the frame bounds are in an order that no row can satisfy.
 void CheckFrame(const sql::WindowSpecification& over, const std::string& name) {
   using Kind = sql::FrameBoundKind;
   const Kind start = over.frame_start.kind, end = over.frame_end.kind;
@@ -50,7 +51,8 @@ void CheckFrame(const sql::WindowSpecification& over, const std::string& name) {
   }
 }
 
-/// What NTILE divides into, LEAD and LAG go by and NTH_VALUE takes is one number for all rows.
+/// Throws ER_WRONG_ARGUMENTS (1210) if the count argument of NTILE, LEAD, LAG or NTH_VALUE is a
+/// column or is not an integer. The count must be the same for all rows.
 void CheckCount(const WindowCall& call) {
   using F = sql::AggregateFunction;
   const size_t at = call.function == F::kNtile ? 0 : 1;
@@ -58,7 +60,7 @@ void CheckCount(const WindowCall& call) {
                       call.function == F::kLag || call.function == F::kNthValue;
   if (!counts || call.args.size() <= at) return;
   const Expression* count = call.args[at];
-  if (dynamic_cast<const ParameterExpr*>(count) != nullptr) return;  // its value comes later
+  if (dynamic_cast<const ParameterExpr*>(count) != nullptr) return;  // It is checked at execution.
   if (!count->type().IsInteger() || dynamic_cast<const ColumnExpr*>(count) != nullptr)
     throw MakeError(ErrorCode::kWrongArguments, sql::AggregateName(call.function));
 }
@@ -73,7 +75,7 @@ bool IsAggregateWithoutWindow(const sql::AggregateCall& call) {
 void CheckNamedWindows(const sql::QuerySpecification& select) {
   struct Named {
     const sql::WindowSpecification* window;
-    const sql::WindowSpecification* reached_from = nullptr;  // the first one that inherits from it
+    const sql::WindowSpecification* reached_from = nullptr;  // The first window that inherits it.
   };
   std::unordered_map<std::string, Named> by_name;
   for (const sql::WindowSpecification* window : select.windows) {
@@ -143,14 +145,14 @@ void Binder::BindWindowSpecification(const sql::WindowSpecification& over, Windo
     CheckInheritance(over, *base, window->name);
     BindWindowSpecification(*base, window, depth + 1);
   }
-  // A window inside a window's own specification has no row to stand on.
+  // Setting the clause rejects window functions inside a window specification.
   const Clause clause = std::exchange(clause_, Clause::kWindow);
-  // A number alone would name a column of the result elsewhere.
+  // An integer would be a position in the select list, which a window does not allow.
   const auto key = [&](const sql::Expression& written) {
     const auto* literal = sql::TryAs<sql::Literal>(&written);
     if (literal != nullptr && literal->type == sql::LiteralType::kInteger)
       throw MakeError(ErrorCode::kWindowIllegalOrderBy, window->name);
-    // As in MySQL an expression can name the select list's items, a name alone cannot.
+    // As in MySQL, an expression may refer to select list aliases, but a bare name may not.
     const bool is_name = written.kind == sql::Expression::Kind::kColumnReference;
     const bool aliases = std::exchange(aliases_visible_, aliases_visible_ || !is_name);
     Expression* bound = BindScalar(written);

@@ -1,4 +1,4 @@
-// Literals become values and types as MySQL gives them.
+// Converts literals to values, with the types that MySQL gives them.
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
@@ -24,7 +24,7 @@ using types::Decimal;
 using types::TypeId;
 using types::Value;
 
-/// As long as its digits and a sign, whether there is one or not.
+/// Returns the type of an integer literal. The length of a signed type includes room for a sign.
 DataType LiteralInteger(size_t digits, bool is_unsigned) {
   DataType type;
   type.id = TypeId::kBigInt;
@@ -55,7 +55,8 @@ DataType LiteralText(const types::Collation* collation, std::string_view text) {
 
 int FractionDigits(const types::ParsedTemporal& parsed) { return parsed.fraction_digits; }
 
-/// The bytes the client sent: an introducer says what they are, whatever they were read as.
+/// Converts a literal back to the bytes that the client sent. A character set introducer applies to
+/// those bytes, not to their conversion to utf8mb4.
 std::string_view TextAsSent(std::string_view text, const types::Collation* client, Arena* arena) {
   if (client == nullptr || client->charset->IsUtf8() || types::IsAscii(text)) return text;
   std::string sent;
@@ -63,8 +64,8 @@ std::string_view TextAsSent(std::string_view text, const types::Collation* clien
   return arena->Copy(sent);
 }
 
-/// What follows an introducer: a short first character gets the zeros it lacks, and all must be
-/// well formed.
+/// Returns the string that follows an introducer, with an incomplete first character padded with
+/// leading zeros. Throws ER_INVALID_CHARACTER_STRING (1300) if it is not well formed.
 std::string_view IntroducedText(std::string_view text, const types::Charset& charset,
                                 Arena* arena) {
   constexpr size_t kShownBytes = 3;
@@ -143,7 +144,7 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
       DataType type;
       type.id = TypeId::kDouble;
       type.scale = 31;
-      constexpr uint32_t kLongestReal = 23;  // of what an operator makes
+      constexpr uint32_t kLongestReal = 23;  // The length of an operator's result.
       type.length = negative ? kLongestReal : static_cast<uint32_t>(literal.text.size());
       type.nullable = false;
       const double value = std::strtod(std::string(literal.text).c_str(), nullptr);
@@ -189,7 +190,7 @@ Expression* Binder::BindLiteral(const sql::Literal& literal) {
 
 namespace {
 
-/// Whether the call is one of those that hand this argument on as it is.
+/// Returns true if the call is IF or CASE and `argument` is one of its possible results.
 bool PassesOn(const FunctionCall& call, size_t argument) {
   const std::string_view name = call.def().name;
   if (name == "if") return argument > 0;
@@ -210,7 +211,8 @@ Expression* Binder::HexToNumber(Expression* expression) {
   const auto* literal = dynamic_cast<LiteralExpr*>(expression);
   if (literal == nullptr || !literal->is_hex()) return expression;
   uint64_t number = 0;
-  if (literal->value().bytes().size() > sizeof(number)) return expression;  // gets a warning
+  // It warns when evaluated.
+  if (literal->value().bytes().size() > sizeof(number)) return expression;
   for (const char c : literal->value().bytes()) number = number << 8 | static_cast<uint8_t>(c);
   auto* made = arena()->New<LiteralExpr>(Value::Uint(number), LiteralInteger(20, true));
   made->set_coercibility(5);
@@ -237,7 +239,7 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   }
   std::string_view text = arena()->Copy(literal.text);
   if (!literal.introducer.empty() && literal.type == sql::LiteralType::kString) {
-    // Text of the catalog is in UTF-8, whoever runs it.
+    // Expressions in the catalog are in UTF-8, regardless of the client's character set.
     const bool kept = InView() || definition_depth_ > 0;
     text = TextAsSent(text, kept ? nullptr : session_.client_collation(), arena());
   }
@@ -251,7 +253,7 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   DataType type = LiteralText(collation, text);
   if (collation->IsBinary() && literal.type != sql::LiteralType::kString) {
     type.id = TypeId::kVarbinary;
-    type.is_unsigned = literal.introducer.empty();  // a number where one is wanted
+    type.is_unsigned = literal.introducer.empty();  // It is a number in a numeric context.
     auto* made = arena()->New<LiteralExpr>(Value::String(text), type);
     made->set_hex(literal.introducer.empty());
     return made;
@@ -285,7 +287,7 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     types::WarnOfDelimiter(parsed, literal.text, &session_.diagnostics());
     type.id = date ? TypeId::kDate : TypeId::kDatetime;
     type.scale = date ? uint8_t{0} : static_cast<uint8_t>(FractionDigits(parsed));
-    if (parsed.has_offset) {  // to the session's zone
+    if (parsed.has_offset) {  // Convert to the session's time zone.
       const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
       const types::ConversionContext conversion{.time_zone = zone, .arena = arena()};
       const DataType text{.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};

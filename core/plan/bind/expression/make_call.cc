@@ -1,5 +1,5 @@
-// Calls of functions, whatever syntax they come from: what is constant among their arguments is
-// worked out once a statement, and warned of as often as MySQL does.
+// Creates function calls for every kind of syntax. Constant arguments are evaluated once per
+// execution, and raise their warnings as often as they do in MySQL.
 #include <algorithm>
 
 #include "core/base/work_monitor.h"
@@ -20,7 +20,7 @@ bool IsComparison(std::string_view function) {
   return false;
 }
 
-/// Functions that read a constant operand once, and not for each row.
+/// Returns true if MySQL evaluates a constant operand of `function` once rather than for each row.
 bool ReadsOnce(std::string_view function) {
   for (const std::string_view name : {"in", "and", "or", "xor", "not", "nullif", "is true",
                                       "is not true", "is false", "is not false"}) {
@@ -36,7 +36,8 @@ bool IsArithmetic(std::string_view function) {
   return false;
 }
 
-/// GREATEST and LEAST give text where dates meet texts; as a number it is the date's.
+/// Returns true if the expression is GREATEST or LEAST over temporal and string arguments, and sets
+/// `*temporal` to the temporal type. The result is a string, but converts to a number as that type.
 bool IsTemporalText(const Expression& expression, types::DataType* temporal) {
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
   if (call == nullptr || !call->type().IsString()) return false;
@@ -111,8 +112,8 @@ Expression* Binder::CacheConstant(Expression* expression, Warns warns) {
   return arena()->New<ConstantExpr>(expression, memory_.constant_count++, each_row);
 }
 
-/// A constant text beside numbers is read as one once: one warning tells what is wrong with it, not
-/// one a row.
+/// Converts constant strings that are used as numbers in advance, so that an invalid string raises
+/// one warning rather than one for each row.
 void Binder::ReadNumbersOnce(const FunctionDef& def, std::vector<Expression*>* args) {
   if (!IsComparison(def.name) && def.name != "in") {
     if (!ReadsOnce(def.name) || def.name == "nullif") return;

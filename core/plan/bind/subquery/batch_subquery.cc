@@ -1,11 +1,11 @@
-// Correlated subqueries answered for all outer rows at once.
+// Decorrelates a subquery, so that one execution computes its result for all outer rows.
 //
 //   (SELECT 0.2 * AVG(b.n) FROM b WHERE b.k = a.k)
 //
-// reads b anew for each value of a.k. Where every reference to outside stands in such an equality,
-// the subquery is bound a second time without them and grouped by their inner sides: one run gives
-// the result for every a.k, and execution changes over to it once that costs less. Outer values
-// that no group is found for have the result over no rows.
+// This subquery reads b again for each value of a.k. If every outer reference is in such an
+// equality, the subquery is bound a second time without the equalities, and is grouped by their
+// inner sides. One execution then yields the result for every a.k, and the executor switches to
+// that plan once it is cheaper. An outer value that has no group gets the result for no rows.
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/subquery/correlation.h"
 #include "core/plan/expression/nodes.h"
@@ -34,8 +34,8 @@ void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
   node->set_batch(std::move(batch));
 }
 
-/// Moves the equalities with outside out of the block's conditions and groups by their inner sides.
-/// False: there are other references, too.
+/// Removes the correlated equalities from the block's conditions and groups by their inner sides.
+/// Returns false if there are no such equalities, or if other outer references remain.
 bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
   std::vector<ColumnExpr*> moved;
   std::vector<Expression*> kept;
@@ -58,7 +58,7 @@ bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
     if (std::find(moved.begin(), moved.end(), reference.column) == moved.end()) return false;
   }
   if (moved.empty()) return false;
-  // They are evaluated for the outer row now, not from below it.
+  // The outer sides are now evaluated in the outer query rather than in the subquery.
   for (ColumnExpr* column : moved) column->set_depth(column->depth() - 1);
   query->outer_references.clear();
   block->conditions = std::move(kept);

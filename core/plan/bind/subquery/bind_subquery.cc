@@ -1,4 +1,4 @@
-// Subqueries in expressions.
+// Binds the subqueries in expressions: scalar, EXISTS, IN, ANY and ALL.
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
@@ -130,7 +130,7 @@ SubqueryExpr* Binder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
 Expression* Binder::BindQuantified(const sql::Quantified& quantified) {
   const bool equal = quantified.op == sql::BinaryOperator::kEqual && !quantified.all;
   const bool none = quantified.op == sql::BinaryOperator::kNotEqual && quantified.all;
-  if (equal || none) {  // = ANY is IN, <> ALL is NOT IN
+  if (equal || none) {  // = ANY is equivalent to IN, and <> ALL to NOT IN.
     auto* in = arena()->New<sql::InSubquery>();
     in->operand = quantified.left;
     in->query = quantified.query;

@@ -8,7 +8,8 @@
 namespace sixfold::plan {
 namespace {
 
-/// Reads rows of this block and no others; or the other way round.
+/// Returns true if the expression reads at least one column and all its columns belong to enclosing
+/// blocks (if `outer` is true) or to its own block. Subqueries and aggregates are not allowed.
 bool ReadsOnly(Expression* expression, bool outer) {
   bool any = false, other = false;
   WalkExpression(expression, [&](Expression* e) {

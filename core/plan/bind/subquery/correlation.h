@@ -1,4 +1,4 @@
-// How a correlated subquery hangs on the rows around it.
+// Analyzes how a correlated subquery depends on the rows of its enclosing queries.
 #pragma once
 
 #include "core/plan/expression/expression.h"
@@ -6,11 +6,13 @@
 
 namespace sixfold::plan {
 
-/// One SELECT with tables, and without clauses that limit, lock or group its rows.
+/// Returns true if `query` is one SELECT with a FROM clause and without WITH, GROUP BY, HAVING,
+/// WINDOW, LIMIT, locking clauses or SQL_CALC_FOUND_ROWS.
 bool HasPlainSelect(const sql::QueryExpression& query);
 
-/// The condition as inner = outer, where `inner` reads the subquery's own rows alone, `outer` only
-/// those around it, and both compare as values of one type. False: it is none of that kind.
+/// Returns true if `condition` has the form inner = outer, in either order, and stores the two
+/// sides. The inner side must read only the subquery's own rows, the outer side must read only
+/// those of enclosing queries, and both must be comparable through a hash table.
 bool TakeKey(Expression* condition, Expression** inner, Expression** outer);
 
 }  // namespace sixfold::plan

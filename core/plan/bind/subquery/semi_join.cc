@@ -1,9 +1,9 @@
-// EXISTS and IN as joins. A correlated subquery over one table that stands in WHERE, alone or
-// behind NOT, becomes a semi-join or anti-join with that table: the optimizer then chooses between
-// its indexes and a hash table, where the subquery would read the table for each row.
+// Converts EXISTS and IN to joins. A correlated subquery over one table that is a conjunct of WHERE
+// becomes a semijoin with that table, and NOT EXISTS becomes an antijoin. The optimizer can then
+// choose between an index and a hash table, instead of reading the table for each outer row.
 //
-// Not so: NOT IN (a NULL anywhere decides it), what groups, limits or locks, and subqueries that
-// refer to nothing outside, which run once in any case.
+// The following are not converted: NOT IN, because any NULL affects its result; subqueries with
+// grouping, LIMIT or locking clauses; and uncorrelated subqueries, which run only once anyway.
 #include "core/plan/bind/apply_hints.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
@@ -16,7 +16,7 @@ namespace {
 
 struct SemiJoinSyntax {
   const sql::QueryExpression* query = nullptr;
-  const sql::Expression* operand = nullptr;  // of IN
+  const sql::Expression* operand = nullptr;  // The left operand of IN.
   JoinKind kind = JoinKind::kSemi;
 };
 
@@ -46,7 +46,7 @@ bool IsSimple(const sql::QueryExpression& query) {
          !HintsForbidSemiJoin(*select);
 }
 
-/// What binding it as a subquery has shown.
+/// Returns true if the bound form of the subquery allows the conversion to a join.
 bool CanJoin(const SubqueryExpr& subquery) {
   const BoundQuery& query = subquery.query();
   if (query.volatile_result || query.outer_references.empty() || query.blocks.size() != 1)
@@ -66,7 +66,6 @@ const SubqueryExpr* SubqueryOf(Expression* bound) {
 
 }  // namespace
 
-/// Asked before the condition is bound.
 const sql::QueryExpression* JoinCandidate(const sql::Expression& condition) {
   const SemiJoinSyntax syntax = Recognize(condition);
   return syntax.query != nullptr && IsSimple(*syntax.query) ? syntax.query : nullptr;
@@ -89,7 +88,8 @@ bool Binder::BecomesJoin(const sql::Expression& condition, Expression* bound, Sc
 void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expression* operand,
                          JoinKind kind, Scope* scope) {
   JoinNest* nest = std::exchange(semi_joins_, nullptr);
-  const size_t used_tables = memory_.used_tables.size();  // as a subquery it has named its own
+  // The first binding already recorded them.
+  const size_t used_tables = memory_.used_tables.size();
   auto* inner = arena()->New<Scope>();
   inner->parent = scope;
   inner->block = scope->block;

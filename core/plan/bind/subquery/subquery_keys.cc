@@ -1,11 +1,12 @@
-// Subqueries of WHERE that lead to the rows around them.
+// Derives conditions from the subqueries of WHERE that allow index lookups on the outer table.
 //
-//   … FROM a WHERE EXISTS (SELECT … FROM b WHERE b.k = a.k AND b.v > a.v AND b.w = 1)
+//   ... FROM a WHERE EXISTS (SELECT ... FROM b WHERE b.k = a.k AND b.v > a.v AND b.w = 1)
 //
-// implies a.k IN (SELECT b.k FROM b WHERE b.w = 1), which refers to nothing outside. Where b has
-// few rows and a has many, the optimizer finds those of a by these values in an index. The
-// condition itself stays and is tested for them, so nothing is joined that could repeat a row, and
-// UPDATE and DELETE are served like SELECT. Of (x, y) IN (…) the same follows for x and for y.
+// This implies a.k IN (SELECT b.k FROM b WHERE b.w = 1), which is uncorrelated. If b is small and a
+// is large, the optimizer looks up these values in an index of a. The original condition is still
+// evaluated for the rows that are found. No join is added that could duplicate a row, so this works
+// for UPDATE and DELETE as well as SELECT. Similarly, (x, y) IN (...) implies one condition for x
+// and one for y.
 #include <algorithm>
 
 #include "core/plan/bind/apply_hints.h"
@@ -19,7 +20,7 @@
 namespace sixfold::plan {
 namespace {
 
-/// Of EXISTS, IN and = ANY; else null.
+/// Returns the subquery of an EXISTS, IN, ANY or ALL condition, and otherwise null.
 const sql::QueryExpression* QueryThatMustMatch(const sql::Expression& condition) {
   if (const auto* exists = sql::TryAs<sql::Exists>(&condition)) return exists->query;
   if (const auto* in = sql::TryAs<sql::InSubquery>(&condition)) return in->query;
@@ -36,8 +37,8 @@ bool IsIndexedColumn(const Expression* expression, const QueryBlock* block) {
   });
 }
 
-/// What has to be equal to each column of the subquery once it is bound for its keys: the operands
-/// of IN, then the outer sides of its equalities.
+/// Returns the outer expression that must equal each column of the subquery once it is bound for
+/// its keys: first the operands of IN, and then the outer sides of the correlated equalities.
 std::vector<Expression*> OuterSides(const SubqueryExpr& subquery) {
   std::vector<Expression*> sides = subquery.left();
   for (Expression* condition : subquery.query().blocks.front().conditions) {
@@ -48,7 +49,7 @@ std::vector<Expression*> OuterSides(const SubqueryExpr& subquery) {
   return sides;
 }
 
-/// Without one of its conditions it has all the rows that it had.
+/// Returns true if removing a condition from the query can only add rows to its result.
 bool GrowsWithoutConditions(const sql::QueryExpression& syntax, const BoundQuery& query) {
   if (!HasPlainSelect(syntax) || query.blocks.size() != 1) return false;
   return !query.blocks.front().grouped && query.blocks.front().windows.empty();
@@ -69,7 +70,7 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   const BoundQuery* keys = &subquery->query();
   std::vector<Expression*> sides = subquery->left();
   if (keys->outer_references.empty()) {
-    if (sides.size() < 2) return;  // it has that form already
+    if (sides.size() < 2) return;  // It already has the form column IN (subquery).
   } else {
     if (rebinds_ >= kRebindsMax || !GrowsWithoutConditions(*syntax, *keys)) return;
     sides = OuterSides(*subquery);
@@ -87,7 +88,7 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   }
 }
 
-/// `operand` IN (SELECT column FROM query)
+/// Adds the implied condition `operand` IN (SELECT column FROM query) to `block`.
 void Binder::AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
                           QueryBlock* block) {
   const OutputColumn& values = query.columns[column];
@@ -104,8 +105,8 @@ void Binder::AddImpliedIn(const Expression& operand, const BoundQuery& query, ui
   block->implied.push_back(NewIn({NewColumn(outer.table(), outer.ordinal())}, projection));
 }
 
-/// Drops the conditions that refer to outside, and selects the inner sides of the equalities among
-/// them, behind the items of IN. False: there are other references, too.
+/// Removes the correlated conditions, and appends the inner side of each correlated equality to the
+/// select list, after the items of IN. Returns false if other outer references remain.
 bool Binder::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
   const size_t items = UseOf(keys_query_) == SubqueryUse::kExistence ? 0 : block->visible;
   block->output.resize(items);

@@ -1,11 +1,11 @@
-// IN for few rows: looking each value up instead of reading the whole subquery.
+// Evaluates IN for a few outer rows by looking up each value instead of reading the whole subquery.
 //
 //   a.k IN (SELECT b.k FROM b WHERE b.w = 1)
 //
-// is bound a second time with b.k <=> a.k among its conditions, and kept so where an index makes
-// that much cheaper. How many rows will ask is known only when they do: execution begins with
-// look-ups and changes over to the whole result once they have cost as much. A correlated
-// subquery has no result that all rows could share, and stays with look-ups.
+// The subquery is bound a second time with the additional condition b.k <=> a.k. This plan, the
+// probe, is retained if an index makes it much cheaper. The number of outer rows is not known in
+// advance, so execution starts with probes and switches to the full result once they have cost as
+// much. A correlated subquery has no result that all rows can share, so it always uses probes.
 #include <algorithm>
 #include <iterator>
 
@@ -19,9 +19,9 @@
 namespace sixfold::plan {
 namespace {
 
-/// Of starting a plan, in rows read.
+/// The cost of starting a plan, in rows read.
 constexpr double kProbeStartCost = 10;
-/// A probe is kept where the whole subquery costs as much as so many of them.
+/// A probe is used only if the whole subquery costs at least as much as this many probes.
 constexpr double kFewestProbes = 8;
 
 }  // namespace
@@ -35,7 +35,7 @@ void Binder::AddProbe(const sql::QueryExpression& query, SubqueryExpr* node) {
   }
   const Rebinding again(this);
   const std::shared_ptr<BoundQuery> bound = BindNested(query, SubqueryUse::kUnordered);
-  // Who moves the columns that the subquery reads around it, as grouping does, has to find these.
+  // Rewrites that redirect outer references, such as grouping, must find those of the probe too.
   std::ranges::copy(bound->outer_references, std::back_inserter(whole.outer_references));
   std::vector<Expression*> equalities;
   for (uint32_t c = 0; c < bound->columns.size(); c++) {
