@@ -1,5 +1,8 @@
-// sixfold-compute: one DB instance. Started by sixfoldd as a reader; told to promote over its
-// control socket.
+// The entry point of sixfold-compute, the process of one DB instance. sixfoldd starts it as a
+// reader and may later promote it to the writer through its control socket.
+//
+// The exit status is 0 after a shutdown, 1 if the server cannot start, and 2 if the configuration
+// is invalid.
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
@@ -63,7 +66,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   sixfold::server::Server server(*cluster, *self);
   const sixfold::Status status = server.Start();
   if (!status.ok()) {
-    sixfold::log::Error("start: {}", sixfold::ToString(status));
+    sixfold::log::Error("cannot start the instance: {}", sixfold::ToString(status));
     return 1;
   }
   server.RunUntilStopped();
@@ -74,13 +77,13 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
-  CLI::App app{"One compute instance of a Sixfold cluster"};
+  CLI::App app{"Run one DB instance of a Sixfold cluster. Normally started by sixfoldd."};
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path, cluster_id, host, instance_id;
-  app.add_option("--config", config_path, "the cluster's YAML file")->required();
-  app.add_option("--cluster", cluster_id, "cluster id, where the file has several");
-  app.add_option("--host", host, "which of several hosts this is");
-  app.add_option("--instance", instance_id, "instance id")->required();
+  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
+  app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
+  app.add_option("--instance", instance_id, "ID of the instance to run")->required();
   CLI11_PARSE(app, argc, argv);
   return Run(config_path, cluster_id, host, instance_id);
 }

@@ -11,11 +11,12 @@ namespace sixfold::server {
 Status BootstrapCatalog(Instance& instance, Accounts& accounts) {
   try {
     if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master())) {
-      log::Info("wrote the catalog of a new volume");
+      log::Info("initialized the catalog of a new volume");
     }
   } catch (const SqlError& error) {
     // Any error is returned to the caller as a Status.
-    return Unavailable("write the catalog: {} ({})", error.message(), error.number());
+    return Unavailable("cannot write the initial catalog: {} ({})", error.message(),
+                       error.number());
   }
   return OkStatus();
 }

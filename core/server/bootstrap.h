@@ -1,4 +1,4 @@
-// What a new volume's catalog needs before clients can use it, written by the first writer.
+// Initializes the catalog of a new volume. The first writer does this when it is promoted.
 #pragma once
 
 #include "core/base/status.h"
@@ -8,7 +8,9 @@ namespace sixfold::server {
 class Accounts;
 class Instance;
 
-/// Does nothing where the catalog is there already. Blocks until it is durable.
+/// Writes the initial catalog, including the master account, and blocks until it is durable. Does
+/// nothing if the catalog exists already. The instance must be the writer. Returns Unavailable if
+/// the catalog cannot be written.
 Status BootstrapCatalog(Instance& instance, Accounts& accounts);
 
 }  // namespace sixfold::server

@@ -137,7 +137,7 @@ void ConnectionRegistry::EvictOldestLogin() {
     MutexLock lookup(mutex_);
     const auto found = connections_.find(id.value());
     if (found == connections_.end()) return;
-    Connection& connection = *found->second;  // only this loop destroys it
+    Connection& connection = *found->second;  // Only this loop can destroy it.
     lookup.Unlock();
     connection.FinishEviction();
   });

@@ -35,7 +35,7 @@ class ConnectionRegistry {
   using SessionVisitor = std::function<void(Session& session, bool logged_in)>;
   using Factory = std::function<std::unique_ptr<Connection>(ConnectionId)>;
 
-  /// The arguments are those of ConnectionLimit.
+  /// Passes its arguments on to the constructor of ConnectionLimit.
   ConnectionRegistry(GlobalVariables& globals, uint64_t open_files, uint64_t workers);
   ~ConnectionRegistry();
 
@@ -45,9 +45,10 @@ class ConnectionRegistry {
   /// Returns true if a client has this id. Events are not considered.
   bool HasConnection(ConnectionId id) const;
 
+  /// Holds the result of Add().
   struct Added {
     Connection& connection;
-    size_t connection_count;  // including the new one
+    size_t connection_count;  // The count includes the new connection.
   };
   /// Assigns an id and stores the connection that `create` makes for it. `create` runs with the
   /// mutex held. A migrated session passes its former id as `wanted_id` and keeps it, unless this
@@ -74,7 +75,7 @@ class ConnectionRegistry {
   void ForEachSession(const SessionVisitor& visit) const;
   /// Returns the client connections of one event loop. Call it only on that loop.
   std::vector<Connection*> ConnectionsOf(const LoopSlot& slot) const;
-  /// Has each event loop of `pool` call `method` on its client connections. Does not wait.
+  /// Makes each event loop of `pool` call `method` on its client connections. Does not wait.
   void PostToEachConnection(WorkerPool& pool, void (Connection::*method)());
 
   /// Interrupts a client or a running event. Returns false if neither has this id.

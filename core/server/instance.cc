@@ -74,11 +74,11 @@ Status Instance::Promote() {
   try {
     transactions_->SetWriter(writer_.get());
   } catch (const SqlError& error) {
-    if (error.code() != ErrorCode::kUnknownError) throw;  // see ThrowStorageError
-    return Unavailable("read the volume as its writer: {}", error.what());
+    if (error.code() != ErrorCode::kUnknownError) throw;  // See ThrowStorageError().
+    return Unavailable("cannot read the volume after opening it for writing: {}", error.what());
   }
   writing_.store(true, std::memory_order_release);
-  log::Info("writer of epoch {}", writer_->epoch());
+  log::Info("promoted to the writer of epoch {}", writer_->epoch());
   return OkStatus();
 }
 
@@ -99,10 +99,10 @@ bool Instance::fenced() const {
 
 uint64_t Instance::LagMicros() const {
   const storage::VolumeProgress progress = reader_->Progress();
-  if (progress.epoch.value() == 0) return 0;  // there was never a writer to lag behind
+  if (progress.epoch.value() == 0) return 0;  // The volume has never had a writer.
   const uint64_t now_ns = clock_.MonotonicNanos();
   const uint64_t silent_us = now_ns > progress.heard_ns ? (now_ns - progress.heard_ns) / 1000 : 0;
-  // Silence counts as lag once it is longer than the writer's heartbeat leaves room for.
+  // The time since the writer's last message counts as lag once its heartbeat is overdue.
   return silent_us > kHeartbeatSlackUs ? std::max(progress.lag_us, silent_us) : progress.lag_us;
 }
 

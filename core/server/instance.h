@@ -1,10 +1,13 @@
-// Instance: the volume as this process has it, and its role.
+// Instance gives a compute process access to the cluster volume and tracks whether the process is a
+// reader or the writer.
 //
-//   reader --Promote()--> writer --fenced or Demote()--> the process closes its clients
+//   reader --Promote()--> writer --(a newer epoch appears)--> fenced
 //
-// A process starts as a reader. Promote() opens the volume for writing under a new epoch. A writer
-// that learns of a newer epoch is fenced for good: it answers nothing any more and its supervisor
-// starts it again as a reader. Thread-safe.
+// Every process starts as a reader. Promote() opens the volume for writing under a new epoch. A
+// writer that learns of a newer epoch is fenced permanently: the server closes its clients, and the
+// supervisor restarts the process as a reader.
+//
+// OpenReader() must succeed before the volume is used. After that, the class is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -35,31 +38,42 @@ class Instance {
   Instance(ClusterConfig cluster, InstanceConfig self, Clock& clock);
   ~Instance();
 
-  /// Opens the volume for reading; retries until the AZ's daemon has it or the timeout passed.
+  /// Opens the volume for reading, and retries until the storage daemon of this AZ provides it.
+  /// Returns the last error if that takes longer than `timeout_ms`.
   Status OpenReader(uint64_t timeout_ms);
-  /// Blocks until the volume is open for writing. One at a time.
+  /// Makes this instance the writer, and blocks until the volume is open for writing. Does nothing
+  /// if it is the writer already. Concurrent calls are serialized. Returns an error if the volume
+  /// cannot be opened, for example because there is no write quorum.
   Status Promote();
-  /// Ends the writer: commits under way are decided, later ones refused.
+  /// Makes is_writer() return false. Commits in flight are not affected.
   void Close();
 
   bool is_writer() const { return writing_.load(std::memory_order_acquire); }
-  /// A newer epoch exists: this writer must close its clients.
+  /// Returns true if this instance is the writer and a newer epoch exists. The server must then
+  /// close its clients.
   bool fenced() const;
 
   const std::string& id() const { return self_.id; }
   const std::string& az() const { return self_.az; }
   const ClusterConfig& cluster() const { return cluster_; }
-  /// Of all instances the cluster has now: they come and go while this one runs.
+  /// Returns the IDs of all current instances of the cluster, which can change while this process
+  /// runs. Reads the topology file, and falls back to the configuration if that fails.
   std::vector<std::string> MemberIds() const;
 
+  /// Returns the epoch and the durable and applied LSNs that this instance currently sees.
   storage::VolumeProgress Progress() const;
-  /// How far this instance reads behind the writer; silence of the writer counts.
+  /// Returns the replica lag in microseconds. If the writer's heartbeat is overdue, the result is
+  /// at least the time since its last message. Returns 0 if the volume has never had a writer.
   uint64_t LagMicros() const;
+  /// Returns the epoch under which this instance was promoted, or epoch 0 if it never was.
   Epoch WriterEpoch() const;
   std::unique_ptr<txn::Transaction> BeginTransaction(const txn::TransactionOptions& options);
-  /// The writer's orders to the storage and to itself (VolumeWriter); nothing on a reader.
+  /// Injects a simulated fault through the VolumeWriter. Does nothing on a reader.
   void Simulate(const storage::VolumeFault& fault);
+  /// Breaks the writer's connections to the storage nodes, for fault injection. Does nothing on a
+  /// reader.
   void BreakWriterConnections();
+  /// Returns the transaction manager, or null before OpenReader() has succeeded.
   txn::TransactionManager* transactions() { return transactions_.get(); }
 
  private:
@@ -68,8 +82,8 @@ class Instance {
   const ClusterConfig cluster_;
   const InstanceConfig self_;
   Clock& clock_;
-  std::unique_ptr<TlsIdentity> tls_;  // of a cluster on several hosts
-  Mutex promoting_;                   // serializes calls of Promote()
+  std::unique_ptr<TlsIdentity> tls_;  // Null unless the cluster has several hosts.
+  Mutex promoting_;                   // Serializes calls of Promote().
   SystemRandom random_;
   std::unique_ptr<StandingReader> reader_;
   std::unique_ptr<storage::VolumeWriter> writer_;

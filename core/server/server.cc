@@ -39,7 +39,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint64_t kTickUs = 10'000;
-constexpr uint64_t kSampleUs = 1'000'000;  // of who is at work
+constexpr uint64_t kSampleUs = 1'000'000;  // The interval between load samples.
 constexpr uint64_t kIdleCheckUs = 1'000'000;
 constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
@@ -61,7 +61,7 @@ struct Server::MainLoop {
   EventLoop::Watch sampling;
   EventLoop::Watch terminate;
   EventLoop::Watch interrupt;
-  std::vector<EventLoop::Watch> idle_checks;  // these run on the workers' loops
+  std::vector<EventLoop::Watch> idle_checks;  // These run on the workers' loops.
   std::unique_ptr<topology::ControlServer> control;
   std::unique_ptr<ControlRequests> requests;
 };
@@ -114,7 +114,8 @@ Status Server::Start() {
 
 Status Server::ApplyConfiguration() {
   variables_->SetStartupValues(cluster_, self_.id);
-  connections_->limit().ClampVariable();  // before it becomes the parameter's default
+  // This must happen before the value becomes the parameter's default.
+  connections_->limit().ClampVariable();
   return variables_->parameters().Begin(
       {self_.size_class, cluster_.parameters, self_.parameters, self_.az});
 }
@@ -178,12 +179,15 @@ void Server::RunUntilStopped() {
   connections_->KillAllClients();
   const uint64_t end_ms = clock_.MonotonicMillis() + kStopClientsMs;
   while (connections_->connection_count() > 0 && clock_.MonotonicMillis() < end_ms) {
-    main_->loop.RunPending();  // a client that was just to be given back stays, to be closed
+    // Connections whose handoff was still pending return to their loops and are closed.
+    main_->loop.RunPending();
     ::usleep(1'000);
   }
   if (connections_->connection_count() == 0) return;
-  // A commit that is still undecided holds its session: the process ends around it, as in a crash.
-  log::Warning("{} sessions did not end: leaving them", connections_->connection_count());
+  // A session cannot be destroyed while its commit is in flight, so exit without cleanup. Recovery
+  // handles this like a crash.
+  log::Warning("{} sessions did not end in time; exiting without waiting for them",
+               connections_->connection_count());
   std::_Exit(0);
 }
 
@@ -193,7 +197,7 @@ void Server::Leave(std::function<void()> then) {
   main_->loop.Post([this, then = std::move(then)] {
     main_->departure->Leave([this, then] {
       if (then) then();
-      // After the reply had a turn of the loop to leave.
+      // Stop in the next iteration of the loop, so that the reply is sent first.
       main_->loop.Post([this] { main_->loop.Stop(); });
     });
   });

@@ -1,16 +1,16 @@
 // Server assembles the parts of one compute process, starts and stops them, and runs the main loop.
 //
 //   Instance            the volume and the role (reader or writer)
-//   ServerState         ready, draining, leaving or fenced; the status page
+//   ServerState         ready, draining connections, shutting down or fenced; the status page
 //   ServerVariables     global variables, parameters and SET PERSIST
 //   ConnectionRegistry  the connections, KILL and max_connections
 //   Monitoring          status counters, statement statistics and logs
 //   Accounts            logins and privilege checks
 //   WorkerPool          the event loops and threads that serve the connections
 //
-// The main loop serves the sockets of docs/formats/compute-sockets.md through ClientAcceptor,
-// HandoffPort and ControlRequests. Code that needs only some of the parts should take those instead
-// of the Server.
+// The main loop serves the sockets of docs/internals/formats/compute-sockets.md through
+// ClientAcceptor, HandoffPort and ControlRequests. Code that needs only some of the parts should
+// take those instead of the Server.
 //
 // The accessors are thread-safe. Each part documents the threads that may use it.
 #pragma once

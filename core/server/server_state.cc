@@ -34,7 +34,8 @@ void ServerState::SetReady() { status_->SetState(topology::InstanceState::kReady
 void ServerState::SetDraining(bool draining) {
   if (fenced_ || leaving() || draining_ == draining) return;
   draining_ = draining;
-  log::Info("{}", draining ? "taking no new clients" : "taking new clients again");
+  log::Info("{}", draining ? "draining connections: new clients are not accepted"
+                           : "accepting new clients again");
   status_->SetState(draining ? topology::InstanceState::kDraining
                              : topology::InstanceState::kReady);
 }
@@ -48,7 +49,9 @@ void ServerState::SetStopping() { status_->SetState(topology::InstanceState::kDr
 
 void ServerState::SetFenced(Epoch epoch) {
   fenced_ = true;
-  log::Warning("fenced by epoch {}: closing every client", epoch);
+  log::Warning(
+      "fenced by epoch {}: another instance has become the writer; closing all client connections",
+      epoch);
   status_->SetState(topology::InstanceState::kFenced);
 }
 

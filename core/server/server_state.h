@@ -1,15 +1,15 @@
 // ServerState tracks whether a compute process accepts clients. It owns the status page, the shared
 // memory in which the proxy and sixfoldd read this state and the instance's role and progress.
 //
-//   ready <--SetDraining()--> draining --BeginLeaving()--> leaving
+//   ready <--SetDraining()--> draining connections --BeginShutdown()--> shutting down
 //   any state --SetFenced()--> fenced
 //
-// A draining process accepts no new clients but serves those it has. A leaving process also hands
-// its clients back to the proxy. A fenced process has been replaced by a newer writer. Leaving and
-// fenced are final.
+// A process that is draining connections accepts no new clients but serves those it has. A process
+// that is shutting down also hands its clients back to the proxy. A fenced process has been
+// replaced by a newer writer. The last two states are final.
 //
-// Call the methods on the main thread unless they are marked thread-safe. All but leaving() and
-// worker_progress() require a successful Open().
+// Call the methods on the main thread unless they are marked thread-safe. All but shutting_down()
+// and worker_progress() require a successful Open().
 #pragma once
 
 #include <atomic>
@@ -42,7 +42,8 @@ class ServerState {
 
   /// Announces that startup has finished.
   void SetReady();
-  /// Stops or resumes accepting new clients. Has no effect once the process is leaving or fenced.
+  /// Stops or resumes accepting new clients. Has no effect once the process is shutting down or
+  /// fenced.
   void SetDraining(bool draining);
   /// Stops accepting new clients and tells the connections to hand theirs back to the proxy.
   void BeginLeaving();
@@ -53,7 +54,7 @@ class ServerState {
 
   bool accepts_clients() const { return !fenced_ && !draining_; }
   bool fenced() const { return fenced_; }
-  /// Returns true once BeginLeaving() has been called. Thread-safe.
+  /// Returns true once BeginShutdown() has been called. Thread-safe.
   bool leaving() const { return leaving_.load(std::memory_order_relaxed); }
 
   /// Returns the status page, which also counts the sessions of each endpoint. Thread-safe.

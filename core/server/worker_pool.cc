@@ -22,9 +22,9 @@ bool Running(uint64_t ticket) { return (ticket & 1) != 0; }
 }  // namespace
 
 struct LoopSlot::Queue {
-  // The driver's.
+  // Only the loop's current driver uses these members.
   std::deque<Task*> ready;
-  std::vector<Task*> answered;  // have run; Finished() is due
+  std::vector<Task*> answered;  // Tasks that have run and still need Finished().
 };
 
 LoopSlot::LoopSlot() : events_(std::make_unique<EventLoop>()), queue_(std::make_unique<Queue>()) {}
@@ -61,9 +61,9 @@ struct WorkerPool::Worker final : BlockingHook {
     if (pool.gauges_.busy != nullptr) pool.gauges_.busy->fetch_add(1, std::memory_order_relaxed);
   }
   void NoteLongWork() override {
-    // Once a task: a new ticket looks like progress to the watcher.
+    // Do this only once per task, because the stall detector takes a new ticket for progress.
     if (!std::exchange(answers_wait, false) || depth > 0) return;
-    // Takes the loop from itself for a moment, so that nobody else does.
+    // Take the loop away briefly, so that no other thread can take it while the replies are sent.
     if (!pool.TakeAway(*slot, ticket)) return;
     pool.FinishAnswered(*slot);
     ticket += 2;
@@ -71,10 +71,10 @@ struct WorkerPool::Worker final : BlockingHook {
   }
 
   WorkerPool& pool;
-  Task* task = nullptr;      // that this thread runs
-  LoopSlot* slot = nullptr;  // the task's
+  Task* task = nullptr;      // The task that this thread is running.
+  LoopSlot* slot = nullptr;  // The loop of that task.
   uint64_t ticket = 0;
-  bool answers_wait = false;  // of tasks before this one
+  bool answers_wait = false;  // True if earlier tasks still need Finished().
   int depth = 0;
 };
 
@@ -148,7 +148,7 @@ void WorkerPool::AddOrphan(LoopSlot& slot) {
 }
 
 void WorkerPool::StartThread() {
-  shared_->mutex.AssertHeld();  // by AddOrphan()
+  shared_->mutex.AssertHeld();  // The caller is AddOrphan().
   shared_->threads.emplace_back([this] {
     const AlternateSignalStack signal_stack;
     Worker worker(*this);
@@ -174,13 +174,14 @@ void WorkerPool::DriveLoops(Worker& worker) {
   }
 }
 
-// Returns when the loop was taken away, or at the end of everything.
+// Drives the loop until it is taken away or the pool stops.
 void WorkerPool::Drive(Worker& worker, LoopSlot& slot) {
   auto& ready = slot.queue_->ready;
-  FinishAnswered(slot);  // of the driver before
+  FinishAnswered(slot);  // The previous driver may have left completed tasks.
   while (!shared_->stop_flag.load(std::memory_order_relaxed)) {
     if (ready.empty()) slot.events().RunOnce();
-    // Only what was queued before this round: a task that requeues itself lets the loop turn first.
+    // Run only the tasks that are queued now, so that a task that requeues itself cannot starve the
+    // event loop.
     for (size_t round = ready.size(); round > 0; --round) {
       Task* task = ready.front();
       ready.pop_front();
@@ -215,14 +216,16 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
   slot.events().Post([task] { task->Finished(); });
 }
 
-// Finished() queues tasks at most, it runs none.
+// Calls Finished() on the completed tasks. Finished() may queue tasks but never runs one.
 void WorkerPool::FinishAnswered(LoopSlot& slot) {
-  const SharedWorkScope for_other_sessions;  // this may run in the middle of a statement
+  const SharedWorkScope for_other_sessions;  // This may run in the middle of a statement.
   auto& answered = slot.queue_->answered;
   for (Task* task : answered) task->Finished();
   answered.clear();
 }
 
+/// Runs the stall detector, which takes a loop away from a driver that is still running the same
+/// task as at the previous check.
 void WorkerPool::Watch() {
   bool active = false;
   MutexLock lock(shared_->mutex);

@@ -1,23 +1,28 @@
-// WorkerPool: as many event loops as cores, and the threads that drive them.
+// WorkerPool runs a fixed number of event loops, by default one per CPU, and the threads that drive
+// them.
 //
-// A loop moves bytes and queues ready tasks (sessions); its driver runs them between two turns of
-// the loop, so a request costs one wake-up and no hop between threads. A driver that waits
-// (BlockingScope) or runs one task for longer than kStallUs loses its loop: a spare thread takes it
-// over, and the loser finishes its task, gives it back to the loop by Post() and becomes a spare.
+// An event loop performs network I/O and queues the tasks (sessions) that have a request. The
+// thread that drives the loop, its driver, runs these tasks between two iterations. A request
+// therefore costs one wakeup and no switch between threads.
 //
-// Tasks that have run are finished (their answers sent) a few at a time: the clients they wake then
-// start together, and this core asks for others once instead of once an answer. Nobody waits for a
-// long task that way: it lets the answers before it go as soon as it blocks or says that it is
-// long.
+// A driver loses its loop if its task blocks (BlockingScope) or runs for longer than kStallUs. A
+// spare thread then takes over the orphaned loop. The former driver completes its task, posts the
+// task back to the loop, and becomes a spare thread.
 //
-//   loop:  driven by T --(T in a task blocks or stalls)--> orphan --> driven by a spare
-//   task:  idle --Ready()--> queued --> Run() on a driver --> answered --> Finished() at the loop
+// Completed tasks are finished, which sends their replies, in small batches. The clients then wake
+// up together, which is cheaper than a wakeup for each reply. A long task does not delay the batch:
+// the pending replies are sent as soon as it blocks or reports long-running work.
+//
+//   loop:  driven by thread T --(T's task blocks or stalls)--> orphaned --> driven by a spare
+//   task:  idle --Ready()--> queued --Run() on a driver--> completed --Finished()--> idle
 //
 // Invariants
-// 1. A loop has one driver at a time; LoopSlot::ticket (odd while a task runs) decides by
-//    compare-and-swap between the driver that ends a task and whoever takes the loop away.
-// 2. Task::Run() runs at most once at a time; everything else of a task happens at its loop.
-// 3. Threads are bounded by kMaxThreads: beyond that loops stay with their blocked drivers.
+// 1. A loop has one driver at a time. LoopSlot::ticket_ is odd while a task runs. A
+//    compare-and-swap on it decides between the driver that completes the task and a thread that
+//    takes the loop away.
+// 2. Task::Run() never runs concurrently with itself. All other work of a task happens on its loop.
+// 3. There are at most kMaxThreads threads. At that limit, an orphaned loop waits until a thread
+//    becomes free.
 #pragma once
 
 #include <atomic>
@@ -36,41 +41,46 @@ namespace sixfold::server {
 
 class LoopSlot;
 
-/// What workers run: a session with a request.
+/// Defines a unit of work for the pool, normally a connection that has received a request.
 class Task {
  public:
   virtual ~Task() = default;
-  /// On a worker, outside the loop's callbacks.
+  /// Performs the work on a worker thread, outside the event loop's callbacks. It may block.
   virtual void Run() = 0;
-  /// At the task's loop, once Run() has returned.
+  /// Runs on the task's event loop after Run() has returned.
   virtual void Finished() = 0;
-  /// Told when Run() begins and ends to wait. May be null.
+  /// Returns the hook to notify when Run() starts and stops blocking, or null.
   virtual BlockingHook* wait_hook() { return nullptr; }
 };
 
-/// Counted for the watchdog: a hang is busy sessions without progress.
+/// Points to the counters that the watchdog reads. It suspects a hang if tasks are busy but make no
+/// progress. Either pointer may be null.
 struct WorkerGauges {
+  /// Incremented whenever a task completes.
   std::atomic<uint64_t>* progress = nullptr;
+  /// The number of tasks that are queued or running and not blocked.
   std::atomic<uint32_t>* busy = nullptr;
 };
 
+/// Runs tasks on a set of event loops, as described at the top of this file.
 class WorkerPool {
  public:
   WorkerPool(size_t loops, WorkerGauges gauges);
   ~WorkerPool();
 
+  /// Starts one driver for each loop, and the thread that detects stalled tasks.
   void Start();
-  /// Stops the loops and joins every thread; tasks that run are waited for.
+  /// Stops the loops and joins all threads. Waits for the tasks that are running.
   void Stop();
 
   size_t loop_count() const { return slots_.size(); }
   LoopSlot& slot(size_t index) { return *slots_[index]; }
-  /// The loop with the fewest tasks attached.
+  /// Returns the loop with the fewest sessions.
   LoopSlot& LeastLoaded();
 
-  /// Queues the task; at the slot's loop only.
+  /// Queues a task to be run. Call it only on the event loop of `slot`.
   void Ready(LoopSlot& slot, Task* task);
-  /// Threads there are, for status variables.
+  /// Returns the number of worker threads, including spare ones.
   uint32_t threads() const;
 
  private:
@@ -91,13 +101,14 @@ class WorkerPool {
   std::unique_ptr<Shared> shared_;
 };
 
+/// Holds one event loop of the pool and the queue of its tasks.
 class LoopSlot {
  public:
   LoopSlot();
   ~LoopSlot();
 
   EventLoop& events() { return *events_; }
-  std::atomic<uint32_t> attached{0};  // sessions that live here
+  std::atomic<uint32_t> attached{0};  // The number of sessions that belong to this loop.
 
  private:
   friend class WorkerPool;
@@ -106,7 +117,7 @@ class LoopSlot {
   std::unique_ptr<EventLoop> events_;
   std::unique_ptr<Queue> queue_;
   std::atomic<uint64_t> ticket_{0};
-  uint64_t watched_ = 0;  // the watcher's last sight of the ticket
+  uint64_t watched_ = 0;  // The ticket at the previous check for stalled tasks.
 };
 
 }  // namespace sixfold::server

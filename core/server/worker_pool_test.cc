@@ -12,7 +12,7 @@
 namespace sixfold::server {
 namespace {
 
-// Runs a function on a worker and notes where it ended.
+// Runs a function on a worker and records the thread that called Finished().
 class TestTask final : public Task {
  public:
   explicit TestTask(std::function<void()> body) : body_(std::move(body)) {}
@@ -95,17 +95,17 @@ TEST_F(Workers, ABlockedTaskGivesItsLoopAway) {
   Queue(pool_.slot(0), &other);
   other.WaitFinished(1);
   EXPECT_EQ(pool_.threads(), 2u);
-  // A known wait is no hang.
+  // A task that has declared its wait does not count as busy.
   EXPECT_EQ(busy_.load(), 0u);
   gate.Open();
   blocked.WaitFinished(1);
 }
 
-// Whether the first task's end was seen to by the thread that still ran the second.
+// Checks that the thread that is running a long task finishes the task before it.
 TEST_F(Workers, AnswersDoNotWaitForALongTask) {
   pool_.Start();
   for (const bool blocks : {false, true}) {
-    // A busy machine may let the watcher be first now and then.
+    // On a busy machine the stall detector sometimes acts first, so try repeatedly.
     bool by_the_long_one = false;
     for (int round = 1; round <= 1000 && !by_the_long_one; ++round) {
       TestTask short_task([] {});
@@ -132,7 +132,7 @@ TEST_F(Workers, AnswersDoNotWaitForALongTask) {
 TEST_F(Workers, AStalledTaskLosesItsLoop) {
   pool_.Start();
   Gate gate;
-  TestTask stalled([&] { gate.Wait(); });  // as a page fault: nothing is bracketed
+  TestTask stalled([&] { gate.Wait(); });  // Waits without a BlockingScope, like a page fault.
   TestTask other([] {});
   Queue(pool_.slot(0), &stalled);
   Queue(pool_.slot(0), &other);

@@ -26,7 +26,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr size_t kListedStatementBytes = 1024;
-// A reply that crosses to another host is escaped once more.
+// The margin is needed because a reply that is forwarded to another host is escaped again.
 constexpr size_t kSessionPageBytes = topology::kMaxControlLine / 4;
 constexpr uint64_t kAccountLockTimeoutMs = 5'000;
 
@@ -36,12 +36,13 @@ struct ListedSession {
   int64_t transaction_since_us = 0;
 };
 
-/// Statements and user names may be invalid UTF-8.
+/// Serializes a reply. Replaces invalid UTF-8, which statements and user names may contain.
 std::string ReplyLine(const nlohmann::ordered_json& json) {
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
-/// Leaves out everything after the last complete token: it may be the start of a password.
+/// Returns the statement with its passwords masked. Omits everything after the last complete token,
+/// because that may be the start of a password.
 std::string MaskedStatement(std::string_view text) {
   sql::Lexer lexer(text, /*sql_mode=*/0);
   size_t end = 0;
@@ -85,7 +86,7 @@ nlohmann::ordered_json SessionJson(const ListedSession& session, const Clock& cl
   return json;
 }
 
-/// Throws SqlError.
+/// Resets the master account in a transaction of its own. Throws SqlError.
 StatusOr<MasterAccountReset> CommitMasterAccount(Server& server, std::string_view password) {
   const ClusterConfig& cluster = server.instance().cluster();
   txn::TransactionOptions options;

@@ -1,7 +1,7 @@
-// The control requests behind `sixfoldctl sessions`, `kill` and `reset-password`
-// (docs/formats/control-api.md). They use no client connection and no worker thread, so they work
-// at max_connections and while every worker is busy. The control socket's mode is their only
-// authentication.
+// Implements the control requests behind `sixfoldctl sessions`, `kill` and `reset-password`
+// (docs/internals/formats/control-api.md). They use no client connection and no worker thread, so
+// they work at max_connections and while every worker is busy. The file permissions of the control
+// socket are their only authentication.
 //
 // Each function returns the reply as one line of JSON.
 #pragma once

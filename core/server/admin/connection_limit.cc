@@ -16,7 +16,8 @@ constexpr uint64_t kFilesPerConnection = 2;
 constexpr uint64_t kFilesPerWorker = 4;
 // Storage, logs and internal sockets get an eighth of the limit, and at least this many.
 constexpr uint64_t kMinReservedFiles = 192;
-// Beyond max_connections: the administrator, the logins, and evicted logins not yet closed.
+// The sockets allowed beyond max_connections: one administrator, the logins in progress, and
+// evicted logins that are not yet closed.
 constexpr uint64_t kExtraSockets = 1 + 2 * ConnectionLimit::kLoginSlots;
 
 uint64_t ConnectionCeiling(uint64_t open_files, uint64_t workers) {

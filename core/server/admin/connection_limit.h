@@ -3,8 +3,8 @@
 // 1. Only authenticated connections count against max_connections. One more is admitted for an
 //    account with CONNECTION_ADMIN or SUPER.
 // 2. Up to kLoginSlots further sockets may be in the handshake. When another client arrives, the
-//    oldest of them is refused, silent ones first. Sockets that send nothing therefore cannot keep
-//    anybody out.
+//    oldest of them is refused, starting with those that have sent nothing. Idle sockets therefore
+//    cannot lock out other clients.
 // 3. The descriptors of all these connections fit into the open-file limit, with a reserve for
 //    storage, logs and the control socket.
 //

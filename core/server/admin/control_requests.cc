@@ -73,7 +73,8 @@ std::string CheckParameters(const json& request, const PersistedVariables& persi
       -1, ' ', false, json::error_handler_t::replace);
 }
 
-/// An answer to what may have values of any type.
+/// Returns the result of `answer`, or a failure if a key of the request is missing or has the wrong
+/// type.
 template <typename Answer>
 std::string AnswerOrFailure(Answer answer) {
   try {
@@ -90,7 +91,7 @@ ControlRequests::~ControlRequests() { promotion_.Join(); }
 void ControlRequests::Serve(const std::string& request, Reply reply) {
   const json parsed = json::parse(request, nullptr, /*allow_exceptions=*/false);
   if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string()) {
-    return reply(Failure("expected an object with \"cmd\""));
+    return reply(Failure("invalid request: expected a JSON object with the key \"cmd\""));
   }
   const std::string command = parsed["cmd"];
   if (command == "status") return reply(Status());
@@ -131,7 +132,7 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
       }));
     });
   if (command == "drain") {
-    const json patience = parsed.value("patience_ms", json(0));
+    const json patience = parsed.value("drain_timeout_ms", json(0));
     return server_.departure().Prepare(patience.is_number_unsigned() ? patience.get<uint64_t>() : 0,
                                        [reply = std::move(reply)] {
                                          reply(json{{"ok", true}}.dump());
@@ -204,7 +205,8 @@ std::string ControlRequests::Counters() const {
   return counted.dump();
 }
 
-/// What may wait for a lock or a log file: one after the other, and not on the loop.
+/// Runs a job that may wait for a lock or a log file on a background thread, so that it does not
+/// block the main loop. Jobs run one at a time, in order.
 void ControlRequests::RunBeside(std::function<void()> job) {
   auto before = std::make_shared<BackgroundThread>(std::move(beside_));
   beside_ = BackgroundThread([before, job = std::move(job)] {
@@ -240,7 +242,7 @@ std::string ControlRequests::Configure(const std::string& request) {
 }
 
 void ControlRequests::Promote(Reply reply) {
-  if (promoting_) return reply(Failure("a promotion is under way"));
+  if (promoting_) return reply(Failure(topology::kPromotionInProgress));
   promotion_.Join();
   promoting_ = true;
   promotion_ = BackgroundThread([this, reply = std::move(reply)] {
@@ -259,7 +261,7 @@ void ControlRequests::Promote(Reply reply) {
     }
     loop_.Post([this, reply, answer] {
       promoting_ = false;
-      // Who asked looks at the page next: it must not find the reader that this was.
+      // The caller reads the status page next, so the page must show the new role before the reply.
       server_.state().Publish(server_.instance());
       reply(answer);
     });

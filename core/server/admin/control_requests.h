@@ -1,17 +1,28 @@
-// ControlRequests: answers the control socket of a compute (docs/formats/compute-sockets.md):
-//   {"cmd":"status"}    -> {"ok":true, "id", "role", "state", "epoch", "sessions", …}
-//   {"cmd":"load","after":S} -> {"ok":true, "seconds", …}: who was at work (LoadSamples::Json)
-//   {"cmd":"check_parameters","parameters":[{"name","value"}]} -> {"ok":true, "static":[names]}
-//   {"cmd":"configure","class","az","cluster":{},"instance":{}} -> {"ok":true, "pending":[names]}
-//   {"cmd":"parameters"} -> {"ok":true, "parameters":[{"name","value","source", …}]}
-//   {"cmd":"sessions"}, {"cmd":"kill"}, {"cmd":"reset_password"}: see admin/admin_commands.h
-//   {"cmd":"promote"}   -> after the volume is open for writing: {"ok":true, "epoch":N}
-//   {"cmd":"demote"}    -> once its clients have gone {"ok":true}, then the process ends: its
-//                          supervisor starts it as a reader
-//   {"cmd":"shutdown"}  -> the same
-//   {"cmd":"drain","patience_ms":N} -> {"ok":true} once the process may end, or after N ms: new
-//                          clients are sent elsewhere meanwhile, until {"cmd":"undrain"}
-// Failures: {"ok":false, "error":text}. Promotion runs on a thread of its own.
+// ControlRequests serves the control socket of a compute process
+// (docs/internals/formats/compute-sockets.md). A request is a JSON object whose key "cmd" names one
+// of these commands:
+//
+//   status            Returns the instance's ID, role, state, epoch, LSNs and session count.
+//   counters          Returns the statement, connection and lock counters.
+//   load              Returns the load samples taken after the second given in "after".
+//   check_parameters  Validates "parameters", a list of {"name", "value"}. Returns the names of
+//                     the static ones in "static", and "warnings".
+//   configure         Applies "class", "az" and the "cluster" and "instance" parameters. Returns
+//                     the names of those that need a restart in "pending".
+//   parameters        Returns the name, value and source of each parameter.
+//   sessions, kill, reset_password
+//                     See admin_commands.h.
+//   promote           Opens the volume for writing, then returns the new "epoch".
+//   demote, shutdown  Hands off the clients, replies, and ends the process. After "demote", the
+//                     supervisor restarts it as a reader.
+//   drain             Drains connections. Replies once the process can end without disturbing
+//                     clients, or after "drain_timeout_ms". A reader refuses new clients.
+//   undrain           Stops draining connections and accepts new clients again.
+//
+// A reply is {"ok":true, ...} on success and {"ok":false, "error":"message"} on failure.
+//
+// Requests arrive on the main loop. Promotion and the other commands that may block run on
+// background threads.
 #pragma once
 
 #include <functional>
@@ -34,6 +45,8 @@ class ControlRequests {
   ControlRequests(Server& server, EventLoop& loop) : server_(server), loop_(loop) {}
   ~ControlRequests();
 
+  /// Executes one request and calls `reply` with one line of JSON, possibly later and from another
+  /// thread.
   void Serve(const std::string& request, Reply reply);
 
  private:

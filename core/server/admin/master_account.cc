@@ -56,7 +56,7 @@ MasterAccountReset ResetMasterAccount(const catalog::AccountSet& accounts,
       protocol::HashPassword(account.plugin, credentials.password, &random);
   account.password_expired = false;
   account.password_changed_s = now_us / 1'000'000;
-  account.policy.unlocked_us = now_us;  // ends a lock after FAILED_LOGIN_ATTEMPTS
+  account.policy.unlocked_us = now_us;  // This ends a lock caused by FAILED_LOGIN_ATTEMPTS.
   for (const catalog::Account& other : accounts.accounts())
     if (other.user == account.user && other.host != account.host)
       reset.notes.push_back(

@@ -13,12 +13,14 @@
 
 namespace sixfold::server {
 
+/// Holds the name, authentication plugin and new password of the master account.
 struct MasterCredentials {
   std::string_view user;
-  std::string_view default_plugin;  // used if the account has to be created
+  std::string_view default_plugin;  // Used if the account has to be created.
   std::string_view password;
 };
 
+/// Holds the result of ResetMasterAccount().
 struct MasterAccountReset {
   catalog::Account account;
   /// One sentence for each change other than the password, and for each account of the same user

@@ -20,6 +20,7 @@ StandingReader::StandingReader(std::unique_ptr<storage::VolumeReader> reader,
       clock_(clock),
       random_(random) {}
 
+/// Returns true if a simulated failure is in progress and applies to this reader.
 bool StandingReader::IsFor(const storage::VolumeProgress& progress) const {
   if (of_writer_.load() || progress.fault_until_ns <= clock_.MonotonicNanos()) return false;
   return progress.fault_reader == 0 || progress.fault_reader == instance_;
@@ -35,19 +36,20 @@ storage::VolumeProgress StandingReader::Progress() const {
     stands_.store(false);
     stood_at_.reset();
     held_.reset();
-    log::Info("simulated failure of this reader: over");
+    log::Info("simulated failure of this reader has ended");
   }
   return now;
 }
 
 storage::VolumeProgress StandingReader::Stand(const storage::VolumeProgress& now) const {
   MutexLock lock(mutex_);
-  if (!stands_.exchange(true)) log::Warning("simulated failure of this reader: it stands still");
+  if (!stands_.exchange(true))
+    log::Warning("simulated failure of this reader: its view of the volume is frozen");
   const bool news = looked_at_ < now.durable;
   looked_at_ = now.durable;
   const bool missed = random_.Uniform(kAllPercentMillis) < now.fault_percent_millis;
   if (!stood_at_.has_value() || (news && !missed)) {
-    // A view that cannot be kept readable would be of no use: then it goes on.
+    // If the snapshot cannot be retained, report the current progress instead of freezing.
     auto held = reader_->Hold(now.durable, ConnectionId(0));
     if (!held.ok()) return now;
     held_ = std::move(*held);

@@ -1,10 +1,11 @@
-// StandingReader: a VolumeReader whose view of the volume stands still while a simulated failure of
-// this reader lasts (ALTER SYSTEM SIMULATE … READ REPLICA FAILURE), as if the writer's news did not
-// reach it: statements see what was there when it began, and the lag grows. Where some of the news
-// is to get through, each that is new is taken or missed by chance. When it is over the view is
-// that of the AZ again. The writer's own view never stands.
+// FrozenReader wraps a VolumeReader to implement ALTER SYSTEM SIMULATE ... READ REPLICA FAILURE.
 //
-// What it stands at is registered as a snapshot, so that it stays readable. Thread-safe.
+// During the simulated failure, the reader's view of the volume is frozen, as if the writer's
+// updates did not reach it: statements see old data and the replica lag grows. If the failure
+// percentage is below 100, each update is missed with that probability. Afterward the view follows
+// the AZ again. The writer's view is never frozen.
+//
+// The frozen LSN is registered as a snapshot, so that it stays readable. The class is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -35,7 +36,7 @@ class StandingReader final : public storage::VolumeReader {
   StatusOr<std::unique_ptr<storage::SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override {
     return reader_->Hold(lsn, owner);
   }
-  /// It belongs to the writer now.
+  /// Records that this instance has been promoted, after which simulated failures do not apply.
   void BecomeWriter() { of_writer_.store(true); }
 
  private:

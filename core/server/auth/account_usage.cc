@@ -14,7 +14,7 @@ using catalog::PasswordPolicy;
 constexpr int64_t kHourSeconds = 3600;
 constexpr int64_t kDayMicros = 86'400'000'000;
 
-/// Counts one more, or throws 1226.
+/// Increments `*used`, or throws ER_USER_LIMIT_REACHED (1226) if it has reached a nonzero limit.
 void Spend(uint64_t* used, uint64_t limit, const Account& account, const char* resource) {
   if (limit != 0 && *used >= limit) {
     throw MakeError(ErrorCode::kUserLimitReached, account.user, resource, limit);

@@ -1,6 +1,8 @@
-// AccountUsage: what accounts do on this instance, against their limits: failed logins in a row,
-// connections at a time, connections, statements and changes an hour. Kept in memory: every
-// instance counts for itself and begins anew with its process, as MySQL's servers do. Thread-safe.
+// AccountUsage enforces the limits of each account: consecutive failed logins, simultaneous
+// connections, and connections, statements and updates per hour.
+//
+// As in MySQL, the counters are in memory only. Each instance counts separately, and a restart
+// resets the counters. The class is thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,33 +16,39 @@ namespace sixfold::server {
 
 class AccountUsage {
  public:
-  /// A connection's place among those of its account; given back by destroying it.
+  /// Represents one open connection of an account. Destroying the last copy releases the slot.
   using Seat = std::shared_ptr<void>;
 
-  /// Whether the password was right counts towards FAILED_LOGIN_ATTEMPTS. Throws 3955 when the
-  /// account is, or is now, closed for it.
+  /// Records a login attempt for FAILED_LOGIN_ATTEMPTS. `allowed` is true if the password was
+  /// correct. Throws ER_USER_ACCESS_DENIED_FOR_USER_ACCOUNT_BLOCKED_BY_PASSWORD_LOCK (3955) if the
+  /// account is temporarily locked, or becomes locked by this attempt.
   void CountLogin(const catalog::Account& account, std::string_view host, bool allowed,
                   int64_t now_us);
-  /// Throws 1226 or 1203. `most_at_once`: the global max_user_connections; 0: no limit.
+  /// Counts a new connection and returns its slot. `max_user_connections` is the global limit, or 0
+  /// for none. It applies if the account has no limit of its own. Throws
+  /// ER_TOO_MANY_USER_CONNECTIONS (1203) at the global limit, and ER_USER_LIMIT_REACHED (1226) at a
+  /// limit of the account.
   Seat Connect(const catalog::Account& account, uint64_t most_at_once, int64_t now_s);
-  /// Throws 1226. Only for accounts with limits.
+  /// Counts a statement against the account's hourly limits. Throws ER_USER_LIMIT_REACHED (1226) if
+  /// one has been reached. Callers skip this for accounts without limits.
   void CountStatement(const catalog::Account& account, bool changes_rows, int64_t now_s);
 
-  /// FLUSH USER_RESOURCES.
+  /// Resets the hourly counters of all accounts, for FLUSH USER_RESOURCES.
   void ResetHours();
-  /// FLUSH PRIVILEGES: closed accounts are open again.
+  /// Resets the failed logins of all accounts and ends their temporary locks, for FLUSH PRIVILEGES.
   void ForgetFailures();
 
  private:
   struct Use {
-    uint64_t failures = 0;  // in a row
-    int64_t failed_us = 0;  // the last one that counted
-    bool closed = false;    // since failed_us
-    int64_t hour_s = 0;     // when the counters below began
+    uint64_t failures = 0;  // The number of consecutive failed logins.
+    int64_t failed_us = 0;  // The time of the last attempt that was counted.
+    bool closed = false;    // True if the account has been locked since `failed_us`.
+    int64_t hour_s = 0;     // The start of the hour that the next three counters cover.
     uint64_t questions = 0, updates = 0, connections = 0;
-    uint64_t open = 0;  // connections now
+    uint64_t open = 0;  // The number of open connections.
   };
 
+  /// Returns the account's counters. Resets the hourly ones first if their hour has passed.
   Use& Of(const catalog::Account& account, int64_t now_s) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Mutex mutex_;

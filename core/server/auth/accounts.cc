@@ -78,7 +78,8 @@ protocol::AuthAccount Accounts::Login(Session& session) {
     bound->exists = true;
     answer.exists = true;
     answer.name = PlainName(*found);
-    // A role has no way to log in, and is locked besides: that is what it is told.
+    // A role has no authentication plugin. Use the default, so that the client gets as far as the
+    // error that the account is locked.
     answer.plugin = found->is_role ? protocol::kCachingSha2Plugin : found->plugin;
     answer.stored = found->authentication_string;
     answer.second = found->second_authentication_string;
@@ -95,7 +96,7 @@ void Accounts::Refuse(Session& session) {
     usage_.CountLogin(bound.account, session.host(), /*allowed=*/false, clock_.WallMicros());
 }
 
-/// REQUIRE SSL, X509 and the rest, and require_secure_transport.
+/// Enforces require_secure_transport and the account's REQUIRE clause (SSL, X509 and so on).
 void Accounts::RequireTransport(Session& session, const Account& account) const {
   if (session.security().tls() == nullptr && !session.security().client().ip.empty() &&
       globals_.IsOn("require_secure_transport")) {
@@ -197,7 +198,7 @@ void Accounts::RequireChangedPassword(Session& session) {
 BoundAccount& Accounts::Refreshed(Session& session) {
   CHECK(session.security().bound_account() != nullptr);
   BoundAccount& bound = *session.security().bound_account();
-  // Read before the accounts: what they are newer than is not missed.
+  // Read the LSN before the accounts, so that a concurrent change is detected by the next call.
   const Lsn catalog = instance_.transactions()->CatalogLsn();
   if (catalog == bound.catalog && catalog != Lsn()) return bound;
   catalog::AccountSetPtr set = Current();
@@ -207,7 +208,8 @@ BoundAccount& Accounts::Refreshed(Session& session) {
   if (account != nullptr) {
     bound.account = *account;
   } else {
-    // Dropped while logged in: as in MySQL the session goes on, with nothing it may do.
+    // The account was dropped after the login. The session stays open, as in MySQL, but has no
+    // privileges.
     Account empty;
     empty.user = bound.account.user;
     empty.host = bound.account.host;
@@ -364,7 +366,8 @@ void Accounts::RequireToRead(Session& session, std::string_view schema, std::str
       RequireGlobal(session, Privilege::kProcess);
     return;
   }
-  // These tell nothing of other sessions, or no more than PROCESS allows.
+  // Any account may read these tables. They reveal no more about other sessions than the account's
+  // PROCESS privilege allows.
   constexpr std::string_view kForAll[] = {"global_status",
                                           "global_variables",
                                           "persisted_variables",

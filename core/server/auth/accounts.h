@@ -1,8 +1,12 @@
-// Accounts: logins and privilege checks of this process, over the catalog's account rows
-// (core/catalog/accounts.h), which are cached as long as the catalog stands still: a GRANT or DROP
-// USER is felt by the next statement of every session of every instance. Thread-safe.
+// Accounts performs the logins and privilege checks of a compute process.
 //
-// Until the first writer has written the catalog, the configured master account is the only one.
+// It reads the accounts from the catalog (core/catalog/accounts.h) and caches them until the
+// catalog changes. A GRANT or DROP USER therefore takes effect with the next statement of every
+// session on every instance. Until the first writer has initialized the catalog, the configured
+// master account is the only account.
+//
+// Privilege checks consider the session's account and its active roles. The class is thread-safe,
+// but only the thread that is running a session may pass that session.
 #pragma once
 
 #include <functional>
@@ -27,14 +31,14 @@ class Instance;
 class Session;
 class StatusCounters;
 
-/// A session's account with its active roles, as of one account set.
+/// Holds a session's account and active roles, as of one version of the accounts.
 struct BoundAccount {
   catalog::AccountSetPtr set;
-  Lsn catalog;  // what `set` is the newest of, at least
+  Lsn catalog;  // The catalog LSN at which `set` was last known to be current.
   catalog::Account account;
   std::vector<catalog::AccountName> active_roles;
   bool exists = false;
-  AccountUsage::Seat seat;  // while logged in
+  AccountUsage::Seat seat;  // Held while the session is logged in.
 };
 
 class Accounts {
@@ -47,75 +51,107 @@ class Accounts {
         globals_(globals),
         counters_(counters) {}
 
-  /// What to authenticate the session's user against.
+  /// Finds the account that matches the session's user and host, and returns the credentials to
+  /// authenticate against. If none matches, `exists` is false in the result. After checking the
+  /// password, call Admit() or RecordFailedLogin().
   protocol::AuthAccount Login(Session& session);
-  /// Once the password was right: binds the session to its account, or throws.
+  /// Completes a login after the password has been verified, and activates the default roles.
+  /// Throws SqlError if the account is locked, its TLS requirements are not met, it has reached a
+  /// connection limit, or its password has expired and the client cannot handle that.
   void Admit(Session& session);
-  /// A session that logged in elsewhere: binds it to that account, with those of the roles that it
-  /// still has. Throws 1045 and 3118 where the account is gone or locked, 1226 beyond its limits.
+  /// Binds a session that has migrated from another process to `account`, and activates those of
+  /// `roles` that are still granted. Throws ER_ACCESS_DENIED_ERROR (1045) if the account no longer
+  /// exists, ER_ACCOUNT_HAS_BEEN_LOCKED (3118) if it is locked, and the errors of
+  /// AccountUsage::Connect().
   void Readmit(Session& session, const catalog::AccountName& account,
                std::vector<catalog::AccountName> roles);
-  /// The password was wrong. Throws 3955 when that closes the account.
+  /// Records a wrong password. Throws the error of AccountUsage::CountLogin() if the account is now
+  /// temporarily locked.
   void Refuse(Session& session);
-  /// Against the hourly limits of an account that has some. Throws 1226.
+  /// Counts a statement against the hourly limits of the session's account. Throws
+  /// ER_USER_LIMIT_REACHED (1226) if one has been reached.
   void CountStatement(Session& session, bool changes_rows);
   AccountUsage& usage() { return usage_; }
 
-  /// Of a session that may only change its password: throws 1820 unless it has been changed.
+  /// Checks again whether the session's password has expired, and throws ER_MUST_CHANGE_PASSWORD
+  /// (1820) if it has.
   void RequireChangedPassword(Session& session);
 
-  /// Throws 1044, 1142, 1143 or 1227.
+  /// Checks that the session has the named privilege on a column, table or database. An empty
+  /// `column`, `table` or `schema` selects the next higher level. Depending on the level, throws
+  /// ER_COLUMNACCESS_DENIED_ERROR (1143), ER_TABLEACCESS_DENIED_ERROR (1142),
+  /// ER_DBACCESS_DENIED_ERROR (1044) or ER_SPECIFIC_ACCESS_DENIED_ERROR (1227).
   void Require(Session& session, std::string_view privilege, std::string_view schema,
                std::string_view table, std::string_view column);
-  /// All of the columns, or without any, at least one of the table. Throws 1142, 1143.
+  /// Checks that the session has the privilege on all of `columns` or, if that is empty, on at
+  /// least one column of the table. Throws ER_TABLEACCESS_DENIED_ERROR (1142) or
+  /// ER_COLUMNACCESS_DENIED_ERROR (1143). If `wildcard` is true, the error does not name a column.
   void RequireColumns(Session& session, std::string_view privilege, std::string_view schema,
                       std::string_view table, const std::set<std::string, std::less<>>& columns,
                       bool wildcard);
+  /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) unless the session has the global privilege.
   void RequireGlobal(Session& session, catalog::Privilege privilege);
-  /// A dynamic privilege, or SUPER, which it is a part of. Throws 1227.
+  /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) unless HasDynamic() is true.
   void RequireDynamic(Session& session, std::string_view privilege);
+  /// Returns true if the session has the dynamic privilege, or has SUPER and SUPER includes it.
   bool HasDynamic(Session& session, std::string_view privilege);
   bool HasGlobal(Session& session, catalog::Privilege privilege);
   /// Returns true if the session has SUPER or CONNECTION_ADMIN.
   bool IsAdministrator(Session& session);
-  /// By what was granted, also in performance_schema, where Require() lets nobody write.
+  /// Returns true if the privilege on the table has been granted. Unlike Require(), this also
+  /// applies to changes in performance_schema.
   bool WasGranted(Session& session, catalog::Privilege privilege, std::string_view schema,
                   std::string_view table);
+  /// Returns true if the session has any privilege in the database. information_schema and
+  /// performance_schema are always visible.
   bool SeesSchema(Session& session, std::string_view schema);
-  /// 1044 unless the session sees the schema.
+  /// Throws ER_DBACCESS_DENIED_ERROR (1044) unless CanSeeSchema() is true.
   void RequireVisible(Session& session, std::string_view schema);
+  /// Returns true if the session has any privilege on the table or on one of its columns. The
+  /// tables of information_schema and performance_schema are always visible.
   bool SeesTable(Session& session, std::string_view schema, std::string_view table);
-  /// 1142, of `command`, unless the session sees the table.
+  /// Throws ER_TABLEACCESS_DENIED_ERROR (1142), naming `command`, unless CanSeeTable() is true.
   void RequireSight(Session& session, std::string_view command, std::string_view schema,
                     std::string_view table);
-  /// What SELECT … FOR UPDATE takes beside SELECT. Throws 1142.
+  /// Checks for UPDATE, DELETE or LOCK TABLES, one of which SELECT ... FOR UPDATE needs in addition
+  /// to SELECT. Throws ER_TABLEACCESS_DENIED_ERROR (1142).
   void RequireToLockRows(Session& session, std::string_view schema, std::string_view table);
-  /// Some privilege on the table as a whole, not on columns alone. Throws 1142, of `command`.
+  /// Throws ER_TABLEACCESS_DENIED_ERROR (1142), naming `command`, unless the session has some
+  /// privilege on the whole table. Column privileges are not sufficient.
   void RequireOnTable(Session& session, std::string_view command, std::string_view schema,
                       std::string_view table);
-  /// A privilege that columns can have, on this one.
+  /// Returns true if the session has SELECT, INSERT, UPDATE or REFERENCES on the column, or if the
+  /// table is virtual.
   bool SeesColumn(Session& session, std::string_view schema, std::string_view table,
                   std::string_view column);
-  /// As its definer, or who may read everything, run it or change it.
+  /// Returns true if the session's account is the routine's definer, has the global SELECT or
+  /// SHOW_ROUTINE privilege, or has EXECUTE, ALTER ROUTINE or CREATE ROUTINE for the routine.
   bool SeesRoutine(Session& session, const catalog::RoutineDef& routine);
+  /// Returns true if the session's account is the view's definer, or has both SHOW VIEW and SELECT
+  /// on the view.
   bool SeesBodyOf(Session& session, const catalog::ViewDef& view);
-  /// The session's account as it stands now.
+  /// Returns the session's account, which is reloaded first if the catalog has changed.
   const BoundAccount& Bound(Session& session) { return Refreshed(session); }
+  /// Returns the current set of all accounts.
   catalog::AccountSetPtr Current();
-  /// The account every new volume begins with.
+  /// Returns the master account as configured, which is the first account of a new volume.
   catalog::Account Master();
-  /// An account with its default roles, for programs that run with their definer's rights; throws
-  /// 1449 where it is gone.
+  /// Returns an account with its default roles, for a view or stored program that runs with the
+  /// privileges of its definer. Throws ER_NO_SUCH_USER (1449) if the account does not exist.
   std::unique_ptr<BoundAccount> Definer(std::string_view user_at_host);
-  /// Throws 1044.
+  /// Throws ER_DBACCESS_DENIED_ERROR (1044) unless the session has the privilege on all databases
+  /// that match `pattern`.
   void RequireOnSchemas(Session& session, catalog::Privilege privilege, std::string_view pattern);
-  /// Throws 1370.
+  /// Throws ER_PROCACCESS_DENIED_ERROR (1370) unless the session has the privilege on the routine.
   void RequireRoutine(Session& session, catalog::Privilege privilege,
                       const catalog::RoutineDef& routine);
-  /// SET ROLE; throws 3530 for one that is not granted.
+  /// Replaces the session's active roles, for SET ROLE. Throws ER_ROLE_NOT_GRANTED (3530) if one of
+  /// them has not been granted.
   void SetRoles(Session& session, std::vector<catalog::AccountName> roles);
-  /// Those of the account and the mandatory ones; true: WITH ADMIN OPTION.
+  /// Returns the roles granted to the account, including the mandatory roles. The value is true for
+  /// a role that was granted WITH ADMIN OPTION.
   std::map<catalog::AccountName, bool> GrantedRoles(const catalog::Account& account) const;
+  /// Returns the roles listed in the variable mandatory_roles.
   std::vector<catalog::AccountName> MandatoryRoles() const;
 
  private:
@@ -124,7 +160,7 @@ class Accounts {
   [[noreturn]] void DenyOnTable(Session& session, std::string_view command, std::string_view table);
   bool HasAny(Session& session, std::initializer_list<catalog::Privilege> privileges,
               std::string_view schema, std::string_view table, std::string_view column);
-  /// Of information_schema or performance_schema.
+  /// Throws unless the session may read this table of information_schema or performance_schema.
   void RequireToRead(Session& session, std::string_view schema, std::string_view table);
   void RequireTransport(Session& session, const catalog::Account& account) const;
   int64_t NowSeconds() const;
@@ -137,7 +173,7 @@ class Accounts {
   StatusCounters& counters_;
   AccountUsage usage_;
   Mutex mutex_;
-  catalog::AccountSetPtr initial_ ABSL_GUARDED_BY(mutex_);  // before the catalog has accounts
+  catalog::AccountSetPtr initial_ ABSL_GUARDED_BY(mutex_);  // Used until the catalog has accounts.
 };
 
 }  // namespace sixfold::server

@@ -24,6 +24,7 @@ namespace sixfold::server {
 class Instance;
 class Session;
 
+/// Receives the notification that a parked session can continue.
 class CommitListener {
  public:
   /// Reports that the commit of a parked session has an outcome. It runs on the volume writer's

@@ -1,5 +1,4 @@
-// Values of expressions that stand outside queries: SET, KILL, SHOW … LIKE. Literals and bare words
-// are taken as they are; everything else is handed to the executor.
+// Evaluates expressions outside queries, as in SET, KILL and SHOW ... LIKE.
 #pragma once
 
 #include <memory>
@@ -22,23 +21,27 @@ namespace sixfold::server {
 
 class StatementRunner;
 
-/// A value that owns its memory.
+/// Holds a value together with the memory that it refers to.
 struct ConstantValue {
   types::Value value;
   types::DataType type;
-  bool is_word = false;  // ON, utf8mb4: an identifier used as a value
+  bool is_word = false;  // True for an identifier that is used as a value, such as ON or utf8mb4.
   std::shared_ptr<Arena> arena;
 
   bool is_null() const { return value.is_null(); }
-  /// As text: numbers are printed.
+  /// Returns a string, number or JSON value as text. Returns an empty string for NULL and temporal
+  /// values.
   std::string AsText() const;
-  /// Strings are read as numbers; what is none gives 0.
+  /// Returns the value as an integer. Returns 0 for a string that does not start with a digit.
   uint64_t AsUint() const;
 };
 
+/// Returns the value of `expression`, which was parsed from `source`. An unqualified identifier
+/// yields its own name as a string. Simple literals do not involve the executor. Throws SqlError.
 ConstantValue EvaluateConstant(StatementRunner& runner, const sql::Expression& expression,
                                std::string_view source);
-/// Always as an expression: a bare word is a column, and there is none.
+/// Evaluates `expression` with the executor. Unlike EvaluateConstant(), treats an identifier as a
+/// column reference, which fails because there is no table. Throws SqlError.
 ConstantValue EvaluateExpression(StatementRunner& runner, const sql::Expression& expression,
                                  std::string_view source);
 

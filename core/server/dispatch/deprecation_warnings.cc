@@ -44,7 +44,8 @@ void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& 
   }
   types::CharsetWarning warning;
   if (def.name.starts_with("character_set_")) {
-    const bool named = given.value.is_string();  // as utf8 or as utf8mb3
+    // The name as written distinguishes utf8 from utf8mb3.
+    const bool named = given.value.is_string();
     warning =
         types::WarningAboutCharset(named ? absl::AsciiStrToLower(given.AsText()) : value.text);
   } else if (def.name.starts_with("collation_")) {

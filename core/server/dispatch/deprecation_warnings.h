@@ -1,4 +1,4 @@
-// Warnings about what MySQL takes but means to give up: syntax, and values of variables.
+// Raises MySQL's warnings about deprecated syntax and deprecated values of system variables.
 #pragma once
 
 namespace sixfold::sql {
@@ -12,10 +12,12 @@ struct VariableDef;
 struct VariableValue;
 class Session;
 
-/// What the parser found; once for a prepared statement.
+/// Adds the parser's warnings to the session's diagnostics area. For a prepared statement, call it
+/// once when the statement is prepared.
 void WarnOfSyntax(Session& session, const sql::Statement& tree);
 
-/// SET gives `def` the value made of `given`.
+/// Adds a warning if SET assigns a deprecated value to the variable `def`. `given` is the value as
+/// written, and `value` is the result of converting it.
 void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& given,
                  const VariableValue& value);
 

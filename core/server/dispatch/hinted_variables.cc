@@ -95,7 +95,7 @@ HintedVariables::HintedVariables(StatementRunner& runner, Session& session,
 }
 
 HintedVariables::~HintedVariables() {
-  // Setting one variable may set another.
+  // Restore in reverse order, because setting one variable may change another.
   for (auto at = before_.rbegin(); at != before_.rend(); ++at) {
     session_.settings().ApplyVariable(at->first, std::move(at->second));
   }

@@ -1,8 +1,12 @@
-// The hints that are about a whole statement: SELECT /*+ SET_VAR(sort_buffer_size = 16M) */ …
+// Applies the optimizer hints that affect a whole statement: SET_VAR, MAX_EXECUTION_TIME and
+// RESOURCE_GROUP. For example:
 //
-// They hold for this execution alone: the object sets the session's variables and gives them their
-// values back. A hint that names an unknown variable, one that hints cannot set, a value it cannot
-// have, or a resource group other than the default is a warning; the statement runs.
+//   SELECT /*+ SET_VAR(sort_buffer_size = 16M) */ ...
+//
+// The constructor sets the session's variables and the destructor restores them, so the hints apply
+// to one execution only. An invalid hint causes a warning and the statement still runs. A hint is
+// invalid if it names an unknown variable, a variable that hints cannot set, an invalid value, or a
+// resource group other than the default.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +32,7 @@ class HintedVariables {
   HintedVariables(const HintedVariables&) = delete;
   HintedVariables& operator=(const HintedVariables&) = delete;
 
-  /// Of a hint MAX_EXECUTION_TIME; 0: there is none.
+  /// Returns the limit of a MAX_EXECUTION_TIME hint in milliseconds, or 0 if there is none.
   uint32_t time_limit_ms() const { return time_limit_ms_; }
 
  private:

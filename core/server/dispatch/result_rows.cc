@@ -105,7 +105,8 @@ uint64_t HashRows(const types::RowBatch& batch) {
         case types::ValueKind::kString:
           hash = Checksum64(value.bytes(), hash + kind);
           break;
-        case types::ValueKind::kJson:  // by its text: copies of a table differ in their gaps
+        // Hash the text, because equal documents can differ in unused space.
+        case types::ValueKind::kJson:
           hash = Checksum64(types::PrintJson(types::JsonView(value.bytes())), hash + kind);
           break;
         case types::ValueKind::kDecimal:

@@ -1,4 +1,5 @@
-// ResultRows: a small result set of texts and integers made by hand (SHOW WARNINGS, CHECK TABLE …).
+// Builds the small result sets that the server produces without the executor, such as those of SHOW
+// WARNINGS and CHECK TABLE, and collects the results of the server's own queries.
 #pragma once
 
 #include <initializer_list>
@@ -10,22 +11,25 @@
 
 namespace sixfold::server {
 
-/// Numbers have no sign. A cell of kSeconds is nanoseconds, and is sent as a DOUBLE.
+/// Lists the column types. Integers are unsigned. A kSeconds cell is given in nanoseconds and sent
+/// as a DOUBLE number of seconds.
 enum class ResultType : uint8_t { kText, kInt, kBigInt, kSeconds };
 enum class Nulls : uint8_t { kNever, kMayBe };
 
+/// Describes one column of a ResultRows.
 struct ResultColumnSpec {
   std::string_view name;
-  uint64_t length = 64;  // characters, of numbers too
+  uint64_t length = 64;  // The length in characters, for numbers as well.
   ResultType type = ResultType::kText;
   Nulls nulls = Nulls::kNever;
 };
 
-/// The column of a definition: as long as the text is, but at least as MySQL says of all.
+/// Returns the column for a definition, as in SHOW CREATE TABLE. As in MySQL, its length is that of
+/// `text`, but at least 1024.
 ResultColumnSpec DefinitionColumn(std::string_view name, std::string_view text,
                                   Nulls nulls = Nulls::kNever);
 
-/// A cell: text, number or NULL.
+/// Holds the value of one cell: a string, a number or NULL.
 struct ResultCell {
   // NOLINTBEGIN(google-explicit-constructor): rows are written as lists of plain values.
   ResultCell(std::string_view t) : text(t) {}
@@ -41,10 +45,13 @@ struct ResultCell {
   bool is_null = false;
 };
 
+/// Writes a result set to a sink, row by row. The constructor sends the column definitions.
 class ResultRows {
  public:
   ResultRows(exec::ResultSink& sink, std::initializer_list<ResultColumnSpec> columns);
+  /// Appends a row, which must have one cell for each column.
   void Add(std::vector<ResultCell> cells);
+  /// Sends the remaining rows, ends the result set and returns the result of the statement.
   exec::StatementResult Finish();
 
  private:
@@ -53,7 +60,7 @@ class ResultRows {
   types::RowBatch batch_;
 };
 
-/// A sink that keeps every row's values as copies, for the server's own queries.
+/// Stores a copy of every row that it receives, for the server's own queries.
 class CollectingSink final : public exec::ResultSink {
  public:
   void BeginRows(std::span<const plan::ResultColumn> columns) override;
@@ -69,7 +76,7 @@ class CollectingSink final : public exec::ResultSink {
   std::vector<std::vector<types::Value>> rows_;
 };
 
-/// The sum over the rows of a hash of each row's values: the same for the same rows in any order.
+/// Returns the sum of the hashes of all rows, which does not depend on their order.
 uint64_t HashRows(const types::RowBatch& batch);
 
 }  // namespace sixfold::server

@@ -207,8 +207,9 @@ StatementRunner::Outcome StatementRunner::ReplyToCommit(txn::CommitResult result
     case txn::CommitResult::kUnknown:
       break;
   }
-  log::Warning("connection {}: outcome of a commit unknown, closing without an answer",
-               session_.connection_id());
+  log::Warning(
+      "connection {}: the outcome of a commit is unknown; closing the connection without a reply",
+      session_.connection_id());
   return Outcome::kClose;
 }
 

@@ -1,4 +1,9 @@
-// Statements the server itself executes: transactions, SET, SHOW, USE, KILL and administration.
+// Declares the statements that the server executes without the executor: transaction control, SET,
+// SHOW, USE, KILL and administrative statements. The Dispatcher calls these functions.
+//
+// A function that takes a StatementContext executes the statement that it is given, writes any rows
+// to the context's sink, and throws SqlError on failure. The comment above each group names the
+// file that defines it.
 #pragma once
 
 #include <string>
@@ -18,22 +23,25 @@ class Session;
 class StatementRunner;
 struct StatementRequest;
 
+/// Holds the objects that a statement needs for its execution.
 struct StatementContext {
   StatementRunner& runner;
   Server& server;
   Session& session;
-  std::string_view text;  // source of the tree
+  std::string_view text;  // The text from which the statement was parsed.
   exec::ResultSink& sink;
-  bool release = false;  // close the connection after the reply
+  bool release = false;  // Set it to close the connection after the reply.
 };
 
 // grant_table_changes.cc
-/// DELETE from a table that shows what accounts have; false: the target is another one.
+/// Executes a DELETE from a grant table of the mysql database. Returns false without doing anything
+/// if the statement targets another table or has parameters.
 bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
                   exec::StatementResult* result);
 
 // consumer_changes.cc
-/// UPDATE of performance_schema.setup_consumers; false: it is another one.
+/// Executes an UPDATE of performance_schema.setup_consumers. Returns false without doing anything
+/// if the statement targets another table.
 bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
                      exec::StatementResult* result);
 
@@ -43,17 +51,24 @@ exec::StatementResult StartTransaction(StatementContext& context,
 exec::StatementResult Rollback(StatementContext& context, const sql::RollbackStatement& statement);
 exec::StatementResult SetTransaction(StatementContext& context,
                                      const sql::SetTransactionStatement& statement);
+/// Returns true if COMMIT or ROLLBACK starts a new transaction. `written` is its AND CHAIN clause;
+/// without one, completion_type decides.
 bool ChainsTransaction(Session& session, sql::YesNo written);
+/// Returns true if COMMIT or ROLLBACK closes the connection. `written` is its RELEASE clause;
+/// without one, completion_type decides.
 bool ReleasesConnection(Session& session, sql::YesNo written);
-/// After a transaction ended: forgets it, and begins the next one of a CHAIN.
+/// Destroys the session's transaction after its commit or rollback. If `chain` is true, begins a
+/// new one with the same isolation level and access mode.
 void EndTransactionScope(Session& session, bool chain);
-/// After a rollback: 1751 and 1752 for those that stay created or dropped.
+/// Adds the warnings that a rollback does not undo creating (1751) or dropping (1752) a temporary
+/// table, if the transaction did either.
 void WarnOfTemporaryTables(Session& session);
 
 // set_statement.cc
 exec::StatementResult SetVariables(StatementContext& context,
                                    const sql::SetVariablesStatement& statement);
-/// A given value as one of the variable's; throws what SET says to those it cannot have.
+/// Converts `given` to a value of the system variable `index`. Throws the errors of SET, such as
+/// ER_WRONG_VALUE_FOR_VAR (1231), if the value is invalid.
 VariableValue ConvertVariable(Session& session, VariableIndex index, const ConstantValue& given,
                               bool global);
 
@@ -63,9 +78,14 @@ exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& 
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement);
 
 // admin_statements.cc
+/// Changes the current database. Throws ER_NO_DB_ERROR (1046) for an empty name,
+/// ER_DBACCESS_DENIED_ERROR (1044) if access is denied, and ER_BAD_DB_ERROR (1049) if the database
+/// does not exist.
 void UseSchema(Session& session, std::string_view schema);
+/// Executes SAVEPOINT, ROLLBACK TO SAVEPOINT or RELEASE SAVEPOINT.
 exec::StatementResult Savepoints(StatementContext& context, const sql::Statement& tree);
 exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& statement);
+/// Executes a table maintenance statement, such as CHECK TABLE or ANALYZE TABLE.
 exec::StatementResult MaintainTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement);
 exec::StatementResult SetRole(StatementContext& context, const sql::SetRoleStatement& statement);
@@ -73,7 +93,8 @@ exec::StatementResult GetDiagnostics(StatementContext& context,
                                      const sql::GetDiagnosticsStatement& statement);
 exec::StatementResult ChecksumTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement);
-/// TRUNCATE of sums that performance_schema shows. False: the statement is about another table.
+/// Executes TRUNCATE TABLE on a summary table of performance_schema. Returns false without doing
+/// anything if the statement targets another table.
 bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& statement);
 exec::StatementResult Signal(StatementContext& context, const sql::SignalStatement& statement);
 exec::StatementResult AlterSystem(StatementContext& context,
@@ -96,18 +117,22 @@ exec::StatementResult UnlockTables(StatementContext& context);
 // flush_statement.cc
 exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement);
 
-// table_lock_statements.cc, for statements that change definitions
-using FullName = std::pair<std::string, std::string>;  // schema, table
-/// What ALTER TABLE … RENAME and RENAME TABLE rename, from and to.
+// table_lock_statements.cc, for DDL statements
+using FullName = std::pair<std::string, std::string>;  // The database and the table name.
+/// Returns the old and new name of each table that ALTER TABLE ... RENAME or RENAME TABLE renames.
 std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
                                                            const sql::Statement& tree);
-/// The tables and views that another change of definitions is about.
+/// Returns the tables and views that a DDL statement creates, alters, truncates or drops, apart
+/// from RENAME TABLE and DROP VIEW.
 std::vector<FullName> TablesChangedBy(Session& session, const sql::Statement& tree);
-/// Whether these are temporary tables of the session's: it may change them where no others may.
+/// Returns true if a DDL statement changes only existing temporary tables of the session. That is
+/// allowed even on a read-only instance.
 bool ChangesOwnTablesOnly(Session& session, const sql::Statement& tree);
 
-/// A definition statement of a session that holds table locks. Throws 1100, 1099, 1192 where they
-/// do not allow it; locks what is renamed under its new name.
+/// Checks a DDL statement against the session's LOCK TABLES locks and keeps those locks up to date:
+/// a renamed table stays locked under its new name. The constructor throws ER_TABLE_NOT_LOCKED
+/// (1100), ER_TABLE_NOT_LOCKED_FOR_WRITE (1099) or ER_LOCK_OR_ACTIVE_TRANSACTION (1192) if the
+/// locks do not allow the statement.
 class LockedDefinitions {
  public:
   LockedDefinitions(Session& session, const sql::Statement& tree);
@@ -115,15 +140,16 @@ class LockedDefinitions {
   LockedDefinitions(const LockedDefinitions&) = delete;
   LockedDefinitions& operator=(const LockedDefinitions&) = delete;
 
-  /// True when locks must follow once the statement is committed.
+  /// Returns true if the locks must be updated by calling Committed() after the commit.
   bool follows() const { return !gone_.empty() || !added_.empty(); }
+  /// Releases the locks on names that no longer exist, and keeps those on new names.
   void Committed();
 
  private:
   void LockNewNames(const std::vector<std::pair<FullName, FullName>>& renames);
 
   Session& session_;
-  std::vector<FullName> added_;  // given back unless the statement is committed
+  std::vector<FullName> added_;  // Unlocked again unless the statement commits.
   std::vector<FullName> gone_;
 };
 

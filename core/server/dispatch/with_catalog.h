@@ -1,4 +1,4 @@
-// WithCatalog: definitions for statements the server executes itself.
+// Provides access to the catalog for statements that the server executes without the executor.
 #pragma once
 
 #include <utility>
@@ -9,8 +9,9 @@
 
 namespace sixfold::server {
 
-/// What `body` returns of the definitions as the session sees them now: in its open transaction, or
-/// in one that ends with this.
+/// Calls `body` with the session's current view of the catalog and returns its result. `body` runs
+/// as one statement of the open transaction. If none is open, it runs in a new transaction, which
+/// is rolled back afterward.
 template <typename Body>
 auto WithCatalog(Session& session, Body body) {
   struct Guard {

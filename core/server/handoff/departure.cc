@@ -14,8 +14,9 @@ namespace {
 
 constexpr uint64_t kLookWhilePreparingUs = 20'000;
 constexpr uint64_t kLookWhileLeavingUs = 5'000;
-constexpr uint64_t kLeaveWorkMs = 1'000;  // for what runs when the leaving begins
-constexpr uint64_t kLeaveMs = 3'000;      // for those on their way
+// The time allowed for running statements and recent transactions.
+constexpr uint64_t kLeaveWorkMs = 1'000;
+constexpr uint64_t kLeaveMs = 3'000;  // The time allowed for the whole handoff.
 
 }  // namespace
 
@@ -44,7 +45,7 @@ void Departure::Leave(Done done) {
   patience_ms_ = kLeaveMs;
   state_.BeginLeaving();
   if (connections_.connection_count() == 0) return Finish();
-  // What held a client at the last look may be gone.
+  // Check all connections again, because their blockers may be out of date.
   connections_.PostToEachConnection(pool_, &Connection::ConsiderLeaving);
   watch_ = loop_.Every(kLookWhileLeavingUs, [this] { Look(); });
 }
@@ -62,7 +63,8 @@ void Departure::Look() {
 bool Departure::NeedsTime(Connection& connection, uint64_t elapsed_ms) const {
   const Hold hold = connection.hold();
   const int64_t since_us = connection.session().activity().transaction_since_us();
-  // A younger one belongs to a client that is busy: it ends by itself, and the next one begins.
+  // Connection draining does not wait for newer transactions, because a busy client starts one
+  // after another.
   const bool old_transaction = since_us != 0 && since_us <= prepared_us_;
   if (!state_.leaving())
     return old_transaction ||

@@ -1,11 +1,14 @@
-// Departure: how this process ends with as few clients as possible noticing (docs/operations.md).
+// GracefulShutdown ends a compute process while disturbing as few clients as possible. It has two
+// phases, of which the first is optional:
 //
-//   serving --Prepare()--> preparing --(nobody needs more time, or it is over)--> prepared
-//   any --Leave()--> leaving --(nobody is on the way, or the time is over)--> left
+// 1. DrainConnections() gives open transactions time to finish, while all existing clients are
+//    still served. A reader stops accepting new clients. The writer continues to accept them,
+//    because no other instance can serve them.
+// 2. StopGracefully() hands each client back to the proxy as soon as nothing prevents that (see
+//    HandoffBlocker). The server closes the connections that remain afterward.
 //
-// While preparing, everybody is served on and transactions may end; a reader takes no new clients,
-// a writer does: there is nowhere else. Leaving gives each client back to the proxy as soon as
-// nothing holds it (Hold). Who is here after that is closed. Everything at the main loop.
+// Each phase ends when no connection needs more time, or when its timeout expires. Call all methods
+// on the main loop. The callbacks run there too.
 #pragma once
 
 #include <cstdint>
@@ -39,10 +42,14 @@ class Departure {
         loop_(loop),
         handoffs_(handoffs) {}
 
-  /// Transactions open now, and on a reader clients that cannot go elsewhere, get so much time.
+  /// Starts draining connections. Calls `done` when the transactions that are open now have ended
+  /// and, on a reader, no client is pinned to this process, or else after `timeout_ms`.
   void Prepare(uint64_t patience_ms, Done done);
-  /// Who waits for the preparation is told that it is over.
+  /// Stops waiting for connections to drain and calls the pending callback. Does nothing once
+  /// StopGracefully() has been called.
   void StopPreparing();
+  /// Hands the clients back to the proxy. Calls `done` when no more of them can be handed off, or
+  /// after three seconds.
   void Leave(Done done);
 
  private:
@@ -57,9 +64,11 @@ class Departure {
   WorkerPool& pool_;
   EventLoop& loop_;
   HandoffPort& handoffs_;
-  EventLoop::Watch watch_;  // while preparing or leaving
+  EventLoop::Watch watch_;  // Active during either phase.
   std::vector<Done> done_;
-  int64_t prepared_us_ = 0;  // transactions that began before this had their time; UTC
+  /// The wall-clock time at which connection draining began. Older transactions have had their time
+  /// to finish.
+  int64_t prepared_us_ = 0;
   uint64_t began_ms_ = 0;
   uint64_t patience_ms_ = 0;
   bool left_ = false;

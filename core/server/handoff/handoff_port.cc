@@ -15,11 +15,12 @@ namespace {
 
 using topology::HandoffVerdict;
 
-constexpr int kMessagesPerTurn = 64;  // so that the main loop does other things, too
-// Fewer than the socket has room for: the proxy can always answer.
+constexpr int kMessagesPerTurn = 64;  // The limit keeps the main loop responsive.
+// This is less than the socket buffer holds, so the proxy always has room to reply.
 constexpr size_t kMaxLeavingAtOnce = 64;
 
-/// The connection lives until this has run: it is on its way, and only its loop destroys it.
+/// Calls a method on the connection's event loop. The connection exists until then, because it is
+/// in transit and only that loop destroys it.
 void AtItsLoop(Connection& connection, void (Connection::*what)()) {
   connection.slot().events().Post([&connection, what] { (connection.*what)(); });
 }
@@ -70,7 +71,7 @@ void HandoffPort::Read(uint64_t id) {
   }
 }
 
-// ---- clients that come ----
+// ---- Incoming clients ----
 
 void HandoffPort::Take(uint64_t id, topology::Handoff handoff) {
   Answer answer;
@@ -94,7 +95,8 @@ bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOri
   const auto bytes = topology::ReadSessionFile(handoff.session.get(), kMaxSessionStateBytes);
   auto state = bytes.ok() ? DecodeSessionState(*bytes) : bytes.status();
   if (!state.ok()) {
-    log::Warning("client {}: {}", handoff.client_address, MessageOf(state.status()));
+    log::Warning("client {}: cannot restore its session: {}", handoff.client_address,
+                 MessageOf(state.status()));
     return false;
   }
   origin.has_session = true;
@@ -138,7 +140,8 @@ void HandoffPort::SendAnswers(uint64_t id) {
   if (proxy.writable.active()) Watch(id);
 }
 
-// Not one byte to the client before the proxy has let go of it.
+// Serves or releases a client according to the reply. Nothing may be sent to the client before the
+// proxy has been told that this process took it.
 void HandoffPort::Settle(Answer answer, bool sent) {
   const bool ours = sent && answer.reply.verdict == HandoffVerdict::kAccepted;
   if (ours) status_.page().confirmed_handoffs.fetch_add(1);
@@ -149,10 +152,10 @@ void HandoffPort::Settle(Answer answer, bool sent) {
   acceptor_.Adopt(std::move(answer.client), std::move(answer.origin));
 }
 
-// ---- clients that go ----
+// ---- Outgoing clients ----
 
 void HandoffPort::GiveBack(Connection& connection, UniqueFd session) {
-  // Shared only because a posted function is copied.
+  // A posted function must be copyable, hence the shared_ptr.
   auto file = std::make_shared<UniqueFd>(std::move(session));
   loop_.Post([this, &connection, file = std::move(file)] {
     departing_.push_back({&connection, std::move(*file)});
@@ -169,7 +172,7 @@ void HandoffPort::SendDeparting() {
       continue;
     }
     auto& [id, proxy] = *proxies_.rbegin();
-    if (proxy.leaving.size() >= kMaxLeavingAtOnce) return;  // an answer brings the next ones
+    if (proxy.leaving.size() >= kMaxLeavingAtOnce) return;  // The next reply resumes sending.
     topology::Handoff handoff;
     handoff.id = next_handoff_++;
     handoff.endpoint = connection.origin().endpoint;
@@ -193,7 +196,8 @@ void HandoffPort::SendDeparting() {
 
 void HandoffPort::OnReply(Proxy& proxy, const topology::HandoffReply& reply) {
   const auto leaving = proxy.leaving.extract(reply.id);
-  if (leaving.empty()) return log::Warning("hand-off: a reply to no question ({})", reply.id);
+  if (leaving.empty())
+    return log::Warning("ignoring the proxy's reply to an unknown handoff (ID {})", reply.id);
   AtItsLoop(*leaving.mapped(),
             reply.verdict == HandoffVerdict::kAccepted ? &Connection::LetGo : &Connection::Stay);
 }
@@ -202,8 +206,8 @@ void HandoffPort::Close(uint64_t id) {
   auto node = proxies_.extract(id);
   if (node.empty()) return;
   Proxy& proxy = node.mapped();
-  // First no reply can come any more, then those that came are read: whom they do not name the
-  // proxy will never have taken.
+  // Shut down the socket so that no further reply can arrive, then read the replies that did. The
+  // proxy cannot have taken a client for which there is no reply.
   ::shutdown(proxy.socket.get(), SHUT_RDWR);
   for (bool more = true; more;) {
     auto event = topology::ReceiveHandoff(proxy.socket.get());

@@ -1,10 +1,12 @@
-// HandoffPort: this instance's end of the hand-off sockets (docs/formats/handoff.md): clients that
-// the host's proxy brings, and those given back to it when the process ends.
+// HandoffPort is the instance's end of the handoff sockets (docs/internals/formats/handoff.md). It
+// receives clients from the proxy of this host, and returns them to the proxy when the process
+// shuts down.
 //
-// A client that comes is served once the proxy has been told so; one that comes with a session of
-// another process is told about when that has been restored, by a worker. A client that goes stays
-// this process's until the proxy has said that it took it. Everything at the main loop, but
-// GiveBack().
+// An incoming client is served only after its acceptance has been sent to the proxy. If the client
+// brings a session from another process, a worker restores that session before the reply is sent.
+// An outgoing client belongs to this process until the proxy confirms that it has taken it.
+//
+// Call all methods except ReturnToProxy() on the main loop.
 #pragma once
 
 #include <cstdint>
@@ -31,18 +33,20 @@ class HandoffPort {
   HandoffPort(ClientAcceptor& acceptor, EventLoop& loop, topology::InstanceStatusWriter& status);
   ~HandoffPort();
 
+  /// Listens for the proxy on the Unix socket at `path`. Returns an error if it cannot be bound.
   Status Listen(const std::string& path);
   bool has_proxy() const { return !proxies_.empty(); }
 
-  /// From the connection's loop: offers its client, with the file of its session, to the proxy. The
-  /// connection then hears LetGo() or Stay() at its loop.
+  /// Offers a client and the file with its session state to the proxy. Call it on the connection's
+  /// event loop. Connection::CompleteHandoff() or Connection::CancelHandoff() is later called on
+  /// that loop.
   void GiveBack(Connection& connection, UniqueFd session);
-  /// Clients that the proxy has not taken by now stay. Ends the connections to it.
+  /// Closes the connections to the proxy. Clients that it has not taken yet stay in this process.
   void KeepTheRest();
 
  private:
-  /// What is to be done once the reply is sent: serve `client`, or the connection that was
-  /// restored.
+  /// Holds a reply to the proxy and the client to serve once it has been sent. That is either the
+  /// socket `client` or the connection `restored`.
   struct Answer {
     topology::HandoffReply reply;
     UniqueFd client;
@@ -52,9 +56,10 @@ class HandoffPort {
   struct Proxy {
     UniqueFd socket;
     EventLoop::Watch readable;
-    EventLoop::Watch writable;   // while there are answers
-    std::deque<Answer> answers;  // that found the socket full; nothing is read meanwhile
-    std::map<uint64_t, Connection*> leaving;  // by id: offered and not answered yet
+    EventLoop::Watch writable;  // Active while `answers` is not empty.
+    /// Replies that wait for room in the socket. No message is read meanwhile.
+    std::deque<Answer> answers;
+    std::map<uint64_t, Connection*> leaving;  // The offers that await a reply, by handoff ID.
   };
   struct Departing {
     Connection* connection;
@@ -65,7 +70,7 @@ class HandoffPort {
   void Watch(uint64_t id);
   void Read(uint64_t id);
   void Take(uint64_t id, topology::Handoff handoff);
-  /// False: no session that this version knows.
+  /// Starts restoring a migrated session. Returns false if its state cannot be read or decoded.
   bool TakeSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin);
   void Send(uint64_t id, Answer answer);
   void SendAnswers(uint64_t id);
@@ -80,9 +85,9 @@ class HandoffPort {
   UniqueFd listener_;
   EventLoop::Watch accepting_;
   uint64_t next_proxy_ = 1;
-  std::map<uint64_t, Proxy> proxies_;  // the last one is the newest
+  std::map<uint64_t, Proxy> proxies_;  // The last entry is the newest.
   uint64_t next_handoff_ = 1;
-  std::deque<Departing> departing_;  // not offered yet
+  std::deque<Departing> departing_;  // Clients that have not been offered yet.
 };
 
 }  // namespace sixfold::server

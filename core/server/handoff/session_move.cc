@@ -27,7 +27,8 @@ using types::TypeId;
 using types::Value;
 using types::ValueKind;
 
-// The proxy gives up on an instance that takes longer (confirm_handoff_ms).
+// The maximum wait for this instance to catch up. It is short because the proxy gives up after
+// confirm_handoff_ms.
 constexpr uint64_t kCatchUpMs = 500;
 
 const std::vector<VariableValue>& VariableDefaults() {
@@ -79,7 +80,7 @@ SessionState::UserVariable SavedVariable(const std::string& name, const DataType
   return saved;
 }
 
-/// Whether values of the kind are what expressions of the type have.
+/// Returns true if an expression of `type` can have a value of `kind`.
 bool Suits(ValueKind kind, const DataType& type) {
   switch (kind) {
     case ValueKind::kNull:
@@ -105,8 +106,8 @@ bool Suits(ValueKind kind, const DataType& type) {
   return false;
 }
 
-/// The type of a value that came with one it does not suit, as an ENUM's label does: labels are a
-/// column's.
+/// Returns a type for a value whose saved type does not match it. For example, an ENUM value
+/// becomes a VARCHAR, because the list of members is not saved.
 DataType PlainType(ValueKind kind, const DataType& given) {
   DataType type;
   type.length = given.length;
@@ -156,7 +157,8 @@ bool IsTimeOfDay(const types::DateTime& t) {
          t.second <= 59 && t.microsecond >= 0 && t.microsecond < types::kMicrosPerSecond;
 }
 
-/// Throws for what no value is. Its bytes are those of `saved` or in the arena.
+/// Returns the value of a saved user variable, which points into `saved` or `arena`. Throws
+/// SqlError if it is invalid.
 Value RestoredValue(const SessionState::UserVariable& saved, Arena* arena) {
   const auto integer = static_cast<int64_t>(saved.bits);
   switch (saved.kind) {
@@ -221,7 +223,7 @@ void RestoreSettings(SessionSettings& settings, const SessionState& state) {
   if (client.charset->mbminlen != 1) throw NotRestored("character_set_client");
   settings.RestoreCollations(client, connection, results);
   std::string schema = state.schema;
-  settings.SwapSchema(&schema);  // SetSchema() would report a change to the client
+  settings.SwapSchema(&schema);  // SetSchema() would report a change to the client.
 }
 
 }  // namespace

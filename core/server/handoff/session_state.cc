@@ -8,7 +8,7 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint32_t kSessionMagic = 0x36534553;  // "SES6"
-constexpr uint64_t kMaxEntries = 100'000;       // of any list
+constexpr uint64_t kMaxEntries = 100'000;       // The maximum length of any list.
 constexpr uint8_t kLastTypeId = static_cast<uint8_t>(types::TypeId::kGeometry);
 constexpr uint8_t kLastValueKind = static_cast<uint8_t>(types::ValueKind::kJson);
 
@@ -49,7 +49,8 @@ void PutStatement(std::string* out, const SessionState::Statement& statement) {
   });
 }
 
-/// Reads the parts; `wrong` says what was beyond its bounds.
+/// Decodes the parts of a SessionState. `invalid_field` names the first field that was out of
+/// range.
 struct StateReader {
   ByteReader in;
   std::string_view wrong = {};
@@ -204,19 +205,20 @@ std::string EncodeSessionState(const SessionState& state) {
 StatusOr<SessionState> DecodeSessionState(std::string_view bytes) {
   StateReader reader{ByteReader(bytes)};
   if (reader.in.Fixed<uint32_t>() != kSessionMagic)
-    return InvalidArgument("the state of a session: not one");
+    return InvalidArgument("invalid session state: wrong magic number");
   if (const auto version = reader.in.Fixed<uint16_t>(); version != kSessionStateVersion)
-    return InvalidArgument("the state of a session: version {} instead of {}", version,
+    return InvalidArgument("unsupported session state: version {} instead of {}", version,
                            kSessionStateVersion);
   SessionState state;
   reader.Identity(&state);
   reader.Settings(&state);
   reader.Aftermath(&state);
   if (!reader.wrong.empty())
-    return InvalidArgument("the state of a session: {} is out of bounds", reader.wrong);
-  if (!reader.in.ok()) return InvalidArgument("the state of a session: cut short");
+    return InvalidArgument("invalid session state: {} is out of range", reader.wrong);
+  if (!reader.in.ok()) return InvalidArgument("invalid session state: the data is truncated");
   if (!reader.in.empty())
-    return InvalidArgument("the state of a session: {} bytes too many", reader.in.remaining());
+    return InvalidArgument("invalid session state: {} unexpected bytes at the end",
+                           reader.in.remaining());
   return state;
 }
 

@@ -90,7 +90,7 @@ TEST(SessionState, CutShortOrTooLongIsRefused) {
   EXPECT_FALSE(DecodeSessionState(bytes + '\0').ok());
 }
 
-// Whatever comes is refused, or a state that can be written again.
+// Corrupt input must either be rejected or decode to a state that can be encoded again.
 TEST(SessionState, GarbageDoesNoHarm) {
   const std::string sample = EncodeSessionState(Sample());
   std::mt19937 random(6);
@@ -114,8 +114,8 @@ TEST(SessionState, AListThatClaimsToBeEndlessIsRefused) {
   state.challenge = Sample().challenge;
   std::string bytes = EncodeSessionState(state);
   ASSERT_TRUE(DecodeSessionState(bytes).ok());
-  // The roles' count stands behind magic, version, two numbers, the challenge and three empty
-  // texts.
+  // The number of roles follows the magic number, the version, two integers, the challenge and
+  // three empty strings.
   bytes.replace(4 + 2 + 8 + 8 + 21 + 3, 1, "\xff\xff\xff\xff\xff\xff\xff\xff\x7f");
   const auto read = DecodeSessionState(bytes);
   ASSERT_FALSE(read.ok());

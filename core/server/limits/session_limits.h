@@ -1,5 +1,6 @@
 // Enforces a session's memory limit, and lets KILL and max_execution_time reach code that does not
-// know the session (core/base/work_monitor.h). docs/limits.md describes the rules for users.
+// know the session (core/base/work_monitor.h). docs/reference/limits.md describes the rules for
+// users.
 //
 // A session is over its limit if it holds more than MemoryLimits::session_bytes, or if it holds
 // more than 1 MiB while all sessions together hold more than MemoryLimits::total_bytes. Then:
@@ -33,9 +34,10 @@ struct MemoryLimits {
   /// Derives the limits from the `memory_bytes` setting. 0 means physical RAM, capped at 16 GiB.
   static MemoryLimits ForInstance(uint64_t memory_bytes);
 
+  /// The limit for one session.
   int64_t session_bytes = 0;
-  int64_t total_bytes = 0;  // for all sessions together
-  size_t cache_bytes = 0;   // for each cache of plans or stored programs
+  int64_t total_bytes = 0;  // The limit for all sessions together.
+  size_t cache_bytes = 0;   // The limit for each cache of plans or stored programs.
   std::shared_ptr<MemoryPool> pool;
 };
 
@@ -44,7 +46,7 @@ class SessionLimits final : public WorkMonitor {
   SessionLimits(Session& session, const MemoryLimits& limits);
 
   MemoryAccount& account() { return *account_; }
-  /// Returns whether the session would be within its limit with `bytes` more.
+  /// Returns true if the session would be within its limit with `bytes` more.
   bool HasRoom(size_t bytes = 0) const;
 
   /// Starts measuring the growth of a client's statement (rule 1).

@@ -12,7 +12,7 @@ StatementCrashContext::StatementCrashContext(const Session& session, std::string
     : session_(session), text_(text), sql_mode_(session.sql_mode()) {}
 
 std::string StatementCrashContext::Describe() const {
-  constexpr size_t kMaxReportedTokens = 2'000;  // as for performance_schema's digests
+  constexpr size_t kMaxReportedTokens = 2'000;  // performance_schema's digests have the same limit.
   const SharedWorkScope unlimited;
   const std::string digest_text = sql::DigestText(text_, sql_mode_, kMaxReportedTokens);
   return fmt::format("connection {}, statement digest {}: {}", session_.connection_id().value(),

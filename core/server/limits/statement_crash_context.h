@@ -20,7 +20,8 @@ class StatementCrashContext final : public CrashContext {
  private:
   const Session& session_;
   const std::string_view text_;
-  const uint64_t sql_mode_;  // decides what is a literal; the statement may change the session's
+  /// Determines what counts as a literal. It is copied because the statement may change it.
+  const uint64_t sql_mode_;
 };
 
 }  // namespace sixfold::server

@@ -18,7 +18,7 @@ namespace {
 
 constexpr LogFile::Rotation kRotation{.most_bytes = 25 << 20, .files = 4};
 constexpr size_t kMaxAuditedBytes = 64 << 10;
-constexpr int64_t kToSyslog = 0;  // server_audit_output_type: syslog, file
+constexpr int64_t kToSyslog = 0;  // The values of server_audit_output_type are SYSLOG and FILE.
 
 std::vector<std::string> NamesIn(std::string_view list) {
   std::vector<std::string> names;
@@ -54,7 +54,7 @@ void AuditLog::Configure(const GlobalVariables& globals) {
   const int64_t events = globals.Get(vars::ServerAuditEvents()).integer;
   const bool writes = on && events != 0;
   const bool to_syslog = globals.Get(vars::ServerAuditOutputType()).integer == kToSyslog;
-  // These wait for what is still to be written: not under the lock.
+  // The destructors wait for pending writes, so they must run after the mutex is released.
   std::unique_ptr<LogFile> old_file;
   std::unique_ptr<JournalLog> old_journal;
   {
@@ -104,7 +104,8 @@ void AuditLog::Write(const Session& session, uint64_t query, std::string_view op
   std::string line = fmt::format("{},{},{},{},{},{},{},{},{},{}", clock_.WallMicros(), host_,
                                  session.user(), session.host(), session.connection_id().value(),
                                  query, operation, schema, object, error);
-  // Whoever tries to log in chooses the user's name, and must not write lines of his own with it.
+  // An unauthenticated client chooses the user name and must not be able to forge log lines with
+  // it.
   std::replace_if(
       line.begin(), line.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
   if (journal_ != nullptr)

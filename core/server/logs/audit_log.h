@@ -1,12 +1,16 @@
-// The audit log, as Aurora MySQL's advanced auditing has it (server_audit_* variables): who
-// connected, what was asked and which tables that touched. One CSV line an event:
+// The audit log records connections, statements and table accesses. It follows Aurora MySQL's
+// Advanced Auditing and is configured by the server_audit_* variables. Each event is one CSV line:
 //
 //   time (µs since 1970),host,user,client host,connection,query,operation,database,object,error
 //
-// The object of QUERY is the statement in quotes, without its passwords; a quote or backslash in it
-// has a backslash before it; control characters of any field are blanks. Four files of 25 MiB are
-// written in turns; or, with server_audit_output_type=SYSLOG, the lines go to systemd's journal.
-// While nothing is wanted an event costs one atomic load. Thread-safe.
+// The object of a QUERY event is the statement text in single quotes, with its passwords removed.
+// Quotes and backslashes in the text are escaped with a backslash. Control characters in any field
+// are replaced with spaces.
+//
+// The log rotates through four files of 25 MiB. With server_audit_output_type=SYSLOG, the lines go
+// to the systemd journal instead. While auditing is off, an event costs one atomic load.
+//
+// AuditLog is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -31,7 +35,7 @@ class Session;
 
 class AuditLog {
  public:
-  /// As server_audit_events has them.
+  /// The event classes, as bits of server_audit_events.
   enum Events : uint32_t {
     kConnect = 1,
     kQuery = 2,
@@ -44,23 +48,28 @@ class AuditLog {
   AuditLog(const Clock& clock, std::string instance, std::string path);
   ~AuditLog();
 
-  /// At the start, and whenever one of the variables may have changed.
+  /// Applies the server_audit_* variables. Call it at startup and whenever one of them may have
+  /// changed.
   void Configure(const GlobalVariables& globals);
-  /// Any of `events`.
+  /// Returns true if at least one of `events`, a mask of Events, is being audited.
   bool wants(uint32_t events) const {
     return (events_.load(std::memory_order_relaxed) & events) != 0;
   }
-  /// The number by which the lines of a statement belong together.
+  /// Returns a new query id. All audit lines of one statement carry the same id.
   uint64_t NextQuery() { return queries_.fetch_add(1, std::memory_order_relaxed) + 1; }
 
-  /// CONNECT, FAILED_CONNECT or DISCONNECT: of every user.
+  /// Records a CONNECT, FAILED_CONNECT or DISCONNECT event. Connection events are recorded for
+  /// every user, regardless of server_audit_incl_users and server_audit_excl_users.
   void NoteConnection(const Session& session, std::string_view operation, uint16_t error);
-  /// The others: of the users that server_audit_incl_users and _excl_users leave.
+  /// Records a QUERY event if server_audit_incl_users and server_audit_excl_users select the
+  /// session's user. The caller must have removed the passwords from `text`. It is truncated to 64
+  /// KiB.
   void NoteQuery(const Session& session, uint64_t query, std::string_view text, uint16_t error);
-  /// READ, WRITE, CREATE, ALTER, RENAME or DROP.
+  /// Records a table event if server_audit_incl_users and server_audit_excl_users select the
+  /// session's user. `operation` is READ, WRITE, CREATE, ALTER, RENAME or DROP.
   void NoteTable(const Session& session, uint64_t query, std::string_view operation,
                  std::string_view schema, std::string_view object);
-  /// FLUSH LOGS: after the file was renamed.
+  /// Reopens the log file, for FLUSH LOGS after the file has been renamed.
   void Reopen();
 
  private:
@@ -77,7 +86,8 @@ class AuditLog {
   std::string host_ ABSL_GUARDED_BY(mutex_);
   std::vector<std::string> included_ ABSL_GUARDED_BY(mutex_);
   std::vector<std::string> excluded_ ABSL_GUARDED_BY(mutex_);
-  std::unique_ptr<LogFile> file_ ABSL_GUARDED_BY(mutex_);  // one of the two, or none
+  /// At most one of `file_` and `journal_` is set.
+  std::unique_ptr<LogFile> file_ ABSL_GUARDED_BY(mutex_);
   std::unique_ptr<JournalLog> journal_ ABSL_GUARDED_BY(mutex_);
 };
 

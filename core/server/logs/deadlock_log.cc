@@ -32,7 +32,8 @@ std::string DeadlockLog::Describe(const txn::Deadlock& deadlock) const {
   std::map<uint64_t, MonitoredTransaction> transactions;
   for (const auto& member : deadlock.members) {
     const uint64_t id = member.wanted.connection.value();
-    transactions[id].connection = id;  // a session may have gone: of an XA transaction, say
+    // The session may no longer exist, as for a detached XA transaction.
+    transactions[id].connection = id;
   }
   connections_.ForEachConnection([&transactions](Connection& connection) {
     const auto found = transactions.find(connection.session().connection_id().value());

@@ -1,6 +1,8 @@
-// The latest deadlock of this instance's transactions, told as InnoDB's monitor tells it: SHOW
-// ENGINE INNODB STATUS has it, and with innodb_print_all_deadlocks each one goes to the instance's
-// log. Thread-safe.
+// DeadlockLog retains the latest deadlock on this instance, in the format of the InnoDB monitor,
+// for SHOW ENGINE INNODB STATUS. If innodb_print_all_deadlocks is on, every deadlock is also
+// written to the instance's log.
+//
+// DeadlockLog is thread-safe.
 #pragma once
 
 #include <string>
@@ -23,8 +25,10 @@ class DeadlockLog {
   DeadlockLog(const Clock& clock, Instance& instance, const GlobalVariables& globals,
               const ConnectionRegistry& connections)
       : clock_(clock), instance_(instance), globals_(globals), connections_(connections) {}
+  /// Stores a description of `deadlock` as the latest one, and logs it if
+  /// innodb_print_all_deadlocks is on.
   void Note(const txn::Deadlock& deadlock);
-  /// Empty: there was none.
+  /// Returns the description of the latest deadlock, or an empty string if none has occurred.
   std::string latest() const;
 
  private:

@@ -12,8 +12,8 @@
 namespace sixfold::server {
 namespace {
 
-constexpr uint32_t kJournalPatienceMs = 2'000;  // a restart of it takes less
-constexpr size_t kMaxMessageBytes = 64 << 10;   // a datagram holds some 200 KiB
+constexpr uint32_t kJournalPatienceMs = 2'000;  // Long enough for journald to restart.
+constexpr size_t kMaxMessageBytes = 64 << 10;   // A datagram holds about 200 KiB.
 
 }  // namespace
 
@@ -42,11 +42,13 @@ void JournalLog::Take(std::string_view entries, uint64_t left_out) {
     entries.remove_prefix(sizeof(uint64_t) + size);
     if (error == 0 && TellWhatIsMissing() && journal_.Send(entry)) continue;
     ++missing_;
-    // Only the size is the entry's own fault; whatever else it is, the next one would wait, too.
+    // EMSGSIZE is specific to this entry. After any other error the remaining entries would
+    // probably time out too, so they are dropped without an attempt.
     if (error == 0 && errno != EMSGSIZE) error = errno;
   }
   if (error != 0 && !complained_)
-    log::Warning("the journal takes no entries: {}", std::strerror(error));
+    log::Warning("cannot write to the systemd journal: {}; log entries are being dropped",
+                 std::strerror(error));
   complained_ = error != 0;
 }
 
@@ -54,7 +56,7 @@ bool JournalLog::TellWhatIsMissing() {
   if (missing_ == 0) return true;
   JournalEntry entry(4);
   entry.Add("SIXFOLD_INSTANCE", instance_);
-  entry.Add("MESSAGE", fmt::format("{} entries are missing here", missing_));
+  entry.Add("MESSAGE", fmt::format("{} log entries were dropped", missing_));
   if (!journal_.Send(entry.bytes())) return false;
   missing_ = 0;
   return true;

@@ -1,6 +1,9 @@
-// Logs that go to systemd's journal. Every entry has the fields SIXFOLD_INSTANCE and SIXFOLD_LOG,
-// "general", "slow" or "audit". Nobody waits for the journal: see LogQueue. How many entries it did
-// not take is told to it by one of their own, once it takes any again.
+// JournalLog sends the general, slow query and audit logs to the systemd journal. Every log entry
+// has the fields SIXFOLD_INSTANCE and SIXFOLD_LOG ("general", "slow" or "audit").
+//
+// Callers never wait for the journal (see LogQueue). Entries that cannot be delivered are dropped
+// and counted. When the journal accepts entries again, an extra entry reports how many were
+// dropped.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +23,8 @@ class JournalLog {
 
   explicit JournalLog(std::string instance);
 
-  /// Of the message there are 64 KiB at most. Thread-safe.
+  /// Queues an entry for the log named `log`, with the additional `fields`. The message is
+  /// truncated to 64 KiB. Thread-safe.
   void Append(std::string_view log, std::initializer_list<Field> fields, std::string_view message);
 
  private:
@@ -29,9 +33,11 @@ class JournalLog {
 
   const std::string instance_;
   const Journal journal_;
-  uint64_t missing_ = 0;  // the queue's thread's, as what follows
+  /// Only the queue's thread uses these two members.
+  uint64_t missing_ = 0;
   bool complained_ = false;
-  LogQueue queue_;  // last: it uses the others, and sends what is left before they go
+  /// Declared last, because its destructor sends the remaining entries using the other members.
+  LogQueue queue_;
 };
 
 }  // namespace sixfold::server

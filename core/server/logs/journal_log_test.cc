@@ -9,7 +9,7 @@ namespace {
 
 TEST(JournalLog, SaysWhoseEntryItIsAndHowManyAreMissing) {
   const TestJournal journal;
-  if (!journal.there()) GTEST_SKIP() << "mounting takes root";
+  if (!journal.there()) GTEST_SKIP() << "mounting requires root";
   JournalLog log("db-1");
   log.Append("slow", {{"SIXFOLD_USER", "ann"}, {"SIXFOLD_QUERY_TIME", "2.5"}}, "SELECT 1");
   EXPECT_EQ(journal.Next(),
@@ -19,7 +19,7 @@ TEST(JournalLog, SaysWhoseEntryItIsAndHowManyAreMissing) {
   log.Append("general", {}, std::string(1 << 20, 'x'));
   EXPECT_EQ(journal.Next(),
             "PRIORITY=4\nSYSLOG_IDENTIFIER=sixfold\nSIXFOLD_INSTANCE=db-1\n"
-            "MESSAGE=1 entries are missing here\n");
+            "MESSAGE=1 log entries were dropped\n");
   const std::string cut = journal.Next();
   EXPECT_TRUE(cut.ends_with("MESSAGE=" + std::string(64 << 10, 'x') + "\n")) << cut.size();
 }

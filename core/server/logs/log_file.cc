@@ -19,16 +19,19 @@ LogFile::LogFile(std::string path, std::string header, Rotation rotation)
       header_(std::move(header)),
       rotation_(rotation),
       queue_([this](std::string_view text, uint64_t left_out) { Take(text, left_out); }) {
-  Open();  // for who looks for it before there is an entry; if it fails the first one tells
+  // Creates the file before its first entry. If this fails, the first write reports the error.
+  Open();
 }
 
 void LogFile::Take(std::string_view text, uint64_t left_out) {
   if (reopen_.exchange(false)) file_.Reset();
   bool written = Write(text);
   if (left_out != 0)
-    written &= Write(fmt::format("# {} entries left out: the disk was too slow\n", left_out));
+    written &=
+        Write(fmt::format("# {} log entries were dropped: the disk was too slow\n", left_out));
   if (!written && !complained_)
-    log::Warning("log {} takes no writes: {}", path_, std::strerror(errno));
+    log::Warning("cannot write to log file {}: {}; log entries are being dropped", path_,
+                 std::strerror(errno));
   complained_ = !written;
 }
 
@@ -48,7 +51,7 @@ bool LogFile::Write(std::string_view text) {
 void LogFile::Rotate() {
   const auto name = [this](int i) { return i == 0 ? path_ : fmt::format("{}.{}", path_, i); };
   for (int i = rotation_.files - 1; i > 0; --i)
-    ::rename(name(i - 1).c_str(), name(i).c_str());  // one that is not there yet is no loss
+    ::rename(name(i - 1).c_str(), name(i).c_str());  // The source may not exist yet.
   file_.Reset();
 }
 

@@ -1,5 +1,8 @@
-// One log that grows at its end. Nobody waits for the disk: see LogQueue. How many entries were
-// left out stands in the file.
+// LogFile is an append-only text log with optional rotation by size.
+//
+// Callers never wait for the disk (see LogQueue). If the queue overflows, entries are dropped and a
+// line in the file reports how many. If a write fails, its entries are lost, and one warning is
+// logged until writes succeed again. The public methods are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -15,20 +18,21 @@ namespace sixfold::server {
 
 class LogFile {
  public:
-  /// A file that has grown to `most_bytes` is renamed to "<path>.1", the one of that name to
-  /// "<path>.2" and so on: `files` there are at most. 0: never.
+  /// The rotation policy. When the file reaches `max_bytes`, it is renamed to "<path>.1", the
+  /// previous "<path>.1" to "<path>.2", and so on. At most `files` files exist, including the
+  /// current one. A `max_bytes` of 0 disables rotation.
   struct Rotation {
     uint64_t most_bytes = 0;
     int files = 1;
   };
 
-  /// `header` begins each new file. The first one is there at once.
+  /// Opens or creates the file immediately. `header` is written at the start of each new file.
   LogFile(std::string path, std::string header, Rotation rotation);
   LogFile(std::string path, std::string header) : LogFile(std::move(path), std::move(header), {}) {}
 
-  /// Thread-safe, as all that follows.
+  /// Queues `text`, which must include its line terminator, to be written to the file.
   void Append(std::string_view text) { queue_.Append(text); }
-  /// After the file was renamed: what comes next goes to a new one of the old name.
+  /// Reopens path() before the next write. Call it after the file has been renamed.
   void Reopen() { reopen_.store(true); }
   const std::string& path() const { return path_; }
 
@@ -41,10 +45,12 @@ class LogFile {
   const std::string path_, header_;
   const Rotation rotation_;
   std::atomic<bool> reopen_{false};
-  UniqueFd file_;  // the queue's thread's, as what follows
+  /// After construction, only the queue's thread uses these three members.
+  UniqueFd file_;
   uint64_t file_bytes_ = 0;
   bool complained_ = false;
-  LogQueue queue_;  // last: it uses the others, and writes what is left before they go
+  /// Declared last, because its destructor writes the remaining entries using the other members.
+  LogQueue queue_;
 };
 
 }  // namespace sixfold::server

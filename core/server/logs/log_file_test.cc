@@ -20,7 +20,7 @@ std::string ContentOf(const std::string& path) {
 TEST(LogFile, KeepsSoManyFilesOfThatSize) {
   const TemporaryDirectory directory("log");
   const std::string path = directory / "audit.log";
-  for (int i = 1; i <= 5; ++i)  // each writes what it has at its end
+  for (int i = 1; i <= 5; ++i)  // Each destructor flushes its entry.
     LogFile(path, "", {.most_bytes = 20, .files = 3}).Append(fmt::format("entry number {}\n", i));
   EXPECT_EQ(ContentOf(path), "entry number 5\n");
   EXPECT_EQ(ContentOf(path + ".1"), "entry number 3\nentry number 4\n");

@@ -1,5 +1,6 @@
-// Entries on their way to where a log is kept. Whoever has one leaves it in memory, and a thread
-// takes away what has gathered: no client waits. What does not fit is left out, and counted.
+// LogQueue buffers log entries in memory and passes them to a consumer on a background thread, so
+// that clients never wait for log I/O. The buffer holds 16 MiB. Entries that do not fit are dropped
+// and counted.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +15,15 @@ namespace sixfold::server {
 
 class LogQueue {
  public:
-  /// Called at the queue's own thread with the entries that have gathered, one behind the other,
-  /// and how many found no room since the last call.
+  /// The callback that writes entries. It runs on the queue's thread and receives the buffered
+  /// entries, concatenated, and the number of entries dropped since the previous call.
   using Taker = std::function<void(std::string_view entries, uint64_t left_out)>;
 
   explicit LogQueue(Taker take);
-  /// Once everything has been taken.
+  /// Blocks until the consumer has received all buffered entries.
   ~LogQueue();
 
-  /// Thread-safe.
+  /// Buffers `entry`, or drops it if the buffer is full. Thread-safe.
   void Append(std::string_view entry);
 
  private:
@@ -34,7 +35,7 @@ class LogQueue {
   std::string waiting_ ABSL_GUARDED_BY(mutex_);
   uint64_t left_out_ ABSL_GUARDED_BY(mutex_) = 0;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  BackgroundThread thread_;  // last: it uses the others
+  BackgroundThread thread_;  // Declared last, because the thread uses the other members.
 };
 
 }  // namespace sixfold::server

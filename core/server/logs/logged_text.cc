@@ -16,14 +16,15 @@ using sql::TokenType;
 
 constexpr std::string_view kBlanksAndEnd = " \t\r\n;";
 
-/// Tells which strings of a statement are passwords: IDENTIFIED BY 'x', … AS 'hash', REPLACE 'x',
-/// SET PASSWORD = 'x', SOURCE_PASSWORD = 'x', OPTIONS (PASSWORD 'x'). They also stand in the bodies
-/// of routines, triggers and events. A column may be called "password"; its values are no secrets.
+/// Detects the literals of a statement that are passwords: IDENTIFIED BY 'x', IDENTIFIED ... AS
+/// 'hash', REPLACE 'x', SET PASSWORD = 'x', SOURCE_PASSWORD = 'x' and OPTIONS (PASSWORD 'x'). These
+/// clauses can also occur in the bodies of routines, triggers and events. Values of a column that
+/// is named "password" are not treated as passwords.
 class Passwords {
  public:
   explicit Passwords(std::string_view text) : text_(text) {}
 
-  /// Of the next token.
+  /// Returns true if `token` is a password. Must be called for every token, in order.
   bool Has(const Token& token) {
     if (before_.type == TokenType::kEnd) first_ = token.keyword;
     const bool found = (token.type == TokenType::kString || token.type == TokenType::kHex) &&
@@ -76,7 +77,7 @@ class Passwords {
   const std::string_view text_;
   Clause clause_ = Clause::kNone;
   Keyword first_ = Keyword::kNotKeyword;
-  bool after_set_ = false;  // … that begins a statement
+  bool after_set_ = false;  // True if the previous token was a SET that begins a statement.
   bool about_server_ = false;
   Token before_;
 };

@@ -1,5 +1,4 @@
-// A statement's text as the query logs show it: without the passwords in it, and with the values of
-// its parameters in their place.
+// Rewrites statement text for logs and monitoring tables, so that it contains no passwords.
 #pragma once
 
 #include <span>
@@ -10,8 +9,10 @@
 
 namespace sixfold::server {
 
-/// `text` may end with blanks and a ';', which are left out. What PREPARE … FROM 'text' prepares
-/// may have passwords, and is "...", as in MySQL.
+/// Returns `text` with each password replaced by <secret> and each parameter marker replaced by its
+/// value from `parameters`. Markers without a value are left unchanged. Leading and trailing
+/// whitespace and semicolons are removed. The string in PREPARE ... FROM 'text' may contain
+/// passwords and is replaced by "...", as in MySQL.
 std::string LoggedText(std::string_view text, std::span<const plan::Parameter> parameters,
                        uint64_t sql_mode);
 

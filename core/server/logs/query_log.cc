@@ -20,12 +20,12 @@ namespace sixfold::server {
 namespace {
 
 constexpr size_t kMaxRows = 10'000;
-constexpr size_t kMaxTextBytes = 4096;  // of a row
+constexpr size_t kMaxTextBytes = 4096;  // The limit for the text in a table row.
 constexpr size_t kMaxJournalBytes = 64 << 10;
 constexpr std::string_view kHeader = "Time                 Id Command    Argument\n";
-// log_output: NONE, whatever else it says, FILE, TABLE, JOURNAL
+// The bits of log_output: NONE (which overrides the others), FILE, TABLE and JOURNAL.
 constexpr int64_t kNowhere = 1, kToFiles = 2, kToTables = 4, kToJournal = 8;
-constexpr int64_t kUtc = 0;  // log_timestamps: UTC, SYSTEM
+constexpr int64_t kUtc = 0;  // The values of log_timestamps are UTC and SYSTEM.
 
 std::string Timestamp(int64_t time_us, bool in_utc) {
   const absl::Time time = absl::FromUnixMicros(time_us);
@@ -79,7 +79,7 @@ void QueryLog::Configure(const GlobalVariables& globals) {
   if ((output & kNowhere) != 0) output = 0;
   const bool commands = output != 0 && globals.Get(vars::GeneralLog()).integer != 0;
   const bool slow = output != 0 && globals.Get(vars::SlowQueryLog()).integer != 0;
-  // What is given up waits for what is still to be written to it: not under the lock.
+  // The destructors wait for pending writes, so they must run after the mutex is released.
   std::unique_ptr<LogFile> old_command_file, old_slow_file;
   std::unique_ptr<JournalLog> old_journal;
   {
@@ -99,11 +99,14 @@ void QueryLog::Configure(const GlobalVariables& globals) {
   slow_.store(slow, std::memory_order_relaxed);
 }
 
-/// An empty name: no file any more. Returns the one before, if it is another.
+/// Points `*file` to the log file `name`, or sets it to null if `name` is empty or not allowed.
+/// Returns the file that was replaced, or null if there is none.
 std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::string_view name) {
-  if (!name.empty() && !IsAllowedFile(name)) {  // persisted by an earlier version
-    log::Warning("query log {} is not written: the name is reserved or outside of {}", name,
-                 directory_);
+  if (!name.empty() && !IsAllowedFile(name)) {  // An earlier version may have persisted it.
+    log::Warning(
+        "query log file {} will not be written: its name is reserved or it is outside the log "
+        "directory {}",
+        name, directory_);
     name = "";
   }
   const std::string path = name.empty() || name.starts_with('/')

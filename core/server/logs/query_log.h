@@ -1,10 +1,13 @@
-// The general and the slow query log of an instance, as MySQL writes them: to files
-// (log_output=FILE) in MySQL's formats, to mysql.general_log and mysql.slow_log (TABLE), which show
-// the newest entries of this instance and are empty after its start, and to systemd's journal
-// (JOURNAL), where the figures of a slow statement are fields.
+// QueryLog writes the general query log and the slow query log of an instance. log_output selects
+// the destinations:
 //
-// What is wanted is read off the global variables when they change; a statement that is not logged
-// costs one atomic load. Thread-safe.
+// - FILE: log files in MySQL's formats.
+// - TABLE: mysql.general_log and mysql.slow_log. They hold the newest 10,000 entries of this
+//   instance in memory and are empty after a restart.
+// - JOURNAL: the systemd journal. The statistics of a slow statement are separate journal fields.
+//
+// The global variables are read only when they change, so a statement that is not logged costs one
+// atomic load. QueryLog is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -29,14 +32,16 @@ class JournalLog;
 class LogFile;
 class Session;
 
+/// A row of mysql.general_log.
 struct LoggedCommand {
-  int64_t time_us = 0;  // UTC
-  std::string account;  // "root[root] @ localhost []"
+  int64_t time_us = 0;  // Microseconds since the Unix epoch.
+  std::string account;  // For example, "root[root] @ localhost []".
   uint64_t connection = 0;
   std::string command;
   std::string argument;
 };
 
+/// A row of mysql.slow_log.
 struct LoggedStatement {
   StatementRun run;
   std::string account;
@@ -48,28 +53,35 @@ struct LoggedStatement {
 
 class QueryLog {
  public:
-  /// The log files are in `directory`; `banner` begins each.
+  /// Creates a log that writes nothing until Configure() is called. Its files are in `directory`,
+  /// and each begins with `banner`.
   QueryLog(const Clock& clock, std::string instance, std::string directory, std::string banner);
   ~QueryLog();
 
-  /// Throws ER_WRONG_VALUE_FOR_VAR unless `name` is a file in the log directory that is neither an
-  /// audit log nor the log of one of the programs.
+  /// Validates `name` as the value of the log file variable `variable`. Throws
+  /// ER_WRONG_VALUE_FOR_VAR (1231) unless it names a file in the log directory that is neither an
+  /// audit log nor the log of a Sixfold program.
   void CheckFile(std::string_view variable, std::string_view name) const;
-  /// At the start, and whenever one of the variables may have changed.
+  /// Applies the logging variables. Call it at startup and whenever one of them may have changed.
   void Configure(const GlobalVariables& globals);
   bool wants_commands() const { return commands_.load(std::memory_order_relaxed); }
   bool wants_slow_statements() const { return slow_.load(std::memory_order_relaxed); }
 
-  /// Not that of a session with sql_log_off.
+  /// Writes a command to the general query log, unless the session has set sql_log_off.
   void NoteCommand(const Session& session, std::string_view command, std::string_view argument);
+  /// Writes a statement to the slow query log. The caller must have removed the passwords from
+  /// `text`.
   void NoteSlow(const Session& session, const StatementRun& run, std::string text);
-  /// FLUSH LOGS: after the files were renamed.
+  /// Reopens the log files, for FLUSH LOGS after the files have been renamed.
   void Reopen();
 
+  /// Returns the rows of mysql.general_log, oldest first.
   std::vector<LoggedCommand> commands() const;
+  /// Returns the rows of mysql.slow_log, oldest first.
   std::vector<LoggedStatement> slow_statements() const;
-  /// Empty the tables; the files stay.
+  /// Empties mysql.general_log. The log file is not affected.
   void ForgetCommands();
+  /// Empties mysql.slow_log. The log file is not affected.
   void ForgetSlowStatements();
 
  private:
@@ -90,7 +102,8 @@ class QueryLog {
   std::unique_ptr<LogFile> command_file_ ABSL_GUARDED_BY(mutex_);
   std::unique_ptr<LogFile> slow_file_ ABSL_GUARDED_BY(mutex_);
   std::unique_ptr<JournalLog> journal_ ABSL_GUARDED_BY(mutex_);
-  std::string last_schema_ ABSL_GUARDED_BY(mutex_);  // in the slow log's file
+  /// The database of the last USE line written to the slow query log file.
+  std::string last_schema_ ABSL_GUARDED_BY(mutex_);
   std::deque<LoggedCommand> command_rows_ ABSL_GUARDED_BY(mutex_);
   std::deque<LoggedStatement> slow_rows_ ABSL_GUARDED_BY(mutex_);
 };

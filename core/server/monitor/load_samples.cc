@@ -16,7 +16,8 @@ namespace sixfold::server {
 namespace {
 
 constexpr size_t kMaxSeconds = 120;
-constexpr size_t kMaxKinds = 500;  // a second; sessions beyond are of no kind
+// The limit per sample. Further sessions are grouped by wait event only.
+constexpr size_t kMaxKinds = 500;
 constexpr size_t kMaxStatementTokens = 200;
 constexpr size_t kMaxStatementBytes = 500;
 

@@ -1,6 +1,8 @@
-// LoadSamples: who was at work, looked at once a second while sixfold_performance_insights is ON:
-// the "average active sessions" of Aurora's Performance Insights. Sessions that agree in all of a
-// LoadKind are counted together; sixfoldd collects them by the control socket. At the main loop.
+// LoadSamples samples the active sessions once a second while sixfold_performance_insights is ON.
+// The samples give the "average active sessions" metric of Aurora's Performance Insights. sixfoldd
+// collects them through the control socket.
+//
+// LoadSamples must be used on the main loop only.
 #pragma once
 
 #include <compare>
@@ -16,9 +18,11 @@ namespace sixfold::server {
 class ConnectionRegistry;
 class GlobalVariables;
 
+/// The dimensions by which load is grouped. Sessions that agree in all of them are counted
+/// together.
 struct LoadKind {
-  std::string wait;       // "CPU", or what it waits for, as Aurora calls it
-  std::string statement;  // its digest text
+  std::string wait;       // Aurora's name for the wait event, or "CPU".
+  std::string statement;  // The digest text of the running statement.
   std::string user, host, schema;
 
   auto operator<=>(const LoadKind&) const = default;
@@ -30,11 +34,16 @@ class LoadSamples {
               const ConnectionRegistry& connections)
       : clock_(clock), globals_(globals), connections_(connections) {}
 
+  /// Samples the active sessions, unless sixfold_performance_insights is OFF. A sample without
+  /// active sessions is discarded. The last 120 samples are retained.
   void Take();
-  /// The samples taken after that second (UTC, since 1970), as JSON:
-  ///   {"ok": true, "now": S, "texts": ["CPU", …], "seconds": [{"at": S, "load": [[w, s, u, h, d,
-  ///   n], …]}, …]}
-  /// where w to d are places in `texts` and n is a count of sessions.
+  /// Returns the samples taken after `after_s` (seconds since the Unix epoch), as JSON:
+  ///
+  ///   {"ok": true, "now": S, "texts": ["CPU", ...],
+  ///    "seconds": [{"at": S, "load": [[wait, statement, user, host, schema, count], ...]}, ...]}
+  ///
+  /// The first five elements of a load entry are indexes into "texts". The last is a number of
+  /// sessions.
   std::string Json(int64_t after_s) const;
 
  private:

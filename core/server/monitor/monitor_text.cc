@@ -25,7 +25,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxShownBytes = 3000;  // InnoDB's limit, too
+constexpr size_t kMaxShownBytes = 3000;  // InnoDB has the same limit.
 
 std::string ShownStatement(std::string_view text) {
   return LoggedText(text, {}, /*sql_mode=*/0).substr(0, kMaxShownBytes);
@@ -44,7 +44,8 @@ std::string_view ModeName(txn::LockMode mode) {
   }
 }
 
-/// Of the key space: "index PRIMARY of table `shop`.`orders`".
+/// Describes the index with the key prefix `prefix`, as in "index PRIMARY of table
+/// `shop`.`orders`", and stores the id of its table in `table_id`.
 std::string IndexText(Instance& instance, std::string_view prefix, uint64_t* table_id) {
   uint64_t index_id = 0;
   txn::TakeOrderedVarint(&prefix, table_id);
@@ -61,7 +62,7 @@ std::string IndexText(Instance& instance, std::string_view prefix, uint64_t* tab
                      table->schema, table->name);
 }
 
-/// By connection.
+/// Returns the open transactions, keyed by connection id.
 std::map<uint64_t, MonitoredTransaction> OpenTransactions(Server& server) {
   std::map<uint64_t, MonitoredTransaction> all;
   server.connections().ForEachConnection([&all](Connection& connection) {

@@ -8,7 +8,8 @@
 namespace sixfold::server {
 namespace {
 
-// Whatever a session sets: they are memory that no statement is charged for.
+// These limits override the session's settings, because traces are not charged to any statement's
+// memory limit.
 constexpr uint64_t kMaxTraces = 1'000;
 constexpr uint64_t kMaxTraceBytes = 16 << 20;
 

@@ -1,5 +1,5 @@
-// OptimizerTraces: the plans of a session's statements while optimizer_trace is enabled, for
-// information_schema.OPTIMIZER_TRACE. One thread at a time.
+// OptimizerTraces stores the plans of a session's statements while optimizer_trace is enabled, for
+// information_schema.OPTIMIZER_TRACE. It is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,26 +13,30 @@ class OptimizerTraces {
  public:
   struct Trace {
     std::string query, json;
-    uint64_t missing_bytes = 0;  // of `json`, beyond optimizer_trace_max_mem_size
-    bool hidden = false;         // of a view whose definition the account may not see
+    uint64_t missing_bytes = 0;  // The bytes of `query` and `json` cut off by the memory limit.
+    /// True if the statement uses a view whose definition the account may not see.
+    bool hidden = false;
   };
 
   bool on() const { return on_; }
   void set_on(bool on) { on_ = on; }
-  /// Which are shown: `limit` of them from the one at `offset`, which counts from 0, or back from
-  /// the end where it is negative. Forgets all.
+  /// Discards all traces and selects which future traces are shown: `limit` traces, starting at
+  /// `offset`. The offset counts from 0, or backward from the newest trace if it is negative.
   void SetWindow(int64_t offset, uint64_t limit);
 
   void BeginStatement() { read_ = false; }
-  /// Nothing for a statement that has called Read(). All that are kept have at most `most_bytes`.
+  /// Stores `trace` if it falls into the window, truncated so that all stored traces total at most
+  /// `max_bytes`. Does nothing if the current statement has called Read().
   void Add(Trace trace, uint64_t most_bytes);
+  /// Returns the traces in the window, and excludes the current statement from tracing. The span is
+  /// valid until the next call to Add() or SetWindow().
   std::span<const Trace> Read();
 
  private:
   bool on_ = false, read_ = false;
   int64_t offset_ = -1;
   uint64_t limit_ = 1;
-  uint64_t seen_ = 0;  // since the window was set
+  uint64_t seen_ = 0;  // The number of traces offered since SetWindow().
   std::vector<Trace> traces_;
 };
 

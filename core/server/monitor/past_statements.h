@@ -1,6 +1,10 @@
-// What an instance knows of statements beyond their sessions' lives: the sums of sessions that have
-// gone, by account, and the last statements of all sessions while the consumer
-// events_statements_history_long is on. Thread-safe.
+// PastStatements holds the statement statistics that outlive sessions:
+//
+// - The totals of closed sessions, by account.
+// - The most recent statements of all sessions, while the consumer events_statements_history_long
+//   is enabled.
+//
+// PastStatements is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -17,25 +21,29 @@ namespace sixfold::server {
 
 class PastStatements {
  public:
-  using Account = std::pair<std::string, std::string>;  // user, the client's host
+  using Account = std::pair<std::string, std::string>;  // The user and the client host.
   struct Totals {
     uint64_t connections = 0;
     SumsByEvent sums;
   };
-  using Listed = std::pair<uint64_t, FinishedStatement>;  // with its connection's id
+  /// A connection id and a statement of that connection.
+  using Listed = std::pair<uint64_t, FinishedStatement>;
 
-  /// performance_schema_events_statements_history_long_size
+  /// The value of performance_schema_events_statements_history_long_size.
   static constexpr size_t kMaxListed = 10'000;
 
+  /// Adds a closed session to the totals of its account. Once there are kMaxPastAccounts accounts,
+  /// new ones are counted under an empty user and host.
   void AddSession(Account account, const SumsByEvent& sums);
   std::map<Account, Totals> accounts() const;
-  /// Connections stay counted.
+  /// Resets the statement statistics of all accounts. The connection counts are preserved.
   void ForgetSums();
 
   bool lists() const { return lists_.load(std::memory_order_relaxed); }
   void set_lists(bool lists) { lists_.store(lists, std::memory_order_relaxed); }
-  /// The oldest one makes room.
+  /// Appends a statement to the long history, evicting the oldest one if the history is full.
   void List(Listed statement);
+  /// Returns the long history, oldest first.
   std::vector<Listed> listed() const;
   void ForgetListed();
 

@@ -1,5 +1,5 @@
-// What sessions that have gone had waited for, by account. Those that are there have their own
-// sums (WaitMeter). Thread-safe.
+// PastWaits holds the wait statistics of closed sessions, by account. Open sessions have their own
+// statistics in a WaitMeter. PastWaits is thread-safe.
 #pragma once
 
 #include <functional>
@@ -14,14 +14,17 @@ namespace sixfold::server {
 
 class ConnectionRegistry;
 
-/// Beyond so many they are nobody's: clients' hosts have no end.
+/// The maximum number of accounts with their own statistics. The number of client hosts is
+/// unbounded, so further accounts are counted under an empty user and host.
 inline constexpr size_t kMaxPastAccounts = 1'000;
 
 class PastWaits {
  public:
-  using Account = std::pair<std::string, std::string>;  // user, the client's host
+  using Account = std::pair<std::string, std::string>;  // The user and the client host.
 
+  /// Adds the waits of a closed session to the totals of its account.
   void Add(Account account, const WaitsByKind& waits);
+  /// Calls `visit` for each account. The mutex is held, so `visit` must not call this object.
   void ForEach(
       const std::function<void(const Account& account, const WaitsByKind& waits)>& visit) const;
   void Forget();
@@ -31,7 +34,7 @@ class PastWaits {
   std::map<Account, WaitsByKind> accounts_ ABSL_GUARDED_BY(mutex_);
 };
 
-/// With those of the sessions that are there.
+/// Returns the combined wait statistics of all closed and open sessions.
 WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& connections);
 
 }  // namespace sixfold::server

@@ -86,7 +86,8 @@ StatementDigest& StatementDigests::Find(std::string_view schema, std::string_vie
       return rest_;
     }
   }
-  // Reads the whole statement, which others need not wait for; who comes first has the sample.
+  // LoggedText() scans the whole statement, so it runs without the mutex. If two sessions race, the
+  // first to insert provides the sample.
   const std::string sample = LoggedText(text, {}, sql_mode);
   auto digest =
       std::make_unique<StatementDigest>(std::string(schema), std::move(digest_text),

@@ -11,14 +11,16 @@ namespace {
 
 using sql::Statement;
 
-/// An event is its family in the high byte, and the kind within it in the low one.
+/// A StatementEvent has its family in the high byte and its kind within that family in the low
+/// byte.
 enum class EventFamily : uint8_t { kCommand, kStatement, kShow, kInsert };
 
-/// By whether it replaces (1) and selects (2).
+/// Indexed by a bit mask: 1 for REPLACE, 2 for a SELECT as the source of the rows.
 constexpr std::string_view kInsertNames[] = {"insert", "replace", "insert_select",
                                              "replace_select"};
 
-/// Those with status counters of their own, or with none.
+/// The statements that are not reported through CountedOtherStatement(). They have a dedicated
+/// status counter or none.
 constexpr StatementName kMainStatements[] = {
     {"select", Statement::Kind::kSelect},
     {"select", Statement::Kind::kExplain},
@@ -129,7 +131,7 @@ StatementEvent MakeEvent(EventFamily family, int kind) {
   return static_cast<StatementEvent>(static_cast<int>(family) << 8 | kind);
 }
 
-/// Empty: it has none.
+/// Returns the name of `kind`, or an empty string if `names` has none.
 std::string_view NameAmong(std::span<const StatementName> names, uint8_t kind) {
   const auto found = std::ranges::find(names, kind, &StatementName::kind);
   return found == names.end() ? std::string_view() : found->name;

@@ -1,4 +1,5 @@
-// The kinds of statements that performance_schema and SHOW STATUS tell apart, and their names.
+// Classifies statements into the event types of performance_schema and the Com_* counters of SHOW
+// STATUS, and provides their names.
 #pragma once
 
 #include <cstdint>
@@ -13,28 +14,32 @@ struct Statement;
 
 namespace sixfold::server {
 
-/// Others than these two come from EventOf().
+/// The event type of a statement. EventOf() returns further values that have no enumerator.
 enum class StatementEvent : uint16_t {
-  kQuery = 0,    // a text that is not parsed yet, or one that MySQL has no name for
-  kExecute = 1,  // whatever was prepared in the binary protocol
+  kQuery = 0,    // A statement that is not parsed yet, or that has no name in MySQL.
+  kExecute = 1,  // Any statement prepared through the binary protocol.
 };
 
+/// Returns the event type of a parsed statement.
 StatementEvent EventOf(const sql::Statement& tree);
-/// "statement/sql/select"
+/// Returns the performance_schema name of `event`, such as "statement/sql/select".
 std::string EventName(StatementEvent event);
+/// Returns every name that EventName() can return.
 std::set<std::string> AllEventNames();
 
+/// Associates a sql::Statement::Kind or sql::ShowKind with its name in MySQL.
 struct StatementName {
   template <typename Kind>
   constexpr StatementName(std::string_view word, Kind of)
       : name(word), kind(static_cast<uint8_t>(of)) {}
 
-  std::string_view name;  // behind "Com_" and "statement/sql/"
+  std::string_view name;  // The suffix after "Com_" or "statement/sql/".
   uint8_t kind;
 };
-/// By sql::Statement::Kind: those that are counted by CountedOtherStatement().
+/// Returns the names of the sql::Statement::Kind values that are counted with
+/// CountedOtherStatement().
 std::span<const StatementName> OtherStatementNames();
-/// By sql::ShowKind.
+/// Returns the names of the sql::ShowKind values.
 std::span<const StatementName> ShowNames();
 
 }  // namespace sixfold::server

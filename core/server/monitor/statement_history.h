@@ -1,8 +1,9 @@
-// StatementHistory: what performance_schema shows of one session's statements: the last ten, their
-// sums by kind, and those of each prepared statement.
+// StatementHistory holds what performance_schema shows about one session's statements: the last ten
+// statements, statistics by event type, and statistics for each prepared statement.
 //
-// Adding one allocates nothing once each place of the ring has held a text as long, and the session
-// has run a statement of that kind. Not thread-safe: SessionActivity guards it.
+// In the steady state, adding a statement does not allocate, because the ring buffer reuses its
+// strings and the event type already has an entry. StatementHistory is not thread-safe.
+// SessionActivity guards it with a mutex.
 #pragma once
 
 #include <array>
@@ -16,25 +17,28 @@
 
 namespace sixfold::server {
 
+/// A completed statement, as shown in events_statements_history.
 struct FinishedStatement {
-  uint64_t event_id = 0;  // the session's first is 1; 0: this is none
+  uint64_t event_id = 0;  // Counts from 1 in each session. 0 marks an unused entry.
   StatementEvent event = StatementEvent::kQuery;
-  uint64_t prepared = 0;  // Prepared::instance; 0: it was a text
-  std::string text;       // its beginning, without passwords
+  uint64_t prepared = 0;  // The Prepared::instance, or 0 if the statement was not prepared.
+  std::string text;       // The truncated statement text, without passwords.
   std::string schema;
   StatementRun run;
   uint16_t error = 0;
-  std::string sqlstate, message;  // of the error
+  std::string sqlstate, message;  // Set if the statement failed.
 };
 
 using SumsByEvent = std::map<StatementEvent, StatementSums>;
 
+/// Adds the statistics in `more` to those in `all`.
 void AddSums(SumsByEvent* all, const SumsByEvent& more);
 
+/// A prepared statement and its statistics, as shown in prepared_statements_instances.
 struct PreparedFigures {
-  uint32_t id = 0;   // of the binary protocol; 0: it has a name
-  std::string name;  // of PREPARE
-  std::string text;  // its beginning, without passwords
+  uint32_t id = 0;   // The statement id in the binary protocol, or 0 for a named statement.
+  std::string name;  // The name given in PREPARE.
+  std::string text;  // The truncated statement text, without passwords.
   StatementSums sums;
 };
 
@@ -43,20 +47,22 @@ class StatementHistory {
   static constexpr size_t kMaxRecent = 10;  // performance_schema_events_statements_history_size
   static constexpr size_t kMaxTextBytes = 1024;  // performance_schema_max_sql_text_length
 
-  /// Takes it, and leaves one that is none in its place, for its buffers.
+  /// Records `*statement`, whose event_id must be last_id() + 1. The statement is swapped with the
+  /// oldest entry, so that the caller can reuse that entry's buffers. Afterward
+  /// `statement->event_id` is 0.
   void Add(FinishedStatement* statement);
   const FinishedStatement& last() const { return recent_[last_id_ % kMaxRecent]; }
   uint64_t last_id() const { return last_id_; }
-  /// The oldest first.
+  /// Returns the last kMaxRecent statements since ClearRecent(), oldest first.
   std::vector<FinishedStatement> Recent() const;
   void ForgetRecent() { forgotten_id_ = last_id_; }
 
   SumsByEvent& sums() { return sums_; }
-  /// By Prepared::instance.
+  /// Returns the session's prepared statements, keyed by Prepared::instance.
   std::map<uint64_t, PreparedFigures>& prepared() { return prepared_; }
 
  private:
-  std::array<FinishedStatement, kMaxRecent> recent_;  // by event_id, round and round
+  std::array<FinishedStatement, kMaxRecent> recent_;  // A ring buffer indexed by event_id.
   uint64_t last_id_ = 0, forgotten_id_ = 0;
   SumsByEvent sums_;
   std::map<uint64_t, PreparedFigures> prepared_;

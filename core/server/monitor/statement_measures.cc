@@ -54,7 +54,8 @@ StatusCounters::Work WorkOf(const Statement& tree) {
   }
 }
 
-/// Others are spared the look for them.
+/// Returns true if the statement can contain a password. For other statements, the history skips
+/// the scan for passwords.
 bool MayHavePasswords(const Statement& tree) {
   switch (tree.kind) {
     case Statement::Kind::kCreateRoutine:
@@ -129,7 +130,7 @@ Counted CountedOf(const Statement& tree) {
   }
 }
 
-/// What log_slow_admin_statements is about.
+/// Returns true for the statements that log_slow_admin_statements applies to.
 bool IsAdministrative(const Statement& tree) {
   switch (tree.kind) {
     case Statement::Kind::kAlterTable:
@@ -151,7 +152,7 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   administers_ = IsAdministrative(tree);
   work_ = WorkOf(tree);
   text_ = request.statement_text;
-  // Those of EXECUTE are gone once the connection is parked.
+  // The parameters of an EXECUTE are no longer valid once the connection is parked.
   parameters_ =
       request.execute == nullptr ? request.parameters : std::span<const plan::Parameter>();
   digest_ = DigestOf(request);
@@ -183,7 +184,8 @@ void StatementMeasures::LogBegun(const StatementRequest& request) const {
       LoggedText(request.statement_text, request.parameters, session_.sql_mode()));
 }
 
-/// Kept with the plan, where there is one.
+/// Returns the statement's digest. If the statement has a cached plan, the digest is cached with
+/// it.
 StatementDigest* StatementMeasures::DigestOf(const StatementRequest& request) const {
   StatementDigest** kept = request.digest;
   if (kept != nullptr && *kept != nullptr) return *kept;
@@ -226,7 +228,7 @@ void StatementMeasures::NoteDefinition(const Statement& tree) const {
 
 void StatementMeasures::Finish(const Answer& answer) {
   if (!std::exchange(begun_, false)) return;
-  const SharedWorkScope for_instance;  // the statistics and logs have bounds of their own
+  const SharedWorkScope for_instance;  // The statistics and logs have their own memory limits.
   StatementRun run;
   run.began_us = session_.statement().start_us();
   run.elapsed_us =

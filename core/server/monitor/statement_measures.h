@@ -1,6 +1,8 @@
-// What a client's statement takes, from its beginning to its reply: for the status counters, the
-// general and the slow log, the statement's digest, and the session's history, profiles and traces.
-// One for each connection.
+// StatementMonitor measures a client's statement from its start to its reply. It reports to the
+// status counters, the general, slow query and audit logs, the statement's digest, and the
+// session's history, profiles and optimizer traces.
+//
+// Each StatementRunner has one StatementMonitor. It is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +32,7 @@ struct StatementRun;
 
 class StatementMeasures {
  public:
+  /// The result of a statement as reported to the client. `error` is 0 on success.
   struct Answer {
     uint16_t error = 0;
     uint64_t rows_affected = 0, rows_sent = 0;
@@ -37,20 +40,26 @@ class StatementMeasures {
 
   StatementMeasures(Server& server, Session& session) : server_(server), session_(session) {}
 
+  /// Starts measuring a statement, and counts it in Questions and in its Com_* counter.
   void Begin(const StatementRequest& request);
-  /// To the general log, if that is on: once the statement is allowed to run.
+  /// Writes the statement to the general query log, if that is enabled. Call it once the statement
+  /// is allowed to run.
   void LogBegun(const StatementRequest& request) const;
-  /// Its plan is about to run, or that of a statement in a program that it runs: for the audit log.
+  /// Records READ and WRITE events for `tables` in the audit log. Call it before a plan runs,
+  /// including the plans of statements in stored programs.
   void NoteTables(std::span<const txn::Transaction::NamedTable> tables) const;
-  /// Its plan has run, and optimizer_trace is enabled.
+  /// Stores the optimizer trace of `plan`. Call it after the plan has run, if optimizer_trace is
+  /// enabled.
   void Trace(const exec::PreparedStatement& plan) const;
-  /// A definition was changed.
+  /// Records audit log events for the tables that a DDL statement has changed.
   void NoteDefinition(const sql::Statement& tree) const;
-  /// Nothing unless one has begun. What the request named must still be there.
+  /// Ends the measurement and records it in the statistics and logs. Does nothing if no measurement
+  /// is in progress. The text and parameters passed to Begin() must still be valid.
   void Finish(const Answer& answer);
-  /// One that has begun is never finished.
+  /// Abandons the current measurement, if any, without recording it.
   void Forget() { begun_ = false; }
-  /// In Com_select and its like: the statements of stored programs, too.
+  /// Increments the statement's Com_* counter. Begin() does this for a client's statement. Call it
+  /// directly for statements in stored programs.
   void Count(const sql::Statement& tree) const;
 
  private:
@@ -62,13 +71,14 @@ class StatementMeasures {
   Session& session_;
   bool begun_ = false;
   bool may_have_passwords_ = false, administers_ = false;
-  bool shows_status_ = false;  // looking at the counters does not move those of work
+  /// True for SHOW STATUS, which must not change the work counters that it reports.
+  bool shows_status_ = false;
   StatusCounters::Work work_ = StatusCounters::Work::kOther;
   std::string_view text_;
   std::span<const plan::Parameter> parameters_;
   StatementDigest* digest_ = nullptr;
-  uint64_t prepared_ = 0;      // its Prepared::instance
-  uint32_t audit_events_ = 0;  // of AuditLog: what the statement counts as
+  uint64_t prepared_ = 0;      // The Prepared::instance, or 0.
+  uint32_t audit_events_ = 0;  // The AuditLog::Events that the statement belongs to.
   uint64_t audit_query_ = 0;
 };
 

@@ -11,7 +11,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxProfiledBytes = 300;  // as MySQL keeps of a statement
+constexpr size_t kMaxProfiledBytes = 300;  // MySQL has the same limit.
 
 StatementProfiles::Usage UsageOfThisThread() {
   rusage own{};

@@ -1,10 +1,11 @@
-// StatementProfiles: what the stages of a session's last statements took, while `profiling` is on:
-// for SHOW PROFILES, SHOW PROFILE and information_schema.PROFILING. One thread at a time.
+// StatementProfiles records the time and resources used by each stage of a session's recent
+// statements while `profiling` is on. It serves SHOW PROFILES, SHOW PROFILE and
+// information_schema.PROFILING, and is not thread-safe. The stages are:
 //
-//   starting                     from when it is parsed
-//   preparing                    names are resolved, a plan is made or found
-//   executing                    rows are read, changed and sent
-//   waiting for handler commit   the volume makes it durable
+//   starting                     Begins when the statement has been parsed.
+//   preparing                    Names are resolved, and a plan is built or found in the cache.
+//   executing                    Rows are read, changed and sent.
+//   waiting for handler commit   The volume makes the commit durable.
 #pragma once
 
 #include <array>
@@ -21,51 +22,53 @@ namespace sixfold::server {
 
 class StatementProfiles {
  public:
-  /// Of a thread, as getrusage(2) counts.
+  /// The resource usage of a thread, as reported by getrusage(2).
   struct Usage {
     int64_t user_us = 0, system_us = 0;
-    /// In the order of PROFILING's columns, from CONTEXT_VOLUNTARY to SWAPS.
+    /// The counters in the order of the PROFILING columns, from CONTEXT_VOLUNTARY to SWAPS.
     std::array<int64_t, 9> counts{};
   };
   struct Stage {
     std::string_view state;
     uint64_t took_ns = 0;
-    Usage usage;  // nothing where another thread ended it
+    Usage usage;  // Zero if the stage ended on a different thread than it began on.
   };
   struct Profile {
     uint64_t id = 0;
-    std::string text;  // its beginning
+    std::string text;  // The first 300 bytes of the statement.
     std::vector<Stage> stages;
   };
 
   explicit StatementProfiles(const Clock& clock) : clock_(clock) {}
 
   bool on() const { return on_; }
-  /// The statement that turns it on or off has no profile.
+  /// Turns profiling on or off. The statement that changes the setting gets no profile.
   void set_on(bool on);
 
+  /// Starts a new profile in the stage "starting".
   void Begin();
-  /// Between Begin() and Finish().
+  /// Returns true while a statement is being profiled, between Begin() and Finish().
   bool measures() const { return !stages_.empty(); }
-  /// While it measures. `state` is a literal.
+  /// Ends the current stage and begins the stage `state`, unless that is the current one. Requires
+  /// in_progress(). `state` must be a string literal.
   void Enter(std::string_view state);
-  /// Keeps the last `most` profiles.
+  /// Stores the current statement's profile, and retains only the last `max_profiles` profiles.
   void Finish(std::string_view text, size_t most);
-  /// The statement gets no profile.
+  /// Discards the current statement's profile.
   void Cancel() { stages_.clear(); }
-  /// The oldest first.
+  /// Returns the stored profiles, oldest first.
   const std::vector<Profile>& all() const { return profiles_; }
   void Clear() { profiles_.clear(); }
 
  private:
-  /// Ends the stage there is; what follows is measured from now.
+  /// Ends the current stage, if any, and starts measuring the next one.
   void Lap();
 
   const Clock& clock_;
   bool on_ = false;
   std::vector<Profile> profiles_;
   uint64_t last_id_ = 0;
-  std::vector<Stage> stages_;  // of the statement that runs
+  std::vector<Stage> stages_;  // The stages of the running statement.
   uint64_t lap_ns_ = 0;
   int lap_thread_ = 0;
   Usage lap_usage_;

@@ -1,4 +1,4 @@
-// The figures of one run of a statement.
+// StatementRun holds the statistics of one execution of a statement.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 namespace sixfold::server {
 
 struct StatementRun {
-  int64_t began_us = 0;  // UTC
+  int64_t began_us = 0;  // Microseconds since the Unix epoch.
   uint64_t elapsed_us = 0;
   bool failed = false;
   uint64_t warnings = 0;

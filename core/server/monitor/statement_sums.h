@@ -1,4 +1,4 @@
-// What several runs of statements took together.
+// StatementStats holds the statistics of several statement executions, aggregated.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,7 @@ struct StatementSums {
   uint64_t errors = 0, warnings = 0;
   uint64_t rows_affected = 0, rows_sent = 0;
   txn::StatementWork work;
+  /// The number of executions that scanned a whole table or index.
   uint64_t whole_scans = 0;
 
   void Add(const StatementRun& run);

@@ -45,7 +45,8 @@ constexpr std::string_view kVariantNames[] = {
 };
 static_assert(CountedVariant(std::size(kVariantNames) - 1) < Counted::kCount);
 
-// These follow the order of the syntax tree's enums. An empty name means: counted by kind.
+// These arrays follow the order of the syntax tree's enums. An empty name means that the statement
+// is counted by its kind.
 constexpr std::string_view kMaintainVariants[] = {"analyze", "", "checksum", "optimize", "repair"};
 constexpr std::string_view kHandlerVariants[] = {"ha_open", "ha_close", ""};
 constexpr std::string_view kXaVariants[] = {"xa_start",  "xa_end",      "xa_prepare",
@@ -84,7 +85,7 @@ std::string_view VariantName(const sql::Statement& tree) {
     case Kind::kCreateTrigger:
       return "create_trigger";
     case Kind::kTablespace:
-      return "alter_tablespace";  // MySQL counts CREATE and DROP here too
+      return "alter_tablespace";  // MySQL also counts CREATE and DROP here.
     case Kind::kSetDefaultRole:
       return "alter_user_default_role";
     case Kind::kEvent:
@@ -96,7 +97,7 @@ std::string_view VariantName(const sql::Statement& tree) {
       return sql::As<sql::SignalStatement>(tree).resignal ? "resignal" : "";
     case Kind::kLockInstance:
       return sql::As<sql::LockInstanceStatement>(tree).unlock ? "unlock_instance" : "";
-    case Kind::kDo:  // a lone comment is parsed as DO without expressions
+    case Kind::kDo:  // A lone comment is parsed as DO without expressions.
       return sql::As<sql::DoStatement>(tree).expressions.empty() ? "empty_query" : "";
     default:
       return "";

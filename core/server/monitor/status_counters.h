@@ -1,6 +1,8 @@
-// What SHOW STATUS counts. StatusCounters are the instance's: relaxed atomics, thread-safe.
-// SessionCounters are one session's, on the thread that has the session; what they count, the
-// instance's count too.
+// The counters reported by SHOW STATUS.
+//
+// StatusCounters holds the counters of the instance. They are atomics and thread-safe.
+// SessionCounters holds those of one session and may be used only by the thread that runs the
+// session. Every increment of a session counter is also applied to the instance's counter.
 #pragma once
 
 #include <array>
@@ -13,11 +15,11 @@ struct StatementWork;
 
 namespace sixfold::server {
 
-/// The status variables that a session has a value of its own of.
+/// The status counters that exist both for each session and for the instance.
 enum class Counted : uint16_t {
   kQuestions,
   kSlowQueries,
-  kBytesReceived,  // on the wire: compressed and encrypted
+  kBytesReceived,  // Bytes on the wire, after compression and encryption.
   kBytesSent,
   kSelects,
   kInserts,
@@ -37,14 +39,14 @@ enum class Counted : uint16_t {
   kLongData,
   kResets,
   kCloses,
-  kHandlerCommits,    // statements that use tables, and explicit transactions
-  kHandlerRollbacks,  // likewise
+  kHandlerCommits,    // Statements that use tables, and explicit transactions.
+  kHandlerRollbacks,  // Counted like kHandlerCommits.
   kHandlerPrepares,
   kHandlerSavepoints,
   kHandlerSavepointRollbacks,
   kTimeLimitsSet,
   kTimeLimitsExceeded,
-  // Of txn::StatementWork, from the statements that are over.
+  // These counters are added from txn::StatementWork when a statement finishes.
   kRowsRead,
   kRowsInserted,
   kRowsUpdated,
@@ -67,23 +69,29 @@ enum class Counted : uint16_t {
   kRangeJoins,
   kFullJoins,
   kImmediateTableLocks,
-  kFirstShow,                              // one for each sql::ShowKind
-  kFirstOtherStatement = kFirstShow + 64,  // one for each sql::Statement::Kind that has none above
-  kFirstVariant = kFirstOtherStatement + 128,  // one for each of StatementVariantNames()
+  kFirstShow,  // The first of one counter per sql::ShowKind.
+  /// The first of one counter per sql::Statement::Kind that has no counter above.
+  kFirstOtherStatement = kFirstShow + 64,
+  /// The first of one counter per entry of StatementVariantNames().
+  kFirstVariant = kFirstOtherStatement + 128,
   kCount = kFirstVariant + 32,
 };
 constexpr size_t kCountedCount = static_cast<size_t>(Counted::kCount);
 
+/// Returns the counter for a sql::ShowKind.
 constexpr Counted CountedShow(size_t kind) {
   return static_cast<Counted>(static_cast<size_t>(Counted::kFirstShow) + kind);
 }
+/// Returns the counter for a sql::Statement::Kind that has no dedicated counter.
 constexpr Counted CountedOtherStatement(size_t kind) {
   return static_cast<Counted>(static_cast<size_t>(Counted::kFirstOtherStatement) + kind);
 }
+/// Returns the counter for an index into StatementVariantNames().
 constexpr Counted CountedVariant(size_t variant) {
   return static_cast<Counted>(static_cast<size_t>(Counted::kFirstVariant) + variant);
 }
 
+/// The status counters of the instance.
 class StatusCounters {
  public:
   using Counter = std::atomic<uint64_t>;
@@ -98,17 +106,19 @@ class StatusCounters {
   Counter max_used_connections{0};
   Counter queries{0};
   Counter prepared_statements{0};
+  /// Plans that sessions took from the shared plan cache.
   Counter adopted_plans{0};
   Counter errors{0};
   Counter flushes{0};
-  Counter flushed_status_ms{0};  // monotonic, of the last FLUSH STATUS; 0: none
+  Counter flushed_status_ms{0};  // The monotonic time of the last FLUSH STATUS, or 0.
 
-  /// What metrics tell apart.
+  /// The statement categories that the exported metrics distinguish.
   enum class Work : uint8_t { kSelect, kInsert, kUpdate, kDelete, kDdl, kCommit, kOther, kCount };
   static constexpr size_t kWorks = static_cast<size_t>(Work::kCount);
+  /// The number of statements and their total duration in microseconds, indexed by Work.
   std::array<Counter, kWorks> work_count{}, work_us{};
 
-  /// Of all sessions, past ones too.
+  /// Returns the total of a counter over all sessions, including closed ones.
   uint64_t Get(Counted what) const { return of_sessions_[static_cast<size_t>(what)].load(); }
 
   static void Add(Counter& counter, uint64_t by = 1) {
@@ -120,19 +130,22 @@ class StatusCounters {
   std::array<Counter, kCountedCount> of_sessions_{};
 };
 
+/// The status counters of one session.
 class SessionCounters {
  public:
   explicit SessionCounters(StatusCounters& instance) : instance_(instance) {}
 
-  /// Most statements have few of the figures: the others cost no access to shared memory.
+  /// Adds `by` to the counter of the session and to that of the instance. Most statements leave
+  /// most counters unchanged, so adding 0 does not touch shared memory.
   void Add(Counted what, uint64_t by = 1) {
     if (by == 0) return;
     own_[static_cast<size_t>(what)] += by;
     StatusCounters::Add(instance_.of_sessions_[static_cast<size_t>(what)], by);
   }
+  /// Adds the row and index access counts of a finished statement.
   void AddWork(const txn::StatementWork& work);
   uint64_t Get(Counted what) const { return own_[static_cast<size_t>(what)]; }
-  /// The instance's go on.
+  /// Resets the session's counters. The instance's counters are not affected.
   void Clear() { own_.fill(0); }
 
  private:

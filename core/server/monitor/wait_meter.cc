@@ -60,7 +60,7 @@ void WaitMeter::EndBlocking() {
   Kind& kind = kinds_[static_cast<size_t>(what)];
   kind.count.fetch_add(1, kRelaxed);
   kind.total_ns.fetch_add(took_ns, kRelaxed);
-  // Nobody else writes here but Forget(), and what it misses is one wait.
+  // The only other writer is Reset(), and a race with it affects at most one wait.
   if (took_ns < kind.min_ns.load(kRelaxed)) kind.min_ns.store(took_ns, kRelaxed);
   if (took_ns > kind.max_ns.load(kRelaxed)) kind.max_ns.store(took_ns, kRelaxed);
 }

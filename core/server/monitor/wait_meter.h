@@ -1,9 +1,11 @@
-// WaitMeter: what a session waits for, and what its waits have taken.
+// WaitMeter tracks what a session is waiting for and accumulates the duration of its waits.
 //
-// Who is about to wait notes for what; the bracket around the wait (BlockingScope), or the commit
-// that parks the session, then begins and ends it here. So a wait costs two looks at the clock and
-// a statement that waits for nothing costs none. Stretches for which nothing is noted, like those
-// of writing to a slow client, are no waits. The session's thread writes, anybody reads.
+// Code that is about to wait first stores the reason in wait_reason(). The BlockingScope around the
+// wait, or the commit that parks the session, then calls BeginBlocking() and EndBlocking(). A wait
+// therefore costs two clock reads, and a statement that does not wait costs none. Blocking without
+// a stored reason, such as writing to a slow client, does not count as a wait.
+//
+// The session's thread records waits. Any thread may read or reset the statistics.
 #pragma once
 
 #include <array>
@@ -20,42 +22,50 @@ class Clock;
 
 namespace sixfold::server {
 
-/// As performance_schema calls what is waited for; Performance Insights leaves out the "wait/".
+/// Returns the performance_schema event name for `what`, or an empty string for kNothing.
+/// Performance Insights uses the same name without the prefix "wait/".
 std::string_view WaitEvent(txn::WaitFor what);
 
+/// The number and duration of the waits of one kind.
 struct WaitSums {
   uint64_t count = 0, total_ns = 0, min_ns = UINT64_MAX, max_ns = 0;
 
   void Add(const WaitSums& other);
 };
 
-/// By txn::WaitFor.
+/// Wait statistics indexed by txn::WaitFor.
 using WaitsByKind = std::array<WaitSums, static_cast<size_t>(txn::WaitFor::kCommit) + 1>;
 
+/// Adds the statistics in `more` to those in `all`.
 void AddWaits(WaitsByKind* all, const WaitsByKind& more);
 
 class WaitMeter final : public BlockingHook {
  public:
   struct Wait {
-    txn::WaitFor what = txn::WaitFor::kNothing;  // nothing: it has not waited yet
-    uint64_t began_ns = 0, took_ns = 0;          // monotonic; so far, where it goes on
+    txn::WaitFor what = txn::WaitFor::kNothing;  // kNothing if the session has not waited yet.
+    /// The monotonic start time, and the duration (so far, if the wait is in progress).
+    uint64_t began_ns = 0, took_ns = 0;
     bool goes_on = false;
   };
 
   explicit WaitMeter(const Clock& clock) : clock_(clock) {}
 
-  /// To note there what is waited for, from before the wait until it is over.
+  /// Returns the variable in which callers store the reason for a wait. The reason must be set
+  /// before the wait begins and stay set until it ends.
   std::atomic<txn::WaitFor>* note() { return &waits_for_; }
   txn::WaitFor waits_for() const { return waits_for_.load(std::memory_order_relaxed); }
+  /// Begins a wait. Does nothing if no reason is stored or a wait is already in progress.
   void BeginBlocking() override;
-  /// Nothing unless a wait has begun.
+  /// Ends the wait and adds it to the statistics. Does nothing if no wait is in progress.
   void EndBlocking() override;
 
   void BeginStatement() { statement_lock_ns_.store(0, std::memory_order_relaxed); }
-  /// What the statement has waited for locks of rows and definitions, where that is over.
+  /// Returns the total duration of the current statement's completed lock waits, in nanoseconds.
+  /// GET_LOCK(), SLEEP() and commit waits are not included.
   uint64_t statement_lock_ns() const { return statement_lock_ns_.load(std::memory_order_relaxed); }
-  /// The wait that goes on, else the last one.
+  /// Returns the wait in progress, or else the most recent one.
   Wait last() const;
+  /// Returns the statistics of all completed waits since the last Reset().
   WaitsByKind sums() const;
   void Forget();
 

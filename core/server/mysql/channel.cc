@@ -44,7 +44,7 @@ Channel::ReadResult Channel::ReadLayered() {
   if (count <= 0) return ReadResult::kClosed;
   traffic_.received += static_cast<size_t>(count);
   const Status status = Unwrap({bytes, static_cast<size_t>(count)});
-  // Handshake bytes and alerts go out even when the session ends here.
+  // Send TLS handshake messages and alerts even if the connection is about to close.
   if (!wire_out_.empty()) Flush();
   return status.ok() ? ReadResult::kData : ReadResult::kClosed;
 }
@@ -57,7 +57,7 @@ Status Channel::Unwrap(std::string_view received) {
   return compression_->Receive(frames.TakeRest(), &in_);
 }
 
-// Moves what is to be sent through the layers; the handshake of TLS must be over.
+// Compresses and encrypts out_ into wire_out_. Does nothing until the TLS handshake has finished.
 void Channel::Wrap() {
   if (out_.empty() || (tls_ != nullptr && !tls_->established())) return;
   std::string framed;

@@ -1,7 +1,9 @@
-// Channel: the bytes of one client connection. Reads into a PacketStream, writes an OutputBuffer,
-// with compression and TLS between once they are started. The socket is non-blocking; the blocking
-// calls wait with poll(), bracketed, and are for workers only. At any moment one thread uses a
-// channel: its loop's driver, or the worker that runs the session.
+// Channel performs the I/O of one client connection. It reads into a PacketStream and writes from
+// an OutputBuffer, through TLS and compression once those have been started.
+//
+// The socket is non-blocking. The blocking methods wait in poll() inside a BlockingScope, and only
+// workers may call them. One thread at a time uses a channel: the driver of its event loop, or the
+// worker that is running the session.
 #pragma once
 
 #include <memory>
@@ -34,34 +36,41 @@ class Channel {
   protocol::PacketStream& in() { return in_; }
   protocol::OutputBuffer& out() { return out_; }
 
-  /// One read().
+  /// Reads from the socket once, without blocking, and appends the data to in().
   ReadResult Read();
-  /// Writes what it can: false when the rest must wait for the socket. A broken socket drops the
-  /// rest and sets broken().
+  /// Sends as much of out() as possible without blocking. Returns false if the rest must wait until
+  /// the socket is writable. If the socket has failed, discards the rest, sets broken() and returns
+  /// true.
   bool Flush();
-  /// Bytes that went through the socket since the last call.
+  /// Counts the bytes that have passed through the socket.
   struct Traffic {
     uint64_t received = 0, sent = 0;
   };
+  /// Returns the traffic since the previous call.
   Traffic TakeTraffic() { return std::exchange(traffic_, {}); }
   bool broken() const { return broken_; }
-  /// Nothing of a packet is here, read or to be sent: what the client sends next is in the socket.
+  /// Returns true if the channel works and holds no buffered input or output. The client's next
+  /// packet is then entirely in the socket.
   bool idle() const;
   bool wants_write() const { return !broken_ && (!out_.empty() || !wire_out_.empty()); }
 
-  /// Writes everything, waiting. False: broken, or no progress for the timeout.
+  /// Sends all buffered output and waits as needed. Returns false if the socket has failed or
+  /// accepts nothing for `timeout_ms`.
   bool FlushBlocking(uint64_t timeout_ms);
-  /// The next whole payload, waiting; false: closed, broken or timed out.
+  /// Waits for the next complete payload. Returns false and sets broken() if the connection is
+  /// closed, the packet is invalid, or nothing arrives for `timeout_ms`.
   bool ReadPacketBlocking(std::string_view* payload, uint64_t timeout_ms);
 
-  /// All bytes from here on are TLS; bytes already received belong to it.
+  /// Switches to TLS. Bytes that have been received but not consumed are treated as TLS data. The
+  /// output buffer must be empty.
   void StartTls(ssl_ctx_st* context);
   const protocol::TlsSession* tls() const { return tls_.get(); }
-  /// From here on all bytes, both ways, are frames of the compressed protocol, if it was agreed on.
+  /// Switches both directions to the compressed protocol, if `agreed` includes compression.
   void StartCompression(protocol::Capabilities agreed);
-  /// The other side has closed its end, whatever it sent before. Thread-safe.
+  /// Returns true if the client has closed its end, even if unread data remains. Thread-safe.
   bool Abandoned() const;
-  /// Ends both directions at once; the descriptor stays until destruction. Thread-safe.
+  /// Shuts down both directions of the socket. The descriptor stays open until the channel is
+  /// destroyed. Thread-safe.
   void Shutdown();
 
  private:
@@ -76,8 +85,8 @@ class Channel {
   protocol::OutputBuffer out_;
   std::unique_ptr<protocol::TlsSession> tls_;
   std::unique_ptr<protocol::Compression> compression_;
-  std::string wire_out_;  // what the layers made of out_
-  size_t sent_ = 0;       // of the buffer being written
+  std::string wire_out_;  // The output after compression and encryption.
+  size_t sent_ = 0;       // The number of bytes already sent from the current buffer.
   Traffic traffic_;
   bool broken_ = false;
 };

@@ -36,7 +36,7 @@ void RefuseClient(UniqueFd socket) {
   channel.Flush();
 }
 
-/// Call after accept4() has failed. An empty backlog is not an error.
+/// Counts a failure of accept4(). An empty backlog is not an error.
 void CountAcceptError(StatusCounters& counters) {
   if (errno != EAGAIN && errno != EINTR) StatusCounters::Add(counters.accept_errors);
 }
@@ -89,7 +89,7 @@ void ClientAcceptor::AcceptRelays() {
     if (!socket.valid()) return CountAcceptError(counters_);
     if (!relay_peers_->Contains(peer)) {
       StatusCounters::Add(counters_.peer_address_errors);
-      continue;  // closes it
+      continue;  // This closes the socket.
     }
     SetTcpPeerOptions(socket.get());
     ClientOrigin origin;
@@ -126,7 +126,7 @@ void ClientAcceptor::Adopt(UniqueFd socket, ClientOrigin origin) {
 void ClientAcceptor::AdoptSession(UniqueFd socket, ClientOrigin origin, SessionState state,
                                   std::function<void(Connection&, topology::HandoffVerdict)> done) {
   Connection& connection = AddConnection(std::move(socket), std::move(origin), state.connection_id);
-  // Shared only because a posted function is copied.
+  // A posted function must be copyable, hence the shared_ptr.
   auto whole = std::make_shared<SessionState>(std::move(state));
   connection.slot().events().Post([&connection, whole, done = std::move(done)] {
     connection.Resume(std::make_unique<SessionState>(std::move(*whole)), done);

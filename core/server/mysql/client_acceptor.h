@@ -1,6 +1,6 @@
 // ClientAcceptor turns client sockets into connections. It owns the instance's own MySQL socket and
 // the TCP socket for the proxies of other hosts. The clients of this host's proxy arrive through
-// HandoffPort, which passes them here. See docs/formats/compute-sockets.md.
+// HandoffPort, which passes them here. See docs/internals/formats/compute-sockets.md.
 //
 // Call all methods on the main loop, after the workers have started.
 #pragma once
@@ -40,9 +40,11 @@ class ClientAcceptor {
   /// Returns an error if the port cannot be bound.
   Status ListenForRelays(uint16_t port);
 
-  /// Returns kAccepted if the client that the proxy offers may connect, or else the reason why not.
+  /// Returns kAccepted if the client that the proxy offers may connect, or else the reason for
+  /// refusing it.
   topology::HandoffVerdict Judge(const topology::Handoff& handoff) const;
-  /// Starts the handshake with a new client, or sends it ER_CON_COUNT_ERROR if there is no room.
+  /// Starts the handshake with a new client. Sends it ER_CON_COUNT_ERROR (1040) if there are too
+  /// many connections.
   void Adopt(UniqueFd socket, ClientOrigin origin);
   /// Takes over a client whose session began in another process. Connection::Resume() restores the
   /// session and calls `done` with the result.

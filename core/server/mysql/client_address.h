@@ -1,4 +1,4 @@
-// Where a client comes from, as accounts and the process list see it.
+// Defines the address of a client, as used for matching accounts and in the process list.
 #pragma once
 
 #include <string>
@@ -7,16 +7,18 @@
 namespace sixfold::server {
 
 struct ClientAddress {
-  std::string host = "localhost";  // its name where it is known, else its IP address
-  std::string ip;                  // empty for a Unix socket
+  std::string host = "localhost";  // "localhost" for a local client, otherwise the IP address.
+  std::string ip;                  // Empty for a Unix socket.
   std::string port;
 
-  /// "10.0.0.1:4711", "[::1]:4711"; "" or "localhost" for a Unix socket. Nobody is asked for names:
-  /// only this host's own addresses have one.
+  /// Parses an address such as "10.0.0.1:4711" or "[::1]:4711". An empty string or "localhost"
+  /// means a Unix socket. No DNS lookup is made, so only loopback addresses get a host name.
   static ClientAddress Parse(std::string_view text);
+  /// Returns the address with this IP address and port. A loopback address gets the name
+  /// "localhost".
   static ClientAddress Of(std::string ip, std::string port);
 
-  /// "localhost:4711"
+  /// Returns the address as the process list shows it, such as "localhost:4711".
   std::string HostAndPort() const { return port.empty() ? host : host + ":" + port; }
 };
 

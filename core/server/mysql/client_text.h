@@ -1,4 +1,4 @@
-// Names and messages on their way to a client that reads another character set than utf8mb4.
+// Converts names and error messages from utf8mb4 to the client's character_set_results.
 #pragma once
 
 #include <string>
@@ -10,11 +10,12 @@ struct Collation;
 
 namespace sixfold::server {
 
-/// The name in character_set_results; *scratch keeps it where it had to be converted. results: null
-/// sends names as they are.
+/// Returns `name` in the character set of `results`, or unchanged if `results` is null. If a
+/// conversion is needed, the result points into `*scratch`.
 std::string_view NameForClient(std::string_view name, const types::Collation* results,
                                std::string* scratch);
-/// The same of an error's message; characters the set does not have are shown as \XXXX.
+/// Converts an error message like NameForClient(). A character that the character set lacks is
+/// written as a backslash and its code point in hexadecimal.
 std::string_view MessageForClient(std::string_view message, const types::Collation* results,
                                   std::string* scratch);
 

@@ -77,7 +77,8 @@ std::string_view CommandName(Command command) {
   }
 }
 
-// A statement is looked at before it runs.
+// Returns true if the command is accepted while the password is expired. For COM_QUERY, each
+// statement is checked later.
 bool ServesExpiredPassword(Command command) {
   switch (command) {
     case Command::kQuery:
@@ -255,7 +256,7 @@ void CommandRunner::LogCommand(Command command, std::string_view body) {
     case Command::kStmtReset:
     case Command::kResetConnection:
       return server_.monitoring().query_log().NoteCommand(session_, CommandName(command), "");
-    default:  // statements are logged once they are parsed
+    default:  // Statements are logged after they have been parsed.
       return;
   }
 }
@@ -272,8 +273,8 @@ CommandRunner::Outcome CommandRunner::Query(std::string_view body) {
 
 CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
   StatusCounters::Add(server_.monitoring().counters().queries);
-  // Copied: LOAD DATA LOCAL reads more packets while trees point into the text. The parser takes
-  // utf8mb4.
+  // Copy the text, because LOAD DATA LOCAL reads further packets while syntax trees point into it.
+  // The parser expects utf8mb4.
   const types::Collation* client = session_.client_collation();
   if (client->charset->IsUtf8() || types::IsAscii(text)) {
     text_.assign(text);
@@ -295,7 +296,7 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
     cached = plans_->Find(session_, text_, &parameters_);
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;
-    return std::nullopt;  // parsing the text reports the error
+    return std::nullopt;  // Parsing the text will report the error.
   }
   if (cached == nullptr) return std::nullopt;
   StatementRequest request;
@@ -395,7 +396,7 @@ StatementRunner::Outcome CommandRunner::ExecuteNamed(const sql::ExecuteStatement
   return statements_.Run(request);
 }
 
-// ---- small commands ----
+// ---- Other commands ----
 
 CommandRunner::Outcome CommandRunner::InitDb(std::string_view name) {
   session_.activity().SetCommand("Init DB", name, true);

@@ -1,8 +1,9 @@
-// CommandRunner: the commands of one connection, from packet to reply. Statements go on to the
-// StatementRunner, the binary protocol's prepared statements to PreparedCommands.
+// CommandRunner executes the MySQL protocol commands of one connection, from the packet to the
+// reply. It passes SQL statements to the StatementRunner and COM_STMT_* commands to
+// PreparedCommands.
 //
-// Multi-statement texts run one statement after the other; all but the last wait for their commit
-// in the worker (bracketed), the last one parks the connection, and FinishCommit() writes its
+// The statements of a multi-statement query run in order. All but the last wait for their commits
+// on the worker thread. The last one parks the connection instead, and FinishCommit() writes its
 // reply.
 #pragma once
 
@@ -37,14 +38,19 @@ class CommandRunner {
   CommandRunner(Server& server, Session& session, Channel& channel, CommitListener& listener);
   ~CommandRunner();
 
+  /// Executes the command in `payload` and writes its reply or error to the channel. After kParked,
+  /// call FinishCommit() once the listener has been notified. After kClose, close the connection.
   Outcome Run(std::string_view payload);
-  /// The parked commit is decided.
+  /// Completes the command for which Run() returned kParked, and writes its reply.
   Outcome FinishCommit();
 
-  /// Login and COM_INIT_DB; throws.
+  /// Changes the current database, at login and for COM_INIT_DB. Throws SqlError if the database
+  /// does not exist or the account may not use it.
   void UseSchema(std::string_view name);
+  /// Writes the OK packet that completes a login.
   void ReplyLoggedIn();
-  /// COM_RESET_CONNECTION, COM_CHANGE_USER.
+  /// Resets the session and discards its prepared statements and cached plans, for
+  /// COM_RESET_CONNECTION and COM_CHANGE_USER.
   void Reset();
 
   PreparedStatements& prepared() { return statements_.prepared_statements(); }
@@ -52,14 +58,15 @@ class CommandRunner {
 
  private:
   Outcome Dispatch(uint8_t command, std::string_view body);
-  /// Commands that are no statements, for the general log.
+  /// Writes a command that is not a statement to the general query log.
   void LogCommand(protocol::Command command, std::string_view body);
   Outcome Query(std::string_view body);
   Outcome QueryText(std::string_view text);
   Outcome RunStatements();
   /// Parses the first statement of `text`, subject to KILL and the memory limit.
   sql::ParseResult Parse(std::string_view text, Arena* arena);
-  /// The plan cache's way; nothing: parse the text.
+  /// Runs the query with a plan from the plan cache. Returns nothing if the query must be parsed
+  /// instead.
   std::optional<StatementRunner::Outcome> RunCached();
   StatementRunner::Outcome ExecuteNamed(const sql::ExecuteStatement& statement,
                                         StatementRequest request);
@@ -80,10 +87,10 @@ class CommandRunner {
   StatementRunner statements_;
   PreparedCommands prepared_;
   std::unique_ptr<PlanCache> plans_;
-  std::string text_;                         // of the command being run; trees point into it
-  std::string_view rest_;                    // of text_, statements not run yet
-  std::optional<bool> may_have_hints_;       // of text_, once it is parsed
-  std::vector<plan::Parameter> parameters_;  // reused
+  std::string text_;       // The text of the running query. Syntax trees point into it.
+  std::string_view rest_;  // The part of `text_` that has not run yet.
+  std::optional<bool> may_have_hints_;       // Computed when `text_` is first parsed.
+  std::vector<plan::Parameter> parameters_;  // Reused to avoid allocations.
 };
 
 }  // namespace sixfold::server

@@ -40,9 +40,10 @@ namespace {
 namespace capability = protocol::capability;
 using protocol::PacketStream;
 
-// Before a client is known it gets no room for large packets.
+// The packet size limit before the client has authenticated.
 constexpr size_t kLoginPayloadBytes = 256 * 1024;
-// A short SLEEP() or lock wait still ends, and what the statement writes is kept, as in MySQL.
+// The time for which a statement may continue to wait after its client has disconnected. As in
+// MySQL, a short SLEEP() or lock wait still completes and the statement's changes are kept.
 constexpr uint64_t kAbandonedWaitMs = 5'000;
 
 }  // namespace
@@ -126,7 +127,8 @@ void Connection::OnReadable() {
   if (result == Channel::ReadResult::kData) NoticePacket();
 }
 
-// The header of a relay comes before the client's first packet, and only there.
+// Consumes the PROXY header that a relaying proxy may send before the client's first packet.
+// Returns false if the header is still incomplete.
 bool Connection::TakeProxyHeader() {
   if (!proxy_header_possible_) return true;
   std::string bytes = channel_.in().TakeRest();
@@ -258,7 +260,7 @@ void Connection::Finished() {
 BlockingHook* Connection::wait_hook() { return &session_->activity().waits(); }
 
 void Connection::CommitDone() {
-  // The session lives until its commit is decided: parked connections are not destroyed.
+  // Capturing `this` is safe, because a parked connection is never destroyed.
   slot_.events().Post([this] {
     commit_arrived_ = true;
     if (!queued_) Finished();
@@ -276,7 +278,8 @@ void Connection::CloseSoon() {
 }
 
 void Connection::CheckIdle(uint64_t now_ms) {
-  // A statement that computes goes on, as in MySQL: only a long wait would be in vain.
+  // As in MySQL, a statement that is computing continues after its client has gone. Only long waits
+  // are interrupted.
   if (!queued_ || !session_->activity().waiting() || !channel_.Abandoned()) {
     abandoned_since_ms_ = 0;
   } else if (abandoned_since_ms_ == 0) {
@@ -290,7 +293,7 @@ void Connection::CheckIdle(uint64_t now_ms) {
   if (now_ms > last_active_ms_ + limit_ms) EndIdle();
 }
 
-// The client finds the error when it next reads, in place of an answer. It is not waited for.
+// The client reads the error in place of its next reply. The server does not wait for that.
 void Connection::EndIdle() {
   if (logged_in() && !channel_.wants_write()) {
     const SqlError error = MakeError(ErrorCode::kClientInteractionTimeout);
@@ -327,7 +330,7 @@ void Connection::End() {
   server_.connections().RemoveLater(*this);
 }
 
-// ---- from process to process ----
+// ---- Handoff between processes ----
 
 void Connection::Resume(std::unique_ptr<SessionState> state, Restored done) {
   arrival_ = std::make_unique<Arrival>(
@@ -349,7 +352,7 @@ void Connection::Restore() {
     commands_->prepared().Restore(*arrival_->state);
   } catch (const std::exception& error) {
     const auto* refusal = dynamic_cast<const SqlError*>(&error);
-    log::Info("client {}: its session cannot go on here: {}", origin_.address,
+    log::Info("client {}: cannot restore its session on this instance: {}", origin_.address,
               refusal != nullptr ? refusal->message() : error.what());
     return;
   }
@@ -406,9 +409,10 @@ void Connection::GiveBack() {
   const std::string bytes = EncodeSessionState(state);
   auto file = bytes.size() <= kMaxSessionStateBytes
                   ? topology::MakeSessionFile(bytes)
-                  : ResourceExhausted("the session takes {} bytes", bytes.size());
+                  : ResourceExhausted("its session state is too large ({} bytes)", bytes.size());
   if (!file.ok()) {
-    log::Warning("client {} stays: {}", origin_.address, MessageOf(file.status()));
+    log::Warning("client {} cannot be handed off and will be disconnected at shutdown: {}",
+                 origin_.address, MessageOf(file.status()));
     return Stay();
   }
   PauseReading();
@@ -552,7 +556,7 @@ void Connection::InitializeSession() {
   if (status.ok()) return;
   log::Warning("connection {} of {} is aborted because init_connect failed: {}", id_,
                session_->account(), MessageOf(status));
-  session_->Reset();  // releases its locks now rather than when the client disconnects
+  session_->Reset();  // Release its locks now rather than when the client disconnects.
   phase_ = Phase::kAborted;
 }
 

@@ -1,17 +1,19 @@
-// Connection: one client from accept to close. Its loop moves bytes and notices packets; a worker
-// runs one packet at a time (Run), first those of the login, then commands.
+// Connection represents one MySQL client from accept to close. Its event loop performs the I/O and
+// detects complete packets. A worker processes one packet at a time in Run(): first those of the
+// login, then commands.
 //
-//   greeting sent --> kResponse --(SSL request: TLS starts)--> kResponse
-//                        | handshake response
-//                        v
-//                     kExchange (password plugins) --> kCommand <--(COM_CHANGE_USER)--> kExchange
-//   any state --> closing_ --> destroyed at its loop
-//   a session of another process: restored by a worker --> kCommand
-//   kCommand, while the process is being left --> given back to the proxy --> destroyed at its loop
+//   greeting --> kHandshakeResponse --> kAuthentication --> kCommand
+//                  |            ^              ^               |
+//                  '-start TLS--'              '---------------' COM_CHANGE_USER
 //
-// Between Run() and its Finished(), and while a commit is outstanding (parked_), the loop leaves
-// the session alone: readable sockets are only unwatched then. Everything but Run(), Kill() and
-// CommitDone() happens at the loop.
+// A session that migrates from another process is restored by a worker and starts in kCommand.
+// During a graceful shutdown, an idle connection in kCommand is handed back to the proxy. A
+// connection can be closed in any phase, and is then destroyed on its event loop.
+//
+// The event loop does not touch the session from the time that it is queued until Finished(), or
+// while it is parked for a commit. If the socket becomes readable then, the loop only stops
+// watching it. Except for Run() and the methods marked thread-safe, call all methods on the event
+// loop.
 #pragma once
 
 #include <atomic>
@@ -42,62 +44,68 @@ class Server;
 class Session;
 struct SessionState;
 
-/// Where a client came from.
+/// Describes how a client reached this instance.
 struct ClientOrigin {
-  std::string endpoint;        // name of the endpoint; empty: this instance's own socket
-  std::string address;         // "10.0.0.1:4711"; "localhost" for a Unix socket
-  bool local_socket = false;   // passwords may travel in clear
-  bool accepts_proxy = false;  // a PROXY v2 header may come first
-  int endpoint_index = -1;     // in the status page
-  bool has_session = false;    // begun in another process, and perhaps still that one's
+  std::string endpoint;        // The name of the endpoint, or empty for the instance's own sockets.
+  std::string address;         // For example "10.0.0.1:4711", or "localhost" for a Unix socket.
+  bool local_socket = false;   // True if passwords may be sent in clear text.
+  bool accepts_proxy = false;  // True if a PROXY v2 header may precede the first packet.
+  int endpoint_index = -1;     // The index of the endpoint in the status page.
+  /// True if the session began in another process, which may still own it.
+  bool has_session = false;
 };
 
+/// Distinguishes KILL QUERY from KILL CONNECTION. A higher value overrides a lower one.
 enum class KillKind : int { kNone = 0, kQuery = 1, kConnection = 2 };
 
-/// What keeps a client with a process that is about to end.
+/// Lists the reasons why a client cannot be handed off during a graceful shutdown.
 enum class Hold : uint8_t {
-  kUnknown,      // not looked at yet
-  kNothing,      // it may go, or is on its way
-  kWork,         // a statement, a commit, a login, bytes on their way
-  kTransaction,  // an open one
-  kBound,        // what lives in this process alone, or nobody who could take the client
+  kUnknown,      // The connection has not been checked yet.
+  kNothing,      // The client can be handed off, or is in transit.
+  kWork,         // A statement, commit, login or network transfer is in progress.
+  kTransaction,  // A transaction is open.
+  kBound,        // The session has process-local state, or no proxy can take the client.
 };
 
+/// Serves one MySQL client, as described at the top of this file.
 class Connection final : public Task, public CommitListener {
  public:
   Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd socket, ClientOrigin origin);
   ~Connection() override;
 
-  /// At the loop: greets the client and listens.
+  /// Sends the greeting to a new client and starts reading.
   void Start();
   void Run() override;
   void Finished() override;
   BlockingHook* wait_hook() override;
 
-  /// From any thread: interrupts the statement, or ends the connection.
+  /// Interrupts the running statement or ends the connection. Thread-safe.
   void Kill(KillKind kind);
-  /// From any thread: the outcome of a commit for which the session is parked.
+  /// Schedules the reply to the commit for which the session is parked. Thread-safe.
   void CommitDone() override;
 
-  /// At the loop, instead of Start(): goes on with this session. `done` runs at the loop and hears
-  /// whether that works; the client waits for Serve().
+  /// Receives the result of Resume() on the event loop.
   using Restored = std::function<void(Connection& connection, topology::HandoffVerdict verdict)>;
+  /// Restores a migrated session on a worker and reports the result to `done`. Call it instead of
+  /// Start(). The client is not served until TakeOwnership() is called.
   void Resume(std::unique_ptr<SessionState> state, Restored done);
-  /// At the loop: the client is this process's and no other's.
+  /// Starts serving a client that was in transit and now belongs to this process alone.
   void Serve();
-  /// At the loop: the client is another process's; its connection lives on there.
+  /// Destroys the connection without shutting down its socket, because the client now belongs to
+  /// another process.
   void LetGo();
-  /// At the loop: nobody took the client that was offered.
+  /// Resumes serving a client that the proxy did not take. The client is not offered again.
   void Stay();
-  /// At the loop, while the end of the process is near: looks what holds the client. Gives it back
-  /// where nothing does and the process is being left.
+  /// Updates handoff_blocker(). If nothing blocks a handoff and the process is shutting down,
+  /// offers the client to the proxy.
   void ConsiderLeaving();
-  /// As of the last look. Thread-safe.
+  /// Returns the result of the last CheckHandoff(). Thread-safe.
   Hold hold() const { return hold_.load(std::memory_order_relaxed); }
 
-  /// At the loop, regularly: ends it when it has been idle for longer than its timeout, and a
-  /// statement that waits for a client that has left.
+  /// Closes the connection if it has exceeded its idle or login timeout. Also kills it if its
+  /// statement is still waiting some seconds after the client disconnected. Call it periodically.
   void CheckIdle(uint64_t now_ms);
+  /// Closes the connection as soon as it is neither running nor parked.
   void CloseSoon();
 
   /// Marks a connection that has to give up its login slot (admin/connection_limit.h). These three
@@ -106,8 +114,8 @@ class Connection final : public Task, public CommitListener {
   bool evicted() const { return evicted_; }
   /// Returns true once the client has sent a complete packet.
   bool has_responded() const { return responded_; }
-  /// Sends ER_CON_COUNT_ERROR and closes an evicted connection, unless it has logged in meanwhile.
-  /// If a worker is running it, this is repeated when the worker has finished. Call at the loop.
+  /// Sends ER_CON_COUNT_ERROR (1040) and closes an evicted connection, unless it has logged in
+  /// meanwhile. If a worker is running it, this is repeated when the worker has finished.
   void FinishEviction();
 
   ConnectionId id() const { return id_; }
@@ -119,7 +127,8 @@ class Connection final : public Task, public CommitListener {
   bool logged_in() const { return logged_in_.load(std::memory_order_relaxed); }
 
  private:
-  /// kAborted: init_connect failed, and the next command is answered with an error.
+  /// Lists the protocol phases. In kAborted, init_connect has failed and the next command gets an
+  /// error.
   enum class Phase { kResponse, kExchange, kCommand, kAborted };
 
   void OnReadable();
@@ -130,7 +139,8 @@ class Connection final : public Task, public CommitListener {
   bool TakeProxyHeader();
   void CountTraffic();
   void Close();
-  /// With error 4031.
+  /// Closes an idle connection. A client that is logged in gets ER_CLIENT_INTERACTION_TIMEOUT
+  /// (4031).
   void EndIdle();
   void End();
   Hold LookForHold() const;
@@ -146,7 +156,8 @@ class Connection final : public Task, public CommitListener {
   void ReplyAborted();
   /// Counts this connection against max_connections. Returns false if there is no room.
   bool TryAdmit();
-  /// An empty `refusal`: it was let in.
+  /// Writes a login attempt to the audit log and the general query log. `refusal` is the error
+  /// message, or empty if the login succeeded.
   void LogConnect(std::string_view refusal, uint16_t error = 0);
   void ChangeUser(std::string_view body);
   void Fail(uint16_t number, std::string_view sqlstate, std::string_view message);
@@ -168,29 +179,30 @@ class Connection final : public Task, public CommitListener {
   std::atomic<bool> logged_in_{false};
   std::atomic<bool> responded_{false};
   std::atomic<bool> evicted_{false};
-  bool admitted_ = false;  // counts against max_connections
+  bool admitted_ = false;  // True if the connection counts against max_connections.
 
   struct Arrival {
     std::unique_ptr<SessionState> state;
     Restored done;
     topology::HandoffVerdict verdict;
   };
-  std::unique_ptr<Arrival> arrival_;  // until its session is restored
-  /// Another process may have the client: its connection is neither read nor shut down.
+  std::unique_ptr<Arrival> arrival_;  // Set until a migrated session has been restored.
+  /// True while another process may own the client. The socket is then neither read nor shut down.
   std::atomic<bool> in_transit_;
   std::atomic<Hold> hold_{Hold::kUnknown};
-  bool refused_ = false;  // by the proxy
+  bool refused_ = false;  // True if a handoff of this client has failed.
 
   EventLoop::Watch readable_;
   EventLoop::Watch writable_;
   bool reading_ = false;
-  bool queued_ = false;  // Ready() until Finished()
-  bool parked_ = false;  // a commit is outstanding
+  bool queued_ = false;  // True from WorkerPool::Ready() until Finished().
+  bool parked_ = false;  // True while a commit is in flight.
   bool commit_arrived_ = false;
   bool closing_ = false;
-  bool said_goodbye_ = false;  // by COM_QUIT
+  bool said_goodbye_ = false;  // True if the client has sent COM_QUIT.
   uint64_t last_active_ms_ = 0;
-  uint64_t abandoned_since_ms_ = 0;  // its client left while it waits; 0: no
+  /// The time at which the client of a waiting statement was found to be gone, or 0.
+  uint64_t abandoned_since_ms_ = 0;
 };
 
 }  // namespace sixfold::server

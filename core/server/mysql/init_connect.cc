@@ -33,7 +33,7 @@ Status RunInitStatement(StatementRunner& runner, exec::ResultSink& rows, std::st
   request.tree = parsed.statement;
   request.text = *text;
   request.statement_text = text->substr(0, parsed.consumed);
-  request.last = false;  // waits for the commit instead of parking the connection
+  request.last = false;  // Wait for the commit instead of parking the connection.
   request.sink = &rows;
   *text = parsed.is_last ? std::string_view() : text->substr(parsed.consumed);
   if (runner.Run(request) == StatementRunner::Outcome::kReplied) return OkStatus();

@@ -1,5 +1,5 @@
-// init_connect: statements that run in each new session, after the login and before the client's
-// first command.
+// Runs the statements of the variable init_connect in each new session, after the login and before
+// the client's first command.
 //
 // As in MySQL, they do not run for accounts with CONNECTION_ADMIN or SUPER, for sessions whose
 // password has expired, or after COM_CHANGE_USER and COM_RESET_CONNECTION. They do not run again

@@ -121,7 +121,7 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   return outcome;
 }
 
-// The reply has the columns alone.
+// Runs the statement and stores its rows. The reply contains only the column definitions.
 StatementRunner::Outcome PreparedCommands::OpenCursor(Prepared& prepared,
                                                       StatementRequest request) {
   auto cursor = std::make_unique<CursorSink>(session_);
@@ -167,7 +167,7 @@ void PreparedCommands::Fetch(std::string_view body) {
   if (done) prepared.cursor.reset();
 }
 
-// ---- small commands ----
+// ---- Other commands ----
 
 void PreparedCommands::Reset(std::string_view body) {
   session_.counters().Add(Counted::kResets);
@@ -195,7 +195,8 @@ void PreparedCommands::AddLongData(std::string_view body) {
   data.append(body.substr(6));
   if (session_.limits().HasRoom()) return;
   prepared->ForgetLongData();
-  prepared->long_data_refused = true;  // this command has no reply
+  // This command has no reply, so the next execution reports it.
+  prepared->long_data_refused = true;
 }
 
 }  // namespace sixfold::server

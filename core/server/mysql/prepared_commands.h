@@ -1,8 +1,9 @@
-// PreparedCommands: the binary protocol's prepared statements of one connection (COM_STMT_PREPARE …
-// COM_STMT_RESET), from packet to reply. A cursor's rows are computed when it is opened and kept;
-// fetches send them.
+// PreparedCommands executes the COM_STMT_* commands of one connection, which implement prepared
+// statements in the binary protocol. All rows of a cursor are computed and stored when it is
+// opened, and COM_STMT_FETCH sends them.
 //
-// Bodies are packets without their first byte. What is wrong is thrown.
+// Each `body` is the payload of a packet without its command byte. The methods write their replies
+// to the channel and throw SqlError on failure.
 #pragma once
 
 #include <memory>
@@ -27,15 +28,22 @@ class PreparedCommands {
  public:
   PreparedCommands(StatementRunner& runner, Channel& channel, PacketReplyWriter& reply);
 
-  /// One that came from another process is planned when it is run first. Null: does nothing.
+  /// Parses and plans a statement that migrated from another process, before its first execution.
+  /// Does nothing if that has been done or if `prepared` is null.
   void Complete(Prepared* prepared);
 
+  /// Executes COM_STMT_PREPARE.
   void Prepare(std::string_view text);
+  /// Executes COM_STMT_EXECUTE, which opens a cursor if the client requests one.
   StatementRunner::Outcome Execute(std::string_view body);
+  /// Executes COM_STMT_FETCH. Closes the cursor after its last row.
   void Fetch(std::string_view body);
+  /// Executes COM_STMT_RESET, which closes the cursor and discards long data.
   void Reset(std::string_view body);
+  /// Executes COM_STMT_CLOSE, which has no reply. Ignores an unknown statement ID.
   void Close(std::string_view body);
-  /// Never answered; what is wrong shows at the execute.
+  /// Executes COM_STMT_SEND_LONG_DATA, which has no reply. Ignores an invalid request and data
+  /// beyond max_allowed_packet. If the memory limit is exceeded, the next execution fails.
   void AddLongData(std::string_view body);
 
  private:
@@ -49,8 +57,8 @@ class PreparedCommands {
   Channel& channel_;
   PacketReplyWriter& reply_;
   PreparedStatements& statements_;
-  protocol::ExecuteRequest execute_;         // reused
-  std::vector<plan::Parameter> parameters_;  // reused
+  protocol::ExecuteRequest execute_;         // Reused to avoid allocations.
+  std::vector<plan::Parameter> parameters_;  // Reused to avoid allocations.
   Arena parameter_arena_;
 };
 

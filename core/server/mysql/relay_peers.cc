@@ -30,8 +30,9 @@ RelayPeers::RelayPeers(const ClusterConfig& cluster) {
     hints.ai_socktype = SOCK_STREAM;
     addrinfo* found = nullptr;
     if (const int error = getaddrinfo(host.address.c_str(), nullptr, &hints, &found); error != 0) {
-      log::Warning("host {}: resolve {}: {}; its proxy cannot relay to here", host.name,
-                   host.address, gai_strerror(error));
+      log::Warning(
+          "host {}: cannot resolve {}: {}; its proxy cannot relay clients to this instance",
+          host.name, host.address, gai_strerror(error));
       continue;
     }
     for (const addrinfo* each = found; each != nullptr; each = each->ai_next)

@@ -1,5 +1,6 @@
-// Who may relay clients to an instance over TCP: the hosts of the cluster. A relay names its client
-// in a PROXY header, and an account may be bound to a client's address, so nobody else is let in.
+// RelayPeers lists the addresses that may relay clients to an instance over TCP, which are the
+// hosts of the cluster. A relay states its client's address in a PROXY header, and accounts can be
+// restricted by address, so no other peer may be trusted.
 #pragma once
 
 #include <set>
@@ -13,14 +14,15 @@ namespace sixfold::server {
 
 class RelayPeers {
  public:
-  /// Resolves the hosts' addresses, once; a name that cannot be resolved now is logged and left
-  /// out.
+  /// Resolves the addresses of all hosts once. A name that cannot be resolved is logged and
+  /// omitted.
   explicit RelayPeers(const ClusterConfig& cluster);
 
+  /// Returns true if the IP address of `peer` belongs to a host of the cluster.
   bool Contains(const sockaddr_storage& peer) const;
 
  private:
-  std::set<std::string> addresses_;  // numeric
+  std::set<std::string> addresses_;  // IP addresses in numeric form.
 };
 
 }  // namespace sixfold::server

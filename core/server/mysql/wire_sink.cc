@@ -204,7 +204,7 @@ void CursorSink::AddRows(const types::RowBatch& batch) {
     for (uint32_t c = 0; c < wire_.size(); ++c) {
       WriteBinaryValue(&writer, wire_[c], batch.at(c, row), &scratch_);
     }
-    // Kept as a bare payload: it is framed when it is fetched.
+    // Store only the payload. The packet header is added when the row is fetched.
     const size_t payload = rows_.position() - start - protocol::kPacketHeaderBytes;
     std::memmove(rows_.at(start), rows_.at(start + protocol::kPacketHeaderBytes), payload);
     rows_.Truncate(start + payload, 0);

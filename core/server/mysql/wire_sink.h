@@ -1,10 +1,11 @@
-// WireSink: the rows of a statement as MySQL packets, text or binary, straight into the
-// connection's output buffer. What each column needs is decided once, in BeginRows; no row
-// allocates.
+// WireSink writes the rows of a result set directly into a connection's output buffer, as packets
+// of MySQL's text or binary protocol. BeginRows() chooses the encoding of each column once, so that
+// writing a row needs no allocation.
 //
-// Rows leave for the socket while the statement runs (kFlushBytes), without waiting; a client that
-// does not read makes the buffer grow to kMaxBytes, then the statement waits for it (bracketed).
-// The closing packet is the statement runner's: it may come only after the commit.
+// While the statement runs, the buffer is sent without blocking whenever it reaches kFlushBytes. If
+// the client does not read, the buffer grows to kMaxBytes, and then the statement waits for the
+// client. WireSink does not write the packet that ends the result set, because that must follow the
+// commit.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,7 @@ namespace sixfold::server {
 
 class Session;
 
-/// How one column goes to the wire.
+/// Describes how the values of one column are encoded.
 struct WireColumn {
   enum class Form : uint8_t {
     kTiny,
@@ -45,28 +46,34 @@ struct WireColumn {
   };
   Form form = Form::kBytes;
   bool is_unsigned = false;
-  uint8_t scale = 31;     // digits behind the point; 31: as many as needed
-  uint32_t zerofill = 0;  // width
+  uint8_t scale = 31;     // The number of fractional digits. 31 means as many as needed.
+  uint32_t zerofill = 0;  // The width to pad to with zeros, or 0.
   uint8_t bit_bytes = 0;
-  const types::Charset* from = nullptr;  // convert from … to …; null: bytes as they are
+  /// The source character set, or null if no conversion is needed.
+  const types::Charset* from = nullptr;
   const types::Charset* to = nullptr;
-  bool ascii_stays = false;               // ASCII text has the same bytes in both
-  const types::TimeZone* zone = nullptr;  // TIMESTAMP: shown in the session's zone
+  bool ascii_stays = false;               // True if ASCII text needs no conversion.
+  const types::TimeZone* zone = nullptr;  // The session's time zone, for TIMESTAMP columns.
 };
 
-/// The column's metadata packet and how its values are written.
+/// Writes a column definition packet, with names in the character set of `results`. `with_default`
+/// selects the form for COM_FIELD_LIST.
 void WriteColumnMetadata(protocol::OutputBuffer* out, const plan::ResultColumn& column,
                          const types::Collation* results, bool with_default);
-/// `computed`: by an expression. A year is a number then: 0 where a column shows 0000.
+/// Returns the encoding for values of `type`. `results` is the collation of results, or null for no
+/// conversion. `computed` is true for an expression, whose YEAR values are written as plain
+/// numbers: 0 rather than 0000.
 WireColumn MakeWireColumn(const types::DataType& type, const types::Collation* results,
                           const types::TimeZone* zone, bool computed = false);
 
+/// Sends a result set to the client. AddRows() throws ER_QUERY_INTERRUPTED (1317) if the client has
+/// disconnected.
 class WireSink final : public exec::ResultSink {
  public:
   enum class Protocol { kText, kBinary };
 
-  /// `flush(wait)`: sends what the buffer holds; with `wait` until all is out. False: client gone.
-  /// `extra_status` is added to the status flags that follow the column definitions.
+  /// `flush` must send the buffer, completely if `wait` is true, and return false if the client has
+  /// disconnected. `extra_status` is added to the status flags that follow the column definitions.
   WireSink(Session& session, protocol::OutputBuffer* out, Protocol protocol, uint16_t extra_status,
            std::function<bool(bool wait)> flush);
 
@@ -87,7 +94,7 @@ class WireSink final : public exec::ResultSink {
   std::string scratch_;
 };
 
-/// Keeps binary rows for COM_STMT_FETCH: each a packet payload, back to back.
+/// Stores the rows of a cursor for COM_STMT_FETCH, as consecutive payloads of the binary protocol.
 class CursorSink final : public exec::ResultSink {
  public:
   explicit CursorSink(Session& session) : session_(session) {}

@@ -133,7 +133,7 @@ int64_t AsInteger(const Value& value) {
   }
 }
 
-// Text of any value, for binary columns whose value is of another kind than the column.
+// Formats a number or temporal value for a column that the binary protocol sends as a string.
 std::string_view AsText(const WireColumn& column, const Value& value, std::string* scratch) {
   scratch->clear();
   char buffer[64];
@@ -207,7 +207,7 @@ std::string_view JsonText(const WireColumn& column, const Value& value, std::str
 void WriteBinaryTime(protocol::BinaryRow* row, const Value& value) {
   types::DateTime t = types::UnpackTime(value.int_value());
   protocol::BinaryTemporal out = ToBinary(t);
-  out.year = static_cast<uint32_t>(t.hour / 24);  // days
+  out.year = static_cast<uint32_t>(t.hour / 24);  // For TIME, this field holds the days.
   out.month = out.day = 0;
   out.hour = static_cast<uint8_t>(t.hour % 24);
   row->Time(out);

@@ -1,4 +1,4 @@
-// Single values as the protocol's text and binary forms.
+// Encodes single values for MySQL's text and binary protocols.
 #pragma once
 
 #include <string>
@@ -9,9 +9,11 @@
 
 namespace sixfold::server {
 
-/// `scratch` is the caller's, for values that have to be converted first.
+/// Appends `value` to a row of the text protocol. `scratch` is a reusable buffer for conversions.
 void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const types::Value& value,
                     std::string* scratch);
+/// Appends `value` to a row of the binary protocol, converted to the type of the column if
+/// necessary.
 void WriteBinaryValue(protocol::BinaryRow* row, const WireColumn& column, const types::Value& value,
                       std::string* scratch);
 

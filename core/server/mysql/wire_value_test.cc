@@ -85,7 +85,7 @@ TEST(WireText, Temporals) {
   EXPECT_EQ(Text(TypeOf(TypeId::kDatetime, 4), datetime), "2024-02-29 23:59:58.1234");
   EXPECT_EQ(Text(TypeOf(TypeId::kTime), Value::Time(-types::kMaxTimeMicros)), "-838:59:59");
   EXPECT_EQ(Text(TypeOf(TypeId::kTime, 1), Value::Time(1'500'000)), "00:00:01.5");
-  // A TIMESTAMP is UTC inside and shown in the session's zone.
+  // A TIMESTAMP is stored in UTC and shown in the session's time zone.
   const types::TimeZone* zone = types::TimeZone::Find("+02:00");
   EXPECT_EQ(Text(TypeOf(TypeId::kTimestamp), datetime, zone), "2024-03-01 01:59:58");
 }
@@ -108,7 +108,7 @@ TEST(WireBinary, HasTheColumnsWidth) {
   EXPECT_EQ(Binary(TypeOf(TypeId::kMediumInt), Value::Int(3)), std::string("\x03\x00\x00\x00", 4));
   EXPECT_EQ(Binary(TypeOf(TypeId::kBigInt), Value::Int(4)).size(), 8u);
   EXPECT_EQ(Binary(TypeOf(TypeId::kFloat, 31), Value::Double(1)).size(), 4u);
-  // A value of another kind than its column goes out in the column's form all the same.
+  // A value of a different type is converted to the type of its column.
   EXPECT_EQ(Binary(TypeOf(TypeId::kDouble, 31), Value::Int(1)).size(), 8u);
   EXPECT_EQ(Binary(TypeOf(TypeId::kVarchar), Value::Int(17)), std::string("\x02"
                                                                           "17"));

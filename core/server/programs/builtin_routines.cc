@@ -7,7 +7,7 @@
 namespace sixfold::server {
 namespace {
 
-// Versions above any that a volume gives out.
+// Built-in routines use version numbers above any that a volume assigns.
 constexpr uint64_t kFirstRdsVersion = uint64_t{1} << 62;
 constexpr uint64_t kFirstSysVersion = kFirstRdsVersion + 1'000;
 

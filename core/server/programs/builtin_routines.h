@@ -1,6 +1,7 @@
-// Routines that are there without anybody having made them: what Amazon RDS has in `mysql` for
-// administrators, and those of `sys`. They are written in SQL and run with the caller's own rights.
-// A routine of that name made by somebody goes first.
+// Built-in stored routines: the administrative procedures that Amazon RDS provides in the `mysql`
+// schema, and the routines of the `sys` schema. They are written in SQL, are not stored in the
+// catalog, and run with the caller's privileges. A user-defined routine with the same name takes
+// precedence.
 #pragma once
 
 #include <span>
@@ -10,19 +11,23 @@
 
 namespace sixfold::server {
 
-/// Null: there is none of that name.
+/// Returns the built-in routine with the given schema, type and name, or null if there is none.
 catalog::RoutinePtr BuiltinRoutine(std::string_view schema, catalog::RoutineType type,
                                    std::string_view name);
+/// Returns true if `routine` is built in rather than stored in the catalog.
 bool IsBuiltin(const catalog::RoutineDef& routine);
-/// Those that information_schema and SHOW list. Not RDS's: a dump of `mysql` would make them.
+/// Returns the built-in routines of `schema` that information_schema and SHOW list. The RDS
+/// procedures are not listed, because a dump of the `mysql` schema would then try to create them.
 std::span<const catalog::RoutinePtr> ListedBuiltinRoutines(std::string_view schema);
 
+/// The SQL source of a built-in routine.
 struct RoutineSource {
   std::string_view name;
   std::string_view parameters;
-  std::string_view returns;  // empty: a procedure
+  std::string_view returns;  // The return type; empty for a procedure.
   std::string_view body;
 };
-std::span<const RoutineSource> SysRoutines();  // sys_routines.cc
+/// Returns the source of the routines of the `sys` schema (sys_routines.cc).
+std::span<const RoutineSource> SysRoutines();
 
 }  // namespace sixfold::server

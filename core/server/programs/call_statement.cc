@@ -1,4 +1,5 @@
-// CALL: arguments in, the procedure, OUT and INOUT parameters back into their variables.
+// Executes CALL: passes the arguments, runs the procedure, and copies the OUT and INOUT parameters
+// back into the caller's variables.
 #include "core/protocol/constants.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -17,7 +18,8 @@
 namespace sixfold::server {
 namespace {
 
-/// `caller`: the program the CALL stands in, or null.
+/// Returns true if `argument` can receive an OUT or INOUT parameter. `caller` is the stored program
+/// that contains the CALL, or null.
 bool IsVariable(const sql::Expression& argument, const ProgramRun* caller) {
   if (argument.kind == sql::Expression::Kind::kUserVariable) return true;
   const auto* parameter = sql::TryAs<sql::Parameter>(&argument);
@@ -32,7 +34,9 @@ std::string SchemaOf(const StatementContext& context, const sql::TableName& name
   return schema;
 }
 
-/// Until the transaction ends; outside of one, for as long as what it returns is there.
+/// Protects the procedure from being altered or dropped. Inside a transaction, the protection lasts
+/// until the transaction ends and null is returned. Otherwise it lasts as long as the returned
+/// object.
 std::unique_ptr<txn::DefinitionHold> KeepProcedure(Session& session, bool in_function,
                                                    std::string_view schema, std::string_view name) {
   constexpr auto kProcedure = catalog::RoutineType::kProcedure;
@@ -91,7 +95,8 @@ void PassArguments(StatementContext& context, const sql::CallStatement& call,
   }
 }
 
-/// For `?` as OUT and INOUT arguments: back into EXECUTE's user variables, or to the client.
+/// Returns the values of OUT and INOUT parameters whose arguments are `?` markers. They go to the
+/// user variables of EXECUTE ... USING or, in the binary protocol, to the client as a result set.
 class ParameterResults {
  public:
   explicit ParameterResults(StatementContext& context) : context_(context) {}
@@ -124,7 +129,8 @@ class ParameterResults {
   std::vector<types::Value> values_;
 };
 
-/// `caller`: the program the CALL stands in, or null.
+/// Copies the OUT and INOUT parameters back into their arguments. `caller` is the stored program
+/// that contains the CALL, or null.
 void ReturnArguments(StatementContext& context, const sql::CallStatement& call,
                      const Activation& activation, ProgramRun* caller) {
   const sql::Program& program = *activation.code->program;
@@ -166,7 +172,7 @@ exec::StatementResult Call(StatementContext& context, const sql::CallStatement& 
   }
   ReturnArguments(context, call, *activation, caller);
   programs.GiveBack(std::move(activation));
-  exec::StatementResult result;  // what its last statement did
+  exec::StatementResult result;  // Reports the row count of the procedure's last statement.
   result.affected_rows = static_cast<uint64_t>(std::max<int64_t>(0, context.session.row_count()));
   return result;
 }

@@ -13,6 +13,7 @@ namespace {
 using Op = Instruction::Op;
 using sql::Statement;
 
+/// Translates the syntax tree of a stored program into a list of instructions.
 class Compiler {
  public:
   explicit Compiler(ProgramCode* out) : out_(*out) {}
@@ -23,11 +24,11 @@ class Compiler {
   }
 
  private:
-  /// A block or loop that LEAVE and ITERATE may name.
+  /// An enclosing block or loop that LEAVE and ITERATE can refer to.
   struct Open {
     const Statement* statement;
-    uint32_t groups;  // of handlers, outside of it
-    uint32_t begin;   // where ITERATE jumps to
+    uint32_t groups;  // The number of handler groups outside the statement.
+    uint32_t begin;   // The instruction that ITERATE jumps to.
     std::vector<uint32_t> leaves = {};
   };
 
@@ -121,7 +122,7 @@ void Compiler::CompileBlock(const sql::BlockStatement& block) {
   EndOpen();
 }
 
-// The bodies stand behind a jump over them: only an error leads there.
+// The handler bodies are preceded by a jump over them, so only a raised condition reaches them.
 void Compiler::CompileHandlers(const sql::BlockStatement& block) {
   const auto first = static_cast<uint32_t>(out_.handlers.size());
   out_.handlers.resize(first + block.handlers.size());
@@ -202,7 +203,8 @@ void Compiler::CompileCursor(const sql::CursorStatement& statement) {
   EmitRange(op, statement.cursor, 0, &statement);
 }
 
-// Local variables one by one, all else as a SET of its own.
+// Compiles each item of a SET separately. An assignment to a local variable becomes a kAssign
+// instruction, and any other item becomes a SET statement of its own.
 void Compiler::CompileSet(const sql::SetVariablesStatement& set) {
   Arena* arena = &out_.arena;
   for (const sql::SetItem& item : set.items) {

@@ -1,4 +1,4 @@
-// Triggers and events as programs.
+// Compiles triggers and events into stored programs.
 #include "core/exec/ddl.h"
 #include "core/server/programs/program_code.h"
 #include "core/sql/ast/ast.h"
@@ -10,7 +10,7 @@ namespace {
 
 using catalog::RoutineDef;
 
-/// Parses `text`, a CREATE statement, and compiles what it makes.
+/// Parses the CREATE statement in `text` and compiles the program that it defines.
 template <typename Statement>
 std::shared_ptr<const ProgramCode> Compile(RoutineDef routine, std::string text) {
   auto code = std::make_shared<ProgramCode>();

@@ -31,17 +31,17 @@ namespace sixfold::server {
 namespace {
 
 constexpr int64_t kLongestSleepUs = 1'000'000;
-constexpr int64_t kSchedulerOn = 1;  // of event_scheduler
+constexpr int64_t kSchedulerOn = 1;  // The value ON of event_scheduler.
 constexpr size_t kMaxRuns = 32;
 
 std::string KeyOf(const catalog::EventDef& event) { return event.schema + '\0' + event.name; }
 
 void LogFailure(const catalog::EventDef& event, const SqlError& error) {
-  log::Warning("event {}.{} of {}: {} ({})", event.schema, event.name, event.definer,
+  log::Warning("event {}.{} (definer {}) failed: {} ({})", event.schema, event.name, event.definer,
                error.message(), error.number());
 }
 
-/// In a transaction of its own.
+/// Calls `body` with a new transaction.
 template <typename Body>
 void WithTransaction(Server& server, Body body) {
   const auto transaction = server.instance().transactions()->Begin({});
@@ -93,7 +93,7 @@ void EventScheduler::Loop() {
 
 int64_t EventScheduler::UntilNext() const {
   int64_t sleep_us = kLongestSleepUs;
-  if (runs_.size() >= kMaxRuns) return sleep_us;  // a run that ends wakes the loop
+  if (runs_.size() >= kMaxRuns) return sleep_us;  // An execution that ends wakes the loop.
   const int64_t now_us = server_.clock().WallMicros();
   for (const auto& [name, entry] : entries_) {
     if (entry.due_us == 0) continue;

@@ -1,13 +1,17 @@
-// EventScheduler: runs the events of CREATE EVENT, on the writer and while event_scheduler is ON.
+// EventScheduler runs the events defined with CREATE EVENT. It is active only on the writer, and
+// only while the event_scheduler variable is ON.
 //
-// One thread looks at what is due; each event runs in a thread and a session of its own, with its
-// definer's rights. When it ran is written down before it runs, so that a new writer goes on where
-// the old one was: an event that was due while nobody was the writer runs late, one that repeats at
-// most once. As in MySQL an event starts at its time although its last run still goes on; beyond
-// kMaxRuns at a time, all wait for one to end.
+// One thread finds the events that are due. Each execution gets its own thread and session, and has
+// the privileges of the event's definer. As in MySQL, an event starts on schedule even if its
+// previous execution is still running. At most kMaxRuns executions run at once; further events wait
+// until one ends.
 //
-// An event after its last time is dropped, or disabled where it says ON COMPLETION PRESERVE. What
-// goes wrong in one is logged.
+// The execution time is committed to the catalog before the event runs, so that a new writer
+// resumes where the old one stopped. An event that was due while there was no writer runs late. A
+// recurring event makes up at most one missed execution.
+//
+// After its last execution an event is dropped, or disabled if it has ON COMPLETION PRESERVE.
+// Errors raised by an event are written to the log.
 #pragma once
 
 #include <cstdint>
@@ -27,42 +31,48 @@ class Session;
 
 class EventScheduler {
  public:
+  /// Starts the scheduler thread.
   explicit EventScheduler(Server& server);
-  /// Interrupts what runs and waits for it.
+  /// Interrupts the running events and waits for them to end.
   ~EventScheduler();
   EventScheduler(const EventScheduler&) = delete;
   EventScheduler& operator=(const EventScheduler&) = delete;
 
  private:
+  /// An event and its next execution time.
   struct Entry {
     catalog::EventPtr event;
-    int64_t due_us = 0;  // 0: never again
+    int64_t due_us = 0;  // Wall-clock time; 0 if the event will not run again.
   };
+  /// One execution of an event.
   struct Run {
     BackgroundThread thread;
-    Session* session = nullptr;  // guarded by mutex_; null before and after
-    bool ended = false;          // guarded by mutex_
+    Session* session = nullptr;  // Guarded by mutex_. Null unless the body is running.
+    bool ended = false;          // Guarded by mutex_.
   };
 
   void Loop();
-  /// How long the loop may sleep, in microseconds.
+  /// Returns how long the scheduler thread may sleep, in microseconds.
   int64_t UntilNext() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  /// Reads the definitions again if they changed or if the clock was set back.
+  /// Reloads the event definitions if the catalog has changed or the clock was set back.
   void Refresh();
   void StartDue();
   void RunOne(const catalog::EventDef& event, int64_t due_us, Run* run);
-  /// False: somebody else is the writer now.
+  /// Commits the event's execution time to the catalog. Returns false if the commit did not
+  /// succeed, for example because another instance has become the writer.
   bool WriteDown(const catalog::EventDef& event, int64_t due_us);
   void Execute(const catalog::EventDef& event, Run* run);
+  /// Drops or disables an event after its last execution, unless it has been altered since.
   void Retire(const catalog::EventDef& event);
 
   Server& server_;
   Mutex mutex_;
   ConditionVariable wake_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  Lsn catalog_;               // what entries_ are as of; the loop's
-  int64_t refreshed_us_ = 0;  // wall clock at the last Refresh(); the loop's
-  std::map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);  // by schema and name
+  Lsn catalog_;  // The catalog LSN that entries_ reflects. Used only by the scheduler thread.
+  /// The wall-clock time of the last Refresh(). Used only by the scheduler thread.
+  int64_t refreshed_us_ = 0;
+  std::map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);  // Keyed by schema and name.
   std::list<Run> runs_ ABSL_GUARDED_BY(mutex_);
   BackgroundThread thread_;
 };

@@ -1,5 +1,8 @@
-// ProgramCache: the routines this instance has parsed, by definition version. Thread-safe. Bounded:
-// when it is full it begins anew; who runs a program holds it.
+// ProgramCache holds the compiled routines, triggers and events of an instance, keyed by definition
+// version. It is thread-safe.
+//
+// The cache is bounded in both entries and bytes, and is emptied completely when it reaches either
+// limit. Programs are reference-counted, so this does not affect a program that is running.
 #pragma once
 
 #include <memory>
@@ -16,9 +19,11 @@ class ProgramCache {
  public:
   explicit ProgramCache(size_t max_bytes) : max_bytes_(max_bytes) {}
 
+  /// Returns the compiled code of `routine`, compiling it on a cache miss.
   std::shared_ptr<const ProgramCode> Find(const catalog::RoutinePtr& routine);
-  /// The table's trigger number `index`.
+  /// Returns the compiled code of `table.triggers[index]`, compiling it on a cache miss.
   std::shared_ptr<const ProgramCode> FindTrigger(const catalog::TableDef& table, size_t index);
+  /// Returns the compiled code of `event`, compiling it on a cache miss.
   std::shared_ptr<const ProgramCode> FindEvent(const catalog::EventDef& event);
 
  private:

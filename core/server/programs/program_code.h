@@ -1,6 +1,6 @@
-// A stored program made ready to run: its syntax tree and, from it, a list of instructions with
-// jumps in place of blocks, loops and labels. Immutable; shared by all sessions of the instance
-// (program_cache.h).
+// The compiled form of a stored program: its syntax tree, and a list of instructions in which jumps
+// replace blocks, loops and labels. A ProgramCode is immutable and is shared by all sessions of the
+// instance (program_cache.h).
 #pragma once
 
 #include <memory>
@@ -14,63 +14,73 @@
 
 namespace sixfold::server {
 
+/// One step of a compiled program. Below, "the range" means the `count` indexes that start at
+/// `slot`.
 struct Instruction {
   enum class Op : uint8_t {
-    kStatement,      // runs `statement`
-    kAssign,         // variables slot … slot+count-1 become the value of `statement`; null: NULL
-    kOperand,        // the operand of CASE, as it is, into `slot`
-    kJump,           // to `to`
-    kJumpUnless,     // to `to` where `statement` gives no true value
-    kForgetCursors,  // slot … slot+count-1: their block begins
-    kOpen,
-    kFetch,
-    kClose,
-    kAddHandlers,   // slot … slot+count-1 of `handlers` become one group
-    kDropHandlers,  // the `count` newest groups
-    kEndHandler,
-    kReturn,  // the value of `statement`
-    kNoCase,  // error 1339
-    kEnd,
+    kStatement,      // Executes `statement`.
+    kAssign,         // Sets the range of variables to `statement`, or to NULL if it is null.
+    kOperand,        // Stores the operand of CASE in `slot`, without conversion.
+    kJump,           // Jumps to `to`.
+    kJumpUnless,     // Jumps to `to` unless `statement` evaluates to true.
+    kForgetCursors,  // Closes the range of cursors on entry to their block.
+    kOpen,           // Opens a cursor.
+    kFetch,          // Fetches a row from a cursor.
+    kClose,          // Closes a cursor.
+    kAddHandlers,    // Pushes the range of ProgramCode::handlers as one group.
+    kDropHandlers,   // Pops the `count` innermost handler groups.
+    kEndHandler,     // Returns from a handler.
+    kReturn,         // Returns the value of `statement`.
+    kNoCase,         // Throws ER_SP_CASE_NOT_FOUND (1339).
+    kEnd,            // Ends the program.
   };
   Op op = Op::kEnd;
   uint32_t slot = 0;
   uint32_t count = 0;
   uint32_t to = 0;
-  /// Where a CONTINUE handler goes on when this one fails.
+  /// The instruction at which a CONTINUE handler resumes if this instruction fails.
   uint32_t after = 0;
   const sql::Statement* statement = nullptr;
 };
 
+/// The location of a compiled condition handler.
 struct HandlerCode {
   const sql::HandlerDeclaration* declaration = nullptr;
-  uint32_t entry = 0;
-  uint32_t leave_to = 0;  // EXIT: the end of its block
+  uint32_t entry = 0;     // The first instruction of the handler's body.
+  uint32_t leave_to = 0;  // Where an EXIT handler resumes: the end of its block.
 };
 
+/// A compiled procedure, function, trigger or event.
 struct ProgramCode {
-  /// Triggers and events, too, say here whose rights, sql_mode and database they run with.
+  /// The definition. Triggers and events get a synthetic one, which holds the definer, sql_mode and
+  /// database that they run with.
   catalog::RoutinePtr routine;
-  std::string text;  // the source; the tree points into it
+  std::string text;  // The source text, which the syntax tree points into.
   Arena arena;
   const sql::Program* program = nullptr;
-  /// Of the variables by slot, then, for a function, of its result. kNull: known when it runs.
+  /// The types of the variables by slot, followed by the return type for a function. A type of
+  /// kNull is determined at run time.
   std::vector<types::DataType> types;
   std::vector<Instruction> code;
   std::vector<HandlerCode> handlers;
 
+  /// Returns the frame slot that holds a function's return value.
   uint32_t result_slot() const { return static_cast<uint32_t>(program->variables.size()); }
 };
 
-/// Parses a routine's text and compiles it. `database`: the collation of strings without one.
+/// Parses and compiles a stored procedure or function.
 std::shared_ptr<const ProgramCode> CompileRoutine(const catalog::RoutinePtr& routine);
 
-/// Triggers and events are run as routines without parameters; `routine` says what they need.
+/// Compiles `table.triggers[index]` as a routine without parameters.
 std::shared_ptr<const ProgramCode> CompileTrigger(const catalog::TableDef& table, size_t index);
+/// Compiles the body of `event` as a routine without parameters.
 std::shared_ptr<const ProgramCode> CompileEvent(const catalog::EventDef& event);
-/// Of the table's trigger: as a definition's version, and unlike all of those.
+/// Returns a version number that identifies `table.triggers[index]` and differs from the versions
+/// of all catalog definitions.
 uint64_t TriggerVersion(const catalog::TableDef& table, size_t index);
 
-/// Fills types, code and handlers from `program`.
+/// Fills in the `types`, `code` and `handlers` of `code` from its `program`. `database` is the
+/// collation of string variables that are declared without one.
 void CompileProgram(ProgramCode* code, const types::Collation* database);
 
 }  // namespace sixfold::server

@@ -39,7 +39,7 @@ void ProgramFrame::Put(uint32_t slot, const types::Value& value) {
     case types::ValueKind::kString:
     case types::ValueKind::kJson: {
       const std::string_view bytes = value.bytes();
-      storage.bytes.assign(bytes.data(), bytes.size());  // may be its own
+      storage.bytes.assign(bytes.data(), bytes.size());  // The source may be this same buffer.
       kept = value.is_string() ? types::Value::String(storage.bytes, value.enum_index())
                                : types::Value::Json(storage.bytes);
       return;

@@ -1,5 +1,6 @@
-// ProgramFrame: the variables of one running stored program, by slot. Statements of the program
-// take them as parameters: values() is what their plans bind to. A slot owns its value's bytes.
+// ProgramFrame holds the variables of one running stored program, indexed by slot. The program's
+// statements read the variables as parameters: their plans bind to values(). Each slot owns the
+// bytes of its value.
 #pragma once
 
 #include <memory>
@@ -18,20 +19,23 @@ class Session;
 
 class ProgramFrame {
  public:
-  /// A slot of type kNull takes the type of what Put() gives it.
+  /// Creates one slot for each of `types`. A slot of type kNull gets its type later, from Put().
   explicit ProgramFrame(std::span<const types::DataType> types);
 
   std::span<const plan::Parameter> values() const { return values_; }
   const plan::Parameter& at(uint32_t slot) const { return values_[slot]; }
 
-  /// Converts the value to the variable's type as storing it in a column would; `name` is in the
-  /// errors. The value may be of this very frame.
+  /// Assigns `value` to a variable, converting it to the variable's type as if it were stored in a
+  /// column. `name` is the variable's name in errors and warnings. `value` may point into this
+  /// frame.
   void Assign(Session& session, uint32_t slot, std::string_view name, const types::Value& value,
               const types::DataType& type);
-  /// Of the variable's type, or with a type for a slot that has none.
+  /// Copies `value` into a slot without conversion. The value must have the slot's type.
   void Put(uint32_t slot, const types::Value& value);
+  /// Copies `value` into a slot and sets the slot's type to `type`.
   void Put(uint32_t slot, const types::Value& value, const types::DataType& type);
   void SetNull(uint32_t slot) { values_[slot].value = types::Value::Null(); }
+  /// Sets all variables to NULL.
   void Clear();
 
  private:

@@ -1,4 +1,5 @@
-// How a ProgramRun finds the handler of a condition and comes back from it.
+// Condition handling of ProgramRun: finding the handler for a condition, entering it and returning
+// from it.
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/programs/program_run.h"
 #include "core/server/session/session.h"
@@ -10,7 +11,8 @@ namespace {
 using sql::ConditionValue;
 using types::Severity;
 
-/// How close a handled condition matches: 3 the number, 2 the SQLSTATE, 1 its class, 0 not.
+/// Returns how specifically `value` matches a condition: 3 by error number, 2 by SQLSTATE, 1 by
+/// class, and 0 if it does not match.
 int Closeness(const ConditionValue& value, std::string_view sqlstate, uint32_t number,
               Severity severity) {
   const std::string_view state_class = sqlstate.substr(0, 2);
@@ -67,7 +69,7 @@ bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
   if (error.code() == ErrorCode::kQueryInterrupted || error.code() == ErrorCode::kQueryTimeout) {
     return false;
   }
-  // A deadlock has taken the caller's transaction with it.
+  // A deadlock has rolled back the caller's transaction, so a function cannot handle it.
   if (runner_.bracket().in_function() && error.code() == ErrorCode::kLockDeadlock) return false;
   const Match match = FindHandler(error.sqlstate(), error.number(), Severity::kError);
   if (match.handler == nullptr) return false;
@@ -76,7 +78,7 @@ bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
   return true;
 }
 
-// The last condition that has a handler counts.
+// If several warnings have handlers, the last of them is handled.
 void ProgramRun::HandleWarnings(size_t first, uint32_t resume) {
   const std::vector<types::Condition>& conditions = session_.diagnostics().conditions();
   for (size_t i = conditions.size(); i-- > first;) {
@@ -106,7 +108,7 @@ void ProgramRun::EndHandler() {
   const bool exits = ended->handler->declaration->exits;
   groups_.resize(exits ? ended->group + 1 : ended->groups);
   next_ = exits ? ended->handler->leave_to : ended->resume;
-  // What was handled is no more to be seen, unless a statement has cleared it away anyway.
+  // Remove the handled condition, unless a statement of the handler has already cleared it.
   if (ended->cleared == cleared_) session_.diagnostics().Clear();
 }
 

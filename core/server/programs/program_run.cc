@@ -14,7 +14,7 @@ namespace {
 
 using Op = Instruction::Op;
 
-/// Hands the one value of a DoStatement to `use`.
+/// A result sink that passes the single value of a DoStatement to `use`.
 template <typename Use>
 class ValueSink final : public exec::ResultSink {
  public:
@@ -28,7 +28,8 @@ class ValueSink final : public exec::ResultSink {
   const types::DataType* type_ = nullptr;
 };
 
-/// What computes or does something begins with empty diagnostics, unless it asks about them.
+/// Returns true if the instruction starts with an empty diagnostics area. This holds for all
+/// instructions that do work, except for statements that read the diagnostics area.
 bool ClearsDiagnostics(const Instruction& instruction) {
   switch (instruction.op) {
     case Op::kStatement:
@@ -46,7 +47,8 @@ bool ClearsDiagnostics(const Instruction& instruction) {
   }
 }
 
-/// In strict mode what a computation warns about fails the assignment, as in a data change.
+/// In strict mode, turns the warnings raised during an assignment into errors, as in a data change
+/// statement.
 class StrictAssignment {
  public:
   explicit StrictAssignment(Session& session) : diagnostics_(session.diagnostics()) {
@@ -211,7 +213,7 @@ void ProgramRun::RunSelectInto(const Instruction& instruction, const sql::Select
   try {
     runner_.RunInProgram(request);
   } catch (const SqlError& error) {
-    if (error.code() == ErrorCode::kTooManyRows) store();  // the first row is there all the same
+    if (error.code() == ErrorCode::kTooManyRows) store();  // The first row is still assigned.
     throw;
   }
   store();
@@ -219,7 +221,7 @@ void ProgramRun::RunSelectInto(const Instruction& instruction, const sql::Select
 
 template <typename Use>
 void ProgramRun::Evaluate(const Instruction& instruction, Use use) {
-  // In a function NOW() is its caller's.
+  // Inside a function, NOW() is the start time of the calling statement.
   if (!runner_.bracket().in_function()) session_.BeginProgramStatement();
   ValueSink<Use> sink(use);
   StatementRequest request;

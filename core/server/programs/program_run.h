@@ -1,23 +1,27 @@
-// ProgramRun: the interpreter of stored programs. Every statement of a body goes through
-// StatementRunner::RunInProgram, as a client's statement goes through Run; its plan stays with the
-// Activation for the next time.
+// ProgramRun is the interpreter of stored programs. Each statement of a program goes through
+// StatementRunner::RunInProgram, as a client's statement goes through StatementRunner::Run. The
+// statement's plan is cached in the Activation for the next execution.
 //
-// How a trigger runs. core/sql parses its body as a Program of kind kTrigger, in which OLD.a and
-// NEW.a are variables (VariableKind::kOldColumn, kNewColumn) like all others, with slots. Make a
-// ProgramCode of it once (CompileProgram) and an Activation. Then, for each row:
+// Triggers. core/sql parses the body of a trigger as a Program of kind kTrigger, in which OLD.a and
+// NEW.a are ordinary variables with slots (VariableKind::kOldColumn and kNewColumn). The caller
+// creates a ProgramCode (CompileProgram) and an Activation once, and then does the following for
+// each row:
 //
-//   1. frame.Put(slot, value, column type) for each OLD and NEW column that the program names;
-//   2. ProgramRun run(runner, activation); FunctionScope; CallScope (session_programs.h);
-//      run.Execute(). The scopes make its statements part of the one that changes the row, and
-//      give the trigger its definer's rights, sql_mode and database;
-//   3. BEFORE triggers: read back frame.at(slot) of the NEW columns; SET NEW.a converts to the type
-//      that Put gave the slot.
+// 1. It calls frame.Put(slot, value, column type) for each OLD and NEW column that the program
+//    refers to.
+// 2. It creates a ProgramRun, a FunctionScope and a CallScope (session_programs.h), and calls
+//    Execute(). The scopes make the trigger's statements part of the statement that changes the
+//    row, and give them the trigger's definer, sql_mode and database.
+// 3. For a BEFORE trigger, it reads the NEW columns back with frame.at(slot). SET NEW.a converts
+//    its value to the type that Put() gave the slot.
 //
-// An event is a procedure without parameters: CallScope and Execute().
+// Events. An event runs as a procedure without parameters: it needs only a CallScope and Execute().
 //
-// Conditions. A statement that fails, and one that leaves warnings, looks for a handler: the newest
-// group first, in a group the closest match (number, SQLSTATE, class). While a handler runs, the
-// handlers of its block and of the blocks in it are out of sight. What no handler takes is thrown.
+// Conditions. When a statement fails or raises warnings, the interpreter looks for a handler. The
+// handlers of one block form a group. Groups are searched from the innermost outward, and within a
+// group the most specific match wins: error number, then SQLSTATE, then class. While a handler
+// runs, the handlers of its own block and of the blocks nested in that block are hidden. An error
+// that no handler matches is thrown to the caller.
 #pragma once
 
 #include <memory>
@@ -38,64 +42,74 @@ class Session;
 class StatementRunner;
 struct BoundAccount;
 
-/// The rows of an open cursor and where it stands.
+/// The materialized rows of an open cursor and the position of the next FETCH.
 struct OpenCursor {
   std::unique_ptr<CollectingSink> rows;
   size_t next = 0;
   ~OpenCursor();
 };
 
-/// What one call of a program works with. Kept for later calls: making plans is what costs.
+/// The state used by one call of a program. It is reused for later calls, because building the
+/// plans is expensive.
 struct Activation {
   explicit Activation(std::shared_ptr<const ProgramCode> program);
   ~Activation();
 
   const std::shared_ptr<const ProgramCode> code;
   ProgramFrame frame;
-  std::vector<std::unique_ptr<exec::PreparedStatement>> plans;  // by instruction
-  std::vector<std::unique_ptr<OpenCursor>> cursors;             // null: closed
-  std::unique_ptr<BoundAccount> definer;  // whose rights it runs with; null: not yet known
+  std::vector<std::unique_ptr<exec::PreparedStatement>> plans;  // Indexed by instruction.
+  std::vector<std::unique_ptr<OpenCursor>> cursors;             // Null for a closed cursor.
+  std::unique_ptr<BoundAccount> definer;  // The definer's account; null until first needed.
 };
 
+/// One execution of a stored program.
 class ProgramRun {
  public:
   ProgramRun(StatementRunner& runner, Activation& activation);
   ~ProgramRun();
 
-  /// False: a function ended without RETURN. Its result is in the frame's result_slot().
+  /// Runs the program. Returns true if it ended with RETURN, in which case the return value is in
+  /// the frame at ProgramCode::result_slot(). Throws SqlError if an error is not handled.
   bool Execute();
 
   ProgramFrame& frame() { return activation_.frame; }
-  /// An AFTER trigger: NEW's columns stay as they are.
+  /// Makes the NEW columns read-only, as they are in an AFTER trigger.
   void FixRow() { row_is_fixed_ = true; }
+  /// Returns true if the variable is assignable, that is, neither an OLD column nor a read-only NEW
+  /// column.
   bool CanSet(uint32_t slot) const;
-  /// A trigger: NEW is a row of this table, which outlives the run.
+  /// Sets the table whose rows a trigger's OLD and NEW refer to. `table` must outlive this object.
   void set_table(const catalog::TableDef& table) { table_ = &table; }
-  /// Before a procedure gets the variable to set: for a column of NEW that takes UPDATE (1143).
+  /// Checks a variable that is passed as an OUT or INOUT argument. Throws
+  /// ER_COLUMNACCESS_DENIED_ERROR (1143) if it is a NEW column on which the session lacks the
+  /// UPDATE privilege.
   void RequireSettable(uint32_t slot) const;
-  /// What messages call a function's result; outlives the run.
+  /// Sets the name that messages use for a function's return value. `name` must outlive this
+  /// object.
   void set_result_name(std::string_view name) { result_name_ = name; }
+  /// Returns the number of conditions in the diagnostics area before RETURN was evaluated.
   size_t conditions_before_return() const { return conditions_before_return_; }
 
-  /// The condition for which the innermost handler runs; null: none does.
+  /// The condition that activated a handler.
   struct Handled {
     SqlError error;
     types::Severity severity;
-    std::vector<types::Condition> conditions;  // the diagnostics area as the handler found it
+    std::vector<types::Condition> conditions;  // The diagnostics area on entry to the handler.
   };
+  /// Returns the condition of the innermost running handler, or null if no handler is running.
   const Handled* handled() const;
 
  private:
-  /// Of one block: handlers first … first+count-1 of the code.
+  /// The handlers of one block: `count` entries of ProgramCode::handlers, starting at `first`.
   struct Group {
     uint32_t first, count;
   };
   struct RunningHandler {
     const HandlerCode* handler;
-    uint32_t group;    // its block's
-    size_t groups;     // how many there were when it began
-    uint32_t resume;   // CONTINUE: where to go on
-    uint64_t cleared;  // cleared_ when it began
+    uint32_t group;    // The group of the handler's block.
+    size_t groups;     // The number of groups on entry to the handler.
+    uint32_t resume;   // The instruction at which a CONTINUE handler resumes.
+    uint64_t cleared;  // The value of clear_count_ on entry to the handler.
     Handled handled;
   };
 
@@ -111,7 +125,9 @@ class ProgramRun {
   void Store(const sql::Expression& target, const types::Value& value, const types::DataType& type);
   void AssignSlot(uint32_t slot, const types::Value& value, const types::DataType& type);
 
+  /// Enters the handler for `error`. Returns false if there is none or the error cannot be handled.
   bool Handle(const SqlError& error, uint32_t resume);
+  /// Enters the handler, if any, for the warnings in the diagnostics area from index `first` on.
   void HandleWarnings(size_t first, uint32_t resume);
   struct Match {
     const HandlerCode* handler = nullptr;
@@ -129,7 +145,7 @@ class ProgramRun {
   uint32_t next_ = 0;
   std::vector<Group> groups_;
   std::vector<std::unique_ptr<RunningHandler>> running_;
-  uint64_t cleared_ = 0;  // how often a statement began with empty diagnostics
+  uint64_t cleared_ = 0;  // How many times an instruction has cleared the diagnostics area.
   size_t conditions_before_return_ = 0;
   std::string_view result_name_;
   bool row_is_fixed_ = false;

@@ -20,14 +20,14 @@ namespace {
 
 using catalog::RoutineType;
 
-/// More definitions than this at once: what lies idle is forgotten.
+/// The cache of idle Activations is emptied when it holds this many programs.
 constexpr size_t kMaxIdlePrograms = 512;
 
 struct FunctionWithCode final : plan::StoredFunction {
   std::shared_ptr<const ProgramCode> code;
 };
 
-/// It is granted by name: the routine need not be there.
+/// Checks the EXECUTE privilege. It is granted by name, so the routine need not exist.
 void RequireToExecute(StatementRunner& runner, RoutineType type, std::string_view schema,
                       std::string_view name) {
   catalog::RoutineDef named;
@@ -204,7 +204,7 @@ FunctionScope::FunctionScope(StatementRunner& runner)
 }
 
 FunctionScope::~FunctionScope() {
-  // A deadlock has ended the transaction, but it is still there.
+  // The transaction object still exists even if a deadlock has rolled the transaction back.
   runner_.session().transaction().CloseSavepointLevel();
   runner_.bracket().LeaveFunction();
   runner_.session().statement().EndFunction(std::move(before_), first_condition_);

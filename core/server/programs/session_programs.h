@@ -1,9 +1,11 @@
-// SessionPrograms: the stored programs of one session: finds them, calls them, and keeps what their
-// calls made (Activations, with the plans of their statements) for the next calls.
+// SessionPrograms looks up and calls the stored programs of one session. It caches their
+// Activations, which hold the plans of their statements, for later calls.
 //
-// Who calls a function stays inside its statement: FunctionScope gives the function's statements
-// the caller's transaction and diagnostics of their own. CallScope is for every routine: its
-// database, sql_mode and character set, the definer's rights, and the limits on recursion.
+// Two scope objects set up the session for a call. CallScope is used for every program: it switches
+// to the program's database, sql_mode, connection collation and definer, and enforces the recursion
+// limits. FunctionScope is used in addition for functions and triggers, which run inside the
+// calling statement: their statements share the caller's transaction but have their own diagnostics
+// area.
 #pragma once
 
 #include <memory>
@@ -35,22 +37,25 @@ class SessionPrograms final : public plan::StoredPrograms {
   types::Value CallFunction(const plan::StoredFunction& function,
                             std::span<const plan::Parameter> arguments, Arena* arena) override;
 
-  /// Null: there is none. Of the newest definition, whatever snapshot is open.
+  /// Returns the compiled routine, or null if it does not exist. Uses the latest definition,
+  /// regardless of any open snapshot.
   std::shared_ptr<const ProgramCode> Find(catalog::RoutineType type, std::string_view schema,
                                           std::string_view name);
-  /// The same; throws 1370 to who may not execute it, whether it is there or not.
+  /// Returns the compiled routine like Find(), and checks the EXECUTE privilege. Throws
+  /// ER_PROCACCESS_DENIED_ERROR (1370) if the session lacks it, whether or not the routine exists.
   std::shared_ptr<const ProgramCode> FindToExecute(catalog::RoutineType type,
                                                    std::string_view schema, std::string_view name);
 
-  /// For one call of the program.
+  /// Returns an Activation for one call of the program, reusing a cached one if possible.
   std::unique_ptr<Activation> Take(const std::shared_ptr<const ProgramCode>& code);
+  /// Closes the cursors of `activation` and caches it for a later call.
   void GiveBack(std::unique_ptr<Activation> activation);
 
-  /// While this lives nobody else changes or drops the procedure that a CALL runs outside of a
+  /// Prevents other sessions from altering or dropping a procedure while a CALL runs it outside a
   /// transaction.
   class ProcedureHold {
    public:
-    /// `hold` may be null.
+    /// Takes ownership of `hold`, which may be null.
     ProcedureHold(SessionPrograms& programs, std::unique_ptr<txn::DefinitionHold> hold);
     ~ProcedureHold();
     ProcedureHold(const ProcedureHold&) = delete;
@@ -59,26 +64,32 @@ class SessionPrograms final : public plan::StoredPrograms {
    private:
     SessionPrograms& programs_;
   };
-  /// Before a statement of the session that may change a procedure it runs itself.
+  /// Releases the holds of all running procedures. Call this before a statement that may alter or
+  /// drop a procedure that the session itself is running.
   void GiveUpHolds();
 
-  /// The innermost program that runs; null: none.
+  /// Returns the innermost running program, or null if there is none.
   ProgramRun* running() { return runs_.empty() ? nullptr : runs_.back(); }
-  /// The condition of the innermost handler that runs, in whichever program; null: none.
+  /// Returns the condition of the innermost running handler of any running program, or null if no
+  /// handler is running.
   const ProgramRun::Handled* handled() const;
 
  private:
   friend class CallScope;
 
   StatementRunner& runner_;
-  /// Not in use, by definition version.
+  /// The Activations that are not in use, keyed by definition version.
   std::unordered_map<uint64_t, std::vector<std::unique_ptr<Activation>>> idle_;
   std::vector<ProgramRun*> runs_;
   std::vector<const catalog::RoutineDef*> called_;
   std::vector<std::unique_ptr<txn::DefinitionHold>> holds_;
 };
 
-/// While a routine runs. Throws 1424, 1456, 1449.
+/// Switches the session to a routine's environment and definer for the duration of a call. The
+/// constructor throws:
+/// - ER_SP_NO_RECURSION (1424) if a function or trigger calls itself;
+/// - ER_SP_RECURSION_LIMIT (1456) if a procedure exceeds max_sp_recursion_depth;
+/// - ER_NO_SUCH_USER (1449) if the definer does not exist.
 class CallScope {
  public:
   CallScope(StatementRunner& runner, Activation& activation, ProgramRun& run);
@@ -97,11 +108,13 @@ class CallScope {
   std::string account_;
 };
 
-/// While a function or a trigger runs inside a statement.
+/// Runs a function or trigger as part of the calling statement. For the lifetime of this object,
+/// the session has a separate diagnostics area and savepoint level.
 class FunctionScope {
  public:
   explicit FunctionScope(StatementRunner& runner);
-  /// Conditions from this one on are the caller's business, too: what RETURN warned about.
+  /// Passes the conditions from index `first` on to the caller when the scope ends. These are the
+  /// warnings that RETURN raised. By default no conditions are passed.
   void set_first_condition(size_t first) { first_condition_ = first; }
   ~FunctionScope();
   FunctionScope(const FunctionScope&) = delete;

@@ -1,6 +1,6 @@
-// The functions and procedures of `sys`, written after what MySQL's manual says of them (28.4.4,
-// 28.4.5). Those about instruments, stacks and traces of threads are not here: nothing is behind
-// them.
+// The functions and procedures of the `sys` schema, written from their descriptions in the MySQL
+// manual (sections 28.4.4 and 28.4.5). The routines for instruments, thread stacks and thread
+// traces are omitted, because Sixfold does not have those features.
 #include "core/server/programs/builtin_routines.h"
 
 namespace sixfold::server {
@@ -17,11 +17,12 @@ constexpr std::string_view kSysFormatTime = R"(BEGIN
 END)";
 
 constexpr std::string_view kSysFormatStatement = R"(BEGIN
-  DECLARE most INT DEFAULT
+  DECLARE max_len INT DEFAULT
       IFNULL(@sys.statement_truncate_len, sys_get_config('statement_truncate_len', 64));
-  DECLARE side INT DEFAULT most / 2 - 2;
+  DECLARE side INT DEFAULT max_len / 2 - 2;
   DECLARE line LONGTEXT DEFAULT REPLACE(statement, '\n', ' ');
-  RETURN IF(CHAR_LENGTH(line) <= most, line, CONCAT(LEFT(line, side), ' ... ', RIGHT(line, side)));
+  RETURN IF(CHAR_LENGTH(line) <= max_len, line,
+            CONCAT(LEFT(line, side), ' ... ', RIGHT(line, side)));
 END)";
 
 constexpr std::string_view kSysFormatPath = R"(RETURN IFNULL((
@@ -42,7 +43,7 @@ END)";
 
 constexpr std::string_view kSysListDrop = R"(BEGIN
   DECLARE rest TEXT DEFAULT NULLIF(in_list, '');
-  DECLARE item, kept TEXT;
+  DECLARE item, remaining TEXT;
   IF in_drop_value IS NULL THEN
     SIGNAL SQLSTATE '02200' SET MYSQL_ERRNO = 1138,
         MESSAGE_TEXT = 'Function sys.list_drop: in_drop_value input variable should not be NULL';
@@ -51,10 +52,10 @@ constexpr std::string_view kSysListDrop = R"(BEGIN
     SET item = SUBSTRING_INDEX(rest, ',', 1);
     SET rest = SUBSTRING(rest, CHAR_LENGTH(item) + 2);
     IF CAST(LTRIM(item) AS BINARY) <> CAST(in_drop_value AS BINARY) THEN
-      SET kept = CONCAT_WS(',', kept, item);
+      SET remaining = CONCAT_WS(',', remaining, item);
     END IF;
   END WHILE;
-  RETURN IF(in_list IS NULL, NULL, IFNULL(kept, ''));
+  RETURN IF(in_list IS NULL, NULL, IFNULL(remaining, ''));
 END)";
 
 constexpr std::string_view kSysConsumerEnabled = R"(BEGIN
@@ -68,7 +69,8 @@ constexpr std::string_view kSysConsumerEnabled = R"(BEGIN
   RETURN answer;
 END)";
 
-// No table lists the temporary ones: there is one where another of its name cannot be made.
+// No system table lists temporary tables, so this detects one by trying to create a temporary table
+// with the same name.
 constexpr std::string_view kSysTableExists = R"(BEGIN
   DECLARE name TEXT DEFAULT CONCAT(quote_identifier(in_db), '.', quote_identifier(in_table));
   DECLARE is_temporary BOOL DEFAULT FALSE;
@@ -101,25 +103,25 @@ constexpr std::string_view kSysExecute = R"(BEGIN
 END)";
 
 constexpr std::string_view kSysCreateSynonym = R"(BEGIN
-  DECLARE name, refusal TEXT;
+  DECLARE name, error_message TEXT;
   DECLARE views INT DEFAULT 0;
-  DECLARE tables_there CURSOR FOR
+  DECLARE source_tables CURSOR FOR
       SELECT quote_identifier(TABLE_NAME) FROM information_schema.TABLES
       WHERE TABLE_SCHEMA = in_db_name;
   IF in_db_name NOT IN (SELECT SCHEMA_NAME FROM information_schema.SCHEMATA) THEN
-    SET refusal = CONCAT('Unknown database ', in_db_name);
+    SET error_message = CONCAT('Unknown database ', in_db_name);
   ELSEIF in_synonym IN (SELECT SCHEMA_NAME FROM information_schema.SCHEMATA) THEN
-    SET refusal = CONCAT('Can''t create database ', in_synonym, '; database exists');
+    SET error_message = CONCAT('Can''t create database ', in_synonym, '; database exists');
   END IF;
-  IF refusal IS NOT NULL THEN
-    SIGNAL SQLSTATE 'HY000' SET MESSAGE_TEXT = refusal;
+  IF error_message IS NOT NULL THEN
+    SIGNAL SQLSTATE 'HY000' SET MESSAGE_TEXT = error_message;
   END IF;
   CALL execute_prepared_stmt(CONCAT('CREATE DATABASE ', quote_identifier(in_synonym)));
-  OPEN tables_there;
+  OPEN source_tables;
   BEGIN
-    DECLARE EXIT HANDLER FOR NOT FOUND CLOSE tables_there;
+    DECLARE EXIT HANDLER FOR NOT FOUND CLOSE source_tables;
     LOOP
-      FETCH tables_there INTO name;
+      FETCH source_tables INTO name;
       CALL execute_prepared_stmt(CONCAT(
           'CREATE SQL SECURITY INVOKER VIEW ', quote_identifier(in_synonym), '.', name,
           ' AS SELECT * FROM ', quote_identifier(in_db_name), '.', name));
@@ -154,7 +156,7 @@ constexpr RoutineSource kSysRoutines[] = {
     {"list_add", "in_list TEXT, in_add_value TEXT", "text", kSysListAdd},
     {"list_drop", "in_list TEXT, in_drop_value TEXT", "text", kSysListDrop},
     {"ps_is_account_enabled", "in_host VARCHAR(255), in_user VARCHAR(32)", "enum('YES','NO')",
-     "RETURN 'YES'"},  // every session is measured
+     "RETURN 'YES'"},  // Every session is instrumented.
     {"ps_is_consumer_enabled", "in_consumer VARCHAR(64)", "enum('YES','NO')", kSysConsumerEnabled},
     {"ps_is_thread_instrumented", "in_connection_id BIGINT UNSIGNED", "enum('YES','NO','UNKNOWN')",
      "RETURN IF(in_connection_id IS NULL, NULL, IFNULL((SELECT INSTRUMENTED FROM "

@@ -91,7 +91,8 @@ void TableTriggers::RunOne(Trigger& trigger, std::span<const types::Value> old_r
   }
 }
 
-/// While the session has its rights: they must include what the trigger does to the row.
+/// Checks that the definer has the privileges for the trigger's access to the row. The session must
+/// already be running as the definer.
 void TableTriggers::CheckDefiner(Trigger* trigger) const {
   Session& session = runner_.session();
   session.RequirePrivilege("TRIGGER", table_.schema, table_.name, "");

@@ -1,8 +1,9 @@
-// TableTriggers: the triggers of one table, run for the rows a statement changes.
+// TableTriggers runs the triggers of one table for the rows that a statement changes.
 //
-// A trigger is a program whose OLD.a and NEW.a are variables; each row's values go into them and,
-// from BEFORE triggers, back into the row. It runs as a stored function does: inside its caller's
-// transaction, with its definer's rights and the sql_mode it was made with.
+// A trigger is a stored program in which OLD.a and NEW.a are variables. The values of each row are
+// copied into these variables and, after a BEFORE trigger, back into the row. A trigger runs like a
+// stored function: inside the caller's transaction, with the privileges of its definer and the
+// sql_mode that it was created with.
 #pragma once
 
 #include <memory>
@@ -27,20 +28,20 @@ class TableTriggers final : public plan::RowTriggers {
            Arena* arena) override;
 
  private:
-  /// A variable that stands for a column.
+  /// A program variable that represents a column of OLD or NEW.
   struct Column {
     uint32_t slot;
     uint32_t ordinal;
     bool is_new;
     bool assigned;
-    bool handed_out;  // to a procedure, which may have set it
+    bool handed_out;  // Passed to a procedure, which may assign to it.
   };
   struct Trigger {
     catalog::TriggerTime time;
     catalog::TriggerEvent event;
     std::vector<Column> columns;
     std::unique_ptr<Activation> activation;
-    bool checked = false;  // the definer's privileges
+    bool checked = false;  // True once the definer's privileges have been checked.
   };
 
   Trigger Prepare(size_t index) const;

@@ -73,7 +73,8 @@ void PlanCache::Clear() {
 CachedPlan* PlanCache::Find(Session& session, std::string_view text,
                             std::vector<plan::Parameter>* parameters) {
   arena_.Reset();
-  // Strings of text literals are utf8mb4: with another connection charset they would be converted.
+  // Extracted string literals are in utf8mb4. Any other connection character set would require a
+  // conversion.
   if (session.connection_collation()->charset != &types::kUtf8mb4Charset) return nullptr;
   sql::Parameterize(text, session.sql_mode(), &arena_, &parameterized_);
   if (!parameterized_.cacheable) return nullptr;
@@ -111,7 +112,8 @@ std::unique_ptr<CachedPlan> PlanCache::Parse(Session& session, std::string_view 
   options.parameterized = &parameterized_;
   const sql::ParseResult parsed = sql::Parse(source->text, options, &source->arena);
   if (!parsed.is_last || parsed.parameter_count != parameterized_.literals.size()) return nullptr;
-  // A mistake in a hint quotes the text, with this session's values in it.
+  // A warning about an invalid hint quotes the statement, including this session's literals, so
+  // such a statement must not be shared.
   if (std::ranges::count(parsed.statement->warnings, ErrorCode::kParseError,
                          &sql::ParseWarning::code) > 0) {
     return nullptr;

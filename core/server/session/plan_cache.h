@@ -1,12 +1,14 @@
-// PlanCache: the statements one session has planned from texts, found by their text with literals
-// taken out (core/sql/parameterize.h) and by what else decides a plan: current database, sql_mode,
-// connection collation and a few variables more (SessionSettings::PlanVariables). What this session
-// has not planned it takes from the instance's SharedPlans, and gives them what it planned. A text
-// gets in when its key comes a second time to the instance, so that texts run once cost no planning
-// twice. Bounded; the least recently used goes first.
+// PlanCache caches the plans of the text queries that one session runs.
 //
-// Plans check their tables themselves at each execution, and privileges too: neither a changed
-// definition nor somebody else's rights come with a shared plan. One thread.
+// The key is the statement text without its literals (core/sql/parameterize.h), plus the settings
+// that affect planning: the current database, sql_mode, the connection collation and a few other
+// variables (SessionSettings::PlanVariables). On a miss, the cache consults the instance's
+// SharedPlans, to which it also publishes new plans. A statement is cached only when the instance
+// sees its key for the second time, so statements that run once are not planned twice. The size is
+// bounded, and the least recently used entry is evicted first.
+//
+// A plan checks its tables and privileges at each execution. A shared plan therefore never carries
+// over an outdated definition or the privileges of another session. The class is not thread-safe.
 #pragma once
 
 #include <list>
@@ -26,13 +28,15 @@ namespace sixfold::server {
 class Session;
 class StatementDigest;
 
+/// Holds one entry of a PlanCache.
 struct CachedPlan {
   std::string key;
   std::shared_ptr<const StatementSource> source;
-  std::unique_ptr<exec::PreparedStatement> plan;  // made by the first run where none was shared
-  uint32_t shared_plans = 0;                      // of plan->plans_made()
-  StatementDigest* digest = nullptr;              // found by the first run
-  size_t bytes = 0;                               // of source and plan, as of the last run
+  /// Built by the first execution, unless a shared plan was found.
+  std::unique_ptr<exec::PreparedStatement> plan;
+  uint32_t shared_plans = 0;  // The value of plan->plans_made() when the plan was last shared.
+  StatementDigest* digest = nullptr;  // Set by the first execution.
+  size_t bytes = 0;                   // The size of the entry after its last execution.
 };
 
 class PlanCache {
@@ -40,17 +44,18 @@ class PlanCache {
   PlanCache(SharedPlans& shared, size_t max_bytes) : shared_(shared), max_bytes_(max_bytes) {}
   ~PlanCache();
 
-  /// What to run instead of the text; null: parse it as it is. `*parameters` receives the literals,
-  /// whose bytes live until the next call.
+  /// Returns the entry to execute for `text`, or null if the caller must parse the text itself.
+  /// Stores the literals of the text in `*parameters`. They are valid until the next call.
   CachedPlan* Find(Session& session, std::string_view text,
                    std::vector<plan::Parameter>* parameters);
-  /// After each run: shares a plan that run made; forgets the entry if it failed to make one.
-  /// Then evicts entries, possibly this one, until the cache is within its size.
+  /// Updates an entry after each execution. Shares a newly built plan, or removes the entry if
+  /// planning failed. Then evicts entries, possibly this one, until the cache is within its size.
   void NoteRun(CachedPlan* entry);
   void Clear();
 
  private:
-  using Entries = std::list<std::unique_ptr<CachedPlan>>;  // most recently used first
+  /// The most recently used entry comes first.
+  using Entries = std::list<std::unique_ptr<CachedPlan>>;
 
   CachedPlan* Insert(std::unique_ptr<CachedPlan> entry);
   void Erase(Entries::iterator entry);
@@ -61,7 +66,7 @@ class PlanCache {
 
   SharedPlans& shared_;
   const size_t max_bytes_;
-  size_t bytes_ = 0;  // of all entries
+  size_t bytes_ = 0;  // The total size of all entries.
   Entries entries_;
   std::unordered_map<std::string_view, Entries::iterator> by_key_;
   sql::ParameterizedText parameterized_;

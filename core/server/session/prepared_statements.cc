@@ -67,7 +67,7 @@ bool MayBePrepared(const sql::Statement& tree) {
   }
 }
 
-// Definitions are needed for planning: a transaction for this alone, unless one is open.
+// Plans the statement. This reads the catalog, so it uses a short transaction unless one is open.
 std::unique_ptr<exec::PreparedStatement> Plan(Session& session, const Prepared& prepared) {
   return WithCatalog(session, [&](txn::CatalogView&) {
     session.transaction().OnlyPlan();
@@ -99,7 +99,7 @@ types::DateTime ToDateTime(const protocol::BinaryTemporal& t) {
   return out;
 }
 
-// Fields beyond a calendar's are refused as MySQL refuses them: the value becomes zero.
+// Returns true if all fields are in range. As in MySQL, an invalid value is bound as zero.
 bool SaneTemporal(const protocol::BinaryTemporal& t, bool is_time) {
   if (t.minute > 59 || t.second > 59 || t.microsecond > 999999) return false;
   if (is_time) return t.year <= 34;
@@ -207,12 +207,13 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
                     "your MySQL server version for the right syntax to use",
                     std::string_view(prepared->text).substr(parsed.consumed), 1);
   }
-  // The protocol tells their number in two bytes.
+  // The protocol sends the number of parameters in two bytes.
   if (parsed.parameter_count > UINT16_MAX) throw MakeError(ErrorCode::kPsManyParam);
   prepared->tree = parsed.statement;
   prepared->parameter_count = parsed.parameter_count;
   if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);
-  TablesChangedBy(session, *prepared->tree);  // 1046 where a table's database is missing
+  // Throws ER_NO_DB_ERROR (1046) if a table has no database.
+  TablesChangedBy(session, *prepared->tree);
   if (IsExecutors(*prepared->tree)) {
     prepared->plan = Plan(session, *prepared);
     prepared->parameter_count = prepared->plan->parameter_count();
@@ -226,7 +227,7 @@ Prepared::~Prepared() = default;
 
 void Prepared::ForgetLongData() {
   has_long_data.assign(parameter_count, false);
-  long_data.clear();  // assigning empty strings would keep their capacity
+  long_data.clear();  // Assigning empty strings would keep their capacity.
   long_data.resize(parameter_count);
   long_data_refused = false;
 }
@@ -314,7 +315,7 @@ void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
   prepared->instance = ++last_instance_;
   std::string without_passwords;
   std::string_view text = prepared->text;
-  if (prepared->plan == nullptr)  // what has a plan has none
+  if (prepared->plan == nullptr)  // Statements that have a plan contain no passwords.
     text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
   PreparedFigures figures{prepared->id, std::string(name),
                           std::string(BeginningOf(text, StatementHistory::kMaxTextBytes))};

@@ -1,9 +1,9 @@
-// PreparedStatements: a connection's prepared statements, of the binary protocol (by id) and of
-// PREPARE (by name), with their parameter types, long data and open cursors.
+// Stores the prepared statements of one session, with their parameter types, long data and open
+// cursors. Statements of the binary protocol are identified by ID, and those of PREPARE by name.
 //
-// A statement keeps its text, tree and plan. What the executor does not prepare (SET, SHOW, DDL …)
-// keeps its tree alone. One that came with its session from another process is text alone until it
-// is needed (CompletePrepared). One thread.
+// A prepared statement holds its text, syntax tree and plan. Statements that the executor does not
+// plan, such as SET, SHOW and DDL, have no plan. A statement that has migrated from another process
+// has only its text until CompletePrepared() is called. Nothing in this file is thread-safe.
 #pragma once
 
 #include <atomic>
@@ -31,28 +31,31 @@ class Session;
 class StatementDigest;
 struct SessionState;
 
+/// Holds one prepared statement.
 struct Prepared {
   Prepared();
   ~Prepared();
 
   uint32_t id = 0;
-  uint64_t instance = 0;  // counts those of its session from 1, the named ones too
+  uint64_t instance = 0;  // Numbers all prepared statements of the session, starting at 1.
   std::string text;
-  std::string schema;     // current database when it was prepared
-  uint64_t sql_mode = 0;  // the same
+  std::string schema;     // The current database when it was prepared.
+  uint64_t sql_mode = 0;  // The SQL mode when it was prepared.
   Arena arena;
-  const sql::Statement* tree = nullptr;  // null: not completed yet
+  const sql::Statement* tree = nullptr;  // Null until a migrated statement has been parsed.
   uint32_t parameter_count = 0;
-  std::unique_ptr<exec::PreparedStatement> plan;  // null: not the executor's
+  std::unique_ptr<exec::PreparedStatement> plan;  // Null if the executor does not plan it.
   std::vector<protocol::ParameterType> parameter_types;
   std::vector<bool> has_long_data;
   std::vector<std::string> long_data;
-  bool long_data_refused = false;  // by the memory limit; the next execution reports it
+  /// True if long data exceeded the memory limit. The next execution reports this.
+  bool long_data_refused = false;
   std::unique_ptr<CursorSink> cursor;
   size_t cursor_row = 0;
-  StatementDigest* digest = nullptr;  // found by the first run
-  bool running = false;               // neither executed again nor replaced meanwhile (1444)
+  StatementDigest* digest = nullptr;  // Set by the first execution.
+  bool running = false;  // True during execution, when it must not be executed again or replaced.
 
+  /// Discards all long data and frees its memory.
   void ForgetLongData();
 
   /// Returns the slot of `plan`, or an empty slot if the statement has no plan.
@@ -61,23 +64,26 @@ struct Prepared {
   }
 };
 
-/// A statement without white space around it and semicolons behind it: so errors and other sessions
-/// show it.
+/// Returns `text` without leading whitespace and without trailing whitespace and semicolons. Error
+/// messages and the process list show statements in this form.
 std::string_view WithoutEdges(std::string_view text);
 
-/// Parses and plans; throws. 1295 for statements that cannot be prepared.
+/// Parses and plans a statement and checks its privileges. Throws SqlError, and in particular
+/// ER_UNSUPPORTED_PS (1295) for a statement that cannot be prepared.
 std::unique_ptr<Prepared> PrepareText(Session& session, std::string_view text);
 
-/// Does what PrepareText() does, in the database and SQL mode of then, where it is still to be
-/// done.
+/// Parses and plans a migrated statement, in the database and SQL mode in which it was originally
+/// prepared. Does nothing if it has been parsed already. Throws SqlError.
 void CompletePrepared(Session& session, Prepared* prepared);
 
-/// The client's parameters as values; bytes point into the packet, the long data and the arena.
+/// Converts the parameters of COM_STMT_EXECUTE to values in `*out`. These point into the packet,
+/// the statement's long data and `arena`.
 void BindParameters(Session& session, const Prepared& prepared,
                     const protocol::ExecuteRequest& request, Arena* arena,
                     std::vector<plan::Parameter>* out);
 
-/// While a prepared statement is executed: in the database it was prepared in.
+/// Marks a prepared statement as running for the lifetime of this object. Meanwhile, the database
+/// in which it was prepared is the session's current database.
 class RunningStatement {
  public:
   RunningStatement(Session& session, Prepared& prepared);
@@ -89,43 +95,56 @@ class RunningStatement {
   Session& session_;
   Prepared& prepared_;
   const bool elsewhere_;
-  std::string schema_;  // the session's, where that is another one
+  std::string schema_;  // The session's own database, if it had to be switched.
 };
 
+/// Owns the prepared statements of one session.
 class PreparedStatements {
  public:
-  /// `open`: those of all sessions, of which these count as long as they are here.
+  /// `open` counts the prepared statements of all sessions. This object keeps its share of that
+  /// count up to date.
   PreparedStatements(Session& session, std::atomic<uint64_t>& open)
       : session_(session), open_(open) {}
   ~PreparedStatements();
   PreparedStatements(const PreparedStatements&) = delete;
   PreparedStatements& operator=(const PreparedStatements&) = delete;
 
-  /// 1461 where `most` of them are open.
+  /// Throws ER_MAX_PREPARED_STMT_COUNT_REACHED (1461) if all sessions together have `limit` or more
+  /// prepared statements.
   void RequireRoom(uint64_t most) const;
+  /// Stores a statement of the binary protocol, assigns its ID and returns it.
   Prepared& Add(std::unique_ptr<Prepared> prepared);
+  /// Returns the statement with this ID, or null.
   Prepared* Find(uint32_t id);
+  /// Removes the statement with this ID. Returns false if there is none.
   bool Close(uint32_t id);
 
-  /// Names are the same in upper and lower case. The name is free.
+  /// Stores a statement under a name, which must not be in use. Names are case-insensitive.
   void PutNamed(std::string_view name, std::unique_ptr<Prepared> prepared);
+  /// Returns the statement with this name, or null.
   Prepared* FindNamed(std::string_view name);
-  /// The statement EXECUTE names, with the values of its USING; throws 1243, 1210, 1444.
+  /// Returns the statement that EXECUTE names, and stores the values of its USING clause in
+  /// `*parameters`. Throws ER_UNKNOWN_STMT_HANDLER (1243) if there is none, ER_PS_NO_RECURSION
+  /// (1444) if it is running, and ER_WRONG_ARGUMENTS (1210) if the number of values is wrong.
   Prepared& Resolve(Session& session, const sql::ExecuteStatement& execute,
                     std::vector<plan::Parameter>* parameters);
-  /// Throws 1444 for one that runs.
+  /// Removes the statement with this name. Returns false if there is none. Throws
+  /// ER_PS_NO_RECURSION (1444) if it is running.
   bool CloseNamed(std::string_view name);
 
   void Clear();
   size_t size() const { return by_id_.size() + by_name_.size(); }
 
-  /// There is an open cursor or long data: more than Save() saves.
+  /// Returns true if a statement has an open cursor or long data. Save() does not store these, so
+  /// the session cannot migrate.
   bool IsBound() const;
+  /// Adds all statements to `state`, for migration to another process.
   void Save(SessionState* state) const;
+  /// Recreates the statements of a migrated session. They are parsed when they are first used.
   void Restore(const SessionState& state);
 
  private:
-  /// For the count of all, and for performance_schema.
+  /// Adds a statement to the global count and to performance_schema.
   void NoteOpened(std::string_view name, Prepared* prepared);
   void NoteClosed(const Prepared& prepared);
 

@@ -155,7 +155,7 @@ txn::LockPatience Session::MetadataLockWaitOptions() {
 }
 
 void Session::CheckKilledOrTimedOut() {
-  // A statement that computes for long is not a hang.
+  // Report progress, so that the watchdog does not treat a long computation as a hang.
   if (auto* progress = server_.state().worker_progress(); progress != nullptr) {
     progress->fetch_add(1, std::memory_order_relaxed);
   }
@@ -252,7 +252,7 @@ void Session::CheckInterrupted() {
   NoteLongWork();
   if (txn::Transaction* open = transaction_state_.current(); open != nullptr) open->EndOldReads();
   CheckKilledOrTimedOut();
-  CountWork();  // checks the memory limit if the session has grown
+  CountWork();  // This checks the memory limit if the session has grown.
 }
 
 bool Session::WaitFor(const std::function<bool()>& condition, uint64_t timeout_ms, bool sleeps) {

@@ -12,7 +12,7 @@
 // plan::SessionContext, through which the planner and the executor see those parts.
 //
 // One thread at a time runs a session. Other threads may use only connection_id(), activity(),
-// settings().variables().Copy() and user_variables().Texts().
+// settings().variables().Copy() and user_variables().CopyAsStrings().
 #pragma once
 
 #include <functional>
@@ -92,8 +92,8 @@ class Session final : public plan::SessionContext {
 
   // Running a statement.
 
-  /// Call it before a client's statement is parsed. Discards the previous statement's time limit,
-  /// and a KILL QUERY that came too late for that statement.
+  /// Prepares for a client's statement, before it is parsed. Discards the previous statement's time
+  /// limit, and a KILL QUERY that came too late for that statement.
   void BeginClientStatement();
   /// Starts a parsed statement. Clears the diagnostics area unless `keep_diagnostics` is true.
   void BeginStatement(std::string_view text, bool keep_diagnostics);

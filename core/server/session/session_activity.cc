@@ -13,8 +13,8 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxInfoBytes = 65'535;  // MySQL's limit for a statement in the process list
-constexpr size_t kMaxErrorBytes = 128;  // MySQL's limit for a message in events_statements_history
+constexpr size_t kMaxInfoBytes = 65'535;  // MySQL's limit for a statement in the process list.
+constexpr size_t kMaxErrorBytes = 128;  // MySQL's limit for a message in events_statements_history.
 
 /// Returns MySQL's name for the thread state of a wait, or null if the wait has no state of its
 /// own.

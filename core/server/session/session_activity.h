@@ -35,10 +35,10 @@ struct ProcessInfo {
   std::string user, host, schema;
   std::string command = "Connect";
   std::string state;
-  std::string info;                          // the text of the running statement
-  bool has_info = false;                     // false if no statement is running
-  uint64_t since_ms = 0;                     // the start of `command`, on the monotonic clock
-  std::string_view tls_version, tls_cipher;  // OpenSSL's constants; empty without TLS
+  std::string info;                          // The text of the running statement.
+  bool has_info = false;                     // False if no statement is running.
+  uint64_t since_ms = 0;                     // The start of `command`, on the monotonic clock.
+  std::string_view tls_version, tls_cipher;  // OpenSSL's constants, or empty without TLS.
 };
 
 /// Records the settings with which a transaction was started.

@@ -122,7 +122,7 @@ void SessionSettings::CacheVariable(VariableIndex index) {
   } else if (index == vars::Profiling()) {
     profiles_.set_on(value.integer != 0);
   } else if (index == vars::OptimizerTrace()) {
-    traces_.set_on((value.integer & 1) != 0);  // its first flag is "enabled"
+    traces_.set_on((value.integer & 1) != 0);  // The first flag is "enabled".
   } else if (index == vars::OptimizerTraceOffset() || index == vars::OptimizerTraceLimit()) {
     traces_.SetWindow(Variable(vars::OptimizerTraceOffset()).integer,
                       static_cast<uint64_t>(Variable(vars::OptimizerTraceLimit()).integer));
@@ -188,7 +188,7 @@ void SessionSettings::RestoreCollations(const types::Collation& client,
 
 void SessionSettings::SetSchema(std::string schema, const types::Collation* collation) {
   schema_ = std::move(schema);
-  // Without a schema the server's collation stands for that of the schema.
+  // Without a current database, collation_database takes the value of collation_server.
   if (collation == nullptr && schema_.empty())
     collation = types::FindCollation(Variable(vars::CollationServer()).text);
   if (collation != nullptr) {

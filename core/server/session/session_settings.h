@@ -31,7 +31,7 @@ class SessionSettings {
   struct Environment {
     std::string schema;
     uint64_t sql_mode = 0;
-    const types::Collation* connection_collation = nullptr;  // null keeps the session's
+    const types::Collation* connection_collation = nullptr;  // Null keeps the session's collation.
   };
 
   /// Starts from the current global values. Some variables, such as timestamp, profiling and
@@ -146,7 +146,7 @@ class SessionSettings {
   std::string time_zone_;
   uint64_t max_execution_time_ms_ = 0;
   uint64_t long_query_time_us_ = 0;
-  std::string plan_variables_;  // empty if it must be recomputed
+  std::string plan_variables_;  // Empty if it must be recomputed.
 };
 
 }  // namespace sixfold::server

@@ -5,7 +5,8 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxSeen = 1024;  // of a shard; then it forgets them all
+// A shard forgets all keys that it has seen when there are this many.
+constexpr size_t kMaxSeen = 1024;
 
 }  // namespace
 
@@ -25,7 +26,7 @@ SharedPlans::Answer SharedPlans::Find(std::string_view key) {
 void SharedPlans::Put(std::string_view key, std::shared_ptr<const SharedPlan> plan) {
   if (plan->bytes > max_shard_bytes_) return;
   Shard& shard = shards_[Checksum64(key) % kShards];
-  Entries evicted;  // freed without the lock
+  Entries evicted;  // Declared before the lock, so that the plans are freed after it is released.
   MutexLock lock(shard.mutex);
   const auto evict = [&](Entries::iterator entry) {
     shard.mutex.AssertHeld();

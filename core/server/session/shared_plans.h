@@ -1,13 +1,14 @@
-// SharedPlans: the plans of text statements that all sessions of an instance share, found by their
-// keys (PlanCache makes them). A plan is immutable; whoever finds one executes a statement of its
-// own over it. Plans check themselves whether their tables are still what they were planned for, so
-// an outdated one is planned anew by its next user and replaced here.
+// SharedPlans is the instance-wide cache of the plans of text queries. PlanCache computes the keys.
 //
-// Bounded: kShards * kPlansPerShard plans and a number of bytes; the least recently used of a
-// shard goes first. What a session runs it keeps, so a lock here is taken once per session and
-// text.
+// A shared plan is immutable, and each session executes it through a PreparedStatement of its own.
+// A plan checks at each execution whether its tables have changed. The next session that uses an
+// outdated plan builds a new one and replaces it here.
 //
-// Threads: all members thread-safe.
+// The cache holds at most kShards * kPlansPerShard plans and is also bounded in bytes. Each shard
+// evicts its least recently used plan first. Sessions cache the plans that they use, so a shard's
+// mutex is normally taken only once per session and statement.
+//
+// The class is thread-safe.
 #pragma once
 
 #include <array>
@@ -29,17 +30,19 @@ struct Statement;
 
 namespace sixfold::server {
 
-/// A text and its tree; plans point into both.
+/// Holds a statement's text and syntax tree. Plans point into both.
 struct StatementSource {
   std::string text;
   Arena arena;
   const sql::Statement* tree = nullptr;
 };
 
+/// Holds a plan together with the source that it points into.
 struct SharedPlan {
   std::shared_ptr<const StatementSource> source;
-  std::unique_ptr<const exec::PreparedStatement> plan;  // never executed, only shared
-  size_t bytes = 0;                                     // of both
+  /// This object is only shared, never executed.
+  std::unique_ptr<const exec::PreparedStatement> plan;
+  size_t bytes = 0;  // The size of the source and the plan.
 };
 
 class SharedPlans {
@@ -49,10 +52,12 @@ class SharedPlans {
 
   explicit SharedPlans(size_t max_bytes = SIZE_MAX) : max_shard_bytes_(max_bytes / kShards) {}
 
+  /// Holds the result of Find().
   struct Answer {
-    std::shared_ptr<const SharedPlan> plan;  // null: none
-    bool seen_before = false;                // somebody asked for the key before
+    std::shared_ptr<const SharedPlan> plan;  // Null if no plan is cached.
+    bool seen_before = false;                // True if the key was recently looked up before.
   };
+  /// Looks up the plan for `key`. On a miss, remembers that the key has been seen.
   Answer Find(std::string_view key);
   /// Replaces the plan of the key. Ignores a plan that is larger than a shard may be.
   void Put(std::string_view key, std::shared_ptr<const SharedPlan> plan);
@@ -66,10 +71,10 @@ class SharedPlans {
   using Entries = std::list<Entry>;
   struct Shard {
     mutable Mutex mutex;
-    Entries entries ABSL_GUARDED_BY(mutex);  // most recently used first
+    Entries entries ABSL_GUARDED_BY(mutex);  // The most recently used entry comes first.
     std::unordered_map<std::string_view, Entries::iterator> by_key ABSL_GUARDED_BY(mutex);
-    std::unordered_set<uint64_t> seen ABSL_GUARDED_BY(mutex);  // hashes of keys
-    size_t bytes ABSL_GUARDED_BY(mutex) = 0;                   // of all plans
+    std::unordered_set<uint64_t> seen ABSL_GUARDED_BY(mutex);  // The hashes of keys that missed.
+    size_t bytes ABSL_GUARDED_BY(mutex) = 0;                   // The total size of the plans.
   };
 
   const size_t max_shard_bytes_;

@@ -29,7 +29,7 @@ TEST(SharedPlans, ANewerPlanTakesThePlace) {
   const auto old = plans.Find("a").plan;
   plans.Put("a", NamedPlan("new"));
   EXPECT_EQ(plans.Find("a").plan->source->text, "new");
-  EXPECT_EQ(old->source->text, "old");  // whoever has it keeps it
+  EXPECT_EQ(old->source->text, "old");  // A replaced plan stays valid for its users.
   EXPECT_EQ(plans.size(), 1u);
 }
 

@@ -108,7 +108,7 @@ class StatementState {
   int64_t time_us_ = 0;
   int64_t start_us_ = 0;
   int64_t fixed_time_us_ = 0;
-  uint64_t deadline_ms_ = 0;  // on the monotonic clock; 0 means no deadline
+  uint64_t deadline_ms_ = 0;  // On the monotonic clock. 0 means no deadline.
 
   std::unique_ptr<types::Diagnostics> diagnostics_;
   uint32_t previous_warning_count_ = 0;

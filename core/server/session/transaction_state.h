@@ -22,9 +22,9 @@ class TransactionState {
   /// Holds characteristics that apply to the next transaction only. For the integers, -1 means
   /// that the session's variable decides.
   struct NextTransaction {
-    int isolation = -1;            // an index into the values of transaction_isolation
-    int read_only = -1;            // 0 or 1, from SET TRANSACTION
-    bool start_read_only = false;  // from START TRANSACTION READ ONLY
+    int isolation = -1;            // An index into the values of transaction_isolation.
+    int read_only = -1;            // 0 or 1, from SET TRANSACTION.
+    bool start_read_only = false;  // Set by START TRANSACTION READ ONLY.
   };
 
   /// Records whether the transaction created or dropped temporary tables. ROLLBACK undoes neither.
@@ -69,7 +69,7 @@ class TransactionState {
  private:
   const SessionSettings& settings_;
   SessionActivity& activity_;
-  std::unique_ptr<XaBranch> xa_;  // declared first, so that it outlives its transaction
+  std::unique_ptr<XaBranch> xa_;  // Declared first, so that it outlives its transaction.
   std::unique_ptr<txn::Transaction> transaction_;
   bool in_transaction_ = false;
   bool read_only_ = false;

@@ -26,7 +26,8 @@ const UserVariables::Slot* UserVariables::Find(std::string_view name) const {
 
 void UserVariables::Set(std::string_view name, const types::Value& given,
                         const types::DataType& type) {
-  // The session's time zone has a say in what a TIMESTAMP's text is: it stays one until it is read.
+  // A TIMESTAMP keeps its type, because its text depends on the session's time zone when it is
+  // read.
   const types::DataType own =
       type.id == types::TypeId::kTimestamp
           ? type

@@ -1,4 +1,6 @@
-// What SET @name and its like have given the variables of one session. One thread, but for Texts().
+// UserVariables stores the user-defined variables (@name) of one session. Names are
+// case-insensitive. Only the thread that is running the session may use it, except for
+// CopyAsStrings().
 #pragma once
 
 #include <map>
@@ -19,27 +21,30 @@ namespace sixfold::server {
 
 class UserVariables {
  public:
+  /// Holds the value and type of one variable.
   struct Slot {
-    types::Value value;  // a text's bytes and a decimal are those below
+    types::Value value;  // A string points into `bytes`, and a decimal into `decimal`.
     types::DataType type;
     std::string bytes;
     std::shared_ptr<const types::Decimal> decimal;
   };
 
-  /// Null: it was never set.
+  /// Returns the variable, or null if it has never been set.
   const Slot* Find(std::string_view name) const;
-  /// Leaves the variable unchanged if the session's memory limit refuses the value.
+  /// Stores a copy of `value`. Throws and leaves the variable unchanged if the session exceeds its
+  /// memory limit.
   void Set(std::string_view name, const types::Value& value, const types::DataType& type);
   void Clear();
   /// Returns all variables. Only the owning thread may call this. It needs no lock, because no
   /// other thread changes them.
   const std::map<std::string, Slot>& all() const ABSL_NO_THREAD_SAFETY_ANALYSIS { return slots_; }
-  /// By name, the first 64 KiB of each; nothing for NULL. Thread-safe.
+  /// Returns the first 64 KiB of each value as text, by variable name. NULL is returned as nullopt.
+  /// Thread-safe.
   std::map<std::string, std::optional<std::string>> Texts() const;
 
  private:
-  mutable Mutex mutex_;  // held to change slots_, and by other threads to read them
-  std::map<std::string, Slot> slots_ ABSL_GUARDED_BY(mutex_);  // by name in small letters
+  mutable Mutex mutex_;  // Held to change slots_, and by other threads to read it.
+  std::map<std::string, Slot> slots_ ABSL_GUARDED_BY(mutex_);  // The keys are in lowercase.
 };
 
 }  // namespace sixfold::server

@@ -1,10 +1,12 @@
-// XaBranch: the XA transaction a session is in, from XA START until it is prepared or ended.
+// XaBranch represents the XA transaction of a session, from XA START until it is prepared,
+// committed or rolled back.
 //
-//   ACTIVE --XA END--> IDLE --XA PREPARE--> (no session's: core/txn/xa/prepared_transactions.h)
-//      '--- the transaction was rolled back under it ---> ROLLBACK ONLY
+//   ACTIVE --XA END--> IDLE --XA PREPARE--> detached from the session
+//      '--(the server rolls back the transaction)--> ROLLBACK ONLY
 //
-// With xa_detach_on_prepare off the session stays bound to the branch in state PREPARED. One
-// thread: the session's.
+// core/txn/xa/prepared_transactions.h owns the detached branches. If xa_detach_on_prepare is off,
+// the session stays attached to the branch in state PREPARED. Only the thread that is running the
+// session may use the class.
 #pragma once
 
 #include <cstdint>
@@ -28,25 +30,27 @@ class XaBranch {
  public:
   enum class State : uint8_t { kActive, kIdle, kPrepared, kRollbackOnly };
 
-  /// Throws 1440 where there is a branch of that name.
+  /// Reserves the XID. Throws ER_XAER_DUPID (1440) if it is in use.
   XaBranch(txn::PreparedTransactions& branches, txn::Xid xid);
-  ~XaBranch();  // gives the name free unless it was prepared
+  ~XaBranch();  // Releases the XID unless DisownXid() was called.
   XaBranch(const XaBranch&) = delete;
   XaBranch& operator=(const XaBranch&) = delete;
 
   const txn::Xid& xid() const { return xid_; }
   State state() const { return state_; }
   void set_state(State state) { state_ = state; }
-  /// PREPARE has dealt with the name.
+  /// Keeps the destructor from releasing the XID, after XA PREPARE has taken responsibility for it.
   void LeaveName() { owns_name_ = false; }
-  /// True while statements belong to the branch's transaction.
+  /// Returns true while statements run in the branch's transaction.
   bool has_transaction() const { return state_ != State::kPrepared; }
 
-  /// Its transaction was rolled back because of this.
+  /// Records that the server has rolled back the branch's transaction because of the error
+  /// `reason`.
   void NoteRollback(ErrorCode reason);
-  /// Throws 1402, 1613 or 1614 where that happened; the branch can then only be rolled back.
+  /// Does nothing unless the transaction has been rolled back. In that case, enters ROLLBACK ONLY
+  /// and throws ER_XA_RBTIMEOUT (1613), ER_XA_RBDEADLOCK (1614) or ER_XA_RBROLLBACK (1402).
   void RequireWhole();
-  /// 1399 with the state's name.
+  /// Throws ER_XAER_RMFAIL (1399) with the name of the current state.
   [[noreturn]] void ThrowWrongState() const;
 
  private:
@@ -58,10 +62,14 @@ class XaBranch {
   ErrorCode reason_{};
 };
 
-/// Of a session in a branch. Throws 1399 for statements that would end its transaction, and where
-/// it takes no more work.
+/// Checks a statement of a session that is in an XA branch. Throws ER_XAER_RMFAIL (1399) if it
+/// would end the transaction, or uses savepoints while the branch is not ACTIVE. Throws
+/// ER_XA_TEMP_TABLE (4091) if it creates or drops a temporary table while xa_detach_on_prepare is
+/// on.
 void RequireAllowedInXa(Session& session, const sql::Statement& tree);
-/// … and 4091 for temporary tables, which no other session could decide about.
+/// Checks the tables of a plan for a session that is in an XA branch. Throws ER_XAER_RMFAIL (1399)
+/// if it uses any while the branch is not ACTIVE. Throws ER_XA_TEMP_TABLE (4091) for a temporary
+/// table while xa_detach_on_prepare is on, because no other session could commit the changes to it.
 void RequireTablesAllowedInXa(Session& session, const exec::PreparedStatement& plan);
 
 }  // namespace sixfold::server

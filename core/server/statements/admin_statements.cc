@@ -46,6 +46,8 @@ std::string_view MaintenanceName(sql::MaintainKind kind) {
   return "";
 }
 
+/// Returns true if the view's query can no longer be planned, for example because a table is
+/// missing.
 bool IsBroken(Session& session, const catalog::ViewDef& view) {
   try {
     WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
@@ -56,12 +58,12 @@ bool IsBroken(Session& session, const catalog::ViewDef& view) {
   return false;
 }
 
-/// What a statement of table maintenance names.
+/// The object that a table maintenance statement names.
 struct Maintained {
   bool exists = false;
   bool is_view = false;
-  bool is_myisam = false;  // to its users: MySQL answers otherwise for that engine
-  bool is_broken = false;  // a view
+  bool is_myisam = false;  // Declared as MyISAM, for which MySQL gives different results.
+  bool is_broken = false;  // A view whose definition is no longer valid.
 };
 
 Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std::string& schema,
@@ -82,7 +84,8 @@ void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_vie
   if (!IsVirtualSchema(schema)) session.RequirePrivilege("INSERT", schema, table, "");
 }
 
-/// What the session's table locks say to maintenance of the table; empty: nothing.
+/// Returns the error message if the session's table locks forbid maintenance of the table, or an
+/// empty string if they allow it.
 std::string RefusedByLocks(Session& session, std::string_view schema, std::string_view table,
                            sql::MaintainKind kind) {
   if (!session.resources().HasLockedTables() ||
@@ -152,7 +155,7 @@ bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& st
   const sql::TableName& name = statement.table;
   const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
   if (!CanForget(session, schema, name.table)) return false;
-  runner.committer().CommitAndWait();  // as every TRUNCATE does
+  runner.committer().CommitAndWait();  // Every TRUNCATE commits implicitly.
   ForgetSums(session, schema, name.table);
   return true;
 }

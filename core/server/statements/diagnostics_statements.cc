@@ -1,4 +1,4 @@
-// GET DIAGNOSTICS, SIGNAL, CHECKSUM TABLE.
+// Executes GET DIAGNOSTICS, SIGNAL, RESIGNAL and CHECKSUM TABLE.
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -43,7 +43,7 @@ void StoreNumber(StatementContext& context, const sql::Expression& target, int64
   Store(context, target, types::Value::Int(number), type);
 }
 
-/// An item as SIGNAL gave it, or empty.
+/// Returns the value that SIGNAL set for the condition item `name`, or an empty string.
 std::string_view Signalled(const types::Condition& condition, std::string_view name) {
   if (condition.items == nullptr) return {};
   for (const auto& [item, value] : *condition.items) {
@@ -90,7 +90,7 @@ exec::StatementResult GetDiagnostics(StatementContext& context,
   const uint64_t number =
       EvaluateExpression(context.runner, *statement.condition, context.text).AsUint();
   if (number == 0 || number > conditions.size()) {
-    // Joins the diagnostics that are asked about; the statement itself does not fail.
+    // The error is added to the diagnostics area being read; the statement itself does not fail.
     context.session.diagnostics().Add(types::Severity::kError,
                                       MakeError(ErrorCode::kDaInvalidConditionNumber));
     return {};
@@ -106,7 +106,8 @@ namespace {
 constexpr size_t kMaxMessageCharacters = 128;
 constexpr size_t kMaxItemCharacters = 64;
 
-/// The item's text; too long a one is an error in strict mode, else it is cut.
+/// Returns `text` limited to the item's maximum length. A longer text is an error in strict mode,
+/// and is otherwise truncated with a warning.
 std::string ItemText(Session& session, std::string_view name, std::string text) {
   const size_t most = NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
   if (types::CharLength(types::kUtf8mb4Charset, text) <= most) return text;
@@ -131,7 +132,7 @@ SqlError ConditionOf(std::string_view sqlstate) {
   return {code, std::string(sqlstate), FormatError(code)};
 }
 
-/// The condition with what SET says of it.
+/// Returns `error` with the items of the statement's SET clause applied.
 SqlError WithItems(StatementContext& context, const sql::SignalStatement& statement,
                    const SqlError& error) {
   ErrorCode code = error.code();
@@ -158,7 +159,8 @@ SqlError WithItems(StatementContext& context, const sql::SignalStatement& statem
           items.empty() ? nullptr : std::make_shared<const ConditionItems>(std::move(items))};
 }
 
-/// What the handler found is there again; without the condition itself where it is raised anew.
+/// Restores the diagnostics area as it was on entry to the handler. Unless `all` is set, the last
+/// condition is omitted, because RESIGNAL raises it again.
 void RestoreConditions(Session& session, const ProgramRun::Handled& handled, bool all) {
   const size_t count = handled.conditions.size();
   for (size_t i = 0; i < count; ++i) {
@@ -168,7 +170,8 @@ void RestoreConditions(Session& session, const ProgramRun::Handled& handled, boo
   }
 }
 
-/// Throws 1142, or 1347 for a view.
+/// Throws ER_TABLEACCESS_DENIED_ERROR (1142) without the SELECT privilege, and ER_WRONG_OBJECT
+/// (1347) if the name refers to a view.
 void RequireTableToSum(Session& session, std::string_view schema, std::string_view name) {
   if (session.resources().HasTemporaryTable(schema, name)) return;
   session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
@@ -183,7 +186,7 @@ void RequireTableToSum(Session& session, std::string_view schema, std::string_vi
 exec::StatementResult Signal(StatementContext& context, const sql::SignalStatement& statement) {
   Session& session = context.session;
   SqlError raised = ConditionOf(statement.sqlstate);
-  bool stays_warning = false;  // as the NOT FOUND of SELECT … INTO is one
+  bool stays_warning = false;  // For example, the NOT FOUND of SELECT ... INTO is a warning.
   if (statement.resignal) {
     const ProgramRun::Handled* handled = context.runner.programs().handled();
     if (handled == nullptr) throw MakeError(ErrorCode::kResignalWithoutActiveHandler);
@@ -199,7 +202,7 @@ exec::StatementResult Signal(StatementContext& context, const sql::SignalStateme
   return {};
 }
 
-// One number for a table's rows whatever their order: the sum of the hashes of their texts.
+// The checksum is the sum of the hashes of the rows, so it does not depend on row order.
 exec::StatementResult ChecksumTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement) {
   struct Row {

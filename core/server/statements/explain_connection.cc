@@ -1,5 +1,5 @@
-// EXPLAIN FOR CONNECTION: the plan of what another session runs, made anew from its text with its
-// database.
+// Executes EXPLAIN FOR CONNECTION. The statement that the other session is running is planned again
+// from its text, with that session's current database.
 #include "core/catalog/accounts.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
@@ -44,7 +44,7 @@ std::string_view FormatWord(sql::ExplainFormat format) {
   }
 }
 
-/// Another current database for as long as this lives.
+/// Changes the session's current database for the lifetime of this object.
 class SchemaOfAnother {
  public:
   SchemaOfAnother(Session& session, const std::string& schema)

@@ -1,10 +1,11 @@
-// ALTER SYSTEM: Aurora's fault injection queries. A crash is real, everything else is simulated for
+// Executes ALTER SYSTEM, Aurora's fault injection queries. A crash is real. All other faults are
 // a while: by the storage daemons, which the writer orders to (storage/node/disk/fault_disk.h), and
 // by the readers (standing_reader.h).
 //
-// Disks are the volume's logical blocks (protection groups), nodes its copies by place: 0 and 1 in
-// the first AZ, … 4 and 5 in the third. Each copy of a disk is a segment of it, and p percent of
-// the segments meant are marked: chance decides which, and about the part of one that is left over.
+// A DISK is a logical block of the volume (a protection group). A NODE is a copy, numbered by
+// position: 0 and 1 are in the first AZ, 2 and 3 in the second, and 4 and 5 in the third. Each copy
+// of a disk is a segment. The given percentage of the targeted segments is chosen at random, and a
+// fractional count is rounded up or down at random.
 #include <signal.h>
 
 #include <algorithm>
@@ -61,7 +62,8 @@ uint64_t MicrosOf(const AlterSystemStatement& statement) {
   return std::min(statement.quantity, kSecondsMax / unit) * unit * 1'000'000;
 }
 
-/// Bit n: the copy at place n may be marked. Each of them has a part of every disk.
+/// Returns the positions of the copies that the statement targets. Every copy holds a segment of
+/// every disk.
 std::vector<uint8_t> SegmentsMeant(const AlterSystemStatement& statement, uint64_t disks) {
   if (statement.place == "NODE") {
     if (statement.index >= storage::kVolumeNodes)
@@ -75,6 +77,8 @@ std::vector<uint8_t> SegmentsMeant(const AlterSystemStatement& statement, uint64
   return all;
 }
 
+/// Chooses `percent` percent of `segments` at random. Returns a mask in which bit n is set if the
+/// copy at position n was chosen.
 uint8_t Marked(std::vector<uint8_t> segments, double percent, Random& random) {
   const double exact = static_cast<double>(segments.size()) * percent / 100;
   auto count = static_cast<size_t>(exact);
@@ -93,13 +97,13 @@ void RequireReader(const Instance& instance, std::string_view name) {
   for (const std::string& id : instance.MemberIds()) {
     if (id != name) continue;
     if (id != instance.id()) return;
-    WrongFault(fmt::format("{} is the writer", name));
+    WrongFault(fmt::format("{} is the writer, not a reader", name));
   }
   WrongFault(fmt::format("there is no instance {}", name));
 }
 
 VolumeFault FaultOf(StatementContext& context, const AlterSystemStatement& statement) {
-  if (statement.percent > 100) WrongFault("the percentage is between 0 and 100");
+  if (statement.percent > 100) WrongFault("the percentage must be between 0 and 100");
   VolumeFault fault;
   fault.for_us = MicrosOf(statement);
   fault.percent = statement.percent;
@@ -116,7 +120,7 @@ VolumeFault FaultOf(StatementContext& context, const AlterSystemStatement& state
   if (statement.fault == SystemFault::kDiskFailure) return fault;
   constexpr double kCongestionMsMax = 3'600'000;
   if (statement.minimum_ms > statement.maximum_ms || statement.maximum_ms > kCongestionMsMax)
-    WrongFault("BETWEEN needs a minimum, then a maximum of an hour at most");
+    WrongFault("BETWEEN requires a minimum followed by a maximum of at most one hour");
   fault.kind = VolumeFault::Kind::kDiskCongestion;
   fault.min_us = static_cast<uint64_t>(statement.minimum_ms * 1000);
   fault.max_us = static_cast<uint64_t>(statement.maximum_ms * 1000);
@@ -130,14 +134,16 @@ exec::StatementResult AlterSystem(StatementContext& context,
   context.server.accounts().RequireGlobal(context.session, catalog::Privilege::kSuper);
   Instance& instance = context.server.instance();
   if (statement.fault != SystemFault::kCrash) {
-    if (!instance.is_writer()) WrongFault("this instance is a reader, it is for the writer");
+    if (!instance.is_writer())
+      WrongFault("this instance is a reader; run the statement on the writer");
     instance.Simulate(FaultOf(context, statement));
     log::Warning("{} by {}", kSimulate, context.session.account());
     return {};
   }
   log::Warning("ALTER SYSTEM CRASH {} by {}", statement.target, context.session.account());
   if (statement.target != "DISPATCHER") ::raise(SIGKILL);
-  // What writes to the volume: a reader has none, and nothing happens.
+  // The dispatcher is the component that writes to the volume. A reader has none, so this does
+  // nothing there.
   instance.BreakWriterConnections();
   return {};
 }

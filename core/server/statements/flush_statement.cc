@@ -1,5 +1,5 @@
-// FLUSH. Nothing here waits to be written or to be read anew: it clears counts, reopens logs and
-// takes the locks that backup programs ask for.
+// Executes FLUSH. Sixfold has no caches that FLUSH would have to write out or reload, so the
+// statement only resets counters, reopens logs and takes the locks that backup programs request.
 #include "core/base/clock.h"
 #include "core/exec/handler.h"
 #include "core/server/auth/accounts.h"
@@ -31,7 +31,8 @@ void LockEverything(Session& session) {
   session.resources().set_table_locks(std::move(locks));
 }
 
-/// FLUSH TABLES t … locks tables that a temporary one hides, and a view's tables only FOR EXPORT.
+/// Adds a table of FLUSH TABLES t ... to the locks to take. The name refers to the permanent table
+/// even if a temporary table hides it. A view is accepted only with FOR EXPORT.
 void AddFlushed(Session& session, const FullName& name, bool for_export,
                 std::vector<TableLocks::Wanted>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
@@ -46,7 +47,7 @@ void AddFlushed(Session& session, const FullName& name, bool for_export,
   wanted->push_back({name.first, name.second, name.second, false});
 }
 
-/// What metrics are made of goes on counting.
+/// Executes FLUSH STATUS. The counters from which metrics are computed are not reset.
 void FlushStatus(Session& session) {
   Server& server = session.server();
   session.counters().Clear();
@@ -54,7 +55,8 @@ void FlushStatus(Session& session) {
   server.monitoring().counters().flushed_status_ms = server.clock().MonotonicMillis();
 }
 
-/// What lets somebody without RELOAD flush this; empty: nothing does.
+/// Returns the dynamic privilege that permits this kind of FLUSH without RELOAD, or an empty string
+/// if there is none.
 std::string_view PrivilegeToFlush(sql::FlushKind kind) {
   switch (kind) {
     case sql::FlushKind::kTables:
@@ -70,7 +72,7 @@ std::string_view PrivilegeToFlush(sql::FlushKind kind) {
   }
 }
 
-/// Throws 1227.
+/// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) if the session may not run this kind of FLUSH.
 void RequireToFlush(Session& session, sql::FlushKind kind) {
   Accounts& accounts = session.server().accounts();
   const std::string_view own = PrivilegeToFlush(kind);

@@ -1,5 +1,5 @@
-// HELP: one topic with its text, the names of several, or what a category holds. The mysql client
-// knows these answers by the names of their columns.
+// Executes HELP. The result is one topic with its text, the names of several matching topics, or
+// the contents of a category. The mysql client distinguishes these results by their column names.
 #include <algorithm>
 #include <set>
 
@@ -18,7 +18,7 @@ std::string Capitals(std::string_view text) {
   return capitals;
 }
 
-/// '%' and '_' as LIKE has them.
+/// Returns true if `text` matches `pattern`, in which '%' and '_' are wildcards as in LIKE.
 bool IsLike(std::string_view text, std::string_view pattern) {
   return types::kBinaryCollation.Like(text, pattern, /*escape=*/0);
 }

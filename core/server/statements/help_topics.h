@@ -1,4 +1,4 @@
-// What HELP knows: a short text for each statement, by category.
+// The topics of the HELP statement: a short description of each SQL statement, grouped by category.
 #pragma once
 
 #include <span>
@@ -8,12 +8,12 @@ namespace sixfold::server {
 
 struct HelpTopic {
   std::string_view category;
-  std::string_view name;  // upper case
+  std::string_view name;  // In upper case.
   std::string_view description;
   std::string_view example;
 };
 
-/// Sorted by category, then name.
+/// Returns all topics, sorted by category and then by name.
 std::span<const HelpTopic> HelpTopics();
 
 }  // namespace sixfold::server

@@ -1,5 +1,5 @@
-// PREPARE … FROM and DEALLOCATE PREPARE. EXECUTE … USING is the command runner's, which runs the
-// statement in its place.
+// Executes PREPARE ... FROM and DEALLOCATE PREPARE. EXECUTE ... USING is handled by CommandRunner
+// or, in a stored program, by Dispatcher. Both run the prepared statement in its place.
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/server.h"

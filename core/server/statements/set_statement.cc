@@ -1,4 +1,4 @@
-// SET: system variables in all scopes, user variables, NAMES and CHARACTER SET.
+// Executes SET for system variables in all scopes, user variables, NAMES and CHARACTER SET.
 #include <algorithm>
 
 #include "core/exec/ddl/table/stopword_tables.h"
@@ -61,7 +61,8 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
                        def.type == VariableType::kDouble;
   if (numeric) throw MakeError(ErrorCode::kWrongTypeForVar, def.name);
   if (def.type == VariableType::kFlags) {
-    value = session.settings().CurrentValue(index, global);  // flags that are not named stay
+    // Flags that are not named are unchanged.
+    value = session.settings().CurrentValue(index, global);
     if (!ChangeFlags(def, text, &value)) ThrowWrongValue(def, given);
     return value;
   }
@@ -69,7 +70,8 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
   return value;
 }
 
-/// A value brought into the variable's limits is an error in strict mode, else a warning.
+/// Returns `value`. If it was `changed` to fit the variable's limits, raises an error under
+/// STRICT_ALL_TABLES and a warning otherwise.
 VariableValue Fitted(Session& session, const VariableDef& def, const ConstantValue& given,
                      bool changed, VariableValue value) {
   if (changed) {
@@ -79,7 +81,8 @@ VariableValue Fitted(Session& session, const VariableDef& def, const ConstantVal
   return value;
 }
 
-/// Locales and collations have numbers, too.
+/// Returns true if a string variable also accepts a numeric ID, as locales, character sets and
+/// collations do.
 bool TakesNumber(const VariableDef& def) {
   return def.name == "lc_time_names" || def.name == "lc_messages" ||
          def.name.starts_with("character_set_") || def.name.starts_with("collation_");
@@ -93,7 +96,7 @@ VariableValue RealFromNumber(Session& session, const VariableDef& def, const Con
   ConstantValue real;
   real.value = types::Value::Double(wanted);
   if (def.name == "timestamp" && wanted > 0 && (wanted < 1 || wanted > INT32_MAX))
-    ThrowWrongValue(def, real);  // no TIMESTAMP can hold it
+    ThrowWrongValue(def, real);  // The value is outside the TIMESTAMP range.
   return Fitted(session, def, real, value.real != wanted, value);
 }
 
@@ -117,7 +120,8 @@ VariableValue FromNumber(Session& session, const VariableDef& def, const Constan
   return Fitted(session, def, given, clamped, value);
 }
 
-/// By the newest definitions: SET runs in no transaction.
+/// Returns true if `name` is a valid stopword table. Uses the latest definitions, because SET runs
+/// outside a transaction.
 bool IsStopwordTable(Session& session, std::string_view name) {
   const auto find = [&session](std::string_view schema, std::string_view table) {
     return session.server().instance().transactions()->catalog().Table(schema, table).definition;
@@ -148,10 +152,11 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
     value.integer = std::min(value.integer, ceiling);
     value = Fitted(session, def, given, lowered, std::move(value));
   }
-  // DISABLED is for the start alone.
+  // DISABLED can be set only at startup.
   if (index == vars::EventScheduler() && VariableText(def, value) == "DISABLED")
     ThrowWrongValue(def, given);
-  if (def.name == "lc_time_names" && value.text == "sr_YU") {  // Serbia's name of old
+  // The former name of the Serbian locale.
+  if (def.name == "lc_time_names" && value.text == "sr_YU") {
     session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSyntax, value.text, "sr_RS");
     value.text = "sr_RS";
   }
@@ -181,7 +186,8 @@ bool IsTransactionCharacteristic(VariableIndex index) {
          index == vars::TransactionReadOnly() || index == vars::TxReadOnly();
 }
 
-/// A packet is read into a buffer of net_buffer_length first.
+/// Warns if max_allowed_packet would be less than net_buffer_length, the initial size of the packet
+/// buffer.
 void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValue& value) {
   const GlobalVariables& globals = session.server().globals();
   const bool small = (index == vars::MaxAllowedPacket() &&
@@ -193,8 +199,8 @@ void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValu
                              "net_buffer_length");
 }
 
-/// Session scope does not warn: drivers and dump files set such variables routinely, and some
-/// clients treat a warning as an error.
+/// Warns if the setting has no effect in Sixfold. This is not called for session scope: drivers and
+/// dump files set such variables routinely, and some clients treat a warning as an error.
 void WarnOfNoEffect(Session& session, VariableIndex index, const VariableValue& value) {
   if (const auto warning = NoEffectWarning(AllVariables()[NewestName(index)], value))
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnOptionIgnored, *warning);
@@ -204,14 +210,14 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
                const VariableValue& value) {
   Server& server = session.server();
   server.accounts().RequireDynamic(session, "SYSTEM_VARIABLES_ADMIN");
-  // It would wait for this session's own locks.
+  // Enabling read-only mode would wait for this session's own locks.
   if ((index == vars::ReadOnly() || index == vars::SuperReadOnly()) &&
       (session.resources().HasLockedTables() || session.transaction_state().in_transaction())) {
     throw MakeError(ErrorCode::kLockOrActiveTransaction);
   }
   WarnOfSmallPacket(session, index, value);
   index = NewestName(index);
-  // A reader cannot keep it, and so does not set it either.
+  // A reader cannot persist the value, so it does not change the runtime value either.
   const bool persists = scope != sql::VariableScope::kGlobal;
   if (persists && !server.instance().is_writer()) {
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
@@ -226,7 +232,9 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
   if (persists) server.variables().persisted().Persist(session, index, value);
 }
 
-/// Before a dot stands a component, or the name of one of MyISAM's key caches, which are all one.
+/// Returns the variable that a SET item names, or throws ER_UNKNOWN_SYSTEM_VARIABLE (1193). A
+/// prefix before a dot names a component or a MyISAM key cache. All key caches share one set of
+/// variables.
 VariableIndex VariableOf(const sql::SetItem& item) {
   const bool plain = item.base.empty() || LowerName(item.name).starts_with("key_");
   const std::string name =
@@ -312,7 +320,7 @@ exec::StatementResult SetVariables(StatementContext& context,
         break;
       }
       case sql::SetTarget::kLocalVariable:
-        break;  // the program's own business (programs/compile_program.cc)
+        break;  // Compiled into the stored program (programs/compile_program.cc).
     }
   }
   return {};

@@ -1,5 +1,5 @@
-// LOCK TABLES, UNLOCK TABLES, and what table locks mean for the session's own definition
-// statements: these need a WRITE lock on each table they change.
+// Executes LOCK TABLES, UNLOCK TABLES and LOCK INSTANCE, and checks the DDL statements of a session
+// that holds table locks. Such a statement needs a WRITE lock on each table that it changes.
 #include "core/server/statements/table_lock_statements.h"
 
 #include <algorithm>
@@ -28,7 +28,8 @@ namespace {
 using sql::Statement;
 using txn::TableLocks;
 
-/// Adds what one item names; a temporary table is the session's own and needs no lock.
+/// Appends the lock requests for one item of LOCK TABLES. A temporary table is private to the
+/// session and needs no lock.
 void AddWanted(Session& session, const FullName& name, std::string_view alias, bool write,
                std::vector<TableLocks::Wanted>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
@@ -38,7 +39,7 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
   if (table == nullptr) {
     if (catalog.FindView(name.first, name.second) != nullptr)
       return AddViewToLock(session, name, alias, write, wanted);
-    // The server's own are read without a lock; dump programs ask for one all the same.
+    // System tables are read without a lock, but dump programs request one anyway.
     if (session.virtual_tables().Has(name.first, name.second)) return;
     txn::ThrowMissingTable(catalog, name.first, name.second);
   }
@@ -54,7 +55,7 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
       {name.first, name.second, std::string(alias.empty() ? name.second : alias), write});
 }
 
-/// The tables under MERGE tables are locked with them.
+/// Appends lock requests for the underlying tables of the MERGE tables in `wanted`.
 void AddTablesUnderMerge(Session& session, std::vector<TableLocks::Wanted>* wanted) {
   for (size_t i = 0; i < wanted->size(); ++i) {
     const TableLocks::Wanted merge = (*wanted)[i];
@@ -113,7 +114,7 @@ std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
       if (item->action != sql::AlterAction::kRenameTable) continue;
       const FullName from = ResolvedName(session, alter->name);
       if (session.resources().HasTemporaryTable(from.first, from.second))
-        continue;  // nobody else sees it
+        continue;  // A temporary table is not visible to other sessions.
       renames.push_back({from, ResolvedName(session, item->table)});
     }
   }
@@ -184,12 +185,12 @@ exec::StatementResult LockTables(StatementContext& context,
     LockNamedTables(session, std::move(wanted));
   } else if (std::any_of(wanted.begin(), wanted.end(), [](const auto& w) { return w.write; })) {
     throw MakeError(ErrorCode::kCantUpdateWithReadlock);
-  }  // else the lock on everything stays, and is enough
+  }  // Otherwise the global read lock remains in place and is sufficient.
   return {};
 }
 
 exec::StatementResult UnlockTables(StatementContext& context) {
-  // The lock on everything is no part of a transaction: what is open goes on without it.
+  // Releasing the global read lock does not commit: an open transaction continues.
   if (context.session.resources().HasLockedTables()) context.runner.committer().CommitAndWait();
   context.session.resources().ReleaseTableLocks();
   return {};
@@ -214,8 +215,9 @@ exec::StatementResult LockInstance(StatementContext& context,
 
 namespace {
 
-/// Throws 1192 for what may not be defined beside table locks at all, 1100 for accounts: nobody
-/// locks their tables.
+/// Rejects the statements that are not allowed under LOCK TABLES. Throws ER_TABLE_NOT_LOCKED (1100)
+/// for account statements, whose tables cannot be locked, and ER_LOCK_OR_ACTIVE_TRANSACTION (1192)
+/// for the others.
 void RefuseBesideLocks(const Statement& tree) {
   using Kind = Statement::Kind;
   if (exec::IsAccountStatement(tree)) throw MakeError(ErrorCode::kTableNotLocked, "user");
@@ -238,7 +240,7 @@ void RefuseBesideLocks(const Statement& tree) {
   }
 }
 
-/// The table whose triggers the statement changes, if there is one.
+/// Returns the table whose triggers the statement changes, or an empty list.
 std::vector<FullName> TableOfTriggers(Session& session, const Statement& tree) {
   if (const auto* create = sql::TryAs<sql::CreateTriggerStatement>(&tree)) {
     const std::string schema = ResolvedName(session, create->name).first;
@@ -266,7 +268,7 @@ LockedDefinitions::LockedDefinitions(Session& session, const Statement& tree) : 
   RefuseBesideLocks(tree);
   TableLocks& locks = *session.resources().table_locks();
   for (const FullName& name : TablesChangedBy(session, tree)) {
-    // CREATE TABLE of one that is locked changes nothing: it says that there is one.
+    // CREATE TABLE for a locked table changes nothing; it only reports that the table exists.
     if (tree.kind == Kind::kCreateTable && locks.Has(name.first, name.second)) continue;
     if (!session.resources().HasTemporaryTable(name.first, name.second)) {
       locks.CheckChanged(name.first, name.second);
@@ -309,7 +311,7 @@ void LockedDefinitions::Committed() {
   for (const FullName& name : gone_)
     session_.resources().table_locks()->Forget(name.first, name.second);
   added_.clear();
-  // As if UNLOCK TABLES had been said: a session whose every locked table is gone has none locked.
+  // Dropping the last locked table has the same effect as UNLOCK TABLES.
   if (!gone_.empty() && session_.resources().table_locks()->empty())
     session_.resources().ReleaseTableLocks();
 }

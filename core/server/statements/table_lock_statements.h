@@ -1,4 +1,4 @@
-// What LOCK TABLES and FLUSH TABLES have in common.
+// Functions shared by LOCK TABLES and FLUSH TABLES.
 #pragma once
 
 #include <string_view>
@@ -9,15 +9,17 @@
 
 namespace sixfold::server {
 
-/// With the current schema where none is written. Throws 1046.
+/// Returns `name` qualified with the current schema if it has none. Throws ER_NO_DB_ERROR (1046) if
+/// there is no current schema either.
 FullName ResolvedName(Session& session, const sql::TableName& name);
 
-/// The view and what is behind it, which has no name of its own; the privileges on the view are
-/// checked.
+/// Appends lock requests for `view` and its underlying tables and views to `wanted`, and checks the
+/// privileges on the view. The underlying objects get no alias, so statements cannot name them
+/// directly.
 void AddViewToLock(Session& session, const FullName& view, std::string_view alias, bool write,
                    std::vector<txn::TableLocks::Wanted>* wanted);
 
-/// Waits for the locks, which are then the session's until UNLOCK TABLES.
+/// Acquires the requested locks, waiting if necessary. The session holds them until UNLOCK TABLES.
 void LockNamedTables(Session& session, std::vector<txn::TableLocks::Wanted> wanted);
 
 }  // namespace sixfold::server

@@ -1,4 +1,5 @@
-// BEGIN, COMMIT's surroundings, ROLLBACK, SAVEPOINT, SET TRANSACTION.
+// Executes START TRANSACTION, ROLLBACK and SET TRANSACTION, and implements the CHAIN and RELEASE
+// options of COMMIT and ROLLBACK.
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"

@@ -1,4 +1,5 @@
-// XA START … XA RECOVER.
+// Executes the XA statements (START, END, PREPARE, COMMIT, ROLLBACK and RECOVER) and implements
+// XaBranch.
 #include "core/base/bytes.h"
 #include "core/exec/ddl.h"
 #include "core/exec/statement.h"
@@ -66,7 +67,7 @@ void End(Session& session, const sql::XaStatement& statement) {
   session.transaction_state().xa()->set_state(State::kIdle);
 }
 
-/// The session's part in the branch is over.
+/// Rolls back the session's transaction and detaches the session from its XA branch.
 void Leave(Session& session) {
   session.transaction_state().Rollback();
   EndTransactionScope(session, /*chain=*/false);
@@ -82,7 +83,8 @@ void CheckOutcome(StatementContext& context, CommitResult result) {
   throw txn::CommitRefusedError(context.server.instance().transactions()->writer());
 }
 
-/// While a branch is prepared or decided: what FLUSH TABLES WITH READ LOCK of others keeps out.
+/// Holds the instance's commit lock while a branch is prepared, committed or rolled back. These
+/// steps therefore wait for FLUSH TABLES WITH READ LOCK in another session.
 class XaCommitLock {
  public:
   explicit XaCommitLock(Session& session) : lock_(*session.server().instance().transactions()) {
@@ -95,7 +97,7 @@ class XaCommitLock {
   txn::InstanceLock lock_;
 };
 
-/// For who looks at the session meanwhile, and for the sums of its waits.
+/// Marks the session as waiting for a commit, for the process list and the wait statistics.
 class WaitForLog {
  public:
   explicit WaitForLog(Session& session) : session_(session) {
@@ -206,7 +208,7 @@ exec::StatementResult Recover(StatementContext& context, const sql::XaStatement&
   return rows.Finish();
 }
 
-/// These would end the branch's transaction behind its back.
+/// Returns true if the statement would end the branch's transaction outside the XA protocol.
 bool EndsTransaction(const sql::Statement& tree) {
   using Kind = sql::Statement::Kind;
   switch (tree.kind) {

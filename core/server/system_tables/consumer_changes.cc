@@ -1,6 +1,9 @@
-// UPDATE performance_schema.setup_consumers SET ENABLED = …, as monitors send it when they are set
-// up. events_statements_history_long can be switched, on this instance and until it ends. The other
-// consumers stay as they are, with a warning: monitors name many at once, and need but some.
+// Implements UPDATE performance_schema.setup_consumers SET ENABLED = ..., which monitoring tools
+// send during their setup.
+//
+// Only events_statements_history_long can be switched. The setting applies to this instance and
+// lasts until it stops. Switching another consumer gives a warning rather than an error, because
+// tools name many consumers at once and need only some of them.
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"

@@ -1,5 +1,6 @@
-// Tables that exist so that clients' queries run, and are empty: what they describe (compression,
-// metrics …) this server does not have.
+// Tables of information_schema that describe features that Sixfold does not have, such as InnoDB
+// compression and InnoDB metrics. They exist so that clients' queries succeed, and are empty or
+// contain only zeros.
 #include "core/server/system_tables/virtual_table_registry.h"
 
 namespace sixfold::server {
@@ -38,7 +39,7 @@ constexpr Column kInnodbMetrics[] = {{"NAME", Type::kText, 193, false},
                                      {"COMMENT", Type::kText, 193, false}};
 
 constexpr Column kTablespaces[] = {{"TABLESPACE_NAME"}, {"ENGINE"}, {"TABLESPACE_TYPE"}};
-// A row for each page size of InnoDB, as MySQL has them: nothing was ever compressed.
+// Sends one row for each InnoDB page size, as MySQL does. All counts are zero.
 void FillInnodbCmp(Session&, const VirtualHints&, VirtualRow& row) {
   for (int page_size = 1024; page_size <= 16384; page_size *= 2) {
     row.Int(page_size);

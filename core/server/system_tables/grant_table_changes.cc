@@ -1,6 +1,7 @@
-// DELETE FROM mysql.user, db, tables_priv, columns_priv and procs_priv: the rows say what accounts
-// have, and a row goes by the statement that takes it away from the account. It has effect at once;
-// FLUSH PRIVILEGES has nothing left to do.
+// Implements DELETE on the grant tables mysql.user, db, tables_priv, columns_priv and procs_priv.
+//
+// These tables are virtual, so each matching row is deleted by running the equivalent DROP USER or
+// REVOKE statement. The change takes effect immediately, without FLUSH PRIVILEGES.
 #include "core/base/text.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
@@ -11,11 +12,13 @@
 namespace sixfold::server {
 namespace {
 
+/// Describes how to turn a row of a grant table into a REVOKE statement. All members except `name`
+/// are SQL expressions over the row.
 struct GrantTable {
   std::string_view name;
-  std::string_view object;      // what the row's privileges are on; "": it is the account
-  std::string_view privileges;  // that it has there
-  std::string_view may_grant;   // whether GRANT OPTION is one more
+  std::string_view object;      // The object of the privileges, or '' if the row is an account.
+  std::string_view privileges;  // The privileges to revoke.
+  std::string_view may_grant;   // True if GRANT OPTION must also be revoked.
 };
 
 constexpr GrantTable kChangeableGrantTables[] = {
@@ -61,8 +64,8 @@ bool DeleteGrants(StatementRunner& runner, const StatementRequest& request,
   const auto& statement = sql::As<sql::DeleteStatement>(*request.tree);
   const GrantTable* table = TargetOf(runner.session(), statement);
   if (table == nullptr) return false;
-  if (request.slot.owner ==
-      PlanSlot::Owner::kPlanCache) {  // its tree has parameters where this text has values
+  // A cached syntax tree has parameters in place of the literals, so parse the text again.
+  if (request.slot.owner == PlanSlot::Owner::kPlanCache) {
     Arena arena;
     const std::string_view text = request.statement_text;
     const sql::ParseResult parsed =

@@ -1,4 +1,4 @@
-// What the sizes of tables and the numbers of their keys are estimated by.
+// Estimates of table sizes and index cardinalities, for the system tables.
 #pragma once
 
 #include "core/catalog/definitions.h"
@@ -10,7 +10,8 @@ class Session;
 inline constexpr uint64_t kAssumedRowBytes = 100;
 inline constexpr uint64_t kPageBytes = 16384;
 
-/// Of the first `parts` columns of an index, in a table of so many rows.
+/// Returns the estimated number of distinct values in the first `parts` columns of `index`, in a
+/// table of `rows` rows. Assumes 10 rows per value if the index has no statistics.
 double DistinctValues(Session& session, const catalog::TableDef& table,
                       const catalog::IndexDef& index, size_t parts, uint64_t rows);
 

@@ -1,5 +1,5 @@
-// Tables of `mysql` and `sys` beside the grant tables and time zones: help, and what belongs to
-// parts of MySQL that this server does not have and that therefore is empty.
+// Miscellaneous tables of the `mysql` and `sys` schemas: the help tables, sys_config, and empty
+// tables for MySQL features that Sixfold does not have.
 #include "core/server/statements/help_topics.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 
@@ -24,7 +24,7 @@ constexpr Column kHelpKeyword[] = {{"help_keyword_id", Type::kUint32, 0, false},
 constexpr Column kHelpRelation[] = {{"help_topic_id", Type::kUint32, 0, false},
                                     {"help_keyword_id", Type::kUint32, 0, false}};
 
-/// Calls with each topic, its number and that of its category, both from 1.
+/// Calls `visit` with each help topic, its id and the id of its category. Both ids count from 1.
 template <typename Visit>
 void ForEachHelpTopic(Visit visit) {
   uint64_t id = 0, category = 0;

@@ -16,7 +16,7 @@ namespace {
 
 using types::TypeId;
 
-// Ids of tables that have no rows in the volume; above any a volume gives out.
+// The ids of virtual tables start above any id that a volume assigns.
 constexpr uint64_t kFirstVirtualId = uint64_t{1} << 62;
 constexpr std::string_view kSysSchema = "sys";
 
@@ -75,8 +75,8 @@ types::DataType TypeOf(const VirtualColumn& column) {
   return type;
 }
 
-/// MySQL computes these tables of information_schema, and those named INNODB_…; the others are
-/// views over its dictionary, as are a few of InnoDB's.
+/// MySQL implements these information_schema tables, and the INNODB_* tables other than
+/// kInnodbViews, as computed tables. All others are views over its data dictionary.
 constexpr std::string_view kComputedTables[] = {
     "COLUMN_PRIVILEGES", "ENGINES",        "OPTIMIZER_TRACE",   "PLUGINS",
     "PROCESSLIST",       "PROFILING",      "SCHEMA_PRIVILEGES", "TABLESPACES",
@@ -91,8 +91,8 @@ bool IsView(const VirtualTableSpec& spec) {
   return std::ranges::find(kComputedTables, spec.name) == std::end(kComputedTables);
 }
 
-/// Names of databases, tables and views tell capital letters from small ones. What MySQL computes
-/// does not.
+/// Returns true if `column` compares case-sensitively. In MySQL, that applies to database, table
+/// and view names in the data dictionary views, but not in the computed tables.
 bool HasCase(const VirtualTableSpec& spec, std::string_view column) {
   constexpr std::string_view kEndings[] = {"_CATALOG",          "CATALOG_NAME", "_SCHEMA",
                                            "SCHEMA_NAME",       "TABLE_NAME",   "VIEW_NAME",
@@ -276,7 +276,7 @@ bool IsVirtualSchema(std::string_view schema) {
 std::unique_ptr<plan::VirtualTables> MakeVirtualTables() { return std::make_unique<SpecTables>(); }
 
 bool CanForget(Session& session, std::string_view schema, std::string_view table) {
-  // All of a server's virtual tables are made here.
+  // The cast is safe because all virtual tables of a server are created in this file.
   const auto* found = static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table));
   return found != nullptr && found->forget() != nullptr;
 }

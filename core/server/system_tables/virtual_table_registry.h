@@ -1,4 +1,8 @@
-// The virtual tables of information_schema, performance_schema and mysql, by name.
+// The registry of virtual tables in information_schema, performance_schema, mysql and sys.
+//
+// A virtual table stores no rows. It is described by a VirtualTableSpec, whose fill function
+// produces the rows each time the table is read. Related tables are defined together in one source
+// file, which exports them through one of the functions at the end of this header.
 #pragma once
 
 #include <functional>
@@ -20,24 +24,27 @@ struct VirtualColumn {
   enum class Type : uint8_t {
     kText,
     kLongText,
-    kInt,  // BIGINT, as kUint; MySQL's smaller ones decide which type an expression gets
+    /// BIGINT. The width of an integer column matters because it determines the type of expressions
+    /// over the column.
+    kInt,
     kUint,
     kInt32,
     kUint32,
     kDouble,
-    kSeconds,  // a DOUBLE with six decimals
+    kSeconds,  // A DOUBLE with six decimals.
     kDatetime,
     kDatetime2,
     kDatetime6,
   };
   std::string_view name;
   Type type = Type::kText;
-  uint32_t length = 64;  // kText: characters
+  uint32_t length = 64;  // The length in characters, for kText.
   bool nullable = true;
 };
 
-/// Cells of one row, filled in definition order. Texts are copied by the receiver; what is made up
-/// for a cell is kept until the row is sent.
+/// Builds the rows of a virtual table. Append one value for each column, in definition order, and
+/// then call Send(). Strings are copied and held until the row is sent, so temporaries may be
+/// passed.
 class VirtualRow {
  public:
   VirtualRow(size_t columns, const plan::RowReceiver& receive) : receive_(receive) {
@@ -45,7 +52,7 @@ class VirtualRow {
     columns_ = columns;
   }
   VirtualRow& Text(std::string_view text) { return Put(types::Value::String(Keep(text))); }
-  /// NULL when empty.
+  /// Appends `text`, or NULL if it is empty.
   VirtualRow& TextOrNull(std::string_view text) { return text.empty() ? Null() : Text(text); }
   VirtualRow& Int(int64_t number) { return Put(types::Value::Int(number)); }
   VirtualRow& Uint(uint64_t number) { return Put(types::Value::Uint(number)); }
@@ -56,7 +63,7 @@ class VirtualRow {
     for (; count > 0; --count) Null();
     return *this;
   }
-  /// Sends the row, which must be full, and begins the next.
+  /// Sends the row, which must have a value for every column, and begins the next row.
   void Send();
 
  private:
@@ -74,14 +81,16 @@ class VirtualRow {
   std::vector<std::unique_ptr<std::string>> kept_;
 };
 
-/// What a WHERE clause fixes, by column name; "" where nothing is.
+/// Tells a fill function which rows and columns the statement needs, so that it can skip work.
 class VirtualHints {
  public:
   VirtualHints(std::span<const VirtualColumn> columns, std::span<const plan::VirtualScanHint> hints,
                std::span<const uint32_t> read)
       : columns_(columns), hints_(hints), read_(read) {}
+  /// Returns the value that the WHERE clause requires `column` to equal, or an empty string if
+  /// there is none.
   std::string_view Get(std::string_view column) const;
-  /// Whether the statement looks at the column: what is dear to find out need not be else.
+  /// Returns true if the statement reads `column`. Expensive values need not be computed otherwise.
   bool Reads(std::string_view column) const;
 
  private:
@@ -90,73 +99,83 @@ class VirtualHints {
   std::span<const uint32_t> read_;
 };
 
+/// A function that produces the rows of a virtual table.
 using VirtualFill = void (*)(Session& session, const VirtualHints& hints, VirtualRow& row);
+/// A function that implements TRUNCATE TABLE for a virtual table.
 using VirtualForget = void (*)(Session& session);
 
+/// The definition of a virtual table.
 struct VirtualTableSpec {
   std::string_view schema;
   std::string_view name;
   std::span<const VirtualColumn> columns;
-  VirtualFill fill;                // null: always empty
-  VirtualForget forget = nullptr;  // TRUNCATE; null: it is refused
+  VirtualFill fill;                // Null if the table is always empty.
+  VirtualForget forget = nullptr;  // Null if the table cannot be truncated.
 };
 
-/// A point in time (Unix seconds) as a DATETIME of the session's time zone, packed.
+/// Converts seconds since the Unix epoch to a packed DATETIME in the session's time zone.
 int64_t LocalDatetime(Session& session, int64_t seconds);
+/// Converts microseconds since the Unix epoch to a packed DATETIME in the session's time zone.
 int64_t LocalDatetimeOfMicros(Session& session, int64_t us);
 
-/// Whether ROUTINES and SHOW CREATE show the routine's text to the session.
+/// Returns true if ROUTINES and SHOW CREATE may show the routine's body to the session. That
+/// requires being the definer or having the global SELECT or SHOW_ROUTINE privilege.
 bool MaySeeBody(Session& session, const catalog::RoutineDef& routine);
 
-/// information_schema, performance_schema.
+/// Returns true if `schema` is information_schema or performance_schema, ignoring case.
 bool IsVirtualSchema(std::string_view schema);
 
+/// Creates the registry of all virtual tables and `sys` views.
 std::unique_ptr<plan::VirtualTables> MakeVirtualTables();
-/// Sums that TRUNCATE TABLE begins anew?
+/// Returns true if the table is a virtual table that TRUNCATE TABLE can reset.
 bool CanForget(Session& session, std::string_view schema, std::string_view table);
-/// Begins them anew. Throws 1227 without the privilege DROP.
+/// Resets the statistics or log entries of a virtual table. Requires CanTruncateVirtualTable().
+/// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) unless the session has the global DROP privilege.
 void ForgetSums(Session& session, std::string_view schema, std::string_view table);
 
-/// A view of `sys`, as a query over the tables here.
+/// A view of the `sys` schema, defined as a query over virtual tables.
 struct VirtualViewSpec {
   std::string_view name;
   std::string_view query;
 };
+/// Returns the `sys` views other than those of SysSummaries().
 std::span<const VirtualViewSpec> SysViews();
-std::span<const VirtualViewSpec> SysSummaries();  // by user, host and class of wait
+/// Returns the `sys` views that summarize by user, host and wait class.
+std::span<const VirtualViewSpec> SysSummaries();
 
-// The families, each in its file.
-std::span<const VirtualTableSpec> SchemaInformation();     // schemata, tables, views
-std::span<const VirtualTableSpec> ColumnInformation();     // columns, their histograms
-std::span<const VirtualTableSpec> KeyInformation();        // indexes, constraints
-std::span<const VirtualTableSpec> PartitionInformation();  // partitions
-std::span<const VirtualTableSpec>
-ServerInformation();  // engines, charsets, processlist, variables …
-std::span<const VirtualTableSpec> AccountInformation();      // privileges
-std::span<const VirtualTableSpec> RoleInformation();         // roles and what they may do
-std::span<const VirtualTableSpec> GrantTables();             // mysql.user, mysql.db …
-std::span<const VirtualTableSpec> SpatialInformation();      // reference systems, units …
-std::span<const VirtualTableSpec> ProgramInformation();      // triggers, events
-std::span<const VirtualTableSpec> RoutineInformation();      // routines, parameters
-std::span<const VirtualTableSpec> LockInformation();         // data_locks, data_lock_waits
-std::span<const VirtualTableSpec> PerformanceInformation();  // sums that monitors read, empty
-std::span<const VirtualTableSpec> DictionaryInformation();   // keywords, extensions, InnoDB's own
-std::span<const VirtualTableSpec> StatementInformation();    // what statements took together
-std::span<const VirtualTableSpec> LogTables();               // mysql's query logs
-std::span<const VirtualTableSpec> SystemTables();            // mysql's and sys's other tables
-std::span<const VirtualTableSpec> TableStatistics();         // mysql.innodb_table_stats …
-std::span<const VirtualTableSpec> StatusInformation();       // SHOW STATUS
-std::span<const VirtualTableSpec> SessionInformation();      // threads, accounts, INNODB_TRX
-std::span<const VirtualTableSpec> InstrumentInformation();   // what nothing is measured for
-std::span<const VirtualTableSpec> AbsentInstruments();       // what monitors ask for in vain
-std::span<const VirtualTableSpec> TablespaceInformation();   // their files, too
-std::span<const VirtualTableSpec> EmptyInformation();        // compression, metrics …
-std::span<const VirtualTableSpec> WaitInformation();         // what sessions waited for
-std::span<const VirtualTableSpec> StatementEvents();         // single statements, transactions
-std::span<const VirtualTableSpec> StatementSummaries();      // sums by kind, prepared statements
-std::span<const VirtualTableSpec> VariableInformation();     // variables of all sessions
-std::span<const VirtualTableSpec> ProfileInformation();      // PROFILING, OPTIMIZER_TRACE
-std::span<const VirtualTableSpec> TimeZoneTables();          // mysql.time_zone …
+// Each of these functions returns a group of related tables that is defined in one source file.
+std::span<const VirtualTableSpec> SchemaInformation();       // SCHEMATA, TABLES, VIEWS.
+std::span<const VirtualTableSpec> ColumnInformation();       // COLUMNS, COLUMN_STATISTICS.
+std::span<const VirtualTableSpec> KeyInformation();          // Indexes and constraints.
+std::span<const VirtualTableSpec> PartitionInformation();    // PARTITIONS.
+std::span<const VirtualTableSpec> ServerInformation();       // Engines, variables, processlist.
+std::span<const VirtualTableSpec> AccountInformation();      // Privileges, USER_ATTRIBUTES.
+std::span<const VirtualTableSpec> RoleInformation();         // Roles and their privileges.
+std::span<const VirtualTableSpec> GrantTables();             // mysql.user, mysql.db, etc.
+std::span<const VirtualTableSpec> SpatialInformation();      // The ST_* tables.
+std::span<const VirtualTableSpec> ProgramInformation();      // TRIGGERS, EVENTS.
+std::span<const VirtualTableSpec> RoutineInformation();      // ROUTINES, PARAMETERS.
+std::span<const VirtualTableSpec> LockInformation();         // Locks and INNODB_TRX.
+std::span<const VirtualTableSpec> PerformanceInformation();  // Table and file I/O summaries.
+std::span<const VirtualTableSpec> DictionaryInformation();   // Keywords, extensions, INNODB_*.
+std::span<const VirtualTableSpec> StatementInformation();    // Statement digests.
+std::span<const VirtualTableSpec> LogTables();               // general_log, slow_log.
+std::span<const VirtualTableSpec> SystemTables();            // Other mysql and sys tables.
+std::span<const VirtualTableSpec> TableStatistics();         // InnoDB table and index stats.
+std::span<const VirtualTableSpec> StatusInformation();       // Status variables.
+std::span<const VirtualTableSpec> SessionInformation();      // threads, accounts, users, hosts.
+std::span<const VirtualTableSpec> InstrumentInformation();   // setup_* and mostly empty tables.
+std::span<const VirtualTableSpec> AbsentInstruments();       // Empty tables for monitoring tools.
+std::span<const VirtualTableSpec> TablespaceInformation();   // Tablespaces and their files.
+std::span<const VirtualTableSpec> EmptyInformation();        // InnoDB compression and metrics.
+std::span<const VirtualTableSpec> WaitInformation();         // Wait summaries.
+std::span<const VirtualTableSpec> StatementEvents();         // Statement and transaction events.
+std::span<const VirtualTableSpec> StatementSummaries();      // Statement summaries by event type.
+std::span<const VirtualTableSpec> VariableInformation();     // Variables of all sessions.
+std::span<const VirtualTableSpec> ProfileInformation();      // PROFILING, OPTIMIZER_TRACE.
+std::span<const VirtualTableSpec> TimeZoneTables();          // mysql.time_zone*.
+/// Produces the rows of performance_schema.events_waits_current: for each visible session, the wait
+/// in progress or else the most recent one.
 void FillCurrentWaits(Session& session, const VirtualHints& hints, VirtualRow& row);
 
 }  // namespace sixfold::server

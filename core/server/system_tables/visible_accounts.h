@@ -1,4 +1,4 @@
-// Which accounts the tables over accounts show to a session.
+// Determines which accounts a session can see in the system tables.
 #pragma once
 
 #include "core/server/auth/accounts.h"
@@ -7,7 +7,8 @@
 
 namespace sixfold::server {
 
-/// Calls with those a session may see: all with SELECT on mysql.user, else its own.
+/// Calls `visit` with each account that the session can see: all accounts if it has SELECT on
+/// mysql.user, otherwise only its own.
 template <typename Visit>
 void ForEachAccount(Session& session, Visit visit) {
   Accounts& accounts = session.server().accounts();

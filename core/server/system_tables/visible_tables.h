@@ -1,4 +1,5 @@
-// The schemas, tables and views a session may see, for the tables of information_schema.
+// Enumerates the schemas, tables and views that a session can see, for the tables of
+// information_schema.
 #pragma once
 
 #include <functional>
@@ -21,18 +22,23 @@ class PreparedStatement;
 
 namespace sixfold::server {
 
+/// Returns the catalog as the session's transaction sees it.
 txn::CatalogView& CatalogOf(Session& session);
 
-/// Real schemas and the virtual ones, those a hint leaves.
+/// Returns the names of the visible schemas, including the virtual ones. If `wanted` is not empty,
+/// returns at most that schema.
 std::vector<std::string> SchemaNames(Session& session, std::string_view wanted);
 
-/// Plans the query and lets `look` at the plan, which does not run. Throws what planning throws.
+/// Plans `query` without running it, and passes the plan to `inspect`. Throws SqlError if parsing
+/// or planning fails.
 void WithPlan(Session& session, const std::string& query,
               const std::function<void(const exec::PreparedStatement&)>& look);
-/// SELECT * FROM the view.
+/// Returns the statement "SELECT * FROM schema.view", with quoted names.
 std::string QueryOver(std::string_view schema, std::string_view view);
 
-/// Calls with each table the session sees; virtual ones too. `wanted`: hints, may be empty.
+/// Calls `visit(table, is_virtual)` for each table that the session can see, including virtual
+/// tables. `is_virtual` is true only in information_schema and performance_schema. A non-empty
+/// `wanted_schema` or `wanted_table` restricts the enumeration to that name.
 template <typename Visit>
 void ForEachTable(Session& session, std::string_view wanted_schema, std::string_view wanted_table,
                   Visit visit) {
@@ -46,7 +52,8 @@ void ForEachTable(Session& session, std::string_view wanted_schema, std::string_
       if (!wanted_table.empty() && !types::EqualsIgnoreAsciiCase(wanted_table, definition.name)) {
         continue;
       }
-      // Those of `mysql` stand beside stored tables and are listed as such.
+      // The virtual tables of `mysql` and `sys` share their schema with stored tables, and are
+      // listed like them.
       if (all_virtual || sees(schema, definition.name)) visit(definition, all_virtual);
     }
     if (all_virtual) continue;
@@ -61,6 +68,8 @@ void ForEachTable(Session& session, std::string_view wanted_schema, std::string_
   }
 }
 
+/// Calls `visit` for each view that the session can see, including the built-in `sys` views. A
+/// non-empty `wanted_schema` or `wanted_view` restricts the enumeration to that name.
 template <typename Visit>
 void ForEachView(Session& session, std::string_view wanted_schema, std::string_view wanted_view,
                  Visit visit) {

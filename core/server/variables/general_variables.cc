@@ -1,5 +1,5 @@
-// System variables of MySQL 8.0 that belong to no other family, with Aurora's few and Sixfold's
-// own.
+// Definitions of the MySQL 8.0 system variables that belong to no other family, and of the
+// variables specific to Aurora and to Sixfold.
 #include "core/base/version.h"
 #include "core/server/variables/variable_family.h"
 

@@ -1,5 +1,5 @@
-// System variables of InnoDB. There is no buffer pool, no doublewrite buffer and no undo tablespace
-// here: most are kept for the tools that read and set them.
+// Definitions of InnoDB's system variables. Sixfold has no buffer pool, doublewrite buffer or undo
+// tablespaces, so most of them exist only for the tools that read and set them.
 #include "core/server/variables/variable_family.h"
 
 namespace sixfold::server {

@@ -1,4 +1,5 @@
-// Variables of MariaDB's optimizer: scripts that come from there set them. They mean nothing here.
+// Definitions of MariaDB optimizer variables. They have no effect, and exist so that scripts
+// written for MariaDB can set them.
 #include "core/server/variables/variable_family.h"
 
 namespace sixfold::server {

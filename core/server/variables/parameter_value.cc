@@ -19,12 +19,14 @@ struct ClusterVariable {
   std::string_view name;
   std::string_view reason;
 };
-constexpr std::string_view kByDirectories = "data_dir and log_dir of the cluster decide it";
-constexpr std::string_view kByEndpoints = "clients come by the cluster's endpoints";
+constexpr std::string_view kByDirectories =
+    "it is determined by the cluster's data_dir and log_dir";
+constexpr std::string_view kByEndpoints = "clients connect through the cluster's endpoints";
 constexpr std::string_view kByRole =
-    "the cluster decides which instance writes (SET GLOBAL read_only closes the writer for others)";
-constexpr std::string_view kByCertificate = "the certificate is in control-tls in data_dir";
-constexpr std::string_view kById = "instances go by their id";
+    "the cluster chooses the writer; use SET GLOBAL read_only to make the writer read-only";
+constexpr std::string_view kByCertificate =
+    "the certificate is read from the control-tls directory in data_dir";
+constexpr std::string_view kById = "instances are identified by their instance ID";
 constexpr ClusterVariable kClusterVariables[] = {
     {"aurora_server_id", kById},
     {"bind_address", kByEndpoints},
@@ -34,7 +36,7 @@ constexpr ClusterVariable kClusterVariables[] = {
     {"log_error", kByDirectories},
     {"port", kByEndpoints},
     {"read_only", kByRole},
-    {"secure_file_priv", "settings.secure_file_priv of the cluster decides it"},
+    {"secure_file_priv", "it is determined by the cluster's settings.secure_file_priv"},
     {"server_id", kById},
     {"server_uuid", kById},
     {"slow_query_log_file", kByDirectories},
@@ -46,12 +48,12 @@ constexpr ClusterVariable kClusterVariables[] = {
     {"tmpdir", kByDirectories},
 };
 
-/// Empty: it can be set.
+/// Returns the reason why the variable cannot be set as a parameter, or an empty string if it can.
 std::string_view WhyNoParameter(const VariableDef& def) {
-  if (!def.has_global()) return "each session has its own, and the instance none";
+  if (!def.has_global()) return "it is a session variable and has no global value";
   for (const ClusterVariable& variable : kClusterVariables)
     if (variable.name == def.name) return variable.reason;
-  return IsPersistable(def) ? "" : "the program or the machine decides it";
+  return IsPersistable(def) ? "" : "it is determined by the build or the host";
 }
 
 bool IsNumeric(const VariableDef& def) {
@@ -59,7 +61,7 @@ bool IsNumeric(const VariableDef& def) {
          def.type == VariableType::kDouble;
 }
 
-/// "64M" as 67108864.
+/// Parses an unsigned integer with an optional K, M, G or T suffix, so that "64M" is 67108864.
 std::optional<uint64_t> WholeNumberOf(std::string_view text) {
   constexpr std::string_view kUnits = "KMGT";
   uint64_t factor = 1, number = 0;
@@ -77,7 +79,8 @@ std::optional<uint64_t> WholeNumberOf(std::string_view text) {
   return number;
 }
 
-/// Within the limits; rounded to what the variable takes.
+/// Returns false if the number is outside the variable's limits. An unsigned value is rounded down
+/// to a multiple of the variable's block size.
 bool ParseNumeric(const VariableDef& def, std::string_view text, VariableValue* value) {
   bool rounded = false;
   if (def.type == VariableType::kDouble)
@@ -94,7 +97,7 @@ bool ParseNumeric(const VariableDef& def, std::string_view text, VariableValue* 
          value->integer >= def.least && value->integer < 0;
 }
 
-/// YAML and JSON say true where MySQL says ON.
+/// Translates the boolean literals of YAML and JSON to MySQL's ON and OFF.
 std::string_view WithoutYamlBool(std::string_view text) {
   if (text == "true" || text == "yes") return "ON";
   return text == "false" || text == "no" ? "OFF" : text;
@@ -128,7 +131,8 @@ bool ParseText(VariableIndex index, std::string_view text, VariableValue* value)
   }
 }
 
-/// Of an enum, a set or flags, without the places that MySQL keeps free.
+/// Returns the names that an enumeration, set or flags variable accepts, without MySQL's NOT_USED
+/// placeholders.
 std::string NamesToChooseFrom(const VariableDef& def) {
   std::string names;
   for (std::string_view rest = def.values; !rest.empty();) {
@@ -160,11 +164,12 @@ std::string AllowedValues(const VariableDef& def) {
     case VariableType::kEnum:
       return "one of " + NamesToChooseFrom(def);
     case VariableType::kSet:
-      return "any of these, with commas between them: " + NamesToChooseFrom(def);
+      return "a comma-separated list of any of " + NamesToChooseFrom(def);
     case VariableType::kFlags:
-      return "name=on or name=off, with commas between them, for " + NamesToChooseFrom(def);
+      return "a comma-separated list of name=on or name=off, where name is one of " +
+             NamesToChooseFrom(def);
     case VariableType::kString:
-      return "a text";
+      return "a string";
   }
   return {};
 }
@@ -176,7 +181,8 @@ StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view 
     return InvalidArgument("parameter {}: there is no system variable of that name", name);
   const VariableDef& def = AllVariables()[parameter.index];
   if (const VariableIndex newest = NewestName(parameter.index); newest != parameter.index)
-    return InvalidArgument("parameter {}: it is called {} now", name, AllVariables()[newest].name);
+    return InvalidArgument("parameter {}: the variable has been renamed; use {} instead", name,
+                           AllVariables()[newest].name);
   if (const std::string_view reason = WhyNoParameter(def); !reason.empty())
     return InvalidArgument("parameter {} cannot be set: {}", name, reason);
   if (!ParseText(parameter.index, text, &parameter.value))

@@ -1,4 +1,5 @@
-// Values of system variables as the cluster's YAML gives them: texts, written as in a my.cnf.
+// Parses and validates parameters: values of system variables that are set in the cluster's
+// configuration file. A value is written as it would be in my.cnf.
 #pragma once
 
 #include <string>
@@ -9,18 +10,22 @@
 
 namespace sixfold::server {
 
+/// A system variable and its parsed value.
 struct ParameterValue {
   VariableIndex index = kNoVariable;
   VariableValue value;
 };
 
-/// "0.5", "64M", "ON" or "true", a name of an enum, "a=on,b=off" (others as by default). An error
-/// names the variable and what it may be, or why it is none that can be set for an instance.
+/// Parses `text` as a value of the variable `name`. Examples are "0.5", "64M", "ON" or "true", the
+/// name of an enumeration value, and "a=on,b=off" (other flags keep their defaults). Returns
+/// InvalidArgument if the variable is unknown, cannot be set as a parameter, or does not accept the
+/// value. The message names the variable and gives the reason or the allowed values.
 StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view text);
 
-/// What it may be, in words.
+/// Returns a description of the values that the variable accepts, such as "ON or OFF".
 std::string AllowedValues(const VariableDef& def);
-/// False: the cluster decides it, or it is a session's only.
+/// Returns true if the variable can be set as a parameter. This excludes session-only variables and
+/// those whose value is determined by the cluster, the build or the host.
 bool IsParameter(const VariableDef& def);
 
 }  // namespace sixfold::server

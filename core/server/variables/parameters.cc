@@ -10,7 +10,8 @@
 namespace sixfold::server {
 namespace {
 
-/// A character set and its collation are set together: of one the other, or kNoVariable.
+/// Returns the collation variable that belongs to a character set variable, or vice versa. Returns
+/// kNoVariable for other variables.
 VariableIndex PairOf(const VariableDef& def) {
   constexpr std::string_view kCharset = "character_set_", kCollation = "collation_";
   if (def.name.starts_with(kCharset))
@@ -74,7 +75,8 @@ Status Parameters::Change(const Configuration& configuration) {
   }
   class_now_ = configuration.size_class;
   az_now_ = configuration.az;
-  // A character set brings its default collation: one that is set here comes again, after it.
+  // Setting a character set resets its collation, so a configured collation is applied again
+  // afterward.
   for (const VariableIndex index : std::set(changed))
     if (const VariableIndex pair = PairOf(all[index]); pair > index && settings_.contains(pair))
       changed.insert(pair);

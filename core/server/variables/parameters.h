@@ -1,14 +1,17 @@
-// Parameters: the system variables that the cluster's YAML sets for an instance, as Aurora's
-// parameter groups do, and the instance's size class.
+// Parameters applies the system variables that the cluster's configuration file sets for an
+// instance, like Aurora's parameter groups. It also tracks changes to the instance's size class and
+// AZ. In increasing order of precedence, a variable gets its value at startup from:
 //
-//   default < parameter of the cluster < parameter of the instance < SET PERSIST
+//    default < cluster parameter < instance parameter < SET PERSIST
 //
-// and SET GLOBAL while the process runs. An instance takes them all when it starts. Later it is
-// told what the YAML says now, and takes over what has changed there: a dynamic variable at once,
-// unless SET PERSIST holds it; a static one, like the class, waits for the next start and is
-// pending until then. What SET GLOBAL changed stays where the YAML did not change.
+// SET GLOBAL overrides all of these until the process exits.
 //
-// Thread-safe.
+// An instance applies all parameters at startup. When it later receives a new configuration, it
+// applies only the parameters that changed, so a value from SET GLOBAL survives unless that
+// parameter changed. A dynamic variable changes immediately, unless it has a persisted value. A
+// change to a static variable, the size class or the AZ is pending until the next restart.
+//
+// This class is thread-safe.
 #pragma once
 
 #include <functional>
@@ -26,47 +29,55 @@ namespace sixfold::server {
 
 class Parameters {
  public:
+  /// The part of the configuration file that applies to one instance.
   struct Configuration {
     std::string size_class;
-    std::map<std::string, std::string> cluster, instance;  // names and texts
+    std::map<std::string, std::string> cluster, instance;  // Values by variable name.
     std::string az = {};
   };
-  /// What SET PERSIST made of a variable, as SHOW VARIABLES prints it; nothing: it did not.
+  /// Returns the persisted value of a variable as SHOW VARIABLES prints it, or nullopt if the
+  /// variable is not persisted.
   using Persisted = std::function<std::optional<std::string>(std::string_view name)>;
 
   Parameters(GlobalVariables& globals, Persisted persisted)
       : globals_(globals), persisted_(std::move(persisted)) {}
 
-  /// InvalidArgument names a parameter that cannot be.
+  /// Validates all parameters. Returns InvalidArgument, naming the parameter, if one is invalid.
   static Status Check(const Configuration& configuration);
-  /// Once, when the globals have their defaults and before SET PERSIST's come.
+  /// Applies the configuration at startup. Call it once, after the globals have their default
+  /// values and before the persisted variables are loaded. Returns InvalidArgument if a parameter
+  /// is invalid.
   Status Begin(const Configuration& configuration);
-  /// While clients are there.
+  /// Applies a new configuration to the running instance. Returns InvalidArgument and changes
+  /// nothing if a parameter is invalid.
   Status Change(const Configuration& configuration);
-  /// Static variables, "class" and "az", that the next start will change.
+  /// Returns the names of the static variables that will change at the next restart. The list
+  /// includes "class" and "az" if those will change.
   std::vector<std::string> Pending() const;
 
+  /// The state of one parameter.
   struct Row {
     std::string_view name;
-    std::string value;        // in force
-    std::string_view source;  // "default", "cluster", "instance", "persisted", "global": SET GLOBAL
+    std::string value;  // The value in effect.
+    /// "default", "cluster", "instance", "persisted" or "global" (SET GLOBAL).
+    std::string_view source;
     bool dynamic = true;
     bool pending = false;
     std::string allowed;
     bool has_effect = true;
   };
-  /// All that can be parameters.
+  /// Returns one row for each variable that can be set as a parameter.
   std::vector<Row> Rows() const;
 
  private:
   struct Setting {
     VariableValue value;
-    bool own = false;  // the instance's
+    bool own = false;  // Set for this instance rather than for the whole cluster.
   };
   using Settings = std::map<VariableIndex, Setting>;
 
   static StatusOr<Settings> Resolve(const Configuration& configuration);
-  /// What the YAML makes of it; the default where it says nothing.
+  /// Returns the configured value of the variable, or its default if it is not configured.
   const VariableValue& Wanted(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsPending(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   std::string_view SourceOf(VariableIndex index, const VariableValue& value) const

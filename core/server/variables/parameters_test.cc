@@ -50,12 +50,14 @@ TEST(ParameterValue, SaysWhatIsAllowed) {
 
 TEST(ParameterValue, SaysWhyAVariableIsNone) {
   EXPECT_THAT(Parsed("long_qurey_time", "1"), HasSubstr("no system variable of that name"));
-  EXPECT_THAT(Parsed("server_id", "7"), HasSubstr("cannot be set: instances go by their id"));
-  EXPECT_THAT(Parsed("read_only", "ON"), HasSubstr("the cluster decides which instance writes"));
+  EXPECT_THAT(Parsed("server_id", "7"),
+              HasSubstr("cannot be set: instances are identified by their instance ID"));
+  EXPECT_THAT(Parsed("read_only", "ON"), HasSubstr("the cluster chooses the writer"));
   EXPECT_THAT(Parsed("datadir", "/x"), HasSubstr("data_dir and log_dir"));
-  EXPECT_THAT(Parsed("version", "9"), HasSubstr("the program or the machine decides it"));
-  EXPECT_THAT(Parsed("insert_id", "9"), HasSubstr("each session has its own"));
-  EXPECT_THAT(Parsed("tx_isolation", "SERIALIZABLE"), HasSubstr("transaction_isolation now"));
+  EXPECT_THAT(Parsed("version", "9"), HasSubstr("it is determined by the build or the host"));
+  EXPECT_THAT(Parsed("insert_id", "9"), HasSubstr("it is a session variable"));
+  EXPECT_THAT(Parsed("tx_isolation", "SERIALIZABLE"),
+              HasSubstr("use transaction_isolation instead"));
 }
 
 class ParametersTest : public testing::Test {

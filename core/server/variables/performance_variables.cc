@@ -1,4 +1,5 @@
-// Sizes of MySQL's performance schema; nothing here needs them.
+// Definitions of the variables that size MySQL's Performance Schema. They have no effect in
+// Sixfold.
 #include "core/server/variables/variable_family.h"
 
 namespace sixfold::server {

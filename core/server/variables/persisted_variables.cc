@@ -65,7 +65,8 @@ void ApplyPersisted(GlobalVariables& globals, const txn::PersistedVariable& vari
   const VariableIndex index = FindVariable(variable.name);
   VariableValue value;
   if (index == kNoVariable || !ParseVariable(AllVariables()[index], variable.value, &value)) {
-    log::Warning("persisted variable {} = {}: not known here", variable.name, variable.value);
+    log::Warning("ignoring persisted variable {} = {}: unknown variable or invalid value",
+                 variable.name, variable.value);
     return;
   }
   globals.Assign(index, std::move(value));

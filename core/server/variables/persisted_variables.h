@@ -1,8 +1,9 @@
-// SET PERSIST, SET PERSIST_ONLY and RESET PERSIST: global variables that every instance takes from
-// the volume when it starts, and again, where they changed meanwhile, when it becomes the writer.
-// As in MySQL a SET PERSIST changes only the instance it is said on at once.
+// PersistedVariables implements SET PERSIST, SET PERSIST_ONLY and RESET PERSIST. Persisted values
+// are stored in the volume. Every instance loads them at startup, and loads those that have changed
+// when it becomes the writer. As in MySQL, SET PERSIST takes effect immediately only on the
+// instance that executes it.
 //
-// Thread-safe.
+// This class is thread-safe.
 #pragma once
 
 #include <optional>
@@ -21,7 +22,8 @@ class GlobalVariables;
 class Instance;
 class Session;
 
-/// False for what the machine or the program decides: SET PERSIST_ONLY is refused then.
+/// Returns true if the variable can be persisted. SET PERSIST_ONLY rejects read-only variables
+/// whose value is determined by the build or the host.
 bool IsPersistable(const VariableDef& def);
 
 class PersistedVariables {
@@ -29,13 +31,18 @@ class PersistedVariables {
   PersistedVariables(const Clock& clock, Instance& instance, GlobalVariables& globals)
       : clock_(clock), instance_(instance), globals_(globals) {}
 
-  /// Sets the globals to what was persisted since the last call. Logs what it does not understand.
+  /// Applies the values that have been persisted since the last call to the globals. Unknown
+  /// variables, invalid values and read errors are logged and skipped.
   void Load();
-  /// Throws SqlError (core/txn/catalog/persisted_variables.h).
+  /// Stores the value durably in the volume, without changing the global variable. Throws SqlError
+  /// if the write fails (see core/txn/catalog/persisted_variables.h).
   void Persist(Session& session, VariableIndex index, const VariableValue& value);
-  /// An empty name: all. Throws 3615 for one that is not persisted, or warns.
+  /// Removes the persisted value of `name`, or all persisted values if `name` is empty. Throws
+  /// ER_VAR_DOES_NOT_EXIST (3615) if the variable is not persisted; with `if_exists`, this is a
+  /// warning instead.
   void Reset(Session& session, std::string_view name, bool if_exists);
-  /// The text that this instance took over, or persisted itself; nothing: none that it knows of.
+  /// Returns the persisted value of `name` that this instance has loaded or written, or nullopt if
+  /// it knows of none. Does not read the volume.
   std::optional<std::string> Held(std::string_view name) const;
 
  private:

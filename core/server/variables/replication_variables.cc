@@ -1,4 +1,5 @@
-// System variables of the binary log and of replication, which the volume takes the place of.
+// Definitions of the system variables for the binary log and replication. In Sixfold, the shared
+// volume replaces both.
 #include "core/server/variables/variable_family.h"
 
 namespace sixfold::server {

@@ -21,7 +21,7 @@ void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
   globals_.SetText("aurora_server_id", instance_id);
   globals_.SetText("datadir", cluster.data_dir + "/");
   globals_.SetText("tmpdir", cluster.TmpDir());
-  std::string files = cluster.settings.secure_file_priv;  // for OUTFILE and its like
+  std::string files = cluster.settings.secure_file_priv;  // For file import and export.
   if (files.empty()) files = cluster.data_dir + "/files";
   if (!files.ends_with('/')) files += '/';
   ::mkdir(files.c_str(), 0700);

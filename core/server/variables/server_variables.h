@@ -19,17 +19,17 @@ namespace sixfold::server {
 
 class Instance;
 
-/// Says which accounts the variables read_only and super_read_only keep from changing data.
+/// The accounts that the variables read_only and super_read_only prevent from changing data.
 enum class ReadOnlyScope : uint8_t { kNobody, kOrdinaryAccounts, kEverybody };
 
 class ServerVariables {
  public:
-  /// The arguments must outlive this object. Persisted variables are kept in `instance`'s volume.
+  /// The arguments must outlive this object. Persisted variables are stored in `instance`'s volume.
   ServerVariables(const Clock& clock, Instance& instance);
 
   /// Sets the variables that describe this host and instance, such as hostname and datadir, and
-  /// creates the directory of secure_file_priv. Call it before Parameters::Begin(), which takes the
-  /// current values as the defaults.
+  /// creates the directory of secure_file_priv. Call it before Parameters::Initialize(), which
+  /// takes the current values as the defaults.
   void SetStartupValues(const ClusterConfig& cluster, const std::string& instance_id);
 
   GlobalVariables& globals() { return globals_; }

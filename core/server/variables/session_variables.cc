@@ -12,7 +12,7 @@
 namespace sixfold::server {
 namespace {
 
-/// Old name, new name: both are there and are one variable.
+/// Pairs of an old name and a new name. Both names exist and refer to the same variable.
 constexpr std::pair<std::string_view, std::string_view> kRenamed[] = {
     {"init_slave", "init_replica"},
     {"log_slave_updates", "log_replica_updates"},
@@ -112,7 +112,7 @@ void GlobalVariables::Assign(VariableIndex index, VariableValue value) {
     other.text = by_charset ? collation->name : collation->charset->name;
     Set(by_charset ? collation_index : charset_index, other);
   }
-  // Read-only for those who may do everything means so for all others, too.
+  // Enabling super_read_only enables read_only, and disabling read_only disables super_read_only.
   const bool on = value.integer != 0;
   if (index == vars::SuperReadOnly() && on) Set(vars::ReadOnly(), value);
   if (index == vars::ReadOnly() && !on) Set(vars::SuperReadOnly(), value);

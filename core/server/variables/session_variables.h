@@ -1,8 +1,9 @@
-// The values of system variables: the instance's (GlobalVariables, thread-safe) and one session's.
+// Storage for the values of system variables: GlobalVariables for the instance, and
+// SessionVariables for one session.
 //
-// A session starts from the globals as they stand at its login and shares that snapshot until it
-// sets something itself. Reading and writing of values only: what a change means for the session
-// (character sets, time zone …) is SessionSettings::ApplyVariable's.
+// A session starts with a snapshot of the global values at login, which it shares with other
+// sessions, and stores only the values that it sets itself. The effects of a change on the session,
+// such as a new character set or time zone, are implemented in SessionSettings::ApplyVariable.
 #pragma once
 
 #include <map>
@@ -15,35 +16,44 @@
 
 namespace sixfold::server {
 
+/// An immutable set of values for all variables, indexed by VariableIndex.
 using VariableSnapshot = std::shared_ptr<const std::vector<VariableValue>>;
 
-/// A variable that MySQL renamed goes by its new name.
+/// Returns the index of the variable's current name. For an old name that MySQL has replaced, this
+/// is the index of the new name; otherwise it is `index`.
 VariableIndex NewestName(VariableIndex index);
 
-/// What sql_big_selects becomes when max_join_size is set: ON where that has no limit.
+/// Returns the value that sql_big_selects takes when max_join_size is set: ON if there is no limit,
+/// otherwise OFF.
 VariableValue BigSelectsBeside(const VariableValue& max_join_size);
 
+/// The global values of all system variables. This class is thread-safe.
 class GlobalVariables {
  public:
   GlobalVariables();
 
+  /// Returns the current values. Later changes do not affect the snapshot.
   VariableSnapshot Snapshot() const;
   VariableValue Get(VariableIndex index) const;
   /// Returns the value of the boolean variable `name`, which must exist.
   bool IsOn(std::string_view name) const;
+  /// Sets one variable, without validation and without changing related variables.
   void Set(VariableIndex index, VariableValue value);
-  /// As SET GLOBAL does: of a pair of character set and collation the other follows. Throws 1115,
-  /// 1273.
+  /// Sets a variable as SET GLOBAL does, which also updates related variables, such as the
+  /// collation that belongs to a character set. Throws ER_UNKNOWN_CHARACTER_SET (1115) or
+  /// ER_UNKNOWN_COLLATION (1273) for an unknown name.
   void Assign(VariableIndex index, VariableValue value);
-  /// By name, from text; for values known at start (hostname, version …).
+  /// Sets the variable `name` from `text`; both must be valid. This is for values that are known at
+  /// startup, such as hostname.
   void SetText(std::string_view name, std::string_view text);
 
  private:
   mutable Mutex mutex_;
-  VariableSnapshot values_ ABSL_GUARDED_BY(mutex_);  // copied on write
+  VariableSnapshot values_ ABSL_GUARDED_BY(mutex_);  // Copied on write.
 };
 
-/// One thread reads and writes; others take a Copy().
+/// The values of the system variables of one session. Only the owning thread reads and writes them;
+/// other threads must use Copy().
 class SessionVariables {
  public:
   explicit SessionVariables(VariableSnapshot globals,
@@ -60,13 +70,13 @@ class SessionVariables {
     return (*base_)[index];
   }
   void Set(VariableIndex index, VariableValue value);
-  /// As after login.
+  /// Discards the session's own values and starts again from `globals`, as at login.
   void Reset(VariableSnapshot globals);
-  /// Thread-safe.
+  /// Returns a copy of the values. Any thread may call this.
   std::unique_ptr<SessionVariables> Copy() const;
 
  private:
-  mutable Mutex mutex_;  // held to change what follows, and by other threads to read it
+  mutable Mutex mutex_;  // Held for all writes, and for reads by other threads.
   VariableSnapshot base_ ABSL_GUARDED_BY(mutex_);
   std::map<VariableIndex, VariableValue> own_ ABSL_GUARDED_BY(mutex_);
 };

@@ -27,7 +27,7 @@ void RequireText(const VariableDef& def, const VariableValue& value) {
   if (value.null) throw MakeError(ErrorCode::kWrongValueForVar, def.name, "NULL");
 }
 
-/// The number of a locale or collation.
+/// Parses the numeric ID of a locale or collation.
 std::optional<uint16_t> NumberIn(std::string_view text) {
   uint16_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -35,7 +35,7 @@ std::optional<uint16_t> NumberIn(std::string_view text) {
   return number;
 }
 
-/// By the number of its default collation, too.
+/// A character set can also be given as the ID of its default collation.
 void CheckCharset(const VariableDef& def, VariableValue* value) {
   if (value->null && def.name == "character_set_results") return;
   RequireText(def, *value);
@@ -84,7 +84,8 @@ void CheckLocale(const VariableDef& def, VariableValue* value) {
   value->text = locale->name;
 }
 
-/// "+2:0" as "+02:00"; empty for what is no offset.
+/// Returns a time zone offset in canonical form, such as "+02:00" for "+2:0". Returns an empty
+/// string if `text` is not an offset.
 std::string CanonicalOffset(std::string_view text) {
   if (text.size() < 4 || (text[0] != '+' && text[0] != '-')) return {};
   int parts[2] = {0, 0};
@@ -116,7 +117,8 @@ void CheckTimeZone(const VariableDef& def, VariableValue* value) {
   if (types::EqualsIgnoreAsciiCase(value->text, "SYSTEM")) value->text = "SYSTEM";
 }
 
-/// Fourteen different signs, a blank among the first two; only the quotation marks may be the same.
+/// ft_boolean_syntax must be 14 non-alphanumeric ASCII characters, with a space as the first or
+/// second. All must be different, except for the two quotation marks.
 void CheckBooleanSyntax(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
   constexpr size_t kSigns = 14, kLeftQuote = 10, kRightQuote = 11;
@@ -159,7 +161,8 @@ const std::map<std::string_view, Check>& Checks() {
 constexpr std::string_view kSessionReadOnly[] = {"max_allowed_packet", "max_user_connections",
                                                  "net_buffer_length"};
 
-/// What changes more than the session's own business.
+/// Setting the session value of these variables requires a privilege, because their effect extends
+/// beyond the session.
 constexpr std::string_view kRestricted[] = {"binlog_format",
                                             "binlog_row_image",
                                             "gtid_next",

@@ -1,5 +1,5 @@
-// What a variable's value must be beyond its type: a known character set, time zone, locale, engine
-// …
+// Checks on setting a system variable that go beyond its type and range. For example, a character
+// set, time zone, locale or storage engine must exist.
 #pragma once
 
 #include "core/server/variables/variable_def.h"
@@ -8,12 +8,14 @@ namespace sixfold::server {
 
 class Session;
 
-/// Throws MySQL's error for a value that cannot be; brings others into the form they are shown in.
+/// Validates `value` and converts it to its canonical spelling. Throws the SqlError that MySQL uses
+/// for an invalid value of this variable.
 void CheckVariable(VariableIndex index, VariableValue* value);
-/// Throws 1621 for variables that a session has but cannot change, 1227 for those that take a
-/// privilege.
+/// Throws ER_VARIABLE_IS_READONLY (1621) if the session value of the variable is read-only, or
+/// ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) if setting it requires a privilege that the session
+/// lacks.
 void RequireSessionSettable(Session& session, const VariableDef& def);
-/// Whether SET … = DEFAULT has a meaning.
+/// Returns true if the variable can be set to DEFAULT.
 bool HasDefault(const VariableDef& def);
 
 }  // namespace sixfold::server

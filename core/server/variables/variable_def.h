@@ -1,6 +1,6 @@
-// System variables: their definitions, and values as plain data. What setting one does is
-// core/server/variables/session_variables.h's; this knows names, types, scopes, limits and
-// spellings only.
+// Definitions of system variables (names, types, scopes and limits), and the conversion of their
+// values to and from text. The current values are stored in
+// core/server/variables/session_variables.h.
 #pragma once
 
 #include <cstdint>
@@ -12,60 +12,71 @@
 namespace sixfold::server {
 
 enum class VariableType : uint8_t {
-  kBool,  // ON, OFF; integer 0 or 1
-  kInt,   // signed
+  kBool,  // ON or OFF, stored as 1 or 0.
+  kInt,   // A signed integer.
   kUint,
   kDouble,
-  kEnum,   // integer: index into `values`
-  kSet,    // integer: bits of `values`
-  kFlags,  // the same, written "a=on,b=off"
+  kEnum,   // Stored as an index into VariableDef::values.
+  kSet,    // Stored as a bit mask over VariableDef::values.
+  kFlags,  // Stored like kSet, but written as "a=on,b=off".
   kString,
 };
 
+/// The scopes in which a variable exists.
 enum class VariableReach : uint8_t { kGlobal, kSession, kBoth };
 
+/// The definition of one system variable.
 struct VariableDef {
   std::string_view name;
   VariableType type;
   VariableReach reach;
   bool read_only;
-  /// Text as SHOW VARIABLES gives it; NULL is "\0".
+  /// The default value as SHOW VARIABLES prints it, or "\0" for NULL.
   std::string_view fallback;
   int64_t least = 0;
   uint64_t most = UINT64_MAX;
-  std::string_view values = {};  // kEnum, kSet, kFlags: "OFF,ON,AUTO"
-  uint32_t block = 1;            // numbers are rounded down to a multiple of it
+  std::string_view values = {};  // For kEnum, kSet and kFlags: the names, as in "OFF,ON,AUTO".
+  uint32_t block = 1;            // Integers are rounded down to a multiple of this.
 
   bool has_global() const { return reach != VariableReach::kSession; }
   bool has_session() const { return reach != VariableReach::kGlobal; }
 };
 
+/// The value of a system variable. The variable's type determines which member is used.
 struct VariableValue {
-  int64_t integer = 0;  // kBool, kInt, kUint (bits), kEnum, kSet, kFlags
-  double real = 0;
-  std::string text;  // kString
+  int64_t integer = 0;  // For all types but kDouble and kString. Holds the bits of a kUint.
+  double real = 0;      // For kDouble.
+  std::string text;     // For kString.
   bool null = false;
 
   bool operator==(const VariableValue&) const = default;
 };
 
+/// The position of a variable in AllVariables().
 using VariableIndex = uint32_t;
 inline constexpr VariableIndex kNoVariable = UINT32_MAX;
 
+/// Returns the definitions of all system variables, sorted by name.
 std::span<const VariableDef> AllVariables();
-/// Case-insensitive; '-' counts as '_' nowhere. kNoVariable: none.
+/// Returns the index of the variable `name`, or kNoVariable if there is none. The lookup is
+/// case-insensitive, but '-' does not match '_'.
 VariableIndex FindVariable(std::string_view name);
 
-/// The value's text as SHOW VARIABLES prints it.
+/// Returns the value as SHOW VARIABLES prints it.
 std::string VariableText(const VariableDef& def, const VariableValue& value);
 VariableValue VariableDefault(const VariableDef& def);
 
-/// From text (an enum's or set's name, ON or OFF, a number). False: not a value of this variable.
+/// Parses `text` according to the variable's type, without checking numeric limits. Returns false
+/// if it is not a value of that type.
 bool ParseVariable(const VariableDef& def, std::string_view text, VariableValue* value);
-/// kFlags: "a=off,b=default,default" changes what `value` holds. Names of MariaDB's optimizer
-/// switches are taken and mean nothing. False: not of this form.
+/// Applies a list such as "a=off,b=default,default" to the kFlags value in `value`. The names of
+/// MariaDB's optimizer switches are accepted and ignored. Returns false if the list is malformed or
+/// names an unknown flag.
 bool ChangeFlags(const VariableDef& def, std::string_view text, VariableValue* value);
-/// From an integer. Out of range: clamped, *clamped set, for numbers; false for the others.
+/// Converts an integer to a value of the variable. For an integer variable, the value is clamped to
+/// the limits and rounded down to the block size, and `*clamped` is set if this changed it. Returns
+/// false for a string variable, or if the integer is out of range for a boolean, enumeration, set
+/// or flags variable.
 bool VariableFromInteger(const VariableDef& def, bool is_unsigned, int64_t integer,
                          VariableValue* value, bool* clamped);
 

@@ -2,7 +2,7 @@
 // shown for compatibility with MySQL, and setting one produces a warning.
 //
 // A variable is assumed to have no effect until it is listed in variable_effects.cc and in
-// docs/variables.md. A test compares the two lists.
+// docs/reference/variables.md. A test compares the two lists.
 #pragma once
 
 #include <optional>

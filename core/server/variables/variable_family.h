@@ -1,5 +1,5 @@
-// The families of system variables, each in its file, and the short names their tables are written
-// with. variable_table.cc puts them together.
+// Declares the families of system variables, each of which is defined in its own file, and the
+// abbreviations used in their tables. variable_table.cc merges the families.
 #pragma once
 
 #include "core/server/variables/variable_def.h"

@@ -1,4 +1,5 @@
-// Indexes of the variables the server itself looks at, found once by name.
+// Accessors for the indexes of the system variables that the server reads itself. Each index is
+// looked up by name once, on first use.
 #pragma once
 
 #include "core/base/check.h"
@@ -6,6 +7,7 @@
 
 namespace sixfold::server::vars {
 
+/// Returns the index of the variable `name`, which must exist.
 inline VariableIndex Resolve(std::string_view name) {
   const VariableIndex index = FindVariable(name);
   CHECK(index != kNoVariable, "{}", name);

@@ -1,6 +1,6 @@
-// All system variables, sorted by name: MySQL 8.0's, Aurora's few, Sixfold's own, and some that
-// scripts written for MariaDB set. Defaults are those of this server: what it has no counterpart
-// for shows MySQL's own.
+// The table of all system variables, sorted by name. It contains those of MySQL 8.0, Aurora and
+// Sixfold, and a few that scripts written for MariaDB set. A default describes Sixfold's behavior;
+// for a feature that Sixfold does not have, it is MySQL's default.
 #include <algorithm>
 
 #include "core/base/check.h"

@@ -91,7 +91,8 @@ std::string FlagsText(const VariableDef& def, uint64_t bits) {
   return text;
 }
 
-/// Down to a multiple of the variable's block, within its limits.
+/// Clamps a number to the given limits and rounds it down to a multiple of the variable's block
+/// size.
 template <typename T>
 T Fitted(const VariableDef& def, T wanted, T least, T most) {
   const T number = std::min(wanted, most);

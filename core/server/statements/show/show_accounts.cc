@@ -1,4 +1,4 @@
-// SHOW GRANTS and SHOW CREATE USER.
+// Executes SHOW GRANTS and SHOW CREATE USER.
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/server.h"
@@ -11,7 +11,7 @@
 namespace sixfold::server {
 namespace {
 
-/// What stands around the names of accounts and what they have privileges on.
+/// Returns the character that quotes the names of accounts and objects.
 char QuoteOf(const Session& session) {
   return (session.sql_mode() & sql::kModeAnsiQuotes) != 0 ? '"' : '`';
 }
@@ -37,7 +37,8 @@ std::string PlainAccount(const catalog::Account& account) {
 
 }  // namespace
 
-/// With the privileges of the roles named behind USING, or of those active in the session itself.
+/// The output includes the privileges of the roles in the USING clause. Without that clause and
+/// without a named account, it includes those of the session's active roles.
 exec::StatementResult ShowGrants(StatementContext& context, const sql::ShowStatement& show) {
   Accounts& accounts = context.server.accounts();
   catalog::Account account = AccountFor(context, show);

@@ -1,4 +1,4 @@
-// SHOW WARNINGS, SHOW ERRORS and their counts.
+// Executes SHOW WARNINGS, SHOW ERRORS and their COUNT(*) forms.
 #include "core/server/dispatch/constant_expression.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/session/session.h"

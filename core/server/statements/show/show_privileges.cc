@@ -1,4 +1,5 @@
-// SHOW PRIVILEGES. Tools that edit accounts offer each privilege where its `Context` says.
+// Executes SHOW PRIVILEGES. Account management tools use the `Context` column to decide at which
+// levels to offer a privilege.
 #include <iterator>
 #include <string>
 #include <string_view>
@@ -16,40 +17,42 @@ struct ShownPrivilege {
 
 constexpr std::string_view kOfServer = "Server Admin";
 constexpr ShownPrivilege kShownPrivileges[] = {
-    {"Alter", "Tables", "To change tables"},
-    {"Alter routine", "Functions,Procedures", "To change and drop routines"},
-    {"Create", "Databases,Tables,Indexes", "To make databases and tables"},
-    {"Create routine", "Databases", "To make routines"},
-    {"Create role", kOfServer, "To make roles"},
-    {"Create temporary tables", "Databases", "To make temporary tables"},
-    {"Create view", "Tables", "To make views"},
-    {"Create user", kOfServer, "To make, change and drop accounts"},
+    {"Alter", "Tables", "To alter tables"},
+    {"Alter routine", "Functions,Procedures", "To alter and drop stored routines"},
+    {"Create", "Databases,Tables,Indexes", "To create databases and tables"},
+    {"Create routine", "Databases", "To create stored routines"},
+    {"Create role", kOfServer, "To create roles"},
+    {"Create temporary tables", "Databases", "To create temporary tables"},
+    {"Create view", "Tables", "To create views"},
+    {"Create user", kOfServer, "To create, alter and drop accounts"},
     {"Delete", "Tables", "To delete rows"},
     {"Drop", "Databases,Tables", "To drop databases, tables and views"},
     {"Drop role", kOfServer, "To drop roles"},
-    {"Event", kOfServer, "To make, change and drop events"},
-    {"Execute", "Functions,Procedures", "To run routines"},
+    {"Event", kOfServer, "To create, alter and drop events"},
+    {"Execute", "Functions,Procedures", "To execute stored routines"},
     {"File", "File access on server", "To read and write the server's files"},
-    {"Grant option", "Databases,Tables,Functions,Procedures", "To pass on one's privileges"},
-    {"Index", "Tables", "To make and drop indexes"},
-    {"Insert", "Tables", "To add rows"},
-    {"Lock tables", "Databases", "To lock tables that one may read"},
-    {"Process", kOfServer, "To see the statements of others"},
-    {"References", "Databases,Tables", "To refer to tables by foreign keys"},
+    {"Grant option", "Databases,Tables,Functions,Procedures",
+     "To grant one's own privileges to other accounts"},
+    {"Index", "Tables", "To create and drop indexes"},
+    {"Insert", "Tables", "To insert rows"},
+    {"Lock tables", "Databases", "To lock tables (also requires SELECT)"},
+    {"Process", kOfServer, "To see the statements of other users"},
+    {"References", "Databases,Tables", "To reference tables in foreign keys"},
     {"Reload", kOfServer, "To use FLUSH"},
-    {"Replication client", kOfServer, "To ask how replication stands"},
-    {"Replication slave", kOfServer, "To ask for replicas"},
+    {"Replication client", kOfServer, "To see the replication status"},
+    {"Replication slave", kOfServer, "To list replicas and binary log events"},
     {"Select", "Tables", "To read rows"},
     {"Show databases", kOfServer, "To see all databases"},
-    {"Show view", "Tables", "To see how views are defined"},
+    {"Show view", "Tables", "To see view definitions"},
     {"Shutdown", kOfServer, "To stop the server"},
-    {"Super", kOfServer, "To end connections, set global variables and the like"},
-    {"Trigger", "Tables", "To make, drop and run triggers"},
-    {"Create tablespace", kOfServer, "To make, change and drop tablespaces"},
-    {"Update", "Tables", "To change rows"},
-    {"Usage", kOfServer, "To log in, and nothing else"},
+    {"Super", kOfServer, "To administer the server, for example with KILL and SET GLOBAL"},
+    {"Trigger", "Tables", "To create, drop and execute triggers"},
+    {"Create tablespace", kOfServer, "To create, alter and drop tablespaces"},
+    {"Update", "Tables", "To update rows"},
+    {"Usage", kOfServer, "To connect only; grants no privileges"},
 };
-static_assert(std::size(kShownPrivileges) == catalog::kPrivilegeCount + 1, "all, and Usage");
+static_assert(std::size(kShownPrivileges) == catalog::kPrivilegeCount + 1,
+              "every privilege must be listed, plus Usage");
 
 }  // namespace
 

@@ -1,4 +1,5 @@
-// SHOW PROFILES and SHOW PROFILE, over what the session has kept (logs/statement_profiles.h).
+// Executes SHOW PROFILES and SHOW PROFILE from the profiles that the session has recorded
+// (monitor/statement_profiles.h).
 #include <algorithm>
 
 #include "core/server/dispatch/constant_expression.h"
@@ -11,7 +12,7 @@
 namespace sixfold::server {
 namespace {
 
-/// The columns of each type, in the order they are shown in. MEMORY has none.
+/// The columns of each profile type, in display order. MEMORY has no columns.
 constexpr std::pair<std::string_view, std::string_view> kProfileColumns[] = {
     {"cpu",
      "CAST(CPU_USER AS DECIMAL(9, 6)) AS CPU_user, "

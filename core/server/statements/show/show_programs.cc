@@ -1,4 +1,5 @@
-// SHOW of routines, triggers and events: their lists and their definitions.
+// Executes the SHOW statements that list routines, triggers and events, and their SHOW CREATE
+// forms.
 #include "core/exec/ddl.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
@@ -102,7 +103,7 @@ exec::StatementResult ShowCreateTrigger(StatementContext& context, const sql::Sh
     for (const catalog::TablePtr& table : catalog.ListTables(schema)) {
       for (const catalog::TriggerDef& trigger : table->triggers) {
         if (trigger.name != name) continue;
-        // Another error would name its table.
+        // The usual table privilege error would reveal the name of the trigger's table.
         if (!context.server.accounts().WasGranted(context.session, catalog::Privilege::kTrigger,
                                                   schema, table->name))
           throw MakeError(ErrorCode::kSpecificAccessDeniedError, "TRIGGER");

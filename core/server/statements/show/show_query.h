@@ -1,5 +1,6 @@
-// What the SHOW statements have in common. What information_schema or performance_schema has is
-// shown by a query over it, so LIKE, WHERE and privileges work as they do there.
+// Code shared by the SHOW statements. If information_schema or performance_schema has the data, a
+// SHOW statement runs as a query on that table, so that LIKE, WHERE and privileges behave the same
+// in both.
 #pragma once
 
 #include <string>
@@ -10,13 +11,15 @@
 
 namespace sixfold::server {
 
-/// SHOW as a query.
+/// Runs a SHOW statement as a SELECT.
 class ShowQuery {
  public:
   ShowQuery(StatementContext& context, const sql::ShowStatement& show)
       : context_(context), show_(show) {}
 
-  /// `body` gives the columns; LIKE compares `like_column`, WHERE may name any.
+  /// Runs the SELECT statement in `body`, filtered by the LIKE or WHERE clause of the SHOW
+  /// statement, and sends its rows to the sink. LIKE is matched against `like_column`; WHERE may
+  /// refer to any column. `order` is an optional ORDER BY list.
   exec::StatementResult Run(const std::string& body, std::string_view like_column,
                             std::string_view order = {});
 
@@ -25,16 +28,19 @@ class ShowQuery {
   const sql::ShowStatement& show_;
 };
 
-/// A literal, by its bytes: names may have letters that the client's character sets have not.
+/// Returns `text` as a hexadecimal utf8mb4 literal. This form is used because names may contain
+/// characters that the client's character set lacks.
 std::string QuotedText(std::string_view text);
 
-/// The schema that is written, or else the current one. Throws 1046.
+/// Returns the schema name `written`, or the current schema if it is empty. Throws ER_NO_DB_ERROR
+/// (1046) if there is no current schema either.
 std::string ShownSchema(StatementContext& context, std::string_view written);
 
-/// Throws 1049 or 1044: there is no such schema, or none that the session may see.
+/// Throws ER_BAD_DB_ERROR (1049) if the schema does not exist, or ER_DBACCESS_DENIED_ERROR (1044)
+/// if it is not visible to the session.
 void RequireVisibleSchema(StatementContext& context, std::string_view schema);
 
-/// How the session wants definitions written.
+/// Returns the session's formatting options for SHOW CREATE output.
 exec::ShowStyle ShowStyleOf(Session& session);
 
 }  // namespace sixfold::server

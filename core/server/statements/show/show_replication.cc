@@ -1,4 +1,5 @@
-// SHOW of binary logs and of replication. There is neither here: these have columns and no rows.
+// Executes the SHOW statements for binary logs and replication. Sixfold has neither, so they return
+// empty result sets, and SHOW BINARY LOGS returns an error.
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
 #include "core/server/server.h"

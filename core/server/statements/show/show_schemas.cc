@@ -1,4 +1,4 @@
-// SHOW of schemas and of the tables that they have.
+// Executes the SHOW statements that describe schemas and list their tables.
 #include <map>
 #include <optional>
 
@@ -21,7 +21,7 @@
 namespace sixfold::server {
 namespace {
 
-/// "Tables_in_d (t%)": with LIKE the pattern is a part of the heading.
+/// Returns the column heading with the LIKE pattern appended, if there is one: "Tables_in_d (t%)".
 std::string HeadingWithPattern(StatementContext& context, const sql::ShowStatement& show,
                                std::string heading) {
   if (show.like == nullptr) return heading;
@@ -29,7 +29,7 @@ std::string HeadingWithPattern(StatementContext& context, const sql::ShowStateme
                      EvaluateConstant(context.runner, *show.like, context.text).AsText());
 }
 
-/// The one name that a pattern of LIKE fits; nothing where it has a wildcard.
+/// Returns the only name that a LIKE pattern matches, or nullopt if the pattern has a wildcard.
 std::optional<std::string> OnlyNameLike(std::string_view pattern) {
   std::string name;
   for (size_t i = 0; i < pattern.size(); ++i) {
@@ -84,7 +84,8 @@ exec::StatementResult ShowTables(StatementContext& context, const sql::ShowState
 exec::StatementResult ShowTableStatus(StatementContext& context, const sql::ShowStatement& show) {
   const std::string schema = ShownSchema(context, show.schema);
   RequireVisibleSchema(context, schema);
-  // Dump programs ask for one table after the other, and each view's comment takes a plan.
+  // Dump programs request one table at a time. Filter by name early, because computing the comment
+  // of each view requires planning it.
   std::optional<std::string> only;
   if (show.like != nullptr && !IsVirtualSchema(schema))
     only = OnlyNameLike(EvaluateConstant(context.runner, *show.like, context.text).AsText());
@@ -102,8 +103,8 @@ exec::StatementResult ShowTableStatus(StatementContext& context, const sql::Show
            "Name", "`Name`");
 }
 
-/// No table is ever closed here. It is in use by each transaction or LOCK TABLES that has locked
-/// its name.
+/// Sixfold never closes tables, so all of them are listed. In_use counts the transactions and LOCK
+/// TABLES statements that hold a metadata lock on the table.
 exec::StatementResult ShowOpenTables(StatementContext& context, const sql::ShowStatement& show) {
   std::map<FullName, uint64_t> users;
   for (const txn::ShownLock& shown : context.server.instance().transactions()->locks().All()) {

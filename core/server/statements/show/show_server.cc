@@ -1,4 +1,5 @@
-// SHOW of what the server has and does: variables, character sets, engines, sessions, the volume.
+// Executes the SHOW statements that describe the server: variables, status, character sets,
+// engines, plugins, sessions and the volume.
 #include "core/catalog/storage_engines.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/dispatch/result_rows.h"
@@ -59,7 +60,8 @@ exec::StatementResult ShowEngineStatus(StatementContext& context, const sql::Sho
   const catalog::StorageEngine* engine = catalog::FindStorageEngine(name);
   if (engine == nullptr && name != "ALL") throw MakeError(ErrorCode::kUnknownStorageEngine, name);
   ResultRows rows(context.sink, {{"Type", 10}, {"Name", 512}, {"Status", 10}});
-  if (engine != nullptr && engine->in_table != "InnoDB") return rows.Finish();  // has none
+  // Only InnoDB has a status.
+  if (engine != nullptr && engine->in_table != "InnoDB") return rows.Finish();
   rows.Add({"InnoDB", "", MonitorOutput(context.server)});
   return rows.Finish();
 }
@@ -83,8 +85,8 @@ exec::StatementResult ShowProcesslist(StatementContext& context, const sql::Show
            "Id", "`Id`");
 }
 
-/// Aurora's two rows (a disk is a protection group, a node a copy of the volume), and what one copy
-/// takes.
+/// Returns Aurora's two rows, Disks (protection groups) and Nodes (copies of the volume), followed
+/// by the size of one copy in bytes and the corruption counters.
 exec::StatementResult ShowVolumeStatus(StatementContext& context) {
   const auto size = context.server.instance().transactions()->reader().Size();
   if (!size.ok()) throw MakeError(ErrorCode::kUnknownError, ToString(size.status()));
@@ -92,13 +94,14 @@ exec::StatementResult ShowVolumeStatus(StatementContext& context) {
   rows.Add({"Disks", std::to_string(size->groups)});
   rows.Add({"Nodes", std::to_string(storage::kVolumeNodes)});
   rows.Add({"Bytes", std::to_string(size->bytes)});
-  // Of the copies this instance reads; where they are another host's their daemon's status has it.
+  // The counters cover the copies that this instance reads. If those are on another host, the rows
+  // are omitted, and the counters are available in the status of their storage daemon.
   const Instance& instance = context.server.instance();
   const auto damage =
       storage::ReadVolumeDamage(instance.cluster().id, instance.cluster().data_dir, instance.az());
   if (damage.ok()) {
-    rows.Add({"Damage_found", std::to_string(damage->found)});
-    rows.Add({"Damage_mended", std::to_string(damage->mended)});
+    rows.Add({"Corruptions_found", std::to_string(damage->found)});
+    rows.Add({"Corruptions_repaired", std::to_string(damage->mended)});
   }
   return rows.Finish();
 }

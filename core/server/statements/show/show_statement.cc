@@ -1,4 +1,4 @@
-// SHOW: which function answers which of its forms.
+// Dispatches each form of SHOW to the function that executes it.
 #include "core/server/statements/show/show_statements.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

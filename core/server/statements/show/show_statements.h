@@ -1,4 +1,5 @@
-// The forms of SHOW, of which Show() picks one. Each sends its rows to the sink, or throws.
+// The functions that execute the individual forms of SHOW, grouped by source file. Show()
+// dispatches to them. Each sends its rows to the context's sink, or throws SqlError.
 #pragma once
 
 #include "core/server/dispatch/statements.h"

@@ -1,4 +1,5 @@
-// SHOW and DESCRIBE of one table or view: its columns, its keys, its definition.
+// Executes DESCRIBE and the SHOW statements for the columns, indexes and definition of one table or
+// view.
 #include <utility>
 
 #include "core/plan/virtual_table.h"
@@ -20,8 +21,9 @@
 namespace sixfold::server {
 namespace {
 
-/// What has this name, stored or the server's own: one of the two at least. Throws 1146, 1049,
-/// 1109.
+/// Returns the table and the view with this name, including system tables and views. At least one
+/// of them is not null. Throws ER_NO_SUCH_TABLE (1146), ER_BAD_DB_ERROR (1049) or ER_UNKNOWN_TABLE
+/// (1109) if there is neither.
 std::pair<catalog::TablePtr, catalog::ViewPtr> FindTableAndView(StatementContext& context,
                                                                 std::string_view schema,
                                                                 std::string_view name) {
@@ -39,8 +41,9 @@ std::pair<catalog::TablePtr, catalog::ViewPtr> FindTableAndView(StatementContext
   });
 }
 
-/// The name a table has: those of information_schema can be written in any case. As in MySQL it is
-/// 1146 for everybody where there is none, and only then 1142.
+/// Returns the canonical name of a table or view; information_schema names may be written in any
+/// case. As in MySQL, ER_NO_SUCH_TABLE (1146) takes precedence over ER_TABLEACCESS_DENIED_ERROR
+/// (1142).
 std::string ExistingTable(StatementContext& context, std::string_view schema,
                           std::string_view name) {
   const auto [table, view] = FindTableAndView(context, schema, name);
@@ -60,7 +63,8 @@ std::string ColumnsQuery(std::string_view schema, std::string_view table, bool f
       collation, extra_columns, QuotedText(schema), QuotedText(table), more);
 }
 
-/// Whether it is a view that names what is not there; then warning 1356 was given.
+/// Returns true if the object is a view that refers to a missing object. In that case, the warning
+/// ER_VIEW_INVALID (1356) has been raised.
 bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::string_view name) {
   Session& session = context.session;
   const bool is_view =
@@ -74,7 +78,8 @@ bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::s
   return columns.rows().empty() && session.diagnostics().total() > known;
 }
 
-/// ExistingTable(), which has columns: 1356.
+/// Returns the canonical name like ResolveTableName(), but throws ER_VIEW_INVALID (1356) for an
+/// invalid view.
 std::string DescribedTable(StatementContext& context, std::string_view schema,
                            std::string_view name) {
   std::string table = ExistingTable(context, schema, name);
@@ -149,14 +154,14 @@ exec::StatementResult ShowCreateTableOrView(StatementContext& context,
   const std::string schema = ShownSchema(context, show.name.schema);
   const std::string_view name = show.name.table;
   const bool wants_view = show.show == sql::ShowKind::kCreateView;
-  // Before it is looked for: who may not see it does not learn whether it is there.
+  // Check privileges first, so that an unauthorized user cannot learn whether the object exists.
   if (wants_view) {
     session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
   } else if (!session.resources().HasTemporaryTable(schema, name)) {
     context.server.accounts().RequireOnTable(session, "SHOW", schema, name);
   }
   const auto [table, view] = FindTableAndView(context, schema, name);
-  // A temporary table hides a view of its name from all but SHOW CREATE VIEW.
+  // A temporary table hides a view of the same name, except from SHOW CREATE VIEW.
   if (table != nullptr && !wants_view) return SendCreateTable(context, *table, name);
   if (view == nullptr) throw MakeError(ErrorCode::kWrongObject, schema, name, "VIEW");
   session.RequirePrivilege("SHOW VIEW", schema, name, "");

@@ -1,5 +1,5 @@
-// Privileges as tables: information_schema's *_PRIVILEGES and USER_ATTRIBUTES. Accounts are catalog
-// rows (core/catalog/accounts.h); these show them.
+// The *_PRIVILEGES tables and USER_ATTRIBUTES of information_schema. They show the accounts stored
+// in the catalog (see core/catalog/accounts.h).
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_accounts.h"
 

@@ -111,8 +111,8 @@ NumericShape ShapeOf(const types::DataType& type) {
   }
 }
 
-/// What the session may do with the column, as COLUMNS.PRIVILEGES has it. Empty: it does not see
-/// it.
+/// Returns the session's privileges on the column, in the format of COLUMNS.PRIVILEGES. An empty
+/// string means that the session cannot see the column.
 std::string ColumnPrivileges(Session& session, std::string_view schema, std::string_view table,
                              std::string_view column) {
   using enum catalog::Privilege;
@@ -133,7 +133,7 @@ void FillColumn(const TableDef& table, uint32_t ordinal, std::string_view privil
   const catalog::ColumnDef& column = table.columns[ordinal];
   row.Text("def").Text(table.schema).Text(table.name).Text(column.name).Uint(ordinal + 1);
   if (column.default_literal) {
-    // Bytes have no text: MySQL gives them as a literal.
+    // MySQL shows a binary default as a hexadecimal literal.
     const bool binary = column.type.IsString() &&
                         (column.type.collation == nullptr || column.type.collation->IsBinary());
     row.Text(binary ? "0x" + ToUpperHex(*column.default_literal) : *column.default_literal);
@@ -237,7 +237,7 @@ std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::Vie
 
 void FillTypeColumns(const types::DataType& type, VirtualRow& row) {
   const uint64_t characters = types::CharacterMaximumLength(type);
-  if (characters != 0 || type.IsString()) {  // CHAR(0) has a length, too
+  if (characters != 0 || type.IsString()) {  // CHAR(0) also has a length.
     row.Int(static_cast<int64_t>(characters));
     row.Int(static_cast<int64_t>(types::CharacterOctetLength(type)));
   } else {

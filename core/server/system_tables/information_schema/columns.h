@@ -1,4 +1,4 @@
-// What the tables of information_schema say of columns, types and expressions.
+// Functions that describe columns, types and expressions for the tables of information_schema.
 #pragma once
 
 #include <string>
@@ -10,13 +10,17 @@
 
 namespace sixfold::server {
 
-/// An expression of a definition, written like the inside of a string.
+/// Returns `expression` with its single quotes and backslashes escaped by a backslash, as
+/// information_schema shows expressions.
 std::string ExpressionText(std::string_view expression);
 
-/// What SELECT * FROM the view gives; nothing, and a warning, for a view that is broken.
+/// Returns the result columns of the view, or no columns if the view cannot be planned. If the
+/// cause is ER_VIEW_INVALID (1356), adds it to the session as a warning. Rethrows errors for which
+/// IsStatementError() is false.
 std::vector<plan::ResultColumn> ViewColumns(Session& session, const catalog::ViewDef& view);
 
-/// CHARACTER_MAXIMUM_LENGTH to COLLATION_NAME, as COLUMNS and PARAMETERS have them.
+/// Appends the columns CHARACTER_MAXIMUM_LENGTH through COLLATION_NAME for `type`, as they appear
+/// in COLUMNS, ROUTINES and PARAMETERS.
 void FillTypeColumns(const types::DataType& type, VirtualRow& row);
 
 }  // namespace sixfold::server

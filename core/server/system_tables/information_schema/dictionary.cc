@@ -1,6 +1,8 @@
-// information_schema tables that say more about definitions: keywords, the …_EXTENSIONS, what views
-// use, and InnoDB's own tables over them. Pages, files and pools do not exist here: where MySQL
-// shows some, there is nothing, or what every table has.
+// The information_schema tables that add detail to the data dictionary: KEYWORDS, the *_EXTENSIONS
+// tables, the view usage tables, RESOURCE_GROUPS and InnoDB's dictionary tables.
+//
+// Sixfold has no InnoDB pages, data files or buffer pool. Tables that describe them are empty, and
+// columns that describe them have constant values.
 #include <absl/cleanup/cleanup.h>
 #include <unistd.h>
 
@@ -45,7 +47,7 @@ void FillKeywords(Session&, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-// ---- extensions ----
+// ---- Extensions ----
 
 constexpr Column kSchemataExtensions[] = {
     Name("CATALOG_NAME"), Name("SCHEMA_NAME"), {"OPTIONS", Type::kText, 256}};
@@ -117,7 +119,7 @@ void FillConstraintsExtensions(Session& session, const VirtualHints& hints, Virt
                });
 }
 
-// ---- what views use ----
+// ---- Tables and routines used by views ----
 
 constexpr Column kViewTableUsage[] = {Name("VIEW_CATALOG"), Name("VIEW_SCHEMA"),
                                       Name("VIEW_NAME"),    Name("TABLE_CATALOG"),
@@ -126,9 +128,9 @@ constexpr Column kViewRoutineUsage[] = {Name("TABLE_CATALOG"),   Name("TABLE_SCH
                                         Name("TABLE_NAME"),      Name("SPECIFIC_CATALOG"),
                                         Name("SPECIFIC_SCHEMA"), Name("SPECIFIC_NAME")};
 
-using UsedNames = std::set<std::pair<std::string, std::string>>;  // database, name
+using UsedNames = std::set<std::pair<std::string, std::string>>;  // Pairs of database and name.
 
-/// The tables and views that the view itself names, not those under them.
+/// Returns the tables and views that the view names directly, without those of nested views.
 UsedNames TablesNamedBy(const catalog::ViewDef&, const exec::PreparedStatement& plan) {
   UsedNames names;
   for (const auto& used : plan.tables())
@@ -136,7 +138,8 @@ UsedNames TablesNamedBy(const catalog::ViewDef&, const exec::PreparedStatement& 
   return names;
 }
 
-/// The plan has those of the views under it, too.
+/// Returns the stored functions that the view calls directly. The plan also lists the functions of
+/// nested views, so the result is limited to the names called in the view's own text.
 UsedNames FunctionsNamedBy(const catalog::ViewDef& view, const exec::PreparedStatement& plan) {
   Arena arena;
   std::set<std::string> called;
@@ -166,7 +169,7 @@ bool SeesUsedFunction(Session& session, std::string_view schema, std::string_vie
   return function != nullptr && session.server().accounts().SeesRoutine(session, *function);
 }
 
-/// A view that is broken has no rows.
+/// Sends a row for each visible object that a view uses. An invalid view produces no rows.
 template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&),
           bool (*kSees)(Session&, std::string_view, std::string_view)>
 void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
@@ -177,7 +180,8 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
       std::string database = view.schema;
       session.settings().SwapSchema(&database);
       const absl::Cleanup back = [&] { session.settings().SwapSchema(&database); };
-      // Not all that is behind a view need be in its reader's sight.
+      // Plan with the view's privileges, because the current user may not be allowed to see all the
+      // underlying objects.
       session.RunAs(
           view.security_invoker || view.version == 0 ? session.account() : view.definer, [&] {
             WithPlan(session, view.select_text,
@@ -205,7 +209,7 @@ void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRo
                                                 hints.Get("TABLE_NAME"), row);
 }
 
-// ---- InnoDB's tables over definitions ----
+// ---- InnoDB dictionary tables ----
 
 constexpr Column kInnodbTables[] = {Number("TABLE_ID"),
                                     {"NAME", Type::kText, 655, false},
@@ -218,7 +222,7 @@ constexpr Column kInnodbTables[] = {Number("TABLE_ID"),
                                     {"INSTANT_COLS", Type::kInt32, 0, false},
                                     {"TOTAL_ROW_VERSIONS", Type::kInt32, 0, false}};
 
-/// MySQL counts three columns that nobody sees.
+/// N_COLS includes InnoDB's three hidden system columns.
 constexpr int64_t kHiddenColumns = 3;
 constexpr int64_t kDynamicFlag = 33;
 
@@ -251,8 +255,9 @@ bool IsVirtualColumn(const catalog::ColumnDef& column) {
   return column.generated && !column.generated_stored;
 }
 
-/// POS: a stored column's place among the stored ones. A virtual one has its place among all, and
-/// from bit 16 on that among the virtual ones, from 1.
+/// Returns the value of the POS column. For a stored column, it is the position among the stored
+/// columns. For a virtual column, the low 16 bits are the position among all columns, and the
+/// higher bits are the position among the virtual columns, counted from 1.
 uint64_t InnodbPosition(const TableDef& table, size_t ordinal) {
   const auto virtuals = static_cast<uint64_t>(
       std::ranges::count_if(std::span(table.columns).first(ordinal), IsVirtualColumn));
@@ -261,7 +266,7 @@ uint64_t InnodbPosition(const TableDef& table, size_t ordinal) {
 }
 
 void FillInnodbColumns(Session& session, const VirtualHints&, VirtualRow& row) {
-  // InnoDB's codes: VARCHAR 1, CHAR 2, FIXBINARY 3, BINARY 4, BLOB 5, INT 6, FLOAT 9, DOUBLE 10.
+  // InnoDB's MTYPE codes are: BINARY 4, INT 6, FLOAT 9, DOUBLE 10 and VARMYSQL 12.
   const auto code = [](const types::DataType& type) {
     if (type.id == types::TypeId::kDouble) return 10;
     if (type.id == types::TypeId::kFloat) return 9;
@@ -373,7 +378,8 @@ void FillInnodbTablestats(Session& session, const VirtualHints&, VirtualRow& row
 constexpr Column kInnodbVirtual[] = {
     Number("TABLE_ID"), {"POS", Type::kUint32}, {"BASE_POS", Type::kUint32}};
 
-/// The columns that the expression reads, and those that the virtual ones among them read.
+/// Adds the ordinals of the columns that `expression` reads to `seen`, following virtual columns
+/// recursively.
 void AddColumnsRead(const TableDef& table, const sql::Expression& expression, Arena* arena,
                     std::set<size_t>* seen) {
   RequireStack();
@@ -434,7 +440,8 @@ constexpr Column kResourceGroups[] = {Name("RESOURCE_GROUP_NAME"),
                                       {"VCPU_IDS", Type::kLongText},
                                       {"THREAD_PRIORITY", Type::kInt32, 0, false}};
 
-/// The two that every MySQL has: all processors, no priority. Others cannot be made.
+/// Sends MySQL's two default resource groups, which have all CPUs and priority 0. No other groups
+/// can be created.
 void FillResourceGroups(Session&, const VirtualHints&, VirtualRow& row) {
   const std::string processors = fmt::format("0-{}", ::sysconf(_SC_NPROCESSORS_ONLN) - 1);
   row.Text("USR_default").Text("USER").Int(1).Text(processors).Int(0).Send();

@@ -1,4 +1,4 @@
-// information_schema.STATISTICS and the tables about constraints.
+// information_schema.STATISTICS and the tables that describe constraints.
 #include "core/server/system_tables/information_schema/columns.h"
 #include "core/server/system_tables/size_estimates.h"
 #include "core/server/system_tables/visible_tables.h"
@@ -41,7 +41,7 @@ std::string_view IndexTypeText(const IndexDef& index) {
   return "BTREE";
 }
 
-/// What a SPATIAL key keeps of a value: two corners of two coordinates.
+/// The size of a SPATIAL index key: a bounding box of two corners with two coordinates each.
 constexpr int64_t kBoxBytes = 4 * sizeof(double);
 
 void FillStatistics(Session& session, const VirtualHints& hints, VirtualRow& row) {
@@ -85,7 +85,7 @@ constexpr Column kKeyColumnUsage[] = {{"CONSTRAINT_CATALOG", Type::kText, 64, fa
                                       {"REFERENCED_COLUMN_NAME", Type::kText, 64}};
 
 void FillKeyColumnsOf(Session& session, const TableDef& table, VirtualRow& row) {
-  // False: the column is not shown, and no row was begun.
+  // Begins a row. Returns false, and begins no row, if the column is not visible.
   const auto begin = [&](std::string_view constraint, uint32_t ordinal, size_t position) {
     const catalog::ColumnDef& column = table.columns[ordinal];
     if (column.hidden ||

@@ -1,5 +1,4 @@
-// What a session has asked to be told of its own statements: information_schema.PROFILING and
-// OPTIMIZER_TRACE.
+// information_schema.PROFILING and OPTIMIZER_TRACE, which describe the session's own statements.
 #include "core/server/monitor/optimizer_traces.h"
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/session/session.h"
@@ -11,7 +10,7 @@ namespace {
 void FillProfiling(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto seconds = [&row](auto us) { row.Double(static_cast<double>(us) / 1e6); };
   for (const StatementProfiles::Profile& profile : session.profiles().all()) {
-    int64_t sequence = 1;  // MySQL's first is 2
+    int64_t sequence = 1;  // In MySQL, SEQ starts at 2.
     for (const StatementProfiles::Stage& stage : profile.stages) {
       row.Int(static_cast<int64_t>(profile.id)).Int(++sequence).Text(stage.state);
       seconds((stage.took_ns + 500) / 1000);

@@ -65,7 +65,8 @@ constexpr Column kEvents[] = {{"EVENT_CATALOG"},
                               {"COLLATION_CONNECTION"},
                               {"DATABASE_COLLATION"}};
 
-/// Calls with each schema whose programs the session may see, its definitions read.
+/// Calls `visit(schema, catalog)` for each stored schema that the session can see, or only for
+/// `wanted` if that is not empty.
 template <typename Visit>
 void ForEachSchema(Session& session, std::string_view wanted, Visit visit) {
   txn::CatalogView& catalog = session.transaction().catalog();
@@ -84,7 +85,8 @@ bool MayChange(Session& session, catalog::Privilege privilege, std::string_view 
   return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, "");
 }
 
-/// Of those of the same time and event, from 1.
+/// Returns the trigger's position among the table's triggers with the same timing and event,
+/// counted from 1.
 uint64_t ActionOrder(const catalog::TableDef& table, const catalog::TriggerDef& trigger) {
   uint64_t order = 1;
   for (const catalog::TriggerDef& other : table.triggers) {
@@ -128,7 +130,7 @@ void DatetimeOrNull(Session& session, int64_t us, VirtualRow& row) {
   us == 0 ? row.Null() : row.Datetime(LocalDatetime(session, us / types::kMicrosPerSecond));
 }
 
-/// In the time zone of the event.
+/// Appends `us` as a DATETIME in the event's time zone, or NULL if it is 0.
 void ScheduledOrNull(const catalog::EventDef& event, int64_t us, VirtualRow& row) {
   if (us == 0) {
     row.Null();

@@ -1,4 +1,5 @@
-// information_schema's tables of roles: those of the session's account, and what they may do.
+// The information_schema tables that describe the roles of the session's account and their
+// privileges.
 #include <algorithm>
 #include <set>
 
@@ -35,7 +36,8 @@ bool Contains(const std::vector<AccountName>& names, const AccountName& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-/// Calls with each role the account reaches: (who holds it, role, WITH ADMIN OPTION).
+/// Calls `visit(grantee, role, with_admin_option)` for each role that is granted to the session's
+/// account, directly or through other roles.
 template <typename Visit>
 void ForEachApplicableRole(Session& session, Visit visit) {
   Accounts& accounts = session.server().accounts();
@@ -91,7 +93,7 @@ void FillEnabledRoles(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-/// The active roles and what they reach, each once.
+/// Calls `visit` once for each active role and for each role that those inherit.
 template <typename Visit>
 void ForEachActiveRole(Session& session, Visit visit) {
   const BoundAccount& bound = session.server().accounts().Bound(session);
@@ -107,7 +109,7 @@ void ForEachActiveRole(Session& session, Visit visit) {
   }
 }
 
-/// "Select,Insert": as the set columns of MySQL's grant tables.
+/// Formats privileges like the SET columns of MySQL's grant tables, as in "Select,Insert".
 std::string PrivilegeWords(PrivilegeSet set) {
   std::string words;
   for (int i = 0; i < catalog::kPrivilegeCount; ++i) {

@@ -1,5 +1,5 @@
-// information_schema.ROUTINES and PARAMETERS. An account sees the routines of the databases it has
-// some privilege on; their bodies only where it may alter them or made them.
+// information_schema.ROUTINES and PARAMETERS. An account sees only the routines on which it has
+// some privilege. CanSeeRoutineBody() determines whether it also sees their bodies.
 #include "core/server/auth/accounts.h"
 #include "core/server/instance.h"
 #include "core/server/programs/builtin_routines.h"
@@ -91,7 +91,7 @@ void ForEachRoutine(Session& session, std::string_view wanted_schema, Visit visi
   }
 }
 
-/// Null for a text that no longer parses.
+/// Returns the compiled routine, or null if its text no longer parses.
 std::shared_ptr<const ProgramCode> CodeOf(Session& session, const catalog::RoutinePtr& routine) {
   try {
     return session.server().program_cache().Find(routine);

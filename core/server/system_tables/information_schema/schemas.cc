@@ -1,4 +1,5 @@
-// information_schema.SCHEMATA, TABLES and VIEWS. An account sees what it has some privilege on.
+// information_schema.SCHEMATA, TABLES and VIEWS. An account sees only the objects on which it has
+// some privilege.
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
@@ -69,7 +70,8 @@ constexpr Column kTables[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                               {"CREATE_OPTIONS", Type::kText, 256},
                               {"TABLE_COMMENT", Type::kLongText}};
 
-/// What was written of them, in another order than SHOW CREATE TABLE has.
+/// Returns the CREATE_OPTIONS column: the explicitly specified table options. Their order differs
+/// from that of SHOW CREATE TABLE.
 std::string CreateOptions(const TableDef& table) {
   constexpr std::string_view kNames[] = {
       "max_rows",           "min_rows",          "avg_row_length", "row_format",
@@ -109,8 +111,9 @@ void FillBaseTable(Session& session, const TableDef& table, VirtualRow& row) {
   row.Send();
 }
 
-/// "VIEW", or the warning that it is broken. While tables are locked it is not looked into: that
-/// would wait for them.
+/// Returns the TABLE_COMMENT of a view: "VIEW", or the error message if the view is invalid, which
+/// is also added as a warning. The view is not validated while table locks are in use on this
+/// instance, because that could wait for them.
 std::string ViewComment(Session& session, const catalog::ViewDef& view) {
   if (view.version == 0 || session.transaction().AsksForTables()) return "VIEW";
   try {

@@ -1,5 +1,6 @@
-// information_schema and performance_schema tables over the server itself: variables,
-// process list, engines, character sets, plugins, and Aurora's replica_host_status.
+// The information_schema and performance_schema tables that describe the server itself: variables,
+// the process list, connection attributes, engines, character sets, plugins, and Aurora's
+// replica_host_status.
 #include "core/server/server.h"
 
 #include "core/base/arena.h"
@@ -27,7 +28,7 @@ using Type = VirtualColumn::Type;
 constexpr std::string_view kPerformance = "performance_schema";
 constexpr std::string_view kMaster = "MASTER_SESSION_ID";
 
-// ---- variables ----
+// ---- Variables ----
 
 constexpr Column kVariableColumns[] = {{"VARIABLE_NAME", Type::kText, 64, false},
                                        {"VARIABLE_VALUE", Type::kText, 1024}};
@@ -38,7 +39,8 @@ std::string InCapitals(std::string_view name) {
   return capitals;
 }
 
-/// `capitals`: as the tables of MySQL 5 in information_schema have the names.
+/// Sends the global or session variables. With `upper_case`, the names are in upper case, as in the
+/// information_schema tables of MySQL 5.
 void FillVariablesOf(Session& session, bool global, bool capitals, const VirtualHints& hints,
                      VirtualRow& row) {
   const auto all = AllVariables();
@@ -48,7 +50,7 @@ void FillVariablesOf(Session& session, bool global, bool capitals, const Virtual
     if (!wanted.empty() && index != only) continue;
     const VariableDef& def = all[index];
     if (global && !def.has_global()) continue;
-    // By these, tools tell whether passwords are judged.
+    // Tools take the presence of these variables to mean that password validation is enabled.
     if (def.name.starts_with("validate_password.") &&
         session.UnsignedVariable("sixfold_validate_password") == 0)
       continue;
@@ -85,7 +87,7 @@ void FillPersistedVariables(Session& session, const VirtualHints&, VirtualRow& r
   }
 }
 
-// ---- process list ----
+// ---- Process list ----
 
 constexpr Column kProcesslist[] = {
     {"ID", Type::kUint, 0, false},       {"USER", Type::kText, 32, false},
@@ -135,7 +137,8 @@ constexpr Column kReplicaHostStatus[] = {{"SERVER_ID", Type::kText, 100, false},
                                          {"OLDEST_READ_VIEW_TRX_ID", Type::kUint},
                                          {"OLDEST_READ_VIEW_LSN", Type::kUint}};
 
-// At most one: this instance while it holds the volume, else whom the topology names.
+// Returns the id of the writer: this instance if it is the writer and is not fenced, otherwise the
+// other instance that the topology file names. Returns an empty string if the writer is unknown.
 std::string WriterId(Server& server) {
   Instance& instance = server.instance();
   if (instance.is_writer() && !instance.fenced()) return instance.id();
@@ -172,7 +175,7 @@ void FillReplicaHostStatus(Session& session, const VirtualHints&, VirtualRow& ro
   }
 }
 
-// ---- fixed lists ----
+// ---- Fixed lists ----
 
 constexpr Column kEngines[] = {{"ENGINE", Type::kText, 64, false},
                                {"SUPPORT", Type::kText, 8, false},
@@ -258,7 +261,8 @@ constexpr Column kConnectAttributes[] = {{"PROCESSLIST_ID", Type::kUint, 0, fals
                                          {"ATTR_VALUE", Type::kText, 1024},
                                          {"ORDINAL_POSITION", Type::kInt}};
 
-/// `kOwnOnly`: of the session's own user, whatever it may see.
+/// Sends the connection attributes of the visible sessions. With `kOwnOnly`, only the sessions of
+/// the current user are included, regardless of privileges.
 template <bool kOwnOnly>
 void FillConnectAttributes(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {

@@ -1,4 +1,5 @@
-// information_schema tables about geometries: their columns, reference systems and units.
+// The information_schema tables that describe geometry columns, spatial reference systems and units
+// of measure.
 #include "core/server/auth/accounts.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"

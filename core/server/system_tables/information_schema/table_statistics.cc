@@ -1,5 +1,5 @@
-// mysql.innodb_table_stats and innodb_index_stats: what the optimizer knows of the tables that are
-// said to be InnoDB's, in the form that MySQL keeps it.
+// mysql.innodb_table_stats and mysql.innodb_index_stats. They present the optimizer's statistics in
+// MySQL's format, for the tables that are declared with ENGINE=InnoDB.
 #include <algorithm>
 
 #include "core/server/system_tables/size_estimates.h"
@@ -14,7 +14,8 @@ using catalog::TableDef;
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
-/// Calls with each table, or each of its partitions, and the name it goes by here: t#p#p0#sp#p0sp1.
+/// Calls `visit(table, store, name)` for each InnoDB table, or for each of its partitions if it is
+/// partitioned. `name` has InnoDB's format, such as "t#p#p0#sp#p0sp1".
 template <typename Visit>
 void ForEachStore(Session& session, Visit visit) {
   ForEachTable(session, "", "", [&](const TableDef& table, bool is_virtual) {
@@ -59,8 +60,8 @@ constexpr Column kIndexStats[] = {{"database_name", Type::kText, 64, false},
                                   {"sample_size", Type::kUint},
                                   {"stat_description", Type::kText, 1024, false}};
 
-/// The columns that tell an index's entries apart: its own, behind which those of the primary key
-/// follow where they alone do not.
+/// Returns the columns that identify an index entry: the index's own columns, followed by those of
+/// the primary key if the index is not unique.
 std::vector<std::string> DistinctParts(const TableDef& table, const IndexDef& index) {
   std::vector<std::string> names;
   const auto add = [&](const IndexDef& from) {

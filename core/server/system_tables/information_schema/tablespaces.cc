@@ -1,5 +1,5 @@
-// information_schema tables about tablespaces and their files: those that CREATE TABLESPACE made.
-// They hold no rows here, so all sizes are 0.
+// The information_schema tables that describe the tablespaces created with CREATE TABLESPACE and
+// their files. Sixfold stores no rows in tablespaces, so all sizes are 0.
 #include "core/base/version.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
@@ -17,7 +17,8 @@ using Type = VirtualColumn::Type;
 
 constexpr std::string_view kTablespaceSchema = "information_schema";
 constexpr uint64_t kExtentBytes = 1 << 20;
-constexpr uint32_t kGeneralFlag = 18432;  // InnoDB's bits: shared, with the newest row formats
+// InnoDB's flags for a shared tablespace with the newest row formats.
+constexpr uint32_t kGeneralFlag = 18432;
 
 template <typename Visit>
 void ForEachTablespace(Session& session, Visit visit) {

@@ -1,6 +1,6 @@
-// The grant tables of `mysql`, as clients read them: accounts are rows of the catalog, and these
-// are their MySQL shape. Rows can be deleted (grant_table_changes.cc); GRANT and CREATE USER make
-// them.
+// The grant tables of the `mysql` schema. Accounts are stored in the catalog, and these tables
+// present them in MySQL's format. Rows are added with GRANT and CREATE USER, and can also be
+// removed with DELETE (see grant_table_changes.cc).
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_accounts.h"
 

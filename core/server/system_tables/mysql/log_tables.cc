@@ -30,7 +30,7 @@ constexpr Column kSlowLog[] = {{"start_time", Type::kDatetime6, 0, false},
                                {"sql_text", Type::kLongText, 0, false},
                                {"thread_id", Type::kUint, 0, false}};
 
-/// "00:00:02.000123", as a TIME(6).
+/// Formats a duration in microseconds like a TIME(6) value, as in "00:00:02.000123".
 std::string Duration(uint64_t us) {
   const uint64_t seconds = us / 1'000'000;
   return fmt::format("{:02}:{:02}:{:02}.{:06}", seconds / 3600, seconds / 60 % 60, seconds % 60,

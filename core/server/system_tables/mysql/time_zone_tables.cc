@@ -1,5 +1,6 @@
-// mysql.time_zone and the tables beside it, as mysql_tzinfo_to_sql would fill them from the
-// system's tzdata. They are made when they are read; time zones themselves work without them.
+// mysql.time_zone and its related tables, with the contents that mysql_tzinfo_to_sql would load
+// from the system's tzdata. The rows are generated when the tables are read. Time zone support does
+// not depend on these tables.
 #include <absl/time/time.h>
 #include <dirent.h>
 #include <sys/stat.h>
@@ -16,13 +17,15 @@ using Type = VirtualColumn::Type;
 
 constexpr std::string_view kZoneDirectory = "/usr/share/zoneinfo/";
 
-/// Names of the zone files below a directory; the directory's own other files are no zones.
+/// Appends the names of the zone files under the subdirectory `below` to `names`, recursively.
+/// Files that are not named like zones are skipped.
 void CollectZones(const std::string& below, std::vector<std::string>* names) {
   DIR* directory = ::opendir((std::string(kZoneDirectory) + below).c_str());
   if (directory == nullptr) return;
   while (const dirent* entry = ::readdir(directory)) {
     const std::string_view file = entry->d_name;
-    // Zones begin with a capital; "posix" and "right" hold the same ones again.
+    // Zone names begin with a capital letter. This also skips "posix" and "right", which contain
+    // the same zones again.
     if (file.empty() || file[0] < 'A' || file[0] > 'Z' || file == "SystemV") continue;
     const std::string name = below + entry->d_name;
     struct stat about {};
@@ -66,7 +69,7 @@ void FillTimeZoneName(Session&, const VirtualHints&, VirtualRow& row) {
   for (const std::string& name : ZoneNames()) row.Text(name).Uint(++id).Send();
 }
 
-/// How a zone's clocks were set, until TIMESTAMP ends.
+/// The transitions of a time zone, up to the end of the TIMESTAMP range in 2038.
 struct ZoneHistory {
   struct Setting {
     int offset_s;
@@ -75,9 +78,11 @@ struct ZoneHistory {
 
     bool operator==(const Setting&) const = default;
   };
-  std::vector<Setting> settings;                    // the first held before all changes
-  std::vector<std::pair<int64_t, size_t>> changes;  // Unix seconds, and the setting from then on
+  std::vector<Setting> settings;  // The first setting applies before the first transition.
+  // The time of each transition in Unix seconds, and the index of its setting.
+  std::vector<std::pair<int64_t, size_t>> changes;
 
+  // Returns the index of the setting in `settings`, and adds it if it is new.
   size_t Note(const absl::TimeZone::CivilInfo& info) {
     const Setting setting{info.offset, info.is_dst, info.zone_abbr};
     const auto at = static_cast<size_t>(std::ranges::find(settings, setting) - settings.begin());
@@ -86,9 +91,9 @@ struct ZoneHistory {
   }
 };
 
-/// Empty for a file that is no zone.
+/// Returns the transitions of the zone `name`. The result is empty if the file is not a time zone.
 ZoneHistory HistoryOfZone(const std::string& name) {
-  constexpr int64_t kBeforeAllZonesS = -(int64_t{1} << 33);  // in 1697
+  constexpr int64_t kBeforeAllZonesS = -(int64_t{1} << 33);  // A time in the year 1697.
   ZoneHistory history;
   absl::TimeZone zone;
   if (!absl::LoadTimeZone(name, &zone)) return history;

@@ -1,5 +1,6 @@
-// Tables over parts of MySQL that are not here (its buffer pool, its replication, sums by account
-// of what is not measured): with their columns and without rows, so that monitors run.
+// Empty tables for MySQL features that Sixfold does not have, such as the buffer pool, binary log
+// replication and summaries of events that are not instrumented. They have MySQL's columns, so that
+// the queries of monitoring tools succeed.
 #include "core/server/system_tables/table_text.h"
 
 namespace sixfold::server {

@@ -1,6 +1,6 @@
-// Tables of performance_schema over what MySQL instruments and this server mostly does not: with
-// MySQL's columns, so that monitors run, and without rows. Those named setup_… say what is
-// measured.
+// The setup_* tables of performance_schema, which report what is instrumented, and the tables for
+// further MySQL instruments. Sixfold lacks most of those instruments. Their tables are empty but
+// have MySQL's columns, so that the queries of monitoring tools succeed.
 #include <set>
 #include <string>
 #include <utility>
@@ -14,7 +14,7 @@
 namespace sixfold::server {
 namespace {
 
-/// Monitors ask here which tables they may read.
+/// Sends the rows of setup_consumers, from which monitoring tools learn which tables have data.
 void FillConsumers(Session& session, const VirtualHints&, VirtualRow& row) {
   const std::pair<std::string_view, bool> consumers[] = {
       {"events_stages_current", false},
@@ -36,7 +36,7 @@ void FillConsumers(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [name, enabled] : consumers) row.Text(name).Text(enabled ? "YES" : "NO").Send();
 }
 
-/// What is measured always is, and with its time.
+/// Sends the rows of setup_instruments. Every instrument is always enabled and timed.
 void FillInstruments(Session&, const VirtualHints&, VirtualRow& row) {
   std::set<std::string> names = AllEventNames();
   names.emplace("transaction");
@@ -46,7 +46,7 @@ void FillInstruments(Session&, const VirtualHints&, VirtualRow& row) {
     row.Text(name).Text("YES").Text("YES").Text("").Null().Int(0).Null().Send();
 }
 
-/// For every account.
+/// Sends the one row of setup_actors, which says that all accounts are instrumented.
 void FillActors(Session&, const VirtualHints&, VirtualRow& row) {
   row.Text("%").Text("%").Text("%").Text("YES").Text("YES").Send();
 }

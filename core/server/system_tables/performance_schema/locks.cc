@@ -1,6 +1,6 @@
-// The transactions of this instance and their locks: information_schema.INNODB_TRX, the locks on
-// rows and the gaps between them (performance_schema.data_locks and data_lock_waits), those on
-// definitions (metadata_locks). Who asks needs PROCESS.
+// The tables that describe this instance's transactions and their locks:
+// information_schema.INNODB_TRX, performance_schema.data_locks and data_lock_waits (row and gap
+// locks), and performance_schema.metadata_locks. Reading them requires the PROCESS privilege.
 #include <map>
 #include <optional>
 
@@ -56,7 +56,8 @@ constexpr Column kDataLockWaits[] = {{"ENGINE", Type::kText, 32, false},
                                      {"BLOCKING_EVENT_ID", Type::kUint},
                                      {"BLOCKING_OBJECT_INSTANCE_BEGIN", Type::kUint, 0, false}};
 
-/// Of rows: what is under table id 0 are metadata locks.
+/// Returns the row and gap locks on user tables. This excludes metadata locks, which use table id
+/// 0. Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) without the PROCESS privilege.
 std::vector<ShownLock> RowLocks(Session& session) {
   session.server().accounts().RequireGlobal(session, catalog::Privilege::kProcess);
   std::vector<ShownLock> locks = session.server().instance().transactions()->locks().All();
@@ -68,7 +69,8 @@ std::vector<ShownLock> RowLocks(Session& session) {
   return locks;
 }
 
-/// The same for the same lock, whenever it is looked at.
+/// Returns the ENGINE_LOCK_ID. It is derived from the lock's contents, so that it is the same in
+/// every query.
 std::string LockId(const ShownLock& shown) {
   const std::string text = shown.lock.low + '\0' + shown.lock.high +
                            (shown.lock.range ? 'r' : 'k') + (shown.waiting ? 'w' : 'h');
@@ -82,7 +84,7 @@ std::string ModeText(const ShownLock& shown) {
   return shown.lock.mode == LockMode::kNone ? text + ",GAP" : text;
 }
 
-/// Names of what an index prefix stands for.
+/// The names of the objects that an index's key prefix refers to.
 struct LockedIndex {
   std::string schema, table, partition, index;
 };
@@ -121,7 +123,7 @@ void FillDataLocks(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-/// Both touch a key or an interval of one index.
+/// Returns true if the two locks cover overlapping keys of the same index.
 bool Meets(const txn::HeldLock& a, const txn::HeldLock& b) {
   if (a.index != b.index) return false;
   if (!a.range && !b.range) return a.low == b.low;
@@ -175,15 +177,16 @@ constexpr Column kTransactions[] = {{"trx_id", Type::kUint, 0, false},
 
 struct TransactionLocks {
   uint64_t all = 0, records = 0;
-  std::string requested;  // the id of the one it waits for
+  std::string requested;  // The id of the lock that the transaction is waiting for.
 };
 
-/// A session has one transaction at a time, so the connection's number names it.
+/// Sends the rows of INNODB_TRX. A session has one transaction at a time, so the connection id
+/// serves as the transaction id.
 void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   struct Open {
     ProcessInfo process;
     int64_t since_us;
-    int64_t waits_since_us;  // 0: it does not
+    int64_t waits_since_us;  // 0 if the transaction is not waiting.
     uint64_t rows;
     TransactionTraits traits;
   };
@@ -237,7 +240,7 @@ constexpr Column kMetadataLocks[] = {{"OBJECT_TYPE", Type::kText, 64, false},
                                      {"OWNER_THREAD_ID", Type::kUint},
                                      {"OWNER_EVENT_ID", Type::kUint}};
 
-/// As MySQL calls the nearest of its many kinds.
+/// Returns the name of the MySQL metadata lock type that is closest to `mode`.
 std::string_view MetadataLockType(LockMode mode, bool of_table) {
   switch (mode) {
     case LockMode::kIntendShared:

@@ -1,6 +1,8 @@
-// Tables of performance_schema over tables and files. How many rows were read through each index
-// and changed in each table is counted, but not how long it took: those columns are 0. What else
-// monitors read here has MySQL's columns and no rows.
+// The performance_schema summaries of table and file I/O.
+//
+// Sixfold counts the rows that are read through each index and changed in each table, but does not
+// time these operations, so the timer columns are 0. The table lock and file summaries have MySQL's
+// columns and no rows.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -141,7 +143,7 @@ constexpr Column kFileEvents[] = {{"EVENT_NAME"},
                                   {"AVG_TIMER_MISC", Type::kUint, 0, false},
                                   {"MAX_TIMER_MISC", Type::kUint, 0, false}};
 
-/// From COUNT_STAR on.
+/// Appends the columns from COUNT_STAR onward and sends the row.
 void SendCounts(const txn::TableUse& use, VirtualRow& row) {
   const uint64_t written = use.inserted + use.updated + use.deleted;
   for (const uint64_t count :
@@ -152,8 +154,9 @@ void SendCounts(const txn::TableUse& use, VirtualRow& row) {
   row.Send();
 }
 
-/// Calls with each table that was used, and what was done through one of its indexes; a null index:
-/// through none. Indexes that were not used are among them.
+/// Calls `visit(table, uses)` for each visible table that has been accessed. `uses` pairs each
+/// index, including unused ones, with its row counts. The entry with a null index counts the
+/// accesses that used no index.
 template <typename Visit>
 void ForEachUse(Session& session, Visit visit) {
   const auto all = session.server().instance().transactions()->table_uses().All();

@@ -1,5 +1,5 @@
-// Tables over the sessions of this instance: performance_schema.threads, accounts, users and hosts.
-// Who lacks PROCESS sees his own.
+// performance_schema.threads, accounts, users and hosts, which describe the sessions of this
+// instance. Without the PROCESS privilege, a user sees only that user's own sessions.
 #include <algorithm>
 
 #include "core/base/clock.h"
@@ -16,7 +16,7 @@ using Type = VirtualColumn::Type;
 
 constexpr std::string_view kSessionSchema = "performance_schema";
 
-/// Without the port.
+/// Returns `host` without the port.
 std::string_view HostPart(const std::string& host) {
   return std::string_view(host).substr(0, host.rfind(':'));
 }
@@ -45,7 +45,8 @@ constexpr Column kThreads[] = {{"THREAD_ID", Type::kUint, 0, false},
                                {"TOTAL_MEMORY", Type::kUint, 0, false},
                                {"MAX_TOTAL_MEMORY", Type::kUint, 0, false}};
 
-/// A session has no thread of its own: its connection's number stands for one.
+/// Sends the rows of `threads`. A session has no thread of its own, so its connection id serves as
+/// the thread id.
 void FillThreads(Session& session, const VirtualHints&, VirtualRow& row) {
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
   const auto of = [](Session& other) { return other.activity().Describe(); };
@@ -55,7 +56,7 @@ void FillThreads(Session& session, const VirtualHints&, VirtualRow& row) {
     row.Int(static_cast<int64_t>((now_ms - std::min(now_ms, info.since_ms)) / 1000));
     row.TextOrNull(info.state);
     info.has_info ? row.Text(info.info) : row.Null();
-    row.Nulls(2).Text("YES").Text("YES");  // instrumented, with a history
+    row.Nulls(2).Text("YES").Text("YES");  // The last two are INSTRUMENTED and HISTORY.
     row.Text(!info.tls_version.empty()  ? "SSL/TLS"
              : info.host == "localhost" ? "Socket"
                                         : "TCP/IP");

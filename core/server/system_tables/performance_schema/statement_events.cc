@@ -1,5 +1,6 @@
-// Single statements and transactions in performance_schema: those that run, each session's last ten
-// statements, and the last ones of all sessions. Timers are picoseconds since the instance's start.
+// The performance_schema tables of individual statements and transactions: the current ones, the
+// last ten statements of each session, and the most recent statements of all sessions. Timers are
+// in picoseconds since the instance started.
 #include <algorithm>
 
 #include "core/base/text.h"
@@ -15,6 +16,7 @@
 namespace sixfold::server {
 namespace {
 
+/// Converts wall-clock times to performance_schema timer values.
 class EventTimer {
  public:
   explicit EventTimer(Server& server)
@@ -23,7 +25,7 @@ class EventTimer {
                                     server.started_ms() * 1000)) {}
 
   int64_t now_us() const { return now_us_; }
-  /// TIMER_START, TIMER_END and TIMER_WAIT.
+  /// Appends the columns TIMER_START, TIMER_END and TIMER_WAIT.
   void Put(int64_t began_us, uint64_t elapsed_us, VirtualRow& row) const {
     const auto start_us = static_cast<uint64_t>(std::max<int64_t>(up_us_ - now_us_ + began_us, 0));
     row.Uint(start_us * kPicosAMicro).Uint((start_us + elapsed_us) * kPicosAMicro);
@@ -34,6 +36,7 @@ class EventTimer {
   const int64_t now_us_, up_us_;
 };
 
+/// Sends the rows of the events_statements_current and history tables.
 class StatementRows {
  public:
   StatementRows(Session& session, VirtualRow& row)
@@ -69,7 +72,7 @@ struct CurrentStatement {
   bool runs = false;
 };
 
-/// What the session runs or, if it is idle, ran last.
+/// Returns the statement that the session is running, or its last statement if it is idle.
 CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
   const ProcessInfo process = session.activity().DescribeActive();
   const FinishedStatement last = session.activity().DescribeLast();
@@ -111,7 +114,8 @@ void ForgetStatementHistory(Session& session) {
   });
 }
 
-/// Without PROCESS those of the session itself.
+/// Sends the rows of events_statements_history_long. Without the PROCESS privilege, a session sees
+/// only its own statements.
 void FillLongHistory(Session& session, const VirtualHints&, VirtualRow& row) {
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
   StatementRows rows(session, row);
@@ -124,7 +128,8 @@ void ForgetLongHistory(Session& session) {
   session.server().monitoring().past_statements().ForgetListed();
 }
 
-/// The open ones. A transaction's number is when it began: no two of a session have the same.
+/// Sends a row for each open transaction. The start time serves as the EVENT_ID, because it is
+/// unique within a session.
 void FillCurrentTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   const auto of = [](Session& other) {
     return std::pair(other.activity().transaction_since_us(),

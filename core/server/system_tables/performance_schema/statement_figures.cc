@@ -25,7 +25,7 @@ void PutSums(const StatementSums& sums, VirtualRow& row) {
     row.Uint(us * kPicosAMicro);
   }
   PutCounts(sums, row);
-  for (int i = 0; i < 4; ++i) row.Uint(0);  // processor time, memory, the secondary engine
+  for (int i = 0; i < 4; ++i) row.Uint(0);  // CPU time, two memory columns and COUNT_SECONDARY.
 }
 
 }  // namespace sixfold::server

@@ -1,4 +1,4 @@
-// The columns that all of performance_schema's tables over statements have.
+// Fills the statistics columns that the statement tables of performance_schema have in common.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +11,9 @@ class VirtualRow;
 
 inline constexpr uint64_t kPicosAMicro = 1'000'000;
 
-/// From ERRORS to NO_GOOD_INDEX_USED.
+/// Appends the columns ERRORS through NO_GOOD_INDEX_USED.
 void PutCounts(const StatementSums& sums, VirtualRow& row);
-/// From COUNT_STAR to COUNT_SECONDARY.
+/// Appends the columns COUNT_STAR through COUNT_SECONDARY. Times are in picoseconds.
 void PutSums(const StatementSums& sums, VirtualRow& row);
 
 }  // namespace sixfold::server

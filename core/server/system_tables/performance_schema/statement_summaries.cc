@@ -1,6 +1,9 @@
-// Sums of statements in performance_schema: by their kind, for all sessions or by thread, account,
-// user or host; those of each prepared statement; and the status variables that follow from them.
-// Kinds that nobody has run have no row.
+// The statement summaries of performance_schema:
+//
+// - Statistics by event type, either global or by thread, account, user or host. Event types that
+//   have not occurred have no row.
+// - Statistics for each prepared statement.
+// - The status_by_* tables, which are derived from the statistics by event type.
 #include "core/server/connection_registry.h"
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
@@ -16,7 +19,7 @@ namespace {
 template <Grouping kBy>
 void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [group, totals] : TotalsBy(kBy, session)) {
-    std::map<std::string, StatementSums> by_name;  // several kinds may have one
+    std::map<std::string, StatementSums> by_name;  // Several event types can share a name.
     for (const auto& [event, sums] : totals.sums) by_name[EventName(event)].Add(sums);
     for (const auto& [name, sums] : by_name) {
       PutGroup(kBy, group, row);
@@ -26,7 +29,8 @@ void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-/// TRUNCATE of the sums of everybody: the others begin anew with them, as in MySQL.
+/// Truncates the global summary. As in MySQL, this also resets the summaries by thread, account,
+/// user and host.
 void ForgetStatementSums(Session& session) {
   session.server().monitoring().past_statements().ForgetSums();
   session.server().connections().ForEachConnection([](Connection& connection) {

@@ -1,4 +1,4 @@
-// performance_schema.events_statements_summary_by_digest: times in picoseconds.
+// performance_schema.events_statements_summary_by_digest. Times are in picoseconds.
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/server.h"

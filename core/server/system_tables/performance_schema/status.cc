@@ -1,4 +1,5 @@
-// SHOW STATUS: what this instance counts, and what monitors of MySQL ask for beside it.
+// The status variable tables, which SHOW STATUS reads. They contain this instance's counters, and
+// further MySQL variables that monitoring tools expect.
 #include <algorithm>
 
 #include "core/base/clock.h"
@@ -108,7 +109,7 @@ constexpr NamedCount kOfEitherScope[] = {
 };
 
 // Variables that are always zero because they describe parts of MySQL that Sixfold does not have.
-// docs/metrics.md lists them with the reasons, and a test compares the two lists.
+// docs/reference/metrics.md lists them with the reasons, and a test compares the two lists.
 constexpr std::string_view kZeroStatus[] = {
     "Acl_cache_items_count",
     "Binlog_cache_disk_use",
@@ -272,7 +273,8 @@ constexpr std::string_view kZeroStatus[] = {
 
 using StatusLines = std::vector<std::pair<std::string, std::string>>;
 
-/// `counters`: the instance's, or a session's.
+/// Adds the variables that exist in both scopes to `lines`. `counters` is the instance's
+/// StatusCounters or a session's SessionCounters.
 void AddCounts(const auto& counters, StatusLines* lines) {
   const auto add = [&](std::string name, Counted what) {
     lines->emplace_back(std::move(name), fmt::format("{}", counters.Get(what)));
@@ -303,7 +305,8 @@ void AddTlsStatus(Session& session, StatusLines* lines) {
   lines->emplace_back("Ssl_used_session_cache_entries", std::to_string(all.cache_entries));
 }
 
-/// Adds what is the same in both scopes to `lines`, and sends all.
+/// Adds the variables that are the same in both scopes to `lines`, and sends all lines sorted by
+/// name.
 void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   Server& server = session.server();
   for (const auto& [name, counter] : kOfInstance)

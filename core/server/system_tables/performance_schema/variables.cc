@@ -1,4 +1,5 @@
-// performance_schema's tables over the variables of all sessions, and over where values come from.
+// The performance_schema tables that show the variables of all sessions, and variables_info, which
+// shows the source of each value.
 #include <set>
 
 #include "core/server/instance.h"
@@ -35,7 +36,8 @@ void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow
   }
 }
 
-/// Told by the value: who set it, and when, is not kept.
+/// Returns the VARIABLE_SOURCE. It is inferred from the value, because Sixfold does not record who
+/// set a variable or when.
 std::string_view SourceOf(Session& session, VariableIndex index, bool persisted) {
   const VariableDef& def = AllVariables()[index];
   const VariableValue global = session.server().globals().Get(index);

@@ -1,5 +1,5 @@
-// What sessions wait for: performance_schema.events_waits_current and the sums of waits, times in
-// picoseconds. Who lacks PROCESS sees his own, but for the sums of everybody.
+// performance_schema.events_waits_current and the wait summaries. Times are in picoseconds. Without
+// the PROCESS privilege, a user sees only that user's own sessions, except in the global summary.
 #include <algorithm>
 #include <array>
 #include <iterator>
@@ -53,10 +53,12 @@ constexpr Column kLatencies[] = {
     {"rows_affected", Type::kUint},      {"tmp_tables", Type::kUint},
     {"tmp_disk_tables", Type::kUint},    {"full_scan"}};
 
-/// At most what a column holds: 213 days.
+/// Converts nanoseconds to picoseconds. The result saturates at the column's maximum, about 213
+/// days.
 uint64_t PicosOf(uint64_t ns) { return std::min(ns, UINT64_MAX / 1000) * 1000; }
 
-/// One row for each event, whether there were any or not; `prefix` gives the columns before.
+/// Sends one row for each wait event, even if its count is 0. `prefix` appends the columns that
+/// precede EVENT_NAME.
 template <typename Prefix>
 void SendWaits(const WaitsByKind& waits, VirtualRow& row, Prefix prefix) {
   std::map<std::string_view, WaitSums> events;
@@ -115,8 +117,9 @@ void FillHostWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   FillWaitsBy(/*by_user=*/false, /*by_host=*/true, session, row);
 }
 
-/// How long a session's statement and transaction have lasted; NULL: it has none. What the last one
-/// did, of sessions that are idle.
+/// Sends the rows of sys.x$session_latencies: the age of each session's current statement and
+/// transaction, or NULL if there is none. For an idle session, the row also has the statistics of
+/// its last statement.
 void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
   struct Latencies {
     uint64_t lock_ns = 0;
@@ -157,7 +160,8 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-/// TRUNCATE of the sums of everybody: those by account begin anew with them, as in MySQL.
+/// Truncates the global summary. As in MySQL, this also resets the summaries by thread, account,
+/// user and host.
 void ForgetWaits(Session& session) {
   session.server().monitoring().past_waits().Forget();
   session.server().connections().ForEachConnection(
@@ -171,14 +175,13 @@ constexpr VirtualTableSpec kWaitTables[] = {
     {kWaitSchema, "events_waits_summary_by_account_by_event_name", kAccountWaits, FillAccountWaits},
     {kWaitSchema, "events_waits_summary_by_user_by_event_name", kUserWaits, FillUserWaits},
     {kWaitSchema, "events_waits_summary_by_host_by_event_name", kHostWaits, FillHostWaits},
-    {"sys", "x$session_latencies", kLatencies, FillLatencies},  // for sys.processlist
+    {"sys", "x$session_latencies", kLatencies, FillLatencies},  // Used by sys.processlist.
 };
 
 }  // namespace
 
 std::span<const VirtualTableSpec> WaitInformation() { return kWaitTables; }
 
-/// A session's wait that goes on, else its last one.
 void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitMeter::Wait> waits;
   ForEachVisibleSession(session, [&](const Session& other) {
@@ -189,7 +192,7 @@ void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [id, wait] : waits) {
     const uint64_t began_ns = wait.began_ns - start_ns;
     const std::string_view event = WaitEvent(wait.what);
-    // A wait's number is when it began: no two of a session have the same.
+    // The start time serves as the EVENT_ID, because it is unique within a session.
     row.Uint(id).Uint(began_ns);
     wait.goes_on ? row.Null() : row.Uint(began_ns);
     row.Text(event).Null().Uint(PicosOf(began_ns)).Uint(PicosOf(began_ns + wait.took_ns));

@@ -1,5 +1,6 @@
-// The views of `sys` that sum up statements by user and by host, and waits by class; each beside
-// its x$ twin with unformatted times. Files and memory are not measured: those columns are 0.
+// The `sys` views that summarize statements by user and by host, and waits by class. Each summary
+// has an x$ variant with unformatted values. File I/O and memory are not measured, so those columns
+// are 0.
 #include <fmt/format.h>
 
 #include <deque>
@@ -11,8 +12,8 @@
 namespace sixfold::server {
 namespace {
 
-// In these queries {who} is "user" or "host", {other} the other one; {time} and {bytes} are the
-// functions that format a figure, or nothing.
+// In these queries, {who} is "user" or "host", and {other} is the other of the two. {time} and
+// {bytes} are the functions that format a value, and are empty in the x$ variants.
 
 constexpr std::string_view kStatementFigures =
     "SUM(`COUNT_STAR`) AS `total`, {time}(SUM(`SUM_TIMER_WAIT`)) AS `total_latency`, "
@@ -79,6 +80,7 @@ class SummaryViews {
   std::span<const VirtualViewSpec> specs() const { return specs_; }
 
  private:
+  // Adds the view `name` and its x$ variant.
   void AddTwins(const std::string& name, const std::string& query, std::string_view who = {}) {
     for (const bool raw : {false, true}) {
       const auto keep = [&](const std::string& text) -> std::string_view {
@@ -92,7 +94,7 @@ class SummaryViews {
   }
 
   std::deque<std::string> texts_;
-  std::vector<VirtualViewSpec> specs_;  // look into texts_
+  std::vector<VirtualViewSpec> specs_;  // These point into `strings_`.
 };
 
 }  // namespace

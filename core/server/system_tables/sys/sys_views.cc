@@ -1,6 +1,6 @@
-// The views of `sys` that say something here: queries over information_schema and
-// performance_schema, with the columns of MySQL's sys schema. A view whose name begins with x$
-// gives the same values unformatted; where nothing is formatted they are one query.
+// The views of MySQL's `sys` schema for which Sixfold has data. They are queries over
+// information_schema and performance_schema, with MySQL's columns. A view whose name begins with x$
+// returns the same values unformatted. If a view formats nothing, both variants use the same query.
 #include "core/server/system_tables/virtual_table_registry.h"
 
 namespace sixfold::server {
@@ -21,7 +21,8 @@ constexpr std::string_view kVersion =
 #define ATTRIBUTE(name)                                                                      \
   "(SELECT `a`.`ATTR_VALUE` FROM `performance_schema`.`session_connect_attrs` AS `a` WHERE " \
   "`a`.`PROCESSLIST_ID` = `p`.`ID` AND `a`.`ATTR_NAME` = '" name "')"
-// Times in picoseconds stand between `from` and `to`.
+// `from` and `to` enclose each time in picoseconds, so that it can be wrapped in a formatting
+// function.
 #define PROCESSLIST(QUERY, from, to) \
   "SELECT `p`.`ID` AS `thd_id`, `p`.`ID` AS `conn_id`, CONCAT(`p`.`USER`, '@', `p`.`HOST`) AS "    \
   "`user`, `p`.`DB` AS `db`, `p`.`COMMAND` AS `command`, `p`.`STATE` AS `state`, `p`.`TIME` AS "   \
@@ -96,8 +97,8 @@ constexpr std::string_view kFlattenedKeys =
     "`TABLE_SCHEMA` NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') GROUP BY "
     "`TABLE_SCHEMA`, `TABLE_NAME`, `INDEX_NAME`";
 
-// An index is redundant when another one begins with its columns; of equal ones the unique one
-// stays, then the one whose name sorts first.
+// An index is redundant if another index begins with its columns. Among indexes with the same
+// columns, a unique one is dominant, and otherwise the one whose name sorts first.
 constexpr std::string_view kRedundantIndexes =
     "SELECT `r`.`table_schema`, `r`.`table_name`, `r`.`index_name` AS `redundant_index_name`, "
     "`r`.`index_columns` AS `redundant_index_columns`, `r`.`non_unique` AS "
@@ -114,7 +115,7 @@ constexpr std::string_view kRedundantIndexes =
     "`r`.`index_columns`, ','), `d`.`index_columns`) = 1 OR `r`.`non_unique` = 0 AND "
     "`d`.`non_unique` = 0 AND LOCATE(CONCAT(`d`.`index_columns`, ','), `r`.`index_columns`) = 1)";
 
-// Rows are counted, their time is not: NULL.
+// Row operations are counted but not timed, so the latency columns are NULL.
 constexpr std::string_view kIndexTotals =
     "SELECT `OBJECT_SCHEMA` AS `table_schema`, `OBJECT_NAME` AS `table_name`, `INDEX_NAME` AS "
     "`index_name`, `COUNT_FETCH` AS `rows_selected`, NULL AS `select_latency`, `COUNT_INSERT` AS "
@@ -170,7 +171,8 @@ constexpr std::string_view kStatementAnalysis =
     "FORMAT_BYTES(`max_total_memory`) AS `max_total_memory`, `digest`, `first_seen`, `last_seen` "
     "FROM `sys`.`x$statement_analysis`";
 
-// What statements of one digest have in common; times in picoseconds stand between `from` and `to`.
+// The common part of the views over statement digests. `from` and `to` enclose each time in
+// picoseconds, so that it can be wrapped in a formatting function.
 #define STATEMENTS(QUERY, from, to, columns, rest) \
   "SELECT " QUERY("`DIGEST_TEXT`") " AS `query`, `SCHEMA_NAME` AS `db`, `COUNT_STAR` AS "          \
   "`exec_count`, " from "`SUM_TIMER_WAIT`" to " AS `total_latency`, " columns "`FIRST_SEEN` AS "   \
@@ -208,7 +210,7 @@ constexpr std::string_view kStatementAnalysis =
   "`performance_schema`.`events_statements_summary_by_digest` WHERE `SUM_ERRORS` > 0 OR "          \
   "`SUM_WARNINGS` > 0 ORDER BY `SUM_ERRORS` DESC, `SUM_WARNINGS` DESC"
 
-// Who waits for a row, and who has it: the longest wait first.
+// Lists the transactions that wait for a row lock and those that block them, longest wait first.
 #define ROW_LOCK_WAITS(QUERY) \
   "SELECT `r`.`trx_wait_started` AS `wait_started`, TIMEDIFF(NOW(), `r`.`trx_wait_started`) AS "   \
   "`wait_age`, TIMESTAMPDIFF(SECOND, `r`.`trx_wait_started`, NOW()) AS `wait_age_secs`, "          \
@@ -235,7 +237,8 @@ constexpr std::string_view kStatementAnalysis =
   "AS `rl` ON `rl`.`ENGINE_LOCK_ID` = `w`.`REQUESTING_ENGINE_LOCK_ID` ORDER BY "                   \
   "`r`.`trx_wait_started`"
 
-// The same for definitions: an ALTER and who keeps it from its table.
+// Lists the sessions that wait for a table's metadata lock, as ALTER TABLE may, and those that
+// block them.
 #define TABLE_LOCK_WAITS(QUERY) \
   "SELECT `g`.`OBJECT_SCHEMA` AS `object_schema`, `g`.`OBJECT_NAME` AS `object_name`, "            \
   "`pt`.`THREAD_ID` AS `waiting_thread_id`, `pt`.`PROCESSLIST_ID` AS `waiting_pid`, "              \
