@@ -1,5 +1,5 @@
-// sixfold-storage: the storage daemon of one AZ. SIGTERM and SIGINT stop it; whatever it
-// acknowledged is on disk already, so on the way out it only records how far that is durable.
+// Runs sixfold-storage, the storage daemon of one AZ. SIGTERM and SIGINT stop it. Everything that
+// it has acknowledged is already on disk, so at shutdown it only records the durable LSN.
 #include <fcntl.h>
 #include <malloc.h>
 #include <signal.h>
@@ -25,7 +25,7 @@
 namespace sixfold {
 namespace {
 
-constexpr uint64_t kStopTimeoutUs = 2'000'000;  // for a disk that hangs
+constexpr uint64_t kStopTimeoutUs = 2'000'000;  // Limits the shutdown if a disk hangs.
 
 struct Arguments {
   std::string config;
@@ -62,8 +62,8 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   if (az == nullptr)
     return InvalidArgument("--az {}: cluster {} has no such AZ", arguments.az, cluster.id);
   if (!cluster.IsLocal(*az))
-    return InvalidArgument("--az {}: is on host {}, this one is {}", az->name, az->host,
-                           cluster.this_host);
+    return InvalidArgument("--az {}: this AZ is on host {}, but this is host {}", az->name,
+                           az->host, cluster.this_host);
   storage::NodeOptions options;
   options.cluster_id = cluster.id;
   options.az = az->name;
@@ -110,21 +110,22 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   return options;
 }
 
-/// Two daemons of one AZ would write the same files. Held until the process ends.
+/// Takes the lock that prevents two daemons of one AZ from writing the same files. The caller holds
+/// it until the process exits.
 StatusOr<UniqueFd> LockAz(const ClusterConfig& cluster, const std::string& az) {
   const std::string path = fmt::format("{}/storage-{}.lock", cluster.RunDir(), az);
   UniqueFd fd(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!fd.valid()) return ErrnoStatus(errno, fmt::format("open {}", path));
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
-    return FailedPrecondition("another sixfold-storage serves AZ {} already ({} is locked)", az,
+    return FailedPrecondition("another sixfold-storage is already serving AZ {} ({} is locked)", az,
                               path);
   }
   return fd;
 }
 
-/// A drain takes a copy of each page it changes from malloc, thousands of them, on a thread of its
-/// own; LMDB keeps them for the next one. A thread's arena would grow by a system call for each
-/// page, the main one grows in steps.
+/// Tunes malloc for checkpoints. LMDB allocates a copy of each page that a checkpoint changes,
+/// which means thousands of allocations on a background thread. A per-thread arena would grow by
+/// one system call for each page, whereas the main arena grows in large steps.
 void SetUpMalloc() {
   (void)mallopt(M_ARENA_MAX, 1);
   (void)mallopt(M_TOP_PAD, 1 << 20);
@@ -161,7 +162,7 @@ Status Run(const Arguments& arguments) {
   };
   const auto on_term = loop.OnSignal(SIGTERM, stop);
   const auto on_int = loop.OnSignal(SIGINT, stop);
-  log::Info("serving at {}", node->address());
+  log::Info("listening on {}", node->address());
   loop.Run();
   log::Info("stopped");
   return outcome;
@@ -175,12 +176,14 @@ int main(int argc, char** argv) {
   CLI::App app("The storage daemon of one AZ of a Sixfold cluster");
   app.set_version_flag("--version", sixfold::kVersion);
   sixfold::Arguments arguments;
-  app.add_option("--config", arguments.config, "the cluster's YAML")->required();
-  app.add_option("--cluster", arguments.cluster, "id of the cluster where the YAML has several");
-  app.add_option("--host", arguments.host, "which of several hosts this is");
-  app.add_option("--az", arguments.az, "name of the AZ")->required();
-  app.add_flag("--create", arguments.create, "format empty mounts as founding copies");
-  app.add_option("--volume-id", arguments.volume_id, "UUID of the volume");
+  app.add_option("--config", arguments.config, "Path of the configuration file")->required();
+  app.add_option("--cluster", arguments.cluster,
+                 "ID of the cluster, if the configuration file defines several");
+  app.add_option("--host", arguments.host, "Name of this host, if the cluster has several");
+  app.add_option("--az", arguments.az, "Name of the AZ to serve")->required();
+  app.add_flag("--create", arguments.create,
+               "Format empty mounts as the initial copies of a new volume");
+  app.add_option("--volume-id", arguments.volume_id, "UUID of the volume (required with --create)");
   CLI11_PARSE(app, argc, argv);
   signal(SIGPIPE, SIG_IGN);
   sixfold::AllowManyOpenFiles();

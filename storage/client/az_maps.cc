@@ -34,7 +34,8 @@ Status ReadState::Renew(Lsn lsn) {
   const uint64_t visible_txn = std::min(recent->id(), recent->env().last_txn_id());
   if (visible_txn < committed_txn && az->IsCurrent(*this)) [[unlikely]]
     return places->recent->Failed(Corrupt("it was overwritten with an older state"));
-  base->Renew(lsn, Lsn(az->page().covered_from.load()));  // a trim may have come between
+  // The recent layer may have been trimmed in the meantime.
+  base->Renew(lsn, Lsn(az->page().covered_from.load()));
   return recent_cursor->Renew(lsn);
 }
 
@@ -65,7 +66,7 @@ Lsn AzMaps::catalog() const {
   return catalog == page().catalog.kSafest ? applied() : Lsn(catalog);
 }
 
-/// A daemon that does not inherit a directory removes all of it, so one file stands for all.
+/// A daemon that cannot reuse a directory removes all of it, so checking one file is enough.
 bool AzMaps::Abandoned() const { return !snapshots_file_.Check().ok(); }
 
 void AzMaps::Retire() {
@@ -84,7 +85,8 @@ void AzMaps::ReleaseStalePlaces() {
 }
 
 StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places& named) const {
-  if (named.base_directory.empty()) return Unavailable("the AZ serves no copy yet");
+  if (named.base_directory.empty())
+    return Unavailable("the storage daemon of this AZ does not serve a copy yet");
   // Once the AZ's directory has been removed, any user can create another one of the same name.
   if (Abandoned()) return BeingRebuilt();
   auto recent = RecentEnv::OpenToRead(named.recent_directory);
@@ -101,7 +103,8 @@ StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places&
 
 StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
   if (retired_ || corrupt()) return BeingRebuilt();
-  if (places_ != nullptr && places_->faulted()) {  // reopened once nobody uses it any more
+  // They are reopened once their last user is gone.
+  if (places_ != nullptr && places_->faulted()) {
     if (places_->recent->faulted()) ReportCorruption();
     pool_.clear();
     places_.reset();
@@ -109,7 +112,7 @@ StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
   if (places_ != nullptr && places_->generation == page().generation.load()) return places_;
   ASSIGN_OR_RETURN(Progress::Places named, progress_.AwaitPlaces());
   auto places = OpenPlaces(named);
-  // What a generation names may be removed as soon as there is a later one.
+  // The files of a generation may be removed as soon as there is a newer generation.
   if (!places.ok() && page().generation.load() != named.generation) {
     ASSIGN_OR_RETURN(named, progress_.AwaitPlaces());
     places = OpenPlaces(named);
@@ -156,11 +159,12 @@ Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
   } else {
     ASSIGN_OR_RETURN(slot, snapshots_.Publish(lsn, owner, now_ns));
   }
-  // The slot is published: a drain that starts from here on sees it (snapshot_table.h).
+  // The slot is published, so every checkpoint that starts from now on sees it (snapshot_table.h).
   if (page().drain_target.load() > lsn.value()) {
     SnapshotTable::Empty(slot);
     spare_slots_.push_back(slot);
-    return MakeStatus(StatusCode::kOutOfRange, "snapshot too old: {} cannot be held any more", lsn);
+    return MakeStatus(StatusCode::kOutOfRange,
+                      "snapshot too old: a checkpoint has already passed LSN {}", lsn);
   }
   held_[lsn] = {slot, now_ns};
   return OkStatus();
@@ -179,8 +183,8 @@ void AzMaps::Unregister(Lsn lsn) {
   held_.erase(held);
 }
 
-/// Asked after a read transaction of the base store has begun. If the registration is still there
-/// and the daemon can see it, no checkpoint up to then has missed it.
+/// This is called after a read transaction on the base store has begun. If the registration still
+/// exists and the daemon can see it, no checkpoint up to that point has missed it.
 bool AzMaps::Holds(Lsn lsn) const {
   {
     MutexLock lock(mutex_);

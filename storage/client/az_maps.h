@@ -1,5 +1,6 @@
-// What one process has of one AZ: its progress page, its snapshot table, and the environments that
-// the AZ's daemon names there, with a pool of read transactions over them. Thread-safe.
+// Gives one process read access to the data of one AZ: the AZ's progress page, its snapshot table,
+// and the LMDB environments (recent layer and base store) that its storage daemon publishes on that
+// page. Also pools the read transactions on those environments. AzMaps is thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,44 +18,54 @@
 
 namespace sixfold::storage {
 
-/// The environments of one generation.
+/// The recent layer and the base store of one generation. The storage daemon starts a new
+/// generation whenever readers must reopen either of them.
 struct ReadPlaces {
   uint64_t generation = 0;
   std::unique_ptr<RecentEnv> recent;
   std::shared_ptr<BaseReader> base;
 
-  /// A page could not be read and shows zeros (map_guard.h): nothing is read here any more.
+  /// Returns true if a mapped page could not be read and now shows zeros (map_guard.h). These
+  /// environments must not be read any more.
   bool faulted() const;
 };
 
 class AzMaps;
 
-/// The LMDB transactions of one view; pooled, because opening them costs a lock and a reader slot.
-/// Recent is renewed first, then the base when it is touched: what a drain took out of recent
-/// meanwhile is in the base by then. Where the base has all that the view may see (an old snapshot,
-/// a volume that is only read) recent is left alone, and its transaction is not active.
+/// The LMDB read transactions of one view. They are pooled, because opening one takes a lock and a
+/// reader slot.
+///
+/// The transaction on the recent layer is renewed first, and the one on the base store when it is
+/// first used. Rows that a checkpoint removes from the recent layer in between are then already in
+/// the base store. If the base store holds everything that the view can see (an old snapshot, or a
+/// volume without writes), the transaction on the recent layer stays inactive.
 struct ReadState {
   AzMaps* az = nullptr;
   std::shared_ptr<const ReadPlaces> places;
   std::unique_ptr<LmdbReadTxn> recent;
-  std::unique_ptr<RecentCursor> recent_cursor;  // for Get
+  std::unique_ptr<RecentCursor> recent_cursor;  // Used for point lookups.
   std::unique_ptr<BaseView> base;
 
+  /// Starts reading at `lsn`. Fails with Unavailable while the AZ's shared memory is being rebuilt,
+  /// and with DataLoss if it is found to be corrupt.
   Status Renew(Lsn lsn);
+  /// Ends the read transactions, so that LMDB can reuse the pages that they pin.
   void Release();
   bool reads_recent() const { return recent->active(); }
 };
 
+/// The memory maps of one AZ, and the snapshots that this process has registered there.
 class AzMaps final : public SnapshotRegistry {
  public:
-  /// `directory` is the recent layer's. Unavailable while no daemon has made it or it serves no
-  /// copy.
+  /// Opens the AZ whose recent layer is in `directory`. Fails with Unavailable if no running
+  /// storage daemon has set up the directory, or if the daemon serves no copy yet.
   static StatusOr<std::unique_ptr<AzMaps>> Open(const std::string& directory);
   ~AzMaps() override;
 
   const ProgressPage& page() const { return progress_.page(); }
   Lsn applied() const { return Lsn(page().applied.load(std::memory_order_acquire)); }
-  /// It has reached `lsn`, and its base still has what was replaced since (a rebuilt one has not).
+  /// Returns true if the AZ has applied `lsn`, still retains the row versions of that LSN, and is
+  /// not corrupt. A base store that was rebuilt at a later LSN lacks those versions.
   bool CanRead(Lsn lsn) const {
     return applied() >= lsn && page().floor.load(std::memory_order_relaxed) <= lsn.value() &&
            !corrupt();
@@ -71,18 +82,26 @@ class AzMaps final : public SnapshotRegistry {
   void Retire();
   /// Closes environments that the daemon has replaced, so that their space is freed.
   void ReleaseStalePlaces();
+  /// Waits until the AZ has applied `lsn`. Returns false on timeout.
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) const {
     return progress_.WaitApplied(lsn, timeout_us);
   }
 
+  /// Returns a ReadState of the current generation, from the pool if possible. Fails with
+  /// Unavailable while the AZ's shared memory is being rebuilt.
   StatusOr<std::unique_ptr<ReadState>> TakeState();
+  /// Returns a released ReadState to the pool. Destroys it if it is outdated or the pool is full.
   void GiveBack(std::unique_ptr<ReadState> state);
+  /// Returns true if `state` belongs to the AZ's current generation.
   bool IsCurrent(const ReadState& state) const {
     return state.places->generation == page().generation.load(std::memory_order_acquire);
   }
 
-  /// One slot an LSN: call Register once for it. OutOfRange where a drain has gone beyond it.
+  /// Registers a snapshot at `lsn`, so that checkpoints retain its row versions. Each LSN takes one
+  /// slot and must not be registered twice. Fails with OutOfRange if a checkpoint has already
+  /// passed `lsn`.
   Status Register(Lsn lsn, ConnectionId owner, uint64_t now_ns);
+  /// Removes the registration of `lsn`, if there is one.
   void Unregister(Lsn lsn);
   bool Holds(Lsn lsn) const override;
 
@@ -107,7 +126,8 @@ class AzMaps final : public SnapshotRegistry {
   std::shared_ptr<const ReadPlaces> places_ ABSL_GUARDED_BY(mutex_);
   std::vector<std::unique_ptr<ReadState>> pool_ ABSL_GUARDED_BY(mutex_);
   std::map<Lsn, Registration> held_ ABSL_GUARDED_BY(mutex_);
-  std::vector<SnapshotSlot*> spare_slots_ ABSL_GUARDED_BY(mutex_);  // claimed, empty
+  /// Slots that this process has claimed but does not use at present.
+  std::vector<SnapshotSlot*> spare_slots_ ABSL_GUARDED_BY(mutex_);
   bool retired_ ABSL_GUARDED_BY(mutex_) = false;
 };
 

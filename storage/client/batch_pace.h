@@ -1,16 +1,20 @@
-// When the next batch of commits leaves. A batch costs each of the three daemons two direct writes
-// and their wake-ups whatever is in it, and the writer six acknowledgements, so a few large ones
-// are better than many small ones; but one commit alone should not wait for company.
+// The group commit policy: decides when the writer sends the next batch of commits.
 //
-//  1. With nothing under way what waits leaves at once, if it is about half of those who commit
-//     lately. (When a batch becomes durable all who were in it go on at the same time; the first of
-//     them to commit again would leave alone, with the others right behind.) Else it waits for the
-//     others, kCompanyUs at most.
-//  2. What comes meanwhile waits and goes together. (Measured with 8 connections on one disk: a
-//     second batch beside the first costs an eighth of the throughput of small transactions. With
-//     64, in two halves of which one is always under way, a sixth: 52,000 commits a second become
-//     43,000, as each costs a quarter more processor time.)
-//  3. A full batch gains nothing by waiting: large transactions keep the disks busy.
+// Whatever its size, a batch costs each of the three storage daemons two direct writes and their
+// wake-ups, and costs the writer six acknowledgements. A few large batches are therefore better
+// than many small ones. A single commit, however, should not be delayed.
+//
+// Rules
+// 1. If no batch is in flight, the waiting commits are sent as soon as they number about half of
+//    the recently active committers, and after kGroupCommitDelayUs at the latest. All sessions of a
+//    batch resume together when it becomes durable. Without the delay, the first of them to commit
+//    again would be sent alone, just ahead of the others.
+// 2. Commits that arrive while a batch is in flight wait and are sent together. With 8 connections
+//    on one disk, a second batch in flight was measured to cost an eighth of the throughput of
+//    small transactions. With 64 connections in two alternating halves it cost a sixth (43,000
+//    instead of 52,000 commits per second), because each commit used a quarter more CPU time.
+// 3. A full batch gains nothing by waiting, so it may be sent while another one is in flight. This
+//    keeps the disks busy during large transactions.
 #pragma once
 
 #include <algorithm>
@@ -19,22 +23,25 @@
 
 namespace sixfold::storage {
 
+/// Estimates the number of concurrent committers and applies the rules above. Not thread-safe.
 class BatchPace {
  public:
   static constexpr size_t kFullBatchesUnderWay = 2;
   static constexpr uint64_t kCompanyUs = 200;
   static constexpr uint64_t kLatelyUs = 20'000;
 
-  /// Batches with `decided` commits became durable while `waiting` came.
+  /// Records that batches with `decided` commits became durable while `waiting` commits were
+  /// queued.
   void OnDurable(size_t decided, size_t waiting, uint64_t now_us) {
     before_ = now_us - durable_us_ < kLatelyUs ? last_ : 0;
     last_ = decided + waiting;
     durable_us_ = now_us;
   }
+  /// Records that a batch was sent.
   void OnSent() { first_us_ = 0; }
 
-  /// Whether a batch of what waits (at least one commit) may leave. `full`: it holds no more;
-  /// `under_way` batches are not durable yet.
+  /// Returns true if a batch of the `waiting` commits (at least one) may be sent now. `in_flight`
+  /// is the number of batches that are not durable yet. `full` means that the commits fill a batch.
   bool MayLeave(size_t under_way, size_t waiting, bool full, uint64_t now_us) {
     if (full) return under_way < kFullBatchesUnderWay;
     if (under_way > 0) return false;
@@ -43,17 +50,18 @@ class BatchPace {
     return now_us - first_us_ >= kCompanyUs;
   }
 
-  /// So many commits need not wait for more.
+  /// Returns the number of commits at which a batch is sent without waiting for more.
   size_t Enough(uint64_t now_us) const {
     if (now_us - durable_us_ >= kLatelyUs) return 1;
     return std::max<size_t>((std::max(last_, before_) + 1) / 2, 1);
   }
 
  private:
-  size_t last_ = 0;  // commits around the last time batches became durable
+  size_t last_ = 0;  // The commits decided or waiting at the last OnDurable().
+  /// The value of last_committers_ before that call; 0 if it was not recent.
   size_t before_ = 0;
   uint64_t durable_us_ = 0;
-  uint64_t first_us_ = 0;  // since when what waits could have left; 0: nothing waits
+  uint64_t first_us_ = 0;  // The start of the current group commit delay; 0 if there is none.
 };
 
 }  // namespace sixfold::storage

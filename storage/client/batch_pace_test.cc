@@ -47,7 +47,7 @@ TEST(BatchPaceTest, EachBatchWaitsAnew) {
   EXPECT_FALSE(pace.MayLeave(0, 1, false, kNow));
   EXPECT_TRUE(pace.MayLeave(0, 1, false, kNow + BatchPace::kCompanyUs));
   pace.OnSent();
-  pace.OnDurable(1, 0, kNow + 1000);  // eight a moment ago
+  pace.OnDurable(1, 0, kNow + 1000);  // Eight committers were active just before.
   EXPECT_FALSE(pace.MayLeave(0, 1, false, kNow + 1100));
 }
 

@@ -1,5 +1,6 @@
-// The way of commits from the threads of their sessions to the writer's thread, which is woken no
-// oftener than it wants to be: while a batch is under way it would only put the commit aside.
+// The queue that carries commits from session threads to the writer's thread. The writer's thread
+// chooses how many commits it takes to wake it, because while a batch is in flight it could only
+// set new commits aside. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -11,24 +12,26 @@
 
 namespace sixfold::storage {
 
+/// A queue of commits that tells its callers when to wake the writer's thread.
 class CommitInbox {
  public:
   enum class Verdict {
-    kClosed,  ///< the commit is left alone
+    kClosed,  // The inbox is closed, and the commit was not moved from.
     kQueued,
-    kWake,  ///< the writer's thread must be woken
+    kWake,  // The commit was queued, and the caller must wake the writer's thread.
   };
 
-  /// So many bytes wake it in any case.
+  /// Creates an inbox that always asks for a wake-up once it holds `full_bytes` of records.
   explicit CommitInbox(size_t full_bytes) : full_bytes_(full_bytes) {}
 
-  /// Any thread.
+  /// Moves `commit` into the queue, unless the inbox is closed.
   Verdict Put(PendingCommit& commit);
-  /// Moves what came to the end of *to.
+  /// Moves all queued commits to the end of `*to`.
   void TakeInto(std::deque<PendingCommit>* to);
-  /// From now on so many commits that wait here wake the writer's thread. True: they are there
-  /// already, and nobody wakes it.
+  /// Sets the number of queued commits at which the writer's thread is woken. Returns true if a
+  /// wake-up is already due. The caller must then arrange it, because Put() will not ask for it.
   [[nodiscard]] bool WakeAt(size_t commits);
+  /// Makes all later calls of Put() return kClosed. Queued commits can still be taken.
   void Close();
 
  private:
@@ -41,7 +44,7 @@ class CommitInbox {
   std::vector<PendingCommit> queued_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t wake_at_ ABSL_GUARDED_BY(mutex_) = 1;
-  bool woken_ ABSL_GUARDED_BY(mutex_) = false;  // and did not look yet
+  bool woken_ ABSL_GUARDED_BY(mutex_) = false;  // True from a wake-up until the next TakeInto().
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
 };
 

@@ -17,7 +17,7 @@ class CommitInboxTest : public testing::Test {
     commit.records.emplace_back(bytes, 'r');
     return inbox_.Put(commit);
   }
-  /// The transactions' numbers.
+  /// Empties the inbox and returns the transaction ids of its commits.
   std::vector<uint64_t> Take() {
     std::deque<PendingCommit> taken;
     inbox_.TakeInto(&taken);

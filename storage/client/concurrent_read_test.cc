@@ -1,4 +1,5 @@
-// Readers beside commits and drains: every view sees all of a commit or nothing of it, for ever.
+// Runs readers concurrently with commits and checkpoints. Every view must see either all or nothing
+// of a commit, and a snapshot must never change.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -41,7 +42,7 @@ class Bank {
     CommitRequest request;
     size_t at = 0;
     for (auto [account, balance] : balances) {
-      // An empty account has no row, so that tombstones come and go.
+      // An empty account has no row, so that tombstones are created and replaced.
       MutationKind kind = balance == 0 ? MutationKind::kDelete : MutationKind::kPut;
       request.mutations.push_back({kind, bytes[at], bytes[at + 1]});
       at += 2;
@@ -65,7 +66,8 @@ class Bank {
     done_ = true;
   }
 
-  /// Every `rows_a_read` rows the scan lets go of the maps and goes on behind its last key.
+  /// Checks the total of all accounts. After every `rows_per_read` rows, the scan releases the view
+  /// and resumes after its last key.
   void Check(ReadView& view, bool forward, uint64_t rows_a_read) {
     int total = 0;
     uint64_t rows = 0;
@@ -97,7 +99,7 @@ class Bank {
     SeededRandom random(seed);
     while (!done_) {
       auto hold = volume_->Hold(volume_->Progress().applied, ConnectionId(seed));
-      if (!hold.ok()) continue;  // a drain came in between
+      if (!hold.ok()) continue;  // A checkpoint has passed the LSN in the meantime.
       auto view = volume_->OpenView((*hold)->lsn());
       ASSERT_TRUE(view.ok()) << view.status();
       for (size_t i = 0; i <= random.Uniform(8); ++i) {

@@ -40,12 +40,15 @@ void DaemonLink::OnConnected(std::unique_ptr<Connection> connection) {
   connection_->Send(static_cast<uint16_t>(MessageType::kHello), hello.Encode());
   impatience_ = loop_.After(kGreetingUs, [this] {
     if (state_ == State::kGreeting || state_ == State::kPromising)
-      Down(DeadlineExceeded("no answer"));
+      Down(DeadlineExceeded("the storage daemon did not reply within {} ms", kGreetingUs / 1000));
   });
 }
 
 void DaemonLink::Down(const Status& why) {
-  if (state_ > State::kGreeting) log::Info("storage {}: {}", hello_.az, ToString(why));
+  if (state_ > State::kGreeting) {
+    log::Info("lost the connection to the storage daemon of {}: {}; reconnecting", hello_.az,
+              ToString(why));
+  }
   state_ = State::kDown;
   tried_ = true;
   why_down_ = WithContext(why, address_);
@@ -87,7 +90,7 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
     }
     case MessageType::kPromiseReply: {
       ASSIGN_OR_RETURN(const PromiseReply reply, PromiseReply::Decode(body));
-      if (reply.epoch != promise_.epoch) return OkStatus();  // of an earlier question
+      if (reply.epoch != promise_.epoch) return OkStatus();  // It answers an earlier request.
       for (const CopyReport& report : reply.copies) copies_[report.copy] = Copy{report};
       state_ = State::kReady;
       owner_.OnLinkChanged(*this);
@@ -114,7 +117,8 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
       return OkStatus();
     }
     default:
-      return InvalidArgument("unexpected message {}", static_cast<int>(type));
+      return InvalidArgument("the storage daemon sent a message of unexpected type {}",
+                             static_cast<int>(type));
   }
 }
 

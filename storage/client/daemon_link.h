@@ -1,10 +1,11 @@
-// The writer's line to one storage daemon: connects, says hello, asks for the promise of the
-// writer's epoch, and connects again whenever it breaks. What comes in goes to the owner.
+// The writer's connection to one storage daemon. The link connects, sends a Hello, requests the
+// promise of the writer's epoch, and reconnects whenever the connection breaks. It passes incoming
+// messages to its owner.
 //
-//   kDown -> kGreeting (hello sent) -> kGreeted -> kPromising -> kReady
+//   kDown -> kGreeting (Hello sent) -> kGreeted -> kPromising -> kReady
 //
-// A writer's links ask for a promise only when told to (Ask); once an epoch is set, a link that
-// comes back asks by itself. Home thread only.
+// A link requests its first promise only when RequestPromise() is called. After that, it repeats
+// the request on every reconnection. It must be used only on the thread of its loop.
 #pragma once
 
 #include <functional>
@@ -18,14 +19,17 @@
 
 namespace sixfold::storage {
 
+/// A self-reconnecting connection to one storage daemon, and the state of that daemon's copies.
 class DaemonLink {
  public:
   enum class State { kDown, kGreeting, kGreeted, kPromising, kReady };
 
+  /// Receives the state changes and the incoming messages of a link.
   class Owner {
    public:
     virtual ~Owner() = default;
-    /// Greeted, promised, or down: look at state().
+    /// Called when the link enters kGreeted, kReady or kDown, and when it repeats its promise
+    /// request after a reconnection.
     virtual void OnLinkChanged(DaemonLink& link) = 0;
     virtual void OnAck(DaemonLink& link, const Ack& ack) = 0;
     virtual void OnFetchReply(DaemonLink& link, const FetchReply& reply) = 0;
@@ -33,30 +37,35 @@ class DaemonLink {
     virtual void OnSpaceReport(const SpaceReport& report) = 0;
   };
 
+  /// The writer's view of one of the daemon's copies.
   struct Copy {
-    CopyReport report;  // as of the promise
+    CopyReport report;  // The copy's state at the time of its promise.
     AckState state = AckState::kFollowing;
-    Lsn end;         // acknowledged
-    Lsn rewound_to;  // the last gap that was answered
+    Lsn end;         // The end of the log that the copy has acknowledged.
+    Lsn rewound_to;  // The start of the last gap for which batches were resent.
     uint64_t rewound_ms = 0;
-    bool was_sent_membership = false;  // it was following when the newest record was logged
+    /// True if the copy was following the log when the newest membership record was sent.
+    bool was_sent_membership = false;
   };
 
   DaemonLink(TaskLoop& loop, Network& network, std::string address, std::string cluster_id,
              std::string sender, Owner& owner);
   ~DaemonLink() { *alive_ = false; }
 
+  /// Starts connecting, unless the link is already connected or connecting.
   void Connect();
-  /// Lets the connection go; another one is made.
+  /// Closes the connection, if there is one. The link reconnects shortly afterwards.
   void Break(const Status& why) {
     if (connection_ != nullptr) Down(why);
   }
-  /// Asks for the promise now, and again after each reconnection.
+  /// Requests `promise` as soon as the daemon has been greeted, and again after each reconnection.
   void Ask(const Promise& promise);
+  /// Sends a message whose body is `head` followed by `rest`. Drops it if there is no connection.
   void Send(MessageType type, std::string_view head, std::string_view rest = {});
 
   State state() const { return state_; }
-  bool tried() const { return tried_; }  // connected, refused or timed out at least once
+  /// Returns true once a connection attempt has succeeded, failed or timed out.
+  bool tried() const { return tried_; }
   const std::string& address() const { return address_; }
   const std::string& az() const { return hello_.az; }
   const HelloReply& hello() const { return hello_; }
@@ -64,7 +73,9 @@ class DaemonLink {
   size_t queued_bytes() const { return connection_ == nullptr ? 0 : connection_->queued_bytes(); }
   std::map<CopyId, Copy>& copies() { return copies_; }
 
-  Lsn cursor = kMaxLsn;  // the owner's: where the stream to this daemon goes on; kMaxLsn: nowhere
+  /// The LSN from which the owner continues to send batches to this daemon; kMaxLsn if it has not
+  /// chosen one. The link only resets it, when the connection is lost.
+  Lsn cursor = kMaxLsn;
 
  private:
   void OnConnected(std::unique_ptr<Connection> connection);

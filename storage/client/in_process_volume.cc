@@ -23,14 +23,14 @@ namespace {
 constexpr uint64_t kFirstLsn = 4096;
 
 struct QueuedCommit {
-  std::string record;  // encoded
+  std::string record;  // The encoded commit record.
   CommitCallback done;
 };
 
 }  // namespace
 
 struct InProcessVolume::State {
-  std::optional<TemporaryDirectory> directory;  // gone last
+  std::optional<TemporaryDirectory> directory;  // Declared first, so that it is removed last.
   SystemClock clock;
   std::unique_ptr<RecentLayer> recent;
   std::unique_ptr<BaseStore> base;
@@ -45,11 +45,11 @@ struct InProcessVolume::State {
   CommitOutcome outcome ABSL_GUARDED_BY(mutex) = CommitOutcome::kDurable;
   std::thread thread;
 
-  Mutex storing;  // one of the writer thread and Drain() at a time
+  Mutex storing;  // Serializes the writer's thread and Checkpoint().
   Lsn end ABSL_GUARDED_BY(storing) = Lsn(kFirstLsn);  // The end of the simulated log.
   uint64_t drain_every ABSL_GUARDED_BY(storing) = 0;
   uint64_t commits_since_drain ABSL_GUARDED_BY(storing) = 0;
-  std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(storing);  // since the last drain
+  std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(storing);  // Since the last checkpoint.
 
   void Run();
   void DrainAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(storing);
@@ -122,7 +122,7 @@ InProcessVolume::InProcessVolume(std::unique_ptr<State> state) : state_(std::mov
 StatusOr<std::unique_ptr<InProcessVolume>> InProcessVolume::Create(
     std::vector<std::string> split_keys) {
   auto state = std::make_unique<State>();
-  // In memory where it goes: nothing of it is worth a disk's time.
+  // Prefer a memory file system, because nothing here needs to be durable.
   bool in_memory = ::access("/dev/shm", W_OK) == 0;
   ASSIGN_OR_RETURN(auto directory,
                    TemporaryDirectory::Create("volume", in_memory ? "/dev/shm" : "/tmp"));
@@ -183,7 +183,7 @@ void InProcessVolume::Commit(const CommitRequest& request, CommitCallback done) 
   std::sort(mutations.begin(), mutations.end(),
             [](const Mutation& a, const Mutation& b) { return a.key < b.key; });
   for (size_t i = 1; i < mutations.size(); ++i) {
-    CHECK(mutations[i - 1].key != mutations[i].key, "one mutation a key in a record");
+    CHECK(mutations[i - 1].key != mutations[i].key, "a record has two mutations of the same key");
   }
   RecordHeader header;
   header.txn = request.txn;

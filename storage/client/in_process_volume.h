@@ -1,6 +1,7 @@
-// A whole volume in one process and one temporary directory, for tests of the layers above: a real
-// recent layer and base read through the real read path, and a writer whose commits are applied at
-// once by a thread of its own. No log, no daemons, no quorum; nothing is durable.
+// A whole volume inside one process and one temporary directory, for tests of the layers above
+// storage. It has a real recent layer and base store, which are read through the real read path. A
+// background thread applies each commit immediately. There is no log, no storage daemon and no
+// quorum, so nothing is durable.
 #pragma once
 
 #include <memory>
@@ -11,9 +12,10 @@
 
 namespace sixfold::storage {
 
+/// A VolumeReader and VolumeWriter for tests, with controls for checkpoints and commit outcomes.
 class InProcessVolume final : public VolumeReader, public VolumeWriter {
  public:
-  /// Its keyspace is cut into protection groups at `split_keys`.
+  /// Creates an empty volume whose keyspace is divided into protection groups at `split_keys`.
   static StatusOr<std::unique_ptr<InProcessVolume>> Create(
       std::vector<std::string> split_keys = {});
   ~InProcessVolume() override;
@@ -30,18 +32,20 @@ class InProcessVolume final : public VolumeReader, public VolumeWriter {
   bool fenced() const override;
   bool writable() const override;
 
-  /// Moves what was committed into the base and out of the recent layer, as the daemon does.
-  /// Keeps what registered snapshots see; views at other older LSNs get "snapshot too old".
+  /// Moves all committed rows from the recent layer into the base store, as a storage daemon does.
+  /// The row versions of registered snapshots are retained. Views at other, older LSNs fail with
+  /// "snapshot too old".
   void Drain();
-  /// Drains by itself after every `commits` commits; 0 (the start) never.
+  /// Runs a checkpoint automatically after every `commits` commits. 0, the default, disables this.
   void DrainEvery(uint64_t commits);
-  /// LMDB reads under way that a commit or a drain has left behind: they keep pages from being used
-  /// again.
+  /// Returns the number of open LMDB read transactions that are older than the latest commit or
+  /// checkpoint. Such transactions prevent LMDB from reusing pages.
   size_t StaleReads() const;
-  /// While paused, commits queue up undecided.
+  /// Pauses or resumes the writer. While it is paused, commits are queued and stay undecided.
   void Pause(bool paused);
-  /// What later commits come to; kUnknown ones are not applied.
+  /// Sets the outcome of all later commits. Only commits with the outcome kDurable are applied.
   void SetOutcome(CommitOutcome outcome);
+  /// Fences the writer, so that all later commits are refused.
   void SetFenced();
 
  private:

@@ -21,7 +21,7 @@ bool SeeksAdmission(const Membership& membership, const CopyReport& report) {
 std::optional<Membership> MembershipChanger::NextRecord(const Membership& current, Lsn vdl) const {
   if (vdl < record_end_) return std::nullopt;
   if (!current.next.empty()) {
-    log::Info("membership change is durable; settling");
+    log::Info("the membership change is durable; switching to the new set of copies");
     return *current.Settled();
   }
   if (auto admitting = AdmitNewcomer(current, vdl)) return admitting;
@@ -53,7 +53,8 @@ std::optional<Membership> MembershipChanger::AdmitNewcomer(const Membership& cur
       if (current.IsVacant(place)) {
         log::Info("copy {} has caught up; it takes the place of a copy declared lost", id);
       } else {
-        log::Info("copy {} is rebuilt; it takes the place of copy {}", id, current.members[place]);
+        log::Info("copy {} has been rebuilt; it takes the place of copy {}", id,
+                  current.members[place]);
       }
       return *changed;
     }

@@ -1,12 +1,12 @@
 // Decides which membership record the writer logs next (storage/quorum/membership.h).
 //
-// A rebuilt copy that has caught up replaces a member in two records: one that names the old and
-// the new set, and one that settles on the new set. A copy that was declared lost and has returned
-// takes its vacant place in the same way.
+// A rebuilt copy that has caught up replaces a member in two records: the first names the old and
+// the new set, and the second names only the new set. A copy that was declared lost and has
+// returned takes its vacant place in the same way.
 //
 // Invariant: no record is proposed until the previous one is durable.
 //
-// The writer's thread only.
+// Must be used only on the writer's thread.
 #pragma once
 
 #include <memory>
@@ -22,6 +22,7 @@ namespace sixfold::storage {
 /// Returns true for a copy that is being rebuilt, or that has returned after it was declared lost.
 bool SeeksAdmission(const Membership& membership, const CopyReport& report);
 
+/// Proposes the membership records that admit copies to the volume.
 class MembershipChanger {
  public:
   /// `links` are the writer's connections to the storage daemons. They must outlive this object.

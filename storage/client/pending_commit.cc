@@ -22,7 +22,7 @@ PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wa
                            size_t part_bytes) {
   std::vector<Mutation> sorted = request.mutations;
   const auto by_key = [](const Mutation& a, const Mutation& b) { return a.key < b.key; };
-  // Rows come in order, with a few keys after them that belong elsewhere.
+  // Usually the rows are already sorted, and only a few keys at the end are out of order.
   const auto rest = std::is_sorted_until(sorted.begin(), sorted.end(), by_key);
   std::sort(rest, sorted.end(), by_key);
   std::inplace_merge(sorted.begin(), rest, sorted.end(), by_key);
@@ -55,7 +55,7 @@ PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wa
                  &commit.records.back());
     at = end;
   }
-  // A single huge mutation is a whole record after all.
+  // A request with one huge mutation yields a single part, which is encoded as an ordinary record.
   if (commit.records.size() == 1) {
     header.flags &= ~(kPart | kLastPart);
     commit.batch_flags &= ~kBatchParts;

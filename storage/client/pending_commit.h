@@ -1,4 +1,5 @@
-// A commit on its way through the writer: encoded by the thread that asked for it, then queued.
+// The form in which the writer queues a commit. The committing thread encodes the records, so that
+// the writer's thread only has to copy them into batches.
 #pragma once
 
 #include <functional>
@@ -10,22 +11,26 @@
 
 namespace sixfold::storage {
 
+/// An encoded commit that is not yet completely in batches.
 struct PendingCommit {
   TxnId txn;
-  std::vector<std::string> records;  // one, or the parts of a large transaction
-  size_t next = 0;                   // first record not in a batch yet
-  uint16_t batch_flags = 0;          // BatchFlags its batches need
-  uint64_t since_ms = 0;             // when it was handed over, then when it got its LSN
+  std::vector<std::string> records;  // One record, or the parts of a large transaction.
+  size_t next = 0;                   // The index of the first record that is not in a batch yet.
+  uint16_t batch_flags = 0;          // The BatchFlags that its batches must have.
+  uint64_t since_ms = 0;  // The time at which the commit was submitted, on the monotonic clock.
   CommitCallback done;
 
+  /// Returns true if some of its records have an LSN, so that the commit can no longer be refused.
   bool handed_over() const { return next > 0; }
+  /// Returns the total size of the records that are not in a batch yet.
   size_t bytes() const;
   /// Returns true for a small commit that drops a table or an index. Such a commit may use the
   /// reserve of a full disk.
   bool frees_space() const { return (batch_flags & kBatchDrops) != 0 && records.size() == 1; }
 };
 
-/// Encodes a request, sorted by key; in parts of about `part_bytes` where it is larger.
+/// Encodes `request` with its mutations sorted by key. A request that is larger than `part_bytes`
+/// is split into records of about that size. The caller sets `done` and `since_ms`.
 PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wall_us,
                            size_t part_bytes);
 

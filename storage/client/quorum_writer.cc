@@ -21,17 +21,17 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // one record, in one batch
-constexpr size_t kKeptBytesMax = 32 << 20;       // of durable batches, for daemons that come back
-constexpr size_t kLinkQueueBytesMax = 32 << 20;  // then the stream to a slow daemon waits
+constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // A record must fit into one batch.
+constexpr size_t kKeptBytesMax = 32 << 20;       // Durable batches, for daemons that reconnect.
+constexpr size_t kLinkQueueBytesMax = 32 << 20;  // Above this, sending to a slow daemon pauses.
 constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
-constexpr uint64_t kVdlSoonUs = 300;  // longer than commits wait for company
+constexpr uint64_t kVdlSoonUs = 300;  // Longer than the group commit delay.
 constexpr uint64_t kRewindAgainMs = 200;
 
 }  // namespace
 
-/// The production seams, and the thread that runs them.
+/// The production implementations of the seams, and the thread that runs the loop.
 struct QuorumWriter::Home {
   explicit Home(const TlsIdentity* tls) : network(loop, tls) {}
 
@@ -66,7 +66,7 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
 
 StatusOr<std::unique_ptr<QuorumWriter>> QuorumWriter::Open(const VolumeOptions& options) {
   if (options.storage_sockets.size() != 3)
-    return InvalidArgument("a volume has three storage daemons");
+    return InvalidArgument("cannot open the volume: exactly three storage daemons are required");
   std::unique_ptr<QuorumWriter> writer(
       new QuorumWriter(options, std::make_unique<Home>(options.tls)));
   std::promise<Status> opened;
@@ -94,23 +94,23 @@ void QuorumWriter::Start(const OpenedCallback& opened) {
                                            [this, opened](StatusOr<VolumeOpener::Opened> result) {
                                              OnOpened(std::move(result), opened);
                                            });
-  // Replaced by the writer's tick once open.
+  // This timeout is replaced by the periodic tick once the volume is open.
   tick_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
-    log::Warning("opening the volume: {}", ToString(opener_->WhyNotYet()));
+    log::Warning("cannot open the volume for writing: {}", ToString(opener_->WhyNotYet()));
     opened(opener_->WhyNotYet());
     StopLoop();
   });
   for (const auto& link : links_) link->Connect();
 }
 
-/// Of no use any more: nothing was opened.
+/// Stops the writer's own loop, if it has one, after opening the volume has failed.
 void QuorumWriter::StopLoop() {
   if (home_ != nullptr) home_->loop.Stop();
 }
 
 QuorumWriter::~QuorumWriter() {
   inbox_.Close();
-  // A clean end leaves every AZ knowing what is durable.
+  // On a clean shutdown, send the final VDL to every AZ.
   const auto announce = [this] {
     if (!tracker_.has_value() || fenced()) return;
     for (const auto& link : links_) SendVdl(*link);
@@ -153,23 +153,25 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   OnDurable();
   shared_since_ms_ = clock_.MonotonicMillis();
   tick_ = loop_.Every(kTickUs, [this] { Tick(); });
-  log::Info("volume {} open for writing: epoch {}, log from {}", volume_.ToString(), epoch_,
-            header.first_lsn);
-  // Few copies may know of an unfinished change or of a declaration of lost copies.
+  log::Info("volume {} is open for writing in epoch {}, which starts at LSN {}", volume_.ToString(),
+            epoch_, header.first_lsn);
+  // Only a few copies may know of an unfinished membership change or of a declaration of lost
+  // copies, so the record is logged again.
   const Membership& membership = tracker_->membership();
   if (!membership.next.empty() || membership.vacancies() > 0)
     SendMembership(membership.LoggedAgain());
   result(OkStatus());
 }
 
-// ---- commits ----
+// ---- Commits ----
 
 void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   const SharedWorkScope for_instance;
   PendingCommit commit = EncodeCommit(request, epoch_, clock_.WallMicros(), options_.part_bytes);
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
-  // What is durable has to be applied: a record that no copy can apply would stop them all.
+  // Every durable record must be applied, so a record that cannot be applied would stop all copies.
+  // Such commits are refused here.
   const auto is_record = [](const std::string& record) { return record.size() <= kRecordBytesMax; };
   const auto has_key = [](const Mutation& mutation) {
     return !mutation.key.empty() && mutation.key.size() <= kMaxUserKeyBytes;
@@ -204,7 +206,7 @@ void QuorumWriter::Simulate(const VolumeFault& fault) {
 
 void QuorumWriter::BreakConnections() {
   loop_.Post([this] {
-    for (const auto& link : links_) link->Break(Unavailable("broken by order"));
+    for (const auto& link : links_) link->Break(Unavailable("closed by fault injection"));
   });
 }
 
@@ -214,8 +216,8 @@ void QuorumWriter::TakeQueued() {
   CloseBatches();
 }
 
-/// Returns the directory of a full disk that leaves no write quorum for `commit`, which would
-/// follow `bytes_ahead` in its batch.
+/// Returns the directory of a full disk if full disks leave no write quorum for `commit`.
+/// `bytes_ahead` is the size of the batch to which the commit would be added.
 std::optional<std::string> QuorumWriter::FullDiskFor(const PendingCommit& commit,
                                                      uint64_t bytes_ahead) const {
   if (commit.handed_over() || commit.frees_space()) return std::nullopt;
@@ -224,6 +226,7 @@ std::optional<std::string> QuorumWriter::FullDiskFor(const PendingCommit& commit
   return space_.FindFullDisk(bytes, tracker_->membership(), Following());
 }
 
+/// Refuses commits from the front of the queue until one fits on the disks of a write quorum.
 void QuorumWriter::RefuseWhatDoesNotFit() {
   while (!waiting_.empty() && !fenced()) {
     std::optional<std::string> full_disk = FullDiskFor(waiting_.front(), 0);
@@ -232,6 +235,7 @@ void QuorumWriter::RefuseWhatDoesNotFit() {
   }
 }
 
+/// Refuses the first waiting commit. `full_disk` is the directory to blame, or empty.
 void QuorumWriter::RefuseFirst(std::string full_disk) {
   const PendingCommit commit = std::move(waiting_.front());
   waiting_.pop_front();
@@ -255,7 +259,7 @@ void QuorumWriter::OnSpaceReport(const SpaceReport& report) {
 bool QuorumWriter::MayCloseBatch() {
   RefuseWhatDoesNotFit();
   if (waiting_.empty() || fenced()) return false;
-  // Without a quorum nothing new gets an LSN, unless it is the rest of what has one.
+  // Without a write quorum, only the remaining parts of a partly sent transaction get an LSN.
   if (!writable() && !waiting_.front().handed_over()) return false;
   if (!pace_.MayLeave(open_batches_.size(), waiting_.size(), IsBatchFull(), NowUs())) return false;
   const PendingCommit& next = waiting_.front();
@@ -263,7 +267,7 @@ bool QuorumWriter::MayCloseBatch() {
   return std::max<uint64_t>(bytes, options_.batch_bytes) <= tracker_->room();
 }
 
-/// What waits for an LSN fills a batch.
+/// Returns true if the waiting records fill a batch.
 bool QuorumWriter::IsBatchFull() const {
   size_t bytes = 0;
   for (const PendingCommit& commit : waiting_) {
@@ -278,7 +282,8 @@ void QuorumWriter::CloseBatches() {
   if (inbox_.WakeAt(WantedCommits())) loop_.Post([this] { TakeQueued(); });
 }
 
-/// How many more commits make a difference before something else happens.
+/// Returns the number of new commits for which the writer's thread should be woken. Starts the
+/// group commit timer if the waiting commits are being delayed.
 size_t QuorumWriter::WantedCommits() {
   if (!open_batches_.empty() && !fenced()) return SIZE_MAX;
   if (waiting_.empty() || fenced() || !writable()) return 1;
@@ -288,6 +293,7 @@ size_t QuorumWriter::WantedCommits() {
   return enough - waiting_.size();
 }
 
+/// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
 void QuorumWriter::CloseOne() {
   BatchBuilder builder(tail_.end);
   uint16_t flags = 0;
@@ -320,7 +326,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.header.sent_ns = clock_.MonotonicNanos();
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
-  CHECK_EQ(batch.header.prev_end, kept_.back().header.end_lsn);  // kept_ has no gaps.
+  CHECK_EQ(batch.header.prev_end, kept_.back().header.end_lsn);  // retained_ has no gaps.
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
@@ -333,8 +339,9 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   for (const auto& link : links_) Pump(*link);
 }
 
-// ---- the stream to each daemon ----
+// ---- The stream of batches to each daemon ----
 
+/// Sends the retained batches from the link's cursor on, as far as its send queue allows.
 void QuorumWriter::Pump(DaemonLink& link) {
   if (link.state() != DaemonLink::State::kReady || link.cursor == kMaxLsn) return;
   auto batch = kept_.end();
@@ -346,18 +353,21 @@ void QuorumWriter::Pump(DaemonLink& link) {
   }
 }
 
-/// False when the batch that chains to `from` is not kept any more: peers have to bring it.
+/// Moves the link's cursor back to `from`. Returns false if the batch that follows `from` is no
+/// longer retained, in which case the daemon must fetch it from its peers.
 bool QuorumWriter::Rewind(DaemonLink& link, Lsn from) {
   if (from < kept_.front().header.prev_end) return false;
   if (link.cursor == kMaxLsn || from < link.cursor) link.cursor = from;
   return true;
 }
 
+/// Starts sending batches to a daemon that has replied to the promise request. Ends the epoch
+/// instead if the reply shows a newer epoch or a declaration of lost copies.
 void QuorumWriter::JoinStream(DaemonLink& link) {
   for (auto& [id, copy] : link.copies()) {
     const CopyReport& report = copy.report;
     if (DeclaresLoss(report.membership, tracker_->membership())) {
-      log::Warning("epoch {} ends: copies were declared lost, and the volume must be reopened",
+      log::Warning("ending epoch {}: copies were declared lost, so the volume must be reopened",
                    epoch_);
       return GiveUpEpoch();
     }
@@ -365,16 +375,18 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
       if (report.promised > epoch_) return Fence(report.promised);
       continue;
     }
-    // Its tail is ours as far as it is of this epoch; else only what it knows to be durable is.
+    // If the copy's last batch is of this epoch, its whole log matches ours. Otherwise only the
+    // part up to its VDL is known to match.
     const bool ours = report.tail.epoch == epoch_;
-    // The batch that ends there is sent again: it confirms the position (CopyState::verified).
+    // The copy's last batch is sent again, which verifies its log (CopyState::verified).
     Lsn from = ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl;
-    // The batch that opens an epoch chains to a position below its own.
+    // The batch that opens an epoch chains to a position below its own start.
     if (from == kept_.front().header.first_lsn) from = kept_.front().header.prev_end;
     Rewind(link, from);
   }
-  // Far behind: it asks peers for what is durable. What is not nobody else gives it, and it may be
-  // needed for that very quorum: it is told of it now, and gets it once it says that it is there.
+  // The daemon is too far behind, and fetches the durable batches from its peers. Peers do not
+  // serve batches that are not durable, and this daemon may be needed to make them durable. They
+  // are therefore sent now, and again once the daemon reports that it has reached them.
   if (link.cursor == kMaxLsn)
     link.cursor = std::max(tracker_->vdl(), kept_.front().header.prev_end);
   Pump(link);
@@ -399,13 +411,13 @@ void QuorumWriter::OnAck(DaemonLink& link, const Ack& ack) {
   bool moved = false;
   bool states_changed = false;
   for (const CopyAck& copy_ack : ack.copies) {
-    // A refusal that names this writer's own epoch answers somebody older.
+    // A rejection that names this writer's own epoch was meant for an older writer.
     if (copy_ack.state == AckState::kFenced && copy_ack.promised > epoch_)
       return Fence(copy_ack.promised);
     auto found = link.copies().find(copy_ack.copy);
     if (found == link.copies().end()) continue;
     DaemonLink::Copy& copy = found->second;
-    // Peers closed the gap, and nothing was sent since: it has all there is.
+    // If peers have filled the gap and nothing was sent since, the copy has the whole log.
     const bool closed = copy_ack.state == AckState::kGap && copy_ack.end >= tail_.end;
     const AckState state = closed ? AckState::kFollowing : copy_ack.state;
     states_changed |= copy.state != state;
@@ -427,8 +439,9 @@ void QuorumWriter::OnFetchReply(DaemonLink& link, const FetchReply& reply) {
   if (!tracker_.has_value()) opener_->OnFetchReply(link, reply);
 }
 
-// ---- durability ----
+// ---- Durability ----
 
+/// Publishes the new VDL, sends the next batch and completes the commits that became durable.
 void QuorumWriter::OnDurable() {
   const Lsn vdl = tracker_->vdl();
   CHECK_GE(vdl, durable());
@@ -441,7 +454,7 @@ void QuorumWriter::OnDurable() {
   pace_.OnDurable(decided, waiting_.size(), NowUs());
   progress_ms_ = clock_.MonotonicMillis();
   if (!writable()) UpdateWritable();
-  CloseBatches();  // the next batch leaves before the callbacks run, and carries the VDL
+  CloseBatches();  // The next batch carries the VDL and is sent before the callbacks run.
   if (announced_ < vdl) SendVdlSoon();
   DecideInFlight();
   ForgetOldBatches();
@@ -482,8 +495,8 @@ void QuorumWriter::SendVdl(DaemonLink& link) {
   link.Send(MessageType::kVdl, notice.Encode());
 }
 
-/// The AZ of this writer hears at once: its sessions read their own writes there. The others hear
-/// with the next batch, or when none has left for kVdlSoonUs.
+/// Sends the VDL to the writer's own AZ at once, because the writer's sessions read their own
+/// writes there. The other AZs get it with the next batch, or after kVdlSoonUs if there is none.
 void QuorumWriter::SendVdlSoon() {
   announced_ = tracker_->vdl();
   for (const auto& link : links_) {
@@ -500,7 +513,7 @@ void QuorumWriter::SendDueVdl() {
   }
 }
 
-// ---- time ----
+// ---- Timeouts ----
 
 void QuorumWriter::Tick() {
   if (fenced()) return;
@@ -517,8 +530,11 @@ void QuorumWriter::Tick() {
   CloseBatches();
 }
 
+/// Refuses the waiting commits that have timed out, and reports timed-out commits that have an LSN
+/// as unknown. Once the writer is fenced, every commit counts as timed out.
 void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
-  // While commits become durable the others' turn comes: only a standstill counts.
+  // A timeout runs only while the VDL stands still. As long as it advances, every commit will be
+  // reached eventually.
   const auto waited = [&](uint64_t since_ms, uint64_t limit_ms) {
     return fenced() || now_ms >= std::max(since_ms, progress_ms_) + limit_ms;
   };
@@ -527,8 +543,8 @@ void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
     SIM_MARK("a commit is refused");
     RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), Following()).value_or(""));
   }
-  // A large transaction of which some parts have an LSN: the rest must still go, the client need
-  // not wait.
+  // If some parts of a large transaction have an LSN, the remaining parts must still be sent, but
+  // the client need not wait for them.
   if (!waiting_.empty() && waiting_.front().handed_over() && waiting_.front().done &&
       waited(waiting_.front().since_ms, options_.commit_timeout_ms)) {
     std::exchange(waiting_.front().done, nullptr)(CommitOutcome::kUnknown, Lsn());
@@ -541,16 +557,19 @@ void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
 
 void QuorumWriter::Fence(Epoch by) {
   if (fenced()) return;
-  log::Warning("epoch {} is fenced: a copy promised epoch {}", epoch_, by);
+  log::Warning(
+      "the writer of epoch {} is fenced: a copy has promised epoch {} to another writer; "
+      "this writer accepts no more commits",
+      epoch_, by);
   GiveUpEpoch();
 }
 
 void QuorumWriter::GiveUpEpoch() {
   fenced_.store(true, std::memory_order_release);
   writable_.store(false, std::memory_order_release);
-  if (inbox_.WakeAt(1)) loop_.Post([this] { TakeQueued(); });  // whoever comes is refused at once
+  if (inbox_.WakeAt(1)) loop_.Post([this] { TakeQueued(); });  // New commits are refused at once.
   TakeQueued();
-  // What follows a large transaction that was cut off is refused too.
+  // Commits that are queued after a partly sent large transaction are refused too.
   while (!waiting_.empty()) {
     PendingCommit commit = std::move(waiting_.front());
     waiting_.pop_front();
@@ -559,8 +578,9 @@ void QuorumWriter::GiveUpEpoch() {
   }
 }
 
-/// A copy that promised this very epoch to another candidate never follows. Returns true if such
-/// copies are needed for a write quorum, or if one of them is waiting to become a member.
+/// Returns true if copies that promised this same epoch to another candidate are needed for a write
+/// quorum, or if one of them is waiting to become a member. Such copies never accept batches from
+/// this writer.
 bool QuorumWriter::NeedsCopiesOfARival() const {
   const Membership& membership = tracker_->membership();
   std::set<CopyId> answer = Following();
@@ -568,7 +588,8 @@ bool QuorumWriter::NeedsCopiesOfARival() const {
   for (const auto& link : links_) {
     for (const auto& [id, copy] : link->copies()) {
       const CopyReport& report = copy.report;
-      if (report.accepted) continue;  // Otherwise its epoch is not newer, because that fences.
+      // The epoch that it promised is not newer, or this writer would be fenced.
+      if (report.accepted) continue;
       if (report.promised == epoch_ && SeeksAdmission(membership, report)) return true;
       answer.insert(id);
     }
@@ -576,17 +597,21 @@ bool QuorumWriter::NeedsCopiesOfARival() const {
   return !enough && membership.IsWriteQuorum(answer);
 }
 
-/// Those copies will promise the next epoch.
+/// Ends the epoch if copies that promised it to another candidate have been needed for longer than
+/// the quorum loss timeout. Those copies can promise the next epoch.
 void QuorumWriter::LeaveASharedEpoch(uint64_t now_ms) {
   if (!NeedsCopiesOfARival()) {
     shared_since_ms_ = now_ms;
   } else if (now_ms - shared_since_ms_ >= options_.quorum_loss_timeout_ms) {
-    log::Warning("epoch {} ends: copies that it needs have promised it to another candidate",
-                 epoch_);
+    log::Warning(
+        "ending epoch {}: copies that this writer needs have promised the same epoch to another "
+        "candidate, so the volume must be reopened",
+        epoch_);
     GiveUpEpoch();
   }
 }
 
+/// Returns the connected copies that have promised this epoch and accept its batches.
 std::set<CopyId> QuorumWriter::Following() const {
   std::set<CopyId> following;
   for (const auto& link : links_) {
@@ -600,22 +625,23 @@ std::set<CopyId> QuorumWriter::Following() const {
 
 void QuorumWriter::UpdateWritable() {
   const std::set<CopyId> following = Following();
-  // Daemons that hang keep their connections: what was sent tells.
+  // A daemon that hangs keeps its connection, so only missing acknowledgements reveal it.
   const bool stalled =
       !open_batches_.empty() && clock_.MonotonicMillis() - progress_ms_ > kStalledMs;
   const bool now = !fenced() && !stalled && tracker_->membership().IsWriteQuorum(following);
   if (now == writable()) return;
   writable_.store(now, std::memory_order_release);
   if (now) {
-    log::Info("a write quorum answers");
+    log::Info("a write quorum is available; commits can proceed");
   } else {
-    log::Warning("{}: commits wait", stalled
-                                         ? "too few copies acknowledge"
-                                         : fmt::format("only {} copies answer", following.size()));
+    log::Warning(
+        "the write quorum is lost: {}; commits wait until it is restored",
+        stalled ? "too few copies acknowledge writes"
+                : fmt::format("only {} copies are reachable and up to date", following.size()));
   }
 }
 
-// ---- membership ----
+// ---- Membership ----
 
 void QuorumWriter::SendMembership(Membership membership) {
   membership.epoch = epoch_;
@@ -625,7 +651,8 @@ void QuorumWriter::SendMembership(Membership membership) {
       {.kind = RecordKind::kMembership, .epoch = epoch_, .wall_us = clock_.WallMicros()},
       membership.Encode(), &record);
   builder.Append(record);
-  // Both sets count from this record on, so that it is durable only at a write quorum of each.
+  // The new membership applies from this record on. During a change, the record is therefore
+  // durable only once a write quorum of each set has it.
   tracker_->SetMembership(membership);
   SendBatch(builder, kBatchMembership, 0);
   membership_changer_.OnRecordSent(tail_.end);
@@ -637,9 +664,10 @@ void QuorumWriter::AdvanceMembership() {
   if (next.has_value()) SendMembership(*std::move(next));
 }
 
-// ---- growth ----
+// ---- Splits and merges of protection groups ----
 
-/// Those of one daemon at a time: the next one that asks has met the records of the last ones.
+/// Logs the requested splits and merges. A request is ignored unless the daemon's base store
+/// already includes the changes that were logged last, so that no change is logged twice.
 void QuorumWriter::OnRegroup(const Regroup& wanted) {
   if (!tracker_.has_value() || !writable() || wanted.known < last_regroup_) return;
   if (wanted.changes.empty() || tracker_->room() < options_.batch_bytes) return;
@@ -654,9 +682,10 @@ void QuorumWriter::OnRegroup(const Regroup& wanted) {
         merge ? GroupMerge{change.group}.Encode() : GroupSplit{change.group, change.key}.Encode(),
         &record);
     last_regroup_ = builder.Append(record);
-    log::Info("group {} {}", change.group,
-              merge ? "has emptied: it is merged into the one before it"
-                    : fmt::format("is full: it is split at {}", ToHex(change.key)));
+    log::Info("protection group {} {}", change.group,
+              merge ? "has shrunk; merging it into the preceding group"
+                    : fmt::format("has reached its size limit; splitting it at key {}",
+                                  ToHex(change.key)));
   }
   SendBatch(builder, 0, 0);
 }

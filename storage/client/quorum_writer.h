@@ -1,17 +1,20 @@
-// VolumeWriter over three storage daemons.
+// Implements VolumeWriter on top of three storage daemons.
 //
-//   Commit()  any thread: encodes, queues, wakes the writer's thread if it can use it (CommitInbox)
-//   writer's thread: closes batches, sends each once to every daemon, counts acknowledgements,
-//   calls back. One thread, one loop; nothing of the state below is touched elsewhere but what is
-//   atomic.
+// Threads: Commit() runs on any thread. It encodes the commit, queues it in a CommitInbox, and
+// wakes the writer's thread if necessary. The writer's thread builds batches, sends each one to
+// every daemon, counts the acknowledgements and runs the callbacks. Other threads use only the
+// inbox, the atomic members and the members that `mutex_` guards.
 //
-// A commit is, in this order: waiting (no LSN; may be refused), in flight (has one; durable, or
-// unknown), decided. A batch is closed when none is undecided: a lone commit leaves at once, under
-// load whatever came meanwhile leaves together (batch_pace.h).
-// Sent batches are kept until they are durable and for a while after, for daemons that come back;
-// what is older they fetch from each other.
+// A commit passes through three states:
+// 1. Waiting: it has no LSN and can still be refused.
+// 2. In flight: it has an LSN, so its outcome can only be kDurable or kUnknown.
+// 3. Decided: its callback has been called.
 //
-// Bounds: LSNs run at most kMaxAheadBytes ahead of the VDL; then commits wait.
+// A single commit is sent at once. Under load, the commits that arrive while a batch is in flight
+// are sent together (batch_pace.h). Sent batches are retained until they are durable, and up to a
+// size limit after that, for daemons that reconnect. Daemons fetch older batches from each other.
+//
+// LSNs are assigned at most kMaxAheadBytes ahead of the VDL. Beyond that, commits wait.
 #pragma once
 
 #include <atomic>
@@ -38,10 +41,12 @@ class Random;
 
 namespace sixfold::storage {
 
+/// The VolumeWriter of a real volume. It serves a single epoch, and must be replaced once fenced.
 class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
  public:
-  /// Told once how opening ended.
+  /// Called once, with the result of opening the volume.
   using OpenedCallback = std::function<void(Status)>;
+  /// The environment of the writer, which the simulator replaces.
   struct Seams {
     TaskLoop& loop;
     const Clock& clock;
@@ -49,10 +54,14 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
     Network& network;
   };
 
-  /// With a thread, a loop and a network of its own. Blocks until the volume is open for writing.
+  /// Creates a writer with its own thread, event loop and network, and blocks until the volume is
+  /// open for writing. Fails with Unavailable if that takes longer than
+  /// `options.quorum_loss_timeout_ms`, and with the error of recovery if recovery fails.
   static StatusOr<std::unique_ptr<QuorumWriter>> Open(const VolumeOptions& options);
-  /// On the home thread of the caller's loop, which outlives it; `opened` is called there, never
-  /// inside this call. Not OK: it is of no use any more; destroy it, but not inside the callback.
+  /// Creates a writer that runs on the caller's loop, which must outlive it. Must be called on that
+  /// loop's thread. `opened` is called on the same thread, but never from within this call. If it
+  /// reports an error, the writer is unusable and must be destroyed, though not from within the
+  /// callback.
   static std::unique_ptr<QuorumWriter> OpenOn(const Seams& seams, const VolumeOptions& options,
                                               const OpenedCallback& opened);
   ~QuorumWriter() override;
@@ -70,12 +79,14 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
  private:
   struct Home;
 
+  /// A commit that has an LSN and is not durable yet.
   struct InFlight {
     TxnId txn;
     Lsn lsn;
     uint64_t since_ms;
-    CommitCallback done;  // empty: told unknown already
+    CommitCallback done;  // Empty if the outcome was already reported as unknown.
   };
+  /// A batch that was sent and is not durable yet.
   struct OpenBatch {
     Lsn end;
     size_t commits;
@@ -126,7 +137,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void AdvanceMembership();
 
   VolumeOptions options_;
-  std::unique_ptr<Home> home_;  // its own thread and loop; null where it lives on another's
+  std::unique_ptr<Home> home_;  // Its own thread and loop; null if it was created by OpenOn().
   TaskLoop& loop_;
   const Clock& clock_;
   Random& random_;
@@ -137,16 +148,17 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Uuid volume_;
   Epoch epoch_;
   std::optional<AppendTracker> tracker_;
-  LogTail tail_;                // of what was sent
-  std::deque<SentBatch> kept_;  // a gapless stretch of the log up to tail_
+  LogTail tail_;                // The end of the log that was sent.
+  std::deque<SentBatch> kept_;  // The most recent batches, without gaps, up to tail_.
   size_t kept_bytes_ = 0;
   std::deque<PendingCommit> waiting_;
-  std::deque<InFlight> in_flight_;      // by LSN
-  uint64_t progress_ms_ = 0;            // when the VDL moved last, or the first open batch left
-  std::deque<OpenBatch> open_batches_;  // above the VDL
-  uint64_t shared_since_ms_ = 0;        // copies of another candidate are missed
-  Lsn announced_;                       // VDL sent to everybody
-  Lsn last_regroup_;                    // the last record of a group's split or merge that was sent
+  std::deque<InFlight> in_flight_;  // In LSN order.
+  /// The time at which the VDL last advanced, or the first of the open batches was sent.
+  uint64_t progress_ms_ = 0;
+  std::deque<OpenBatch> open_batches_;  // The batches above the VDL.
+  uint64_t shared_since_ms_ = 0;  // The last time at which NeedsCopiesPromisedToRival() was false.
+  Lsn announced_;                 // The highest VDL that was sent or scheduled for all daemons.
+  Lsn last_regroup_;              // The LSN of the last group split or merge that was sent.
   CommitInbox inbox_;
   BatchPace pace_;
   SpaceBudget space_;
@@ -161,8 +173,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::atomic<bool> writable_{false};
 
   Mutex mutex_;
-  std::vector<DecidedCommit> decided_
-      ABSL_GUARDED_BY(mutex_);  // durable after they were told unknown
+  /// Commits that became durable after their outcome was reported as unknown.
+  std::vector<DecidedCommit> decided_ ABSL_GUARDED_BY(mutex_);
   std::string refusing_full_disk_ ABSL_GUARDED_BY(mutex_);
 };
 

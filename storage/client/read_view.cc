@@ -47,7 +47,8 @@ void MappedReadView::NoteFailure(const Status& status) const {
 
 Status MappedReadView::Verify() const {
   if (state_ == nullptr || !state_->places->faulted()) return OkStatus();
-  return Noted(MakeStatus(StatusCode::kDataLoss, "a page of the AZ's maps cannot be read"));
+  return Noted(
+      MakeStatus(StatusCode::kDataLoss, "cannot read a page of the AZ's memory-mapped files"));
 }
 
 void MappedReadView::Release() {
@@ -97,7 +98,7 @@ void MergedCursor::Detach() {
 }
 
 Status MergedCursor::Prepare() {
-  CHECK(view_.active_, "a cursor of a view that was released");
+  CHECK(view_.active_, "a cursor is used after its view was released");
   valid_ = false;
   if (base_ != nullptr && renewals_ == view_.renewals_) return OkStatus();
   ReadState& state = *view_.state_;
@@ -148,15 +149,17 @@ Status MergedCursor::Prev() {
   return view_.Noted(Settle());
 }
 
-// After it every source stands on the current key or, in the new direction, behind it.
+// Reverses the scan direction. Afterwards each underlying cursor is on the current key, or past it
+// in the new direction.
 Status MergedCursor::Turn(bool forward) {
   std::string key(row_.key);
-  if (!forward) key += '\0';  // the first key behind: seeking backward from it finds the key itself
+  if (!forward) key += '\0';  // A backward seek from the next possible key finds the key itself.
   RETURN_IF_ERROR(Position(forward, key));
   if (!forward) key.pop_back();
   bool in_recent = RecentValid() && recent_->key() == key;
   bool in_base = base_->valid() && base_->key() == key;
-  if (!in_recent && !in_base) return Corrupt("row {} is gone under a cursor", ToHex(key));
+  if (!in_recent && !in_base)
+    return Corrupt("row {} disappeared while a cursor was positioned on it", ToHex(key));
   source_ = in_recent && in_base ? Source::kBoth : in_recent ? Source::kRecent : Source::kBase;
   return OkStatus();
 }

@@ -1,6 +1,8 @@
-// A ReadView over the maps: the newest version <= S of a key is in recent, else in the base.
+// Implements ReadView and RowCursor on the memory maps of an AZ. At snapshot S, the visible version
+// of a key is its newest version with an LSN <= S. That version is in the recent layer if the
+// recent layer has one, and otherwise in the base store.
 //
-// A view stays in one AZ from Renew to Renew. Nothing is allocated by Get.
+// A view reads from the same AZ from one Renew() to the next. Get() does not allocate memory.
 #pragma once
 
 #include <memory>
@@ -17,6 +19,8 @@ namespace sixfold::storage {
 
 class MergedCursor;
 
+/// A ReadView that reads from whichever AZ its MappedVolumeReader chooses. The reader must outlive
+/// it.
 class MappedReadView final : public ReadView {
  public:
   explicit MappedReadView(MappedVolumeReader& reader) : reader_(reader) {}
@@ -32,7 +36,8 @@ class MappedReadView final : public ReadView {
  private:
   friend class MergedCursor;
   void GiveBackState();
-  /// Passes a read's status on; failures that blame the AZ are told to the reader.
+  /// Returns `status` unchanged. Reports a failure to the reader, which may then switch to another
+  /// AZ.
   Status Noted(Status status) const {
     if (!status.ok()) [[unlikely]]
       NoteFailure(status);
@@ -44,11 +49,13 @@ class MappedReadView final : public ReadView {
   std::unique_ptr<ReadState> state_;
   Lsn lsn_;
   bool active_ = false;
-  uint64_t renewals_ = 0;               // cursors compare it to know that they must renew
-  std::vector<MergedCursor*> cursors_;  // alive; they let go of LMDB when the state is replaced
+  uint64_t renewals_ = 0;  // Cursors compare this count to detect that they must renew.
+  /// The open cursors. They are detached when `state_` is replaced.
+  std::vector<MergedCursor*> cursors_;
 };
 
-/// Merges recent and base by key; a key's version in recent hides the one in the base.
+/// Merges the recent layer and the base store in key order. A version in the recent layer hides the
+/// version of the same key in the base store.
 class MergedCursor final : public RowCursor {
  public:
   MergedCursor(MappedReadView& view, std::string_view begin, std::string_view end);
@@ -61,19 +68,21 @@ class MergedCursor final : public RowCursor {
   bool Valid() const override { return valid_; }
   const RowView& row() const override { return row_; }
 
-  /// Lets go of LMDB; the next seek opens it again.
+  /// Closes the underlying LMDB cursors. The next seek reopens them.
   void Detach();
 
  private:
-  /// Where the current row is.
+  /// The underlying cursors that are positioned on the current key.
   enum class Source { kRecent, kBase, kBoth };
 
+  /// Opens or renews the underlying cursors if the view was renewed since they were last used.
   Status Prepare();
   Status Position(bool forward, std::string_view target);
   Status Turn(bool forward);
-  /// Leaves the current key behind in every source that stands on it.
+  /// Moves every underlying cursor that is on the current key one step in the scan direction.
   Status Advance();
-  /// From the sources' positions on to the next live row in the direction, inside the range.
+  /// Finds the next live row within the range, starting at the positions of the underlying cursors
+  /// and skipping tombstones.
   Status Settle();
   bool RecentValid() const { return recent_ != nullptr && recent_->valid(); }
   bool InRange(std::string_view key) const {
@@ -83,7 +92,7 @@ class MergedCursor final : public RowCursor {
   MappedReadView& view_;
   std::string begin_;
   std::string end_;
-  std::unique_ptr<RecentCursor> recent_;  // null where the view leaves that layer alone
+  std::unique_ptr<RecentCursor> recent_;  // Null if the view does not read the recent layer.
   std::unique_ptr<BaseCursor> base_;
   uint64_t renewals_ = 0;
   bool forward_ = true;

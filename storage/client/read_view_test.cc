@@ -1,4 +1,5 @@
-// The read path against a model: random commits, drains, registered snapshots, and views over them.
+// Compares the read path with an in-memory model under random commits, checkpoints, registered
+// snapshots and views.
 #include "storage/client/read_view.h"
 
 #include <gtest/gtest.h>
@@ -108,7 +109,7 @@ class ReadViewModel {
     ASSERT_EQ(seen, expected);
   }
 
-  // A random seek, then random steps both ways.
+  // Checks a random seek, followed by random steps in both directions.
   void CheckWalk(RowCursor& cursor, const Rows& expected) {
     std::string target = AnyKey();
     auto lower = [&] {
@@ -157,7 +158,7 @@ class ReadViewModel {
  private:
   SeededRandom random_;
   std::unique_ptr<InProcessVolume> volume_;
-  std::vector<std::unique_ptr<SnapshotHold>> holds_;  // before volume_ goes
+  std::vector<std::unique_ptr<SnapshotHold>> holds_;  // Must be destroyed before volume_.
   std::vector<std::string> keys_;
   std::map<std::string, Versions> model_;
   uint64_t counter_ = 0;

@@ -28,7 +28,8 @@ bool SpaceBudget::FitsEverywhere(uint64_t bytes) const {
 
 std::optional<std::string> SpaceBudget::FindFullDisk(uint64_t bytes, const Membership& membership,
                                                      std::set<CopyId> following) const {
-  // A copy whose disk has been full for a while has stopped following, but would with more space.
+  // A copy whose disk has been full for a while no longer follows the log, but would do so again
+  // with more space.
   std::set<CopyId> with_more_space = following;
   const std::string* directory = nullptr;
   for (const auto& [copy, limit] : limits_) {

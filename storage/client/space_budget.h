@@ -1,8 +1,8 @@
 // Decides whether the disks of a write quorum have room for a commit, before it gets an LSN. A
-// commit that is refused at that point is rolled back cleanly; one that ran out of space later
-// would stay undecided and block every commit behind it.
+// commit that is refused at that point is rolled back cleanly. One that ran out of space later
+// would stay undecided and block every later commit.
 //
-// Pure state machine, used on the writer's thread.
+// This is a pure state machine, used on the writer's thread.
 #pragma once
 
 #include <cstdint>
@@ -16,19 +16,21 @@
 
 namespace sixfold::storage {
 
+/// Tracks how many more bytes of log each copy can store. A copy without a report is unlimited.
 class SpaceBudget {
  public:
   /// Replaces the budget of a copy. `pending_bytes` have been sent, but are not in its report yet.
   void OnReport(const SpaceReport::Copy& report, uint64_t pending_bytes);
   /// Charges bytes of log to every copy.
   void Spend(uint64_t bytes);
-  /// Forgets the budgets of all other copies. A daemon reports again on a new connection.
+  /// Forgets the budgets of all copies that are not in `connected`. A daemon sends a new report
+  /// when it reconnects.
   void RetainOnly(const std::set<CopyId>& connected);
   /// Returns true if every copy has room for `bytes`.
   bool FitsEverywhere(uint64_t bytes) const;
 
-  /// Returns the directory of a copy without room for `bytes` if such copies are what keeps the
-  /// `following` copies from being a write quorum. Otherwise returns nothing.
+  /// Returns the directory of a copy that lacks room for `bytes`, if the `following` copies would
+  /// form a write quorum but for such copies. Otherwise returns nothing.
   std::optional<std::string> FindFullDisk(uint64_t bytes, const Membership& membership,
                                           std::set<CopyId> following) const;
 

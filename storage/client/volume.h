@@ -1,15 +1,16 @@
-// What compute links: the volume as one instance sees it.
+// The interface through which a database instance reads and writes the volume.
 //
-// VolumeReader  one per process. Maps the shared memory and the copies of this instance's AZ and
-//               tells how far they are. Thread-safe.
-// ReadView      one per statement or cursor: reads the keyspace at one LSN straight from the memory
-//               maps, no lock, no socket, no copy. One thread at a time.
-// SnapshotHold  a registered snapshot: keeps the versions of an LSN readable for as long as it
-// lives. VolumeWriter  one per writer process. Takes commit records, gives each its LSN, batches
-// them to
-//               the storage daemons and says when each is durable. Thread-safe.
+//   VolumeReader  One per process. Maps the shared memory and the copies of the instance's AZ,
+//                 and reports their progress. Thread-safe.
+//   ReadView      One per statement or cursor. Reads the keyspace at one LSN directly from the
+//                 memory maps, without locks, sockets or copying. One thread at a time.
+//   SnapshotHold  A registered snapshot. Keeps the row versions of one LSN readable for as long
+//                 as it exists.
+//   VolumeWriter  One per writer process. Assigns each commit its LSN, sends commits to the
+//                 storage daemons in batches, and reports when each is durable. Thread-safe.
 //
-// A view into a map lives until the ReadView it came from is moved on (Renew), ended or destroyed.
+// Keys and values point into the memory maps. They are valid until the ReadView that returned them
+// is renewed, released or destroyed.
 #pragma once
 
 #include <cstdint>
@@ -30,153 +31,190 @@ class TlsIdentity;
 
 namespace sixfold::storage {
 
-/// One version of one key, as stored.
+/// One stored version of a row. It does not own its bytes.
 struct RowView {
   std::string_view key;
   std::string_view value;
-  Lsn lsn;  // of the commit that wrote it
+  Lsn lsn;  // The LSN of the commit that wrote this version.
 };
 
-/// Ordered iteration over live rows (no tombstones) of one ReadView inside [begin, end).
+/// Iterates in key order over the rows of one ReadView within a range [begin, end). Deleted rows
+/// are skipped. Seeks and steps fail with the same errors as ReadView::Get().
 class RowCursor {
  public:
   virtual ~RowCursor() = default;
-  /// To the first row with key >= target (forward) …
+  /// Moves to the first row whose key is >= `target`.
   virtual Status SeekForward(std::string_view target) = 0;
-  /// … or the last row with key < target (backward; "" means the end of the range).
+  /// Moves to the last row whose key is < `target`. An empty target means the end of the range.
   virtual Status SeekBackward(std::string_view target) = 0;
+  /// Moves to the next row. Requires Valid().
   virtual Status Next() = 0;
+  /// Moves to the previous row. Requires Valid().
   virtual Status Prev() = 0;
+  /// Returns true if the cursor is positioned on a row.
   virtual bool Valid() const = 0;
-  /// Until the next call on this cursor or its view.
+  /// Returns the current row, which is valid until the next call on this cursor or its view.
   virtual const RowView& row() const = 0;
 };
 
+/// A consistent view of the whole keyspace at one LSN.
 class ReadView {
  public:
   virtual ~ReadView() = default;
   virtual Lsn lsn() const = 0;
-  /// False: no live row. Errors: OutOfRange "snapshot too old", DataLoss, Unavailable (the AZ's
-  /// copies are gone).
+  /// Looks up `key`. Returns true and sets `*row` if the row exists, and false if it does not.
+  /// Fails with OutOfRange ("snapshot too old") if the row versions of this LSN were discarded,
+  /// DataLoss if the data is corrupt, and Unavailable if the AZ's copies are offline.
   virtual StatusOr<bool> Get(std::string_view key, RowView* row) = 0;
-  /// Keys in [begin, end); an empty end means "to the last key". The cursor dies before its view.
+  /// Returns an unpositioned cursor over the keys in [begin, end). An empty `end` means that there
+  /// is no upper bound. The cursor must be destroyed before the view.
   virtual std::unique_ptr<RowCursor> NewCursor(std::string_view begin, std::string_view end) = 0;
-  /// Renews the LMDB read transactions and moves on to `lsn` (which may be the same). Ends every
-  /// view handed out and invalidates every cursor position (Seek again).
+  /// Renews the LMDB read transactions and moves the view to `lsn`, which may be its current LSN.
+  /// Invalidates all rows returned so far and all cursor positions, so cursors must seek again.
   virtual Status Renew(Lsn lsn) = 0;
-  /// Not OK: what was read since Renew may be wrong, a page of the maps could not be read. Asked
-  /// before the statement that read it succeeds.
+  /// Returns an error if a mapped page could not be read, in which case any row returned since
+  /// Renew() may be wrong. Must be called before a statement that used the view reports success.
   virtual Status Verify() const { return OkStatus(); }
-  /// Gives the LMDB read transactions back (before waiting for a client or a lock); Renew resumes.
+  /// Ends the LMDB read transactions. Call this before waiting for a client or a lock, and call
+  /// Renew() to resume reading.
   virtual void Release() = 0;
 };
 
+/// A registered snapshot. Checkpoints retain the row versions of its LSN until it is destroyed.
 class SnapshotHold {
  public:
   virtual ~SnapshotHold() = default;
   virtual Lsn lsn() const = 0;
 };
 
+/// The progress of the volume, as seen in the AZ that an instance reads.
 struct VolumeProgress {
-  Epoch epoch;            // of the writer this AZ hears from
-  Lsn durable;            // VDL known in this AZ
-  Lsn applied;            // every durable record up to here is readable in this AZ
-  Lsn catalog;            // LSN of the last catalog change known durable
-  uint64_t heard_ns = 0;  // CLOCK_MONOTONIC of the writer's last sign of life as seen in this AZ
-  uint64_t lag_us = 0;    // measured: writer's heartbeat time to it being readable here
-  // A simulated failure of readers: until then (CLOCK_MONOTONIC; 0: none) those meant miss so much.
+  Epoch epoch;            // The epoch of the writer that this AZ follows.
+  Lsn durable;            // The VDL that is known in this AZ.
+  Lsn applied;            // Every durable record up to this LSN is readable in this AZ.
+  Lsn catalog;            // The LSN of the last catalog change that is known to be durable.
+  uint64_t heard_ns = 0;  // The time of the writer's last heartbeat in this AZ (CLOCK_MONOTONIC).
+  uint64_t lag_us = 0;    // The measured time from a heartbeat until its LSN is readable here.
+  // A simulated replica failure (ALTER SYSTEM SIMULATE). Until `fault_until_ns` (CLOCK_MONOTONIC; 0
+  // if there is no fault), the affected readers miss the given share of updates, in thousandths of
+  // a percent.
   uint64_t fault_until_ns = 0;
   uint64_t fault_percent_millis = 0;
-  uint64_t fault_reader = 0;  // InstanceHash; 0: every one
+  uint64_t fault_reader = 0;  // The InstanceHash() of the affected reader; 0 for all readers.
 };
 
-/// What one copy of the volume takes.
+/// The number of protection groups and the size of one copy of the volume.
 struct VolumeSize {
   uint64_t groups = 0;
   uint64_t bytes = 0;
 };
 
+/// Provides read access to the volume. It must outlive its views and snapshots. Thread-safe.
 class VolumeReader {
  public:
   virtual ~VolumeReader() = default;
+  /// Returns the current progress. The durable, applied and catalog LSNs never decrease.
   virtual VolumeProgress Progress() const = 0;
-  /// Waits until everything up to `lsn` is readable here. False after the timeout.
+  /// Waits until every record up to `lsn` is readable on this host. Returns false on timeout.
   virtual bool WaitApplied(Lsn lsn, uint64_t timeout_us) = 0;
-  /// Opens a view at `lsn` (<= applied). Never waits.
+  /// Opens a view at `lsn` without waiting. Fails with FailedPrecondition if `lsn` has not been
+  /// applied yet.
   virtual StatusOr<std::unique_ptr<ReadView>> OpenView(Lsn lsn) = 0;
-  /// Of the copy that is read. Zeros where there is none.
+  /// Returns the size of the copy that is being read. The default implementation returns zeros.
   virtual StatusOr<VolumeSize> Size() { return VolumeSize(); }
-  /// Registers a snapshot. Fails with OutOfRange when `lsn` is already below the floor.
+  /// Registers a snapshot at `lsn` for the connection `owner`. Fails with OutOfRange ("snapshot too
+  /// old") if a checkpoint has already passed `lsn`.
   virtual StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) = 0;
 };
 
-struct VolumeFault;  // volume_fault.h
+struct VolumeFault;  // Defined in volume_fault.h.
 
+/// The changes of one transaction. The bytes of its mutations need to stay valid only until
+/// VolumeWriter::Commit() returns.
 struct CommitRequest {
   TxnId txn;
-  bool changes_catalog = false;               // moves VolumeProgress::catalog
-  std::vector<Mutation> mutations;            // unordered; sorted by key on the way
-  std::vector<std::string> dropped_prefixes;  // key prefixes whose rows are dead from this LSN on
+  bool changes_catalog = false;     // If true, the commit advances VolumeProgress::catalog.
+  std::vector<Mutation> mutations;  // In any order, with at most one per key.
+  /// Key prefixes whose rows are obsolete from this commit on. Checkpoints reclaim their space.
+  std::vector<std::string> dropped_prefixes;
 };
 
+/// The result of a commit.
 enum class CommitOutcome {
-  kDurable,  // at the write quorum
-  kRefused,  // never had an LSN; nothing of it will ever be seen (quorum away, fenced before
-             // hand-over)
-  kUnknown,  // had an LSN and was not decided in time, or this writer was fenced: close the client,
-             // keep the locks
+  kDurable,  // A write quorum has stored the commit.
+  /// The commit never got an LSN and will never be visible, for example because there was no write
+  /// quorum or the writer was fenced.
+  kRefused,
+  /// The commit got an LSN, but it timed out or the writer was fenced. It may still become durable.
+  /// The caller must close the client's connection and keep the transaction's locks.
+  kUnknown,
 };
 
-/// A commit that was told unknown, and is durable after all.
+/// A commit that became durable after its outcome was reported as kUnknown.
 struct DecidedCommit {
   TxnId txn;
   Lsn lsn;
 };
 
-/// `lsn` is valid for kDurable (and, as a hint, kUnknown). Called once, on the writer's own thread:
-/// must not block.
+/// Receives the outcome of a commit. `lsn` is valid for kDurable, and only a hint for kUnknown. The
+/// callback is called exactly once and must not block. It normally runs on the writer's thread, but
+/// an immediate refusal calls it from within Commit().
 using CommitCallback = std::function<void(CommitOutcome outcome, Lsn lsn)>;
 
+/// Appends commits to the volume's log during one epoch. Thread-safe.
 class VolumeWriter {
  public:
   virtual ~VolumeWriter() = default;
-  /// Hands over a record. Thread-safe. Large ones are sent in parts.
+  /// Submits a commit and returns without waiting. Calls `done` with the outcome. A large commit is
+  /// sent in several parts, but becomes visible atomically.
   virtual void Commit(const CommitRequest& request, CommitCallback done) = 0;
-  /// Commits told unknown that became durable since the last call. What is still unknown when this
-  /// writer is fenced or closed is decided by the next epoch's opening. Thread-safe.
+  /// Returns the commits that were reported as kUnknown and have become durable since the last
+  /// call. Commits that are still unknown when this writer is fenced or closed are decided by the
+  /// recovery that opens the next epoch.
   virtual std::vector<DecidedCommit> TakeDecided() { return {}; }
-  /// Ends of all records handed over and decided; what this writer announces.
+  /// Returns the VDL: the LSN up to which the log is known to be durable.
   virtual Lsn durable() const = 0;
   virtual Epoch epoch() const = 0;
-  /// False once a copy reported a newer epoch: this process must close its clients.
+  /// Returns true once this writer's epoch has ended, for example because a copy reported a newer
+  /// epoch. The process must then close its client connections.
   virtual bool fenced() const = 0;
-  /// False while fewer than the write quorum of copies answer: new commits would wait.
+  /// Returns true if a write quorum of copies is responding. Otherwise new commits wait.
   virtual bool writable() const = 0;
-  /// Returns the directory of a copy whose disk is full if that is why the most recent refused
-  /// commit was refused; otherwise "". Thread-safe.
+  /// Returns the directory of a copy whose disk is full, if that caused the most recent refusal of
+  /// a commit. Otherwise returns an empty string.
   virtual std::string RefusingFullDisk() { return ""; }
-  /// Orders the storage daemons to behave as if something were broken. Thread-safe, not answered.
+  /// Asks the storage daemons to simulate `fault`. They do not confirm the request.
   virtual void Simulate(const VolumeFault& fault) { (void)fault; }
-  /// Breaks the connections to the storage daemons, as if what writes to them had died: they are
-  /// made anew, and what was under way is sent again. Thread-safe.
+  /// Closes the connections to the storage daemons, to simulate a failure. The writer reconnects
+  /// and resends the batches that were in flight.
   virtual void BreakConnections() {}
 };
 
+/// Describes where a volume's storage daemons are, and the limits of its writer.
 struct VolumeOptions {
   std::string cluster_id;
-  std::string az;           // this instance's
-  std::string runtime_dir;  // data_dir of the cluster: sockets and shared-memory names
-  std::vector<std::string> storage_sockets;  // one per AZ: "unix:/path", "tls:name@host:port"
-  const TlsIdentity* tls = nullptr;          // for those of other hosts; outlives the volume
-  uint64_t quorum_loss_timeout_ms = 10'000;  // a commit waiting for the quorum this long is refused
-  uint64_t commit_timeout_ms = 30'000;       // a commit with an LSN undecided this long is unknown
-  size_t part_bytes = 1 << 20;               // a larger transaction is sent in parts
-  size_t batch_bytes = 1 << 20;              // records that go together, unless one alone is larger
+  std::string az;  // The AZ of this instance.
+  /// The cluster's data_dir, which determines the names of sockets and shared memory.
+  std::string runtime_dir;
+  /// One address per AZ: "unix:/path" or "tls:name@host:port".
+  std::vector<std::string> storage_sockets;
+  /// The identity for connections to other hosts. It must outlive the volume.
+  const TlsIdentity* tls = nullptr;
+  /// A commit that waits this long for a write quorum is refused.
+  uint64_t quorum_loss_timeout_ms = 10'000;
+  /// A commit that has an LSN and stays undecided this long is reported as unknown.
+  uint64_t commit_timeout_ms = 30'000;
+  size_t part_bytes = 1 << 20;   // A transaction that is larger than this is sent in parts.
+  size_t batch_bytes = 1 << 20;  // The size limit of a batch, unless a single record is larger.
 };
 
+/// Opens the volume for reading through the AZs on this host. Fails, normally with Unavailable, if
+/// none of their storage daemons serves a copy yet.
 StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& options);
-/// Gets a new epoch promised, recovers the log (storage/quorum) and returns once the volume is open
-/// for writing: the kept tail and the epoch-opening record are durable.
+/// Obtains promises for a new epoch, recovers the log (storage/quorum), and blocks until the volume
+/// is open for writing. The recovered log and the epoch-opening record are then durable. Fails with
+/// Unavailable if no write quorum responds within `quorum_loss_timeout_ms`, and with DataLoss if
+/// durable batches are missing from all reachable copies.
 StatusOr<std::unique_ptr<VolumeWriter>> OpenVolumeWriter(const VolumeOptions& options);
 
 }  // namespace sixfold::storage

@@ -1,4 +1,4 @@
-// What the disks of an AZ's copies gave back wrong, as its storage daemon counts it.
+// Reads the counters in which a storage daemon reports corruption on the disks of its copies.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +8,13 @@
 
 namespace sixfold::storage {
 
+/// The number of corruptions that a storage daemon has found and repaired since it started.
 struct VolumeDamage {
-  uint64_t found = 0;  // since the daemon started
+  uint64_t found = 0;
   uint64_t mended = 0;
 };
-/// `data_dir`: of the cluster. Unavailable where no daemon of the AZ runs on this host.
+/// Returns the counters of the storage daemon of `az`. `data_dir` is the cluster's data directory.
+/// Fails with Unavailable if that daemon is not running on this host.
 StatusOr<VolumeDamage> ReadVolumeDamage(std::string_view cluster_id, std::string_view data_dir,
                                         std::string_view az);
 

@@ -1,4 +1,4 @@
-// A fault that a volume is to behave as if it had, for a while (ALTER SYSTEM SIMULATE).
+// Describes a temporary fault for the volume to simulate (ALTER SYSTEM SIMULATE).
 #pragma once
 
 #include <cstddef>
@@ -10,25 +10,28 @@
 
 namespace sixfold::storage {
 
-// A volume's nodes are its copies, by their places; its disks are its protection groups.
+// The number of storage nodes that SQL statements see. Each copy counts as a node and is numbered
+// by its place in the membership. Each protection group counts as a disk.
 inline constexpr size_t kVolumeNodes = kCopies;
 
+/// A simulated fault, its targets and its duration.
 struct VolumeFault {
   enum class Kind {
-    kDiskFailure,     // writes to the logs of `copies` wait for the end
-    kDiskCongestion,  // … take so much longer
-    kReplicaFailure,  // readers do not hear of `percent` of what is new
+    kDiskFailure,     // Log writes of `copies` block until the fault ends.
+    kDiskCongestion,  // Log writes of `copies` are delayed by `min_us` to `max_us`.
+    kReplicaFailure,  // Readers miss `percent` of the updates.
   };
   Kind kind = Kind::kDiskFailure;
-  uint8_t copies = 0;  // bit n: the copy at place n
+  uint8_t copies = 0;  // Bit n selects the copy at place n.
   uint64_t min_us = 0;
   uint64_t max_us = 0;
+  /// The duration of the fault.
   uint64_t for_us = 0;
   double percent = 100;
-  std::string reader;  // an instance; empty: every reader
+  std::string reader;  // The name of the affected instance; empty for all readers.
 };
 
-/// What stands for an instance's name in shared memory; never 0.
+/// Returns the hash that represents an instance's name in shared memory. It is never 0.
 uint64_t InstanceHash(std::string_view name);
 
 }  // namespace sixfold::storage

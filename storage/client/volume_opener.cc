@@ -35,7 +35,7 @@ void VolumeOpener::OnLinkChanged(DaemonLink& link) {
     for (const auto& [id, copy] : link.copies()) session_->OnPromise(copy.report);
   }
   if (link.state() == DaemonLink::State::kDown && shipping_)
-    return StartOver();  // whoever shipped may be gone
+    return StartOver();  // The lost daemon may have been the source of the log.
   Look();
 }
 
@@ -49,8 +49,8 @@ bool VolumeOpener::AllAnswered() const {
   return true;
 }
 
-/// Waits until every daemon answered or refused (not long: one may hang), then takes an epoch above
-/// all it heard of.
+/// Starts recovery with an epoch above all reported ones, once every daemon has replied or failed.
+/// A daemon may hang, so after a short grace period a write quorum of replies is enough.
 void VolumeOpener::StartWhenGreeted() {
   Epoch highest;
   size_t copies = 0;
@@ -58,11 +58,12 @@ void VolumeOpener::StartWhenGreeted() {
     const bool silent = !link->tried() || link->state() == DaemonLink::State::kGreeting;
     if (silent && patient_) return;
     if (link->state() < DaemonLink::State::kGreeted) continue;
-    if (link->hello().volume.IsNil()) continue;  // Its disks are not mounted: it has no copy.
+    if (link->hello().volume.IsNil()) continue;  // Its disks are not mounted, so it has no copy.
     if (volume_.IsNil()) volume_ = link->hello().volume;
     if (link->hello().volume != volume_) {
-      return Finish(FailedPrecondition("storage daemons hold different volumes: {} and {}",
-                                       volume_.ToString(), link->hello().volume.ToString()));
+      return Finish(FailedPrecondition(
+          "the storage daemons hold different volumes, {} and {}; check their mounts",
+          volume_.ToString(), link->hello().volume.ToString()));
     }
     for (const CopyReport& report : link->hello().copies) {
       ++copies;
@@ -74,7 +75,7 @@ void VolumeOpener::StartWhenGreeted() {
       if (counts) membership_ = known;
     }
   }
-  // Links keep trying; each change looks again.
+  // The links keep reconnecting, and each change of their state leads here again.
   if (copies < WriteQuorumOf(membership_.members)) return;
   StartSession(highest + 1);
 }
@@ -87,13 +88,14 @@ void VolumeOpener::StartSession(Epoch epoch) {
   for (const auto& link : links_) link->Ask({epoch, writer_});
 }
 
+/// Restarts recovery with a higher epoch after a short random delay.
 void VolumeOpener::StartOver() {
   if (restarting_ || finished_) return;
   SIM_MARK("a candidate starts over");
   restarting_ = true;
   membership_ = session_->membership();
   const Epoch next = std::max(session_->above_epoch(), session_->epoch()) + 1;
-  // Two candidates that outbid each other must not do so in step.
+  // The random delay keeps two candidates from outbidding each other forever.
   restart_ = loop_.After(kStartOverMinUs + random_.Uniform(kStartOverSpreadUs), [this, next] {
     restarting_ = false;
     StartSession(next);
@@ -108,6 +110,7 @@ void VolumeOpener::ChooseLog() {
   session_->Choose(AllAnswered());
 }
 
+/// Performs the action that the session's current step requires.
 void VolumeOpener::Look() {
   using Step = RecoverySession::Step;
   if (finished_ || restarting_ || !session_.has_value()) return;
@@ -136,24 +139,28 @@ DaemonLink* VolumeOpener::LinkOf(CopyId copy) {
   return nullptr;
 }
 
+/// Starts copying the recovered log from its source to the copies that lack part of it.
 void VolumeOpener::BeginShipping() {
   if (shipping_) return;
   DaemonLink* source = LinkOf(session_->source());
   if (source == nullptr) return StartOver();
   const Lsn log_start = source->copies()[session_->source()].report.log_start;
-  ship_position_ =
-      session_->kept().last_lsn;  // at least its last batch: an equal log is confirmed by it
+  // Send at least the last batch, which verifies the log of a copy that already has it.
+  ship_position_ = session_->kept().last_lsn;
   for (const RecoverySession::Behind& behind : session_->behind()) {
     if (behind.from >= log_start) ship_position_ = std::min(ship_position_, behind.from);
   }
   shipping_ = true;
-  // A copy that was away for so long that the source no longer has the log it lacks must hear that
-  // it lacks something: it then gets it, or a whole base, from its peers.
+  // A copy may have been offline for so long that the source no longer has the log that it lacks.
+  // The VDL shows it that it is behind, and it then fetches the log or a whole base store from its
+  // peers.
   const VdlNotice durable{session_->epoch(), session_->vdl(), clock_.MonotonicNanos()};
   for (const auto& link : links_)
     if (link->state() == DaemonLink::State::kReady) link->Send(MessageType::kVdl, durable.Encode());
-  log::Info("recovery: epoch {}: keeping copy {}'s log up to {}, bringing others there from {}",
-            session_->epoch(), session_->source(), session_->kept().end, ship_position_);
+  log::Info(
+      "recovery of epoch {}: using the log of copy {}, which ends at LSN {}; sending it to the "
+      "other copies from LSN {}",
+      session_->epoch(), session_->source(), session_->kept().end, ship_position_);
   AskForNextPiece();
 }
 
@@ -172,8 +179,10 @@ void VolumeOpener::OnFetchReply(DaemonLink& link, const FetchReply& reply) {
       session_->step() != RecoverySession::Step::kShip)
     return;
   if (reply.result != FetchResult::kOk) {
-    log::Warning("recovery: storage {} could not read its log (result {})", link.az(),
-                 static_cast<int>(reply.result));
+    log::Warning(
+        "recovery: the storage daemon of {} could not provide its log (fetch result {}); "
+        "restarting recovery",
+        link.az(), static_cast<int>(reply.result));
     return StartOver();
   }
   std::string_view rest = reply.batches;
@@ -181,7 +190,9 @@ void VolumeOpener::OnFetchReply(DaemonLink& link, const FetchReply& reply) {
   while (!rest.empty()) {
     auto batch = BatchView::Parse(rest);
     if (!batch.ok()) {
-      log::Warning("recovery: log of storage {}: {}", link.az(), ToString(batch.status()));
+      log::Warning(
+          "recovery: the storage daemon of {} sent an invalid log batch: {}; restarting recovery",
+          link.az(), ToString(batch.status()));
       return StartOver();
     }
     for (const auto& target : links_) SendTo(*target, batch->bytes());
@@ -237,9 +248,11 @@ Status VolumeOpener::WhyNotYet() const {
       text += "; " + std::string(MessageOf(link->why_down()));
   }
   if (!session_.has_value())
-    return Unavailable("fewer than {} copies answer{}", WriteQuorumOf(membership_.members), text);
-  return Unavailable("epoch {}: {} copies promised, recovery at step {}{}", session_->epoch(),
-                     session_->promises(), static_cast<int>(session_->step()), text);
+    return Unavailable("fewer than {} copies are reachable{}", WriteQuorumOf(membership_.members),
+                       text);
+  return Unavailable("recovery of epoch {} has not finished: {} copies promised, at step {}{}",
+                     session_->epoch(), session_->promises(), static_cast<int>(session_->step()),
+                     text);
 }
 
 void VolumeOpener::Finish(Status status) {

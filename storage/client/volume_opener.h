@@ -1,5 +1,6 @@
-// Opens the volume for writing: drives a RecoverySession over the links until the new epoch's
-// opening record is durable. Home thread only.
+// Opens the volume for writing. Drives a RecoverySession over the links to the storage daemons
+// until the opening record of the new epoch is durable. Must be used only on the thread of its
+// loop.
 #pragma once
 
 #include <functional>
@@ -15,15 +16,18 @@
 
 namespace sixfold::storage {
 
-/// A batch the writer keeps to send it again.
+/// A batch that the writer retains so that it can send it again.
 struct SentBatch {
   BatchHeader header;
   AlignedBuffer padded;
   std::string_view unpadded() const { return padded.view().substr(0, header.unpadded_bytes()); }
 };
 
+/// Runs recovery on behalf of a candidate writer. The owner of the links forwards their events to
+/// it. If another candidate interferes, recovery restarts with a higher epoch.
 class VolumeOpener {
  public:
+  /// The result of a successful recovery.
   struct Opened {
     Uuid volume;
     Epoch epoch;
@@ -32,14 +36,17 @@ class VolumeOpener {
   };
   using Done = std::function<void(StatusOr<Opened>)>;
 
+  /// Creates an opener that calls `done` once, when recovery has succeeded or has failed for good.
+  /// It has no timeout of its own. `links` must outlive it.
   VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
                std::vector<std::unique_ptr<DaemonLink>>& links, Done done);
 
   void OnLinkChanged(DaemonLink& link);
   void OnAck(DaemonLink& link, const Ack& ack);
   void OnFetchReply(DaemonLink& link, const FetchReply& reply);
-  /// Why it takes so long, for a timeout's message.
+  /// Returns an Unavailable status that explains what recovery is still waiting for.
   Status WhyNotYet() const;
+  /// Returns the random id under which this candidate requests promises.
   const Uuid& writer() const { return writer_; }
 
  private:
@@ -65,13 +72,14 @@ class VolumeOpener {
   Uuid volume_;
   Membership membership_;
   std::optional<RecoverySession> session_;
-  std::set<const DaemonLink*> counted_;  // whose promise reply the session has
+  /// The links whose promise replies the session has received.
+  std::set<const DaemonLink*> counted_;
   bool shipping_ = false;
   Lsn ship_position_;
   std::optional<SentBatch> opening_;
   bool finished_ = false;
   bool restarting_ = false;
-  bool patient_ = true;  // at first every daemon gets a moment to answer
+  bool patient_ = true;  // True at first, while the opener waits for slow daemons to reply.
   TaskLoop::Timer patience_;
   TaskLoop::Timer restart_;
 };

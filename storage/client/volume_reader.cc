@@ -11,14 +11,18 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr uint64_t kQuietNs = 100'000'000;     // silence beyond it makes us look around
-constexpr uint64_t kSilentNs = 200'000'000;    // longer than elsewhere: we move
-constexpr uint64_t kLaggingUs = 200'000;       // more lag than elsewhere: we move
-constexpr uint64_t kHomeSlackNs = 50'000'000;  // home may be this much behind in hearing
+// Other AZs are considered after this long without a heartbeat.
+constexpr uint64_t kQuietNs = 100'000'000;
+// Switch to an AZ whose last heartbeat is this much newer.
+constexpr uint64_t kSilentNs = 200'000'000;
+constexpr uint64_t kLaggingUs = 200'000;  // Switch to an AZ whose lag is this much lower.
+// Return home even if its last heartbeat is this much older.
+constexpr uint64_t kHomeSlackNs = 50'000'000;
 constexpr uint64_t kTellAgainNs = 60'000'000'000;
 constexpr uint64_t kShunNs = 5'000'000'000;
 constexpr uint64_t kRefreshMapsNs = 100'000'000;
-constexpr uint64_t kReaderPatienceUs = 20'000;  // for our AZ to reach what another has
+// The wait for the current AZ before the others are checked.
+constexpr uint64_t kReaderPatienceUs = 20'000;
 
 class HeldSnapshot final : public SnapshotHold {
  public:
@@ -31,13 +35,14 @@ class HeldSnapshot final : public SnapshotHold {
   Lsn lsn_;
 };
 
-/// Nothing announced by `from` would be unseen in `to`.
+/// Returns true if `to` has progressed at least as far as `from`.
 bool HasAllOf(const ProgressPage& to, const ProgressPage& from) {
   return to.applied.load() >= from.applied.load() && to.durable.load() >= from.durable.load();
 }
 
-/// An AZ that lost its shared memory, or a disk, begins again behind what it had: what was told
-/// stays true, and who reads there waits until the AZ is there again.
+/// Raises `reported` to `now` if that is higher, and returns the result. An AZ that has lost its
+/// shared memory or a disk restarts at a lower LSN. Progress that was reported earlier remains
+/// true, and readers wait until the AZ has caught up again.
 Lsn NeverBack(std::atomic<uint64_t>& shown, uint64_t now) {
   uint64_t most = shown.load(std::memory_order_relaxed);
   while (now > most && !shown.compare_exchange_weak(most, now, std::memory_order_relaxed)) {
@@ -75,8 +80,8 @@ StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::Open(
   return reader;
 }
 
-/// Makes the first AZ that can be opened the current one. Fails with the own AZ's error if none
-/// can.
+/// Makes the first AZ that can be opened the current one. Fails with the home AZ's error if none
+/// can be opened.
 Status MappedVolumeReader::AttachAll() {
   CHECK(!azs_.empty());
   MutexLock lock(mutex_);
@@ -104,7 +109,7 @@ StatusOr<std::unique_ptr<AzMaps>> MappedVolumeReader::Az::OpenMaps() const {
 Status MappedVolumeReader::Attach(Az& az, uint64_t now_ns) const {
   ASSIGN_OR_RETURN(std::unique_ptr<AzMaps> maps, az.OpenMaps());
   for (const auto& [lsn, held] : held_) {
-    // Refused where a checkpoint there has gone beyond it: that AZ will not read this snapshot.
+    // This fails if a checkpoint there has passed the LSN. That AZ then cannot serve the snapshot.
     (void)maps->Register(lsn, held.owner, now_ns);
   }
   AzMaps* const old = az.maps.exchange(owned_maps_.emplace_back(std::move(maps)).get());
@@ -148,7 +153,7 @@ void MappedVolumeReader::Reconsider() const {
         HasAllOf(home->page(), here)) {
       if (!current_.compare_exchange_strong(at, 0)) return;
       SIM_MARK("reads go home");
-      if (IsNews(&next_told_home_ns_)) log::Info("reads go to the own AZ again");
+      if (IsNews(&next_told_home_ns_)) log::Info("switching reads back to this instance's own AZ");
       return;
     }
   }
@@ -162,10 +167,12 @@ void MappedVolumeReader::Reconsider() const {
                       clock_.MonotonicNanos() >= azs_[i]->shunned_until_ns.load();
     if (!(silent || lags) || !HasAllOf(there, here)) continue;
     if (!current_.compare_exchange_strong(at, i)) return;
-    SIM_MARK("reads leave a silent AZ");
-    if (IsNews(&next_told_away_ns_))
-      log::Warning("{} {}: reads go to {}", azs_[at]->name, silent ? "is silent" : "lags",
+    SIM_MARK("reads leave a stalled AZ");
+    if (IsNews(&next_told_away_ns_)) {
+      log::Warning("{} {}; switching reads to {}", azs_[at]->name,
+                   silent ? "receives no heartbeats from the writer" : "lags in applying the log",
                    azs_[i]->name);
+    }
     return;
   }
 }
@@ -183,8 +190,8 @@ void MappedVolumeReader::NoteFailure(const AzMaps& az, const Status& status) con
     bool fit = i != at && other != nullptr && now >= azs_[i]->shunned_until_ns.load() &&
                HasAllOf(other->page(), az.page());
     if (!fit || !current_.compare_exchange_strong(at, i)) continue;
-    SIM_MARK("reads leave a damaged AZ");
-    log::Warning("reads go to {}: {}", azs_[i]->name, ToString(status));
+    SIM_MARK("reads leave an AZ after a failed read");
+    log::Warning("switching reads to {} after a read failed: {}", azs_[i]->name, ToString(status));
     return;
   }
 }
@@ -195,7 +202,7 @@ VolumeProgress MappedVolumeReader::Progress() const {
   const ProgressPage& page = here.page();
   VolumeProgress progress;
   progress.epoch = Epoch(page.epoch.load(std::memory_order_acquire));
-  // In this order, so that within one AZ each is at or below the next.
+  // The values are loaded in this order so that, within one AZ, catalog <= applied <= durable.
   const uint64_t catalog = here.catalog().value();
   progress.applied = NeverBack(shown_applied_, page.applied.load(std::memory_order_acquire));
   progress.durable = NeverBack(shown_durable_, page.durable.load(std::memory_order_acquire));
@@ -225,14 +232,14 @@ AzMaps* MappedVolumeReader::AzFor(Lsn lsn) const {
     if (maps->CanRead(lsn)) return maps;
     if (reached == nullptr) reached = maps;
   }
-  return reached;  // nobody keeps it any more: reading there says so
+  return reached;  // No AZ retains the LSN any more. A read there reports the error.
 }
 
 bool MappedVolumeReader::WaitApplied(Lsn lsn, uint64_t timeout_us) {
   while (true) {
     uint64_t patience_us = std::min(timeout_us, kReaderPatienceUs);
     if (current().WaitApplied(lsn, patience_us)) return true;
-    if (AzFor(lsn) != nullptr) return true;  // views at `lsn` go there
+    if (AzFor(lsn) != nullptr) return true;  // Views at `lsn` will use that AZ.
     timeout_us -= patience_us;
     if (timeout_us == 0) return false;
     Reconsider();
@@ -247,7 +254,8 @@ StatusOr<std::unique_ptr<ReadView>> MappedVolumeReader::OpenView(Lsn lsn) {
 
 StatusOr<VolumeSize> MappedVolumeReader::Size() {
   const auto size = SizeNow();
-  return absl::IsNotFound(size.status()) ? SizeNow() : size;  // a group was merged meanwhile
+  // Retry if a group was merged in the meantime.
+  return absl::IsNotFound(size.status()) ? SizeNow() : size;
 }
 
 StatusOr<VolumeSize> MappedVolumeReader::SizeNow() {
@@ -265,7 +273,7 @@ StatusOr<VolumeSize> MappedVolumeReader::SizeNow() {
 }
 
 StatusOr<std::unique_ptr<SnapshotHold>> MappedVolumeReader::Hold(Lsn lsn, ConnectionId owner) {
-  if (lsn == Lsn(0)) return InvalidArgument("hold snapshot 0");
+  if (lsn == Lsn(0)) return InvalidArgument("cannot register a snapshot at LSN 0");
   MutexLock lock(mutex_);
   auto held = held_.find(lsn);
   if (held != held_.end()) {
@@ -298,7 +306,7 @@ StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& op
   static const SystemClock clock;
   std::vector<SharedMemoryDirectories> azs = {
       {options.cluster_id, options.runtime_dir, options.az}};
-  // The other AZs' names are in their sockets' (…/storage-<az>.sock).
+  // The names of the other AZs are taken from their socket paths, which end in storage-<az>.sock.
   constexpr std::string_view kBefore = "storage-", kBehind = ".sock";
   for (std::string_view socket : options.storage_sockets) {
     size_t at = socket.rfind(kBefore);

@@ -1,18 +1,18 @@
-// VolumeReader over the shared memory of the AZs that are on this host: its own first, and another
-// one while its own stalls.
+// Implements VolumeReader on the shared memory of the AZs on this host. The reader prefers the
+// instance's own AZ, called its home, and uses another one while the home AZ is stalled.
 //
-// It moves to another AZ when its own has not heard of the writer for 0.2 s longer than the other,
-// or lags by 0.2 s more. It never moves to one that is behind what it announced, so what was seen
-// stays seen; and it moves home when home has caught up. Snapshots are registered in every AZ of
-// the host, so they survive a move.
+// The reader switches to another AZ if that AZ's last heartbeat from the writer is at least 0.2
+// seconds newer, or if its lag is at least 0.2 seconds lower. It never switches to an AZ that is
+// behind the current one, so a commit that was visible stays visible. It returns home once the home
+// AZ has caught up. Snapshots are registered in every AZ of the host, so they survive a switch.
 //
-// A single view goes to another AZ if that has reached its LSN and the current one has not. The
-// catalog LSN then covers that AZ too, so that definitions are never older than the rows.
+// A single view uses another AZ if that AZ has applied the view's LSN and the current one has not.
+// The reported catalog LSN then covers that AZ too, so that definitions are never older than rows.
 //
-// A daemon that cannot trust its shared memory starts in a new directory. The reader looks for that
-// ten times a second, and registers its snapshots there again.
+// A storage daemon that cannot trust its shared memory starts again in a new directory. The reader
+// checks for this ten times per second, and registers its snapshots there again.
 //
-// Threads: everything but ReadViews is thread-safe. A ReadView belongs to one thread at a time.
+// The reader is thread-safe. Each ReadView must be used by one thread at a time.
 #pragma once
 
 #include <atomic>
@@ -31,10 +31,12 @@
 
 namespace sixfold::storage {
 
+/// A VolumeReader that chooses among the AZs on this host.
 class MappedVolumeReader final : public VolumeReader {
  public:
-  /// Reads in the given AZs, of which the first is its own. Unavailable while none can be opened;
-  /// missing ones are tried again later.
+  /// Opens a reader on `azs`, the first of which is the home AZ. Fails with the home AZ's error,
+  /// normally Unavailable, if none of them can be opened. AZs that cannot be opened now are retried
+  /// later.
   static StatusOr<std::unique_ptr<MappedVolumeReader>> OpenAzs(
       const std::vector<SharedMemoryDirectories>& azs, const Clock& clock);
   /// Works like OpenAzs() for recent layers whose directories have fixed names.
@@ -48,13 +50,16 @@ class MappedVolumeReader final : public VolumeReader {
   StatusOr<VolumeSize> Size() override;
   StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override;
 
-  // For ReadViews and SnapshotHolds.
-  /// The AZ to read `lsn` in: the current one, or one that has reached it and still keeps it. Null:
-  /// none has reached it.
+  // The following functions are for ReadViews and SnapshotHolds.
+
+  /// Returns the AZ in which to read at `lsn`: the current AZ if possible, otherwise another one
+  /// that has applied `lsn`, preferably one that still retains its row versions. Returns null if no
+  /// AZ has applied it.
   AzMaps* AzFor(Lsn lsn) const;
+  /// Releases one hold on the snapshot at `lsn`. The last release unregisters the snapshot.
   void Drop(Lsn lsn);
-  /// A read in this AZ failed with `status`: damaged or missing data send later reads to another AZ
-  /// for a while, where one has all that was announced.
+  /// Records that a read in `az` failed with `status`. If the data was corrupt or unavailable,
+  /// later reads use another AZ for a while, provided that one is not behind `az`.
   void NoteFailure(const AzMaps& az, const Status& status) const;
 
  private:
@@ -64,7 +69,7 @@ class MappedVolumeReader final : public VolumeReader {
 
     std::string name;
     std::function<std::vector<std::string>()> list_directories;
-    std::atomic<AzMaps*> maps = nullptr;  // null: not open yet
+    std::atomic<AzMaps*> maps = nullptr;  // Null until the AZ has been opened.
     std::atomic<uint64_t> shunned_until_ns = 0;
   };
   struct Held {
@@ -74,22 +79,26 @@ class MappedVolumeReader final : public VolumeReader {
 
   explicit MappedVolumeReader(const Clock& clock) : clock_(clock) {}
   AzMaps& current() const { return *azs_[current_.load(std::memory_order_acquire)]->maps.load(); }
-  /// Leaves an AZ that went silent or lags, and goes home; cheap while all is well.
+  /// Switches away from an AZ that has lost contact with the writer or lags, and switches back home
+  /// when possible. It is cheap while the home AZ is healthy.
   void Reconsider() const;
-  /// Opens the AZs that are missing or have new shared memory, and releases what is stale.
+  /// Opens the AZs that are not open yet or have new shared memory, and releases stale maps.
   void RefreshMaps() const;
   Status Attach(Az& az, uint64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status AttachAll();
-  /// A host that is short of processors makes reads move all the time: that is told once a minute.
+  /// Returns true at most once per minute for each `next_log_ns`. This limits logging on a host
+  /// that is short of CPU time, where reads switch between AZs constantly.
   bool IsNews(std::atomic<uint64_t>* next_told_ns) const;
 
   const Clock& clock_;
   std::vector<std::unique_ptr<Az>> azs_;
   mutable std::atomic<size_t> current_ = 0;
-  mutable std::atomic<uint64_t> shown_applied_ = 0;  // the most that Progress has told
+  /// The highest value that Progress() has returned.
+  mutable std::atomic<uint64_t> shown_applied_ = 0;
   mutable std::atomic<uint64_t> shown_durable_ = 0;
-  mutable std::atomic<uint64_t> shown_catalog_ = 0;  // also of every AZ that AzFor has returned
-  mutable std::atomic<uint64_t> next_try_ns_ = 0;    // of RefreshMaps()
+  /// Also covers every AZ that AzFor() has returned.
+  mutable std::atomic<uint64_t> shown_catalog_ = 0;
+  mutable std::atomic<uint64_t> next_try_ns_ = 0;  // The time at which RefreshMaps() is due again.
   mutable std::atomic<uint64_t> next_told_away_ns_ = 0;
   mutable std::atomic<uint64_t> next_told_home_ns_ = 0;
 

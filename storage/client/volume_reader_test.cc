@@ -1,4 +1,4 @@
-// Two AZs on one host, driven by hand: when a reader moves between them.
+// Tests when a reader switches between two AZs on one host. The tests drive both AZs directly.
 #include "storage/client/volume_reader.h"
 
 #include <gtest/gtest.h>
@@ -125,7 +125,7 @@ TEST_F(TwoAzTest, MovesAwayFromASilentAzAndHomeAgain) {
   Put(1, Lsn(20), "2");
   EXPECT_EQ(reader_->Progress().durable, Lsn(20));
   EXPECT_EQ(Get(Lsn(20)), "2");
-  // Home hears again but is behind: nothing seen may be unseen.
+  // The home AZ gets heartbeats again but is behind. Switching back would hide visible commits.
   Hear(0);
   EXPECT_EQ(reader_->Progress().durable, Lsn(20));
   Put(0, Lsn(20), "2");
@@ -138,7 +138,7 @@ TEST_F(TwoAzTest, TellsOfItsMovesOnceAMinute) {
   log::KeepRecent(100);
   const auto told = [] {
     return std::ranges::count_if(log::Recent(), [](const log::Line& line) {
-      return line.text.find("reads go to") != std::string::npos;
+      return line.text.find("switching reads") != std::string::npos;
     });
   };
   Put(0, Lsn(10), "1");
@@ -153,7 +153,7 @@ TEST_F(TwoAzTest, TellsOfItsMovesOnceAMinute) {
     }
   };
   for (int i = 0; i < 5; ++i) move_and_return();
-  EXPECT_EQ(told() - before, 2);  // there and back
+  EXPECT_EQ(told() - before, 2);  // One line for each direction.
   clock_.now_ns += 60'000'000'000;
   move_and_return();
   EXPECT_EQ(told() - before, 4);
@@ -204,12 +204,12 @@ TEST_F(TwoAzTest, MovesAwayFromAnAzThatHearsTheWriterButLags) {
   EXPECT_EQ(reader_->Progress().lag_us, 0u);
 }
 
-/// Shared memory outlives the cluster: what an earlier one left is not taken for this one's.
+/// Shared memory outlives a cluster, so files left by an earlier cluster must not be used.
 TEST_F(TwoAzTest, APageWhoseDaemonIsDeadIsNotOpened) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "2");
   ProgressPage& page = azs_[0].recent->progress().page();
-  page.daemon_start.store(page.daemon_start.load() - 1);  // another process had this number
+  page.daemon_start.store(page.daemon_start.load() - 1);  // The pid belonged to another process.
   EXPECT_EQ(AzMaps::Open(azs_[0].directory).status().code(), StatusCode::kUnavailable);
   OpenReader();
   EXPECT_EQ(Get(Lsn(10)), "2");
@@ -261,7 +261,8 @@ TEST_F(TwoAzTest, FilesThatReplaceARemovedDirectoryAreNotOpened) {
   EXPECT_EQ(maps->TakeState().status().code(), StatusCode::kUnavailable);
 }
 
-/// A checkpoint that misses a snapshot discards its versions, and would leave it with older ones.
+/// A checkpoint that misses a snapshot discards its row versions, and the snapshot would then read
+/// older ones.
 TEST_F(TwoAzTest, ARegistrationThatTheDaemonCannotSeeDoesNotCount) {
   const auto maps = *AzMaps::Open(azs_[0].directory);
   ASSERT_TRUE(maps->Register(Lsn(10), ConnectionId(1), 1).ok());
@@ -305,7 +306,7 @@ TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
   Put(0, Lsn(10), "rebuilt");
   RowView row;
   ASSERT_TRUE(*(*view)->Get("k", &row));
-  EXPECT_EQ(row.value, "1");  // still the old map
+  EXPECT_EQ(row.value, "1");  // The view still reads the old map.
   auto cursor = (*view)->NewCursor("", "");
   ASSERT_TRUE(cursor->SeekForward("").ok());
   ASSERT_TRUE((*view)->Renew(Lsn(10)).ok());
@@ -315,7 +316,7 @@ TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
   EXPECT_EQ(cursor->row().value, "rebuilt");
 }
 
-/// As after each split of a group.
+/// The daemon publishes a new generation after each split of a protection group.
 TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
   Put(0, Lsn(10), "1");
   OpenReader();
@@ -340,10 +341,10 @@ TEST_F(TwoAzTest, NobodyWaitsForADaemonThatDiedAmidNamingItsPlaces) {
   page.generation.fetch_add(1);
   page.daemon_start.store(page.daemon_start.load() - 1);
   EXPECT_EQ(reader_->OpenView(Lsn(10)).status().code(), StatusCode::kUnavailable);
-  EXPECT_EQ(Get(Lsn(10)), "2");  // the next one reads elsewhere
+  EXPECT_EQ(Get(Lsn(10)), "2");  // The next view reads from the other AZ.
 }
 
-/// Its base was rebuilt at 20 from a peer's rows: what was replaced before is not kept in it.
+/// The base store was rebuilt from a peer at LSN 20, so it has no older row versions.
 TEST_F(TwoAzTest, ASnapshotMovesAwayFromABaseThatWasRebuiltAboveIt) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "1");
@@ -365,13 +366,13 @@ TEST_F(TwoAzTest, ABaseThatDoesNotReachTheRecentLayerIsNotRead) {
   Put(0, Lsn(10), "1");
   OpenReader();
   EXPECT_EQ(Get(Lsn(10)), "1");
-  // As if an empty disk stood where the copy was.
+  // Simulate an empty disk in place of the copy.
   ASSERT_TRUE(azs_[0].recent->Trim(Lsn(10)).ok());
   auto view = reader_->OpenView(Lsn(10));
   ASSERT_TRUE(view.ok());
   RowView row;
   EXPECT_EQ((*view)->Get("k", &row).status().code(), StatusCode::kUnavailable);
-  // The next one reads elsewhere, where somebody has it.
+  // After Renew(), the view reads from the other AZ, which has the row.
   Put(1, Lsn(10), "1");
   EXPECT_FALSE((*view)->Get("k", &row).ok());
   ASSERT_TRUE((*view)->Renew(Lsn(10)).ok());
@@ -379,7 +380,7 @@ TEST_F(TwoAzTest, ABaseThatDoesNotReachTheRecentLayerIsNotRead) {
   EXPECT_EQ(row.value, "1");
 }
 
-/// Its disk lost what a reader has mapped: that read fails, later ones go to the other AZ.
+/// A mapped file is truncated. The current read fails, and later reads use the other AZ.
 TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
@@ -387,7 +388,7 @@ TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
   InstallMapGuard();
   Put(1, Lsn(1000), "1");
   ProgressPage& page = azs_[0].recent->progress().page();
-  for (int i = 1; i <= 1000; ++i) {  // enough for many pages
+  for (int i = 1; i <= 1000; ++i) {  // Write enough to fill many pages.
     std::string bytes;
     const std::string key = i == 1000 ? "k" : "key" + std::to_string(i);
     const std::string value(500, 'v');
@@ -414,27 +415,28 @@ TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
   EXPECT_EQ((*view)->Get("k", &row).status().code(), StatusCode::kDataLoss);
   auto cursor = (*view)->NewCursor("", "");
   EXPECT_EQ(cursor->SeekForward("").code(), StatusCode::kDataLoss);
-  EXPECT_TRUE((*view)->Verify().ok());  // nobody saw anything wrong
+  EXPECT_TRUE((*view)->Verify().ok());  // No wrong data was returned.
   ASSERT_TRUE((*view)->Renew(Lsn(1000)).ok());
   ASSERT_TRUE(*(*view)->Get("k", &row));
-  EXPECT_EQ(row.value, "1");  // the other AZ's
+  EXPECT_EQ(row.value, "1");  // The value comes from the other AZ.
 }
 
 struct CutFile {
   const char* name;
-  size_t value_bytes;  // of a value that lies in it
+  size_t value_bytes;  // The size of a value that is stored in this file.
 };
 class CutRecentLayerTest : public TwoAzTest, public testing::WithParamInterface<CutFile> {};
 
-/// … and what was handed out before turns to zeros: the statement must not succeed.
+/// When a file of the recent layer is truncated, rows that were already returned turn into zeros.
+/// The statement that read them must not succeed.
 TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
   InstallMapGuard();
   Put(0, Lsn(10), std::string(GetParam().value_bytes, 'v'));
-  // A reader of another process maps the file for reading only; here the daemon's map is in the
-  // way.
+  // A reader in another process maps the file read-only. In this process, the daemon's writable map
+  // must be closed first.
   const std::string directory = azs_[0].recent->env().tree()->directory();
   azs_[0].recent.reset();
   OpenReader();

@@ -1,8 +1,9 @@
-// Creation of a base store's directory, and the checks that tell a new base from one that has lost
+// Creates the directory of a base store, and distinguishes a new base store from one that has lost
 // files.
 //
-// A base directory appears complete, by a rename. Therefore a directory that has some of a base's
-// files but lacks others is corrupt, and is never taken for a new or a smaller base.
+// The directory is built under another name and then renamed, so it always appears complete. A
+// directory that has some of the files but lacks others is therefore corrupt. It is never taken
+// for a new or a smaller base store.
 #pragma once
 
 #include <string>
@@ -12,8 +13,8 @@
 
 namespace sixfold::storage {
 
-/// Creates an empty base at LSN 0 if the directory does not exist or is empty. Returns DataLoss if
-/// the directory has other files but no group map.
+/// Creates an empty base store at LSN 0 if the directory does not exist or is empty. Returns
+/// DataLoss if the directory has other files but no group map.
 Status CreateBaseIfAbsent(const BaseOptions& options);
 
 /// Returns DataLoss if a file that must accompany this group map is missing or empty.

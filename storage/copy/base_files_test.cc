@@ -11,7 +11,7 @@ namespace {
 
 class BaseFilesTest : public testing::Test {
  protected:
-  /// Makes a base of three groups, the last of which comes from a split.
+  /// Creates a base store of three groups, the last of which comes from a split.
   void SetUp() override {
     const auto base = BaseStore::Open(options_);
     ASSERT_TRUE(base.ok()) << base.status();

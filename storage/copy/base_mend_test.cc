@@ -1,4 +1,5 @@
-// Rows that a disk gives back wrong: found by comparing, replaced, or overwritten by a drain.
+// Tests corrupt rows in a base store. They are found by comparing copies, and are then replaced
+// from another copy or overwritten by a checkpoint.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,7 +29,7 @@ class BaseMendTest : public BaseStoreTest {
     for (int i = 0; i < 500; ++i) keys.push_back(RowKey(i));
     for (int i = 0; i < 20; ++i) keys.push_back(std::string(700, 'a' + i / 5) + RowKey(i));
     for (size_t i = 0; i < keys.size(); ++i) values.push_back(fmt::format("value of {:05}", i));
-    values[7] = std::string(20'000, 'o');  // on pages of its own
+    values[7] = std::string(20'000, 'o');  // This value needs overflow pages.
     std::vector<Mutation> mutations;
     for (size_t i = 0; i < keys.size(); ++i) mutations.push_back({kPut, keys[i], values[i]});
     Log(Lsn(100), mutations);
@@ -39,7 +40,8 @@ class BaseMendTest : public BaseStoreTest {
   static std::string DataFile(const BaseStore& store) {
     return store.directory() + "/pg-1/data.mdb";
   }
-  /// Wherever these bytes are in a base's file, the first of them becomes another one.
+  /// Overwrites the first byte of every occurrence of `bytes` in the data file. Returns the number
+  /// of occurrences.
   int Damage(const BaseStore& store, const std::string& bytes) {
     std::ifstream in(DataFile(store), std::ios::binary);
     const std::string all((std::istreambuf_iterator<char>(in)), {});
@@ -69,8 +71,8 @@ class BaseMendTest : public BaseStoreTest {
     RETURN_IF_ERROR(digests[0].damage);
     return digests[0].hash == right.hash ? OkStatus() : Corrupt("other rows");
   }
-  /// Compares it with `other_` in ranges and puts right what is wrong, as a scrub does; how many
-  /// ranges were.
+  /// Compares `store` with `other_` range by range and repairs the ranges that differ, as a scrub
+  /// does. Returns the number of ranges repaired.
   StatusOr<int> Mend(BaseStore& store, size_t range_bytes) {
     int wrong = 0;
     std::string begin;
@@ -102,13 +104,13 @@ TEST_F(BaseMendTest, RangesOfEqualCopiesAreEqual) {
 
 TEST_F(BaseMendTest, DamagedRowsAreReplaced) {
   ASSERT_GT(Damage(*store_, "value of 00123"), 0);
-  ASSERT_GT(Damage(*store_, "value of 00513"), 0);  // in a bucket of long keys
+  ASSERT_GT(Damage(*store_, "value of 00513"), 0);  // This row is in a bucket of long keys.
   EXPECT_FALSE(store_->Verify().ok());
   EXPECT_EQ(MendAll(2'000), 2);
   EXPECT_TRUE(store_->Verify().ok());
   EXPECT_EQ(*store_->RangeHash(Lsn(100)), *other_->RangeHash(Lsn(100)));
   EXPECT_EQ(Get(Lsn(100), RowKey(123)), "value of 00123");
-  // Drains go on as ever.
+  // Checkpoints still work after the repair.
   Log(Lsn(200), {{kPut, RowKey(123), "new"}, {MutationKind::kDelete, RowKey(124), ""}});
   MustDrain(Lsn(200));
   ASSERT_TRUE(Drain(*other_, Lsn(200)).ok());
@@ -124,7 +126,7 @@ TEST_F(BaseMendTest, RowsThatAreMissingTooManyOrOldAreReplaced) {
   MustDrain(Lsn(110));
   log_.clear();
   Log(Lsn(105), {{kPut, "unrelated", "1"}});
-  ASSERT_TRUE(Drain(*other_, Lsn(110)).ok());  // never heard of the others
+  ASSERT_TRUE(Drain(*other_, Lsn(110)).ok());  // This copy lacks the changes above.
   EXPECT_GT(MendAll(2'000), 2);
   EXPECT_EQ(*store_->RangeHash(Lsn(110)), *other_->RangeHash(Lsn(110)));
   EXPECT_EQ(Get(Lsn(110), "key-99999"), "none");
@@ -146,7 +148,7 @@ TEST_F(BaseMendTest, ADrainReplacesDamagedRows) {
   registry_.held = {Lsn(100)};
   ASSERT_GT(Damage(*store_, "value of 00005"), 0);
   ASSERT_GT(Damage(*store_, "value of 00006"), 0);
-  ASSERT_GT(Damage(*store_, "value of 00504"), 0);  // in a bucket
+  ASSERT_GT(Damage(*store_, "value of 00504"), 0);  // This row is in a bucket.
   const std::string long_key = std::string(700, 'a') + RowKey(4);
   Log(Lsn(200),
       {{kPut, RowKey(5), "new"}, {MutationKind::kDelete, RowKey(6), ""}, {kPut, long_key, "new"}});
@@ -157,11 +159,12 @@ TEST_F(BaseMendTest, ADrainReplacesDamagedRows) {
   EXPECT_EQ(Get(Lsn(100), RowKey(7)), "snapshot too old");
 }
 
-// Pages whose own make-up is damaged are not to be changed by LMDB; those whose keys and values
-// are may be.
+// LMDB must not modify a page whose structure is corrupt. It may modify a page in which only keys
+// and values are corrupt.
 TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
 #if defined(__SANITIZE_THREAD__)
-  GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
+  GTEST_SKIP()
+      << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
 #endif
   InstallMapGuard();
   const auto check = [&] {
@@ -178,13 +181,15 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
     out.write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
     out.flush();
   };
-  // The leaf with this row, wherever it is still in use.
+  // Find every page that contains this row. One of them is the leaf that is in use.
   std::vector<size_t> pages;
   for (size_t at = sound.find("value of 00250"); at != std::string::npos;
        at = sound.find("value of 00250", at + 1))
     pages.push_back(at / kPage * kPage);
   ASSERT_FALSE(pages.empty());
-  for (const size_t field : {0, 10, 12, 14, 16}) {  // number, kind, bounds, the first entry's place
+  // The offsets are those of the page number, the flags, the two bounds and the first entry
+  // pointer.
+  for (const size_t field : {0, 10, 12, 14, 16}) {
     for (const size_t page : pages) write(page + field, "\x77");
     EXPECT_EQ(check().code(), StatusCode::kDataLoss) << field;
     EXPECT_EQ(store_->ReplaceRows("", "", *(*other_->Export())->ChunkOf("", "")).code(),
@@ -194,18 +199,18 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
   EXPECT_TRUE(check().ok()) << check();
 }
 
-/// Whole pages that are not what was written, beneath a base that goes on taking drains.
+/// Corrupts whole pages of a base store that continues to receive checkpoints.
 class LostPagesTest : public BaseMendTest {
  protected:
   static constexpr int kRows = 6'000;
   static constexpr unsigned kPatienceS = 60;
-  // How it ends, as exit statuses.
-  static constexpr int kWhole = 20;    // after what was mended
-  static constexpr int kRebuilt = 21;  // found to be beyond that
-  static constexpr int kStuck = 22;    // fails again and again, and nothing is found
+  // The outcomes of a run, as exit statuses.
+  static constexpr int kWhole = 20;    // The base store is correct after the repair.
+  static constexpr int kRebuilt = 21;  // Corruption was detected that requires a rebuild.
+  static constexpr int kStuck = 22;    // Operations keep failing, but no corruption is detected.
   static constexpr int kWrong = 23;
 
-  /// Bytes of both files, before and after some drains.
+  /// Saves the data files of both copies, and that of the first copy before its last checkpoint.
   void SetUp() override {
     BaseMendTest::SetUp();
     SeededRandom random(1);
@@ -249,7 +254,7 @@ class LostPagesTest : public BaseMendTest {
     std::string bytes = sound_;
     size_t at = page();
     switch (random.Uniform(4)) {
-      case 0: {  // the last write to it never came
+      case 0: {  // Lost write: the page keeps its previous contents.
         const std::string_view before = before_;
         while (at < before.size() && before.substr(at, kPage) == sound_.substr(at, kPage))
           at = page();
@@ -257,7 +262,7 @@ class LostPagesTest : public BaseMendTest {
         old.resize(kPage);
         return bytes.replace(at, kPage, old);
       }
-      case 1:  // another page's write went there
+      case 1:  // Misdirected write: the page has the contents of another.
         return bytes.replace(at, kPage, sound_.substr(page(), kPage));
       default:
         for (size_t left = 1 + random.Uniform(kPage); left > 0 && at < bytes.size(); --left, ++at)
@@ -266,7 +271,8 @@ class LostPagesTest : public BaseMendTest {
     }
   }
 
-  /// What a daemon does with it.
+  /// Checkpoints, scrubs and repairs the corrupt copy as a storage daemon would. Returns the
+  /// outcome.
   int Live(SeededRandom& random) {
     constexpr size_t kRangeBytes = 100'000;
     constexpr uint64_t kEnd = 700;
@@ -277,7 +283,7 @@ class LostPagesTest : public BaseMendTest {
     for (uint64_t lsn = 200; lsn <= kEnd; lsn += 100) {
       Change(Lsn(lsn), random, kRows / 20);
       if (!Drain(*other_, Lsn(lsn)).ok()) return kWrong;
-      if (!Drain(**hurt, Lsn(lsn)).ok()) {  // it is out, read through, and back
+      if (!Drain(**hurt, Lsn(lsn)).ok()) {  // Reopen and verify the copy, then try again.
         hurt->reset();
         hurt = BaseStore::Open(Options("a"));
         if (!hurt.ok() || !(*hurt)->Verify().ok()) return kRebuilt;
@@ -290,12 +296,13 @@ class LostPagesTest : public BaseMendTest {
     const auto ours = (*hurt)->RangeHash(Lsn(kEnd)), theirs = other_->RangeHash(Lsn(kEnd));
     return ours.ok() && *ours == *theirs ? kWhole : kWrong;
   }
-  /// After deaths amid drains.
+  /// Verifies the copy, as a storage daemon does after repeated crashes during checkpoints.
   int ReadThrough() {
     const auto hurt = BaseStore::Open(Options("a"));
     return hurt.ok() && (*hurt)->Verify().ok() ? kStuck : kRebuilt;
   }
-  /// In a process of its own. Its exit status, or minus the signal that ended it.
+  /// Runs `work` in a child process. Returns its exit status, or the negated number of the signal
+  /// that killed it.
   template <typename Work>
   static int InAProcess(Work work) {
     const pid_t child = ::fork();
@@ -313,11 +320,12 @@ class LostPagesTest : public BaseMendTest {
   std::string before_, sound_, others_;
 };
 
-/// LMDB takes each page for what it wrote. Whatever comes of that, the end of the process too, the
-/// daemon's ways lead out of it: comparing, reading through, building anew.
+/// LMDB trusts its pages, so a corrupt page can cause anything, including a crash. In every case
+/// the storage daemon must recover by comparing copies, verifying the base store or rebuilding it.
 TEST_F(LostPagesTest, SlowABaseIsWholeAgainOrBuiltAnew) {
 #if defined(__SANITIZE_THREAD__)
-  GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
+  GTEST_SKIP()
+      << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
 #endif
   const char* const wanted = std::getenv("SIXFOLD_SEEDS");
   const uint64_t seeds = wanted == nullptr ? 60 : std::stoull(wanted);

@@ -10,7 +10,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// Whether a history key is of this drain and stored key.
+/// Returns true if two history keys have the same checkpoint LSN and stored key.
 bool SameHistoryKey(std::string_view stored, std::string_view wanted) {
   return stored.size() == wanted.size() && WithoutVersion(stored) == WithoutVersion(wanted);
 }
@@ -52,8 +52,9 @@ StatusOr<std::shared_ptr<BaseReader>> BaseReader::Newer(uint64_t changes) {
   if (newer_ == nullptr || newer_->map().changes() < changes) {
     ASSIGN_OR_RETURN(auto reader, Open(directory_));
     if (reader->map().changes() < changes)
-      return Unavailable("{}: the group map has {} changes, its groups follow {}", directory_,
-                         reader->map().changes(), changes);
+      return Unavailable(
+          "{}: the group map on disk is at change {}, but its groups are already at change {}",
+          directory_, reader->map().changes(), changes);
     newer_ = std::move(reader);
   }
   return newer_;
@@ -92,8 +93,8 @@ void BaseView::Release() {
 
 Status BaseView::Check(const GroupState& state) const {
   if (state.applied < covered_from_.value()) [[unlikely]] {
-    return Unavailable("the copy is at {}, the recent layer starts at {}", state.applied,
-                       covered_from_);
+    return Unavailable("the base store is at LSN {}, but the recent layer starts at LSN {}",
+                       state.applied, covered_from_);
   }
   if (snapshots_ == nullptr) [[unlikely]]
     return OkStatus();
@@ -102,8 +103,9 @@ Status BaseView::Check(const GroupState& state) const {
   if (kept) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,
-                    "snapshot too old: {}, the copy is at {} with floor {}", snapshot_,
-                    state.applied, state.floor);
+                    "snapshot too old: cannot read at LSN {}; the copy is checkpointed to LSN {} "
+                    "and its floor is LSN {}",
+                    snapshot_, state.applied, state.floor);
 }
 
 StatusOr<BaseView::GroupView*> BaseView::Touch(size_t index) {
@@ -128,7 +130,7 @@ StatusOr<BaseView::GroupView*> BaseView::Touch(size_t index) {
 }
 
 Status BaseView::FollowMap(size_t index, const Status& touched) {
-  // A group that was merged is behind one day, or its files are gone.
+  // A group that was merged into another eventually falls behind, or its files are removed.
   const bool may_be_merged = absl::IsUnavailable(touched) || absl::IsNotFound(touched);
   if (!touched.ok() && !may_be_merged) return touched;
   const uint64_t changes = touched.ok() ? groups_[index]->state.map_changes : map().changes() + 1;
@@ -191,7 +193,7 @@ StatusOr<bool> BaseView::Get(std::string_view key, StoredVersion* version) {
   if (!IsLongKey(key)) [[likely]]
     return Resolve(*group, key, ViewOf(value), version);
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is corrupt");
   for (const BucketEntry& entry : entries) {
     if (entry.suffix == SuffixOf(key)) return Resolve(*group, key, entry.payload, version);
   }
@@ -224,7 +226,9 @@ StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key
                                      ? HistoryBucketStep(group, user_key, drain, &older, version)
                                      : HistoryStep(group, user_key, drain, &older, version));
     if (found) return !version->tombstone;
-    if (older >= drain) return Corrupt("history of {} does not go back", ToHex(user_key));
+    if (older >= drain)
+      return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
+                     ToHex(user_key));
     drain = older;
   }
   return false;
@@ -242,13 +246,15 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
     ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, ViewOf(value)));
     return true;
   }
-  // All versions of this drain are newer than S; the oldest names the next group.
+  // All versions from this checkpoint are newer than the snapshot. The oldest of them names the
+  // next checkpoint to search.
   if (code == MDB_SUCCESS || code == MDB_NOTFOUND) {
     code = GuardedCursorGet(group.history, &key, &value, code == MDB_SUCCESS ? MDB_PREV : MDB_LAST);
   }
   if (code == MDB_NOTFOUND ||
       (code == MDB_SUCCESS && !SameHistoryKey(ViewOf(key), wanted.view()))) {
-    return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
+    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
+                   drain);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
   ASSIGN_OR_RETURN(StoredVersion oldest, DecodeRowValue(user_key, ViewOf(value)));
@@ -265,19 +271,22 @@ StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view us
   MDB_val key = ValOf(wanted.view()), value;
   int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_KEY);
   if (code == MDB_NOTFOUND) {
-    return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
+    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
+                   drain);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
-  if (!ParseBucket(ViewOf(value), &bucket_)) return Corrupt("history bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &bucket_)) return Corrupt("history bucket is corrupt");
   bool any = false;
-  for (const BucketEntry& entry : bucket_) {  // newest first within a suffix
+  for (const BucketEntry& entry : bucket_) {  // The versions of a suffix are ordered newest first.
     if (entry.suffix != SuffixOf(user_key)) continue;
     ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, entry.payload));
     if (version->lsn <= snapshot_) return true;
     *older = version->previous;
     any = true;
   }
-  if (!any) return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
+  if (!any)
+    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
+                   drain);
   return false;
 }
 
@@ -322,7 +331,7 @@ StatusOr<bool> BaseCursor::StepAhead() {
   return found;
 }
 
-/// To the last entry before a stored key.
+/// Moves to the last entry before a stored key.
 StatusOr<bool> BaseCursor::StepBefore(std::string_view stored) {
   ASSIGN_OR_RETURN(const bool found, Step(MDB_SET_RANGE, stored));
   return Step(found ? MDB_PREV : MDB_LAST, {});
@@ -330,7 +339,7 @@ StatusOr<bool> BaseCursor::StepBefore(std::string_view stored) {
 
 Status BaseCursor::LoadBucket() {
   bucket_.clear();
-  if (!ParseBucket(payload_, &parsed_)) return Corrupt("row bucket is damaged");
+  if (!ParseBucket(payload_, &parsed_)) return Corrupt("row bucket is corrupt");
   for (const BucketEntry& entry : parsed_) {
     long_key_.assign(stored_.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
     VisibleEntry visible{entry.suffix, {}};
@@ -367,7 +376,7 @@ Status BaseCursor::SettleForward(bool found) {
   valid_ = false;
   bucket_.clear();
   while (true) {
-    // A group that was split still has what went to the other one, for a while.
+    // For some time after a split, a group still contains the rows that moved to the new group.
     while (found && (end_.empty() || stored_ < end_)) {
       ASSIGN_OR_RETURN(bool emitted, Emit(true));
       if (emitted) return OkStatus();

@@ -1,16 +1,13 @@
-// Reading the base at one LSN S, from any process of the host: rows where they are old enough, else
-// history (base_group.h says how the chain goes).
+// Reads a base store at a snapshot LSN, from any process on the host. A row that is newer than the
+// snapshot is followed back through the history table (see base_group.h).
 //
-// BaseReader  one per process, copy and group map: the environments, opened on demand. Thread-safe.
-// BaseView    the read transactions of one view, one per group touched, renewed when first touched
-//             after Renew(). Where a group says that the map has changed, or is not kept up any
-//             more because it was merged, the view goes on with the new map; transactions it has,
-//             and views into them, stay. One thread.
-// BaseCursor  ordered iteration over a view's live rows. Dies before its view.
+// - BaseReader holds the LMDB environments of one copy under one group map.
+// - BaseView holds the read transactions of one snapshot.
+// - BaseCursor iterates over the live rows of a view in key order.
 //
-// A view refuses an S that the copy cannot serve rightly: below its floor, or below what it has
-// applied without being registered (OutOfRange "snapshot too old"); and a copy that is being
-// rebuilt or does not reach the recent layer (Unavailable).
+// A view fails with OutOfRange ("snapshot too old") if the snapshot is below the copy's floor, or
+// if it is below the copy's applied LSN and not registered. It fails with Unavailable if the copy
+// is being rebuilt or has not been checkpointed up to the start of the recent layer.
 #pragma once
 
 #include <memory>
@@ -29,57 +26,72 @@
 
 namespace sixfold::storage {
 
-/// Who knows which snapshots this process has registered.
+/// Tracks the snapshots that this process has registered in the snapshot table.
 class SnapshotRegistry {
  public:
   virtual ~SnapshotRegistry() = default;
+  /// Returns true if a snapshot at `lsn` is registered.
   virtual bool Holds(Lsn lsn) const = 0;
 };
 
+/// Holds the LMDB environments of a base store's groups and opens them on demand. A process has one
+/// reader for each copy and group map. Thread-safe.
 class BaseReader {
  public:
-  /// A page of a group could not be read and shows zeros.
+  /// Returns true if a page of any open group could not be read and was replaced by zeros.
   bool faulted() const;
+  /// Loads the group map of the base store in `directory`. No group is opened yet.
   static StatusOr<std::shared_ptr<BaseReader>> Open(const std::string& directory);
 
+  /// The environment and the table handles of an open group.
   struct Group {
     std::shared_ptr<LmdbEnv> env;
     GroupTables tables;
   };
   const GroupMap& map() const { return map_; }
+  /// Returns the group at `index` in the map, and opens it on first use.
   StatusOr<Group> OpenGroup(size_t index);
-  /// With the newest map, changed at least so often. Unavailable while there is none on disk.
+  /// Returns a reader whose group map has at least `changes` changes. Returns Unavailable if the
+  /// map on disk is older than that.
   StatusOr<std::shared_ptr<BaseReader>> Newer(uint64_t changes);
 
  private:
   std::string directory_;
   GroupMap map_;
   mutable Mutex mutex_;
-  std::vector<Group> groups_ ABSL_GUARDED_BY(mutex_);  // env null: not open yet
+  std::vector<Group> groups_ ABSL_GUARDED_BY(mutex_);  // `env` is null until the group is opened.
   std::shared_ptr<BaseReader> newer_ ABSL_GUARDED_BY(mutex_);
 };
 
 class BaseCursor;
 
+/// Reads a base store at one snapshot, with one read transaction for each group that it touches.
+///
+/// If a group reports that the group map has changed, or is out of date because it was merged into
+/// another, the view switches to the new map. Its open transactions, and the string views that
+/// point into them, remain valid. Not thread-safe.
 class BaseView {
  public:
   BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
       : BaseView(std::move(reader), &snapshots) {}
   ~BaseView();
 
-  /// Moves on to S; read transactions are renewed when they are first touched. The base must have
-  /// applied `covered_from` at least, where the recent layer before it begins (else Unavailable).
+  /// Moves the view to `snapshot`. Each read transaction is renewed when its group is next used.
+  /// `covered_from` is the LSN at which the recent layer starts: reads return Unavailable if the
+  /// base store has not applied it.
   void Renew(Lsn snapshot, Lsn covered_from);
+  /// Ends all read transactions, which invalidates the keys and values returned so far.
   void Release();
 
-  /// The live version of a key at S. False: there is none.
+  /// Stores the version of `key` that the snapshot sees in `*version`. Returns false if the row
+  /// does not exist at the snapshot.
   StatusOr<bool> Get(std::string_view key, StoredVersion* version);
 
  private:
   friend class BaseCursor;
   friend class PastView;
 
-  /// For PastView, which sees to its own floor.
+  /// PastView passes a null registry, because it checks the window floor instead.
   BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots);
 
   struct GroupView {
@@ -89,43 +101,49 @@ class BaseView {
     MDB_cursor* history = nullptr;
     uint64_t renewal = 0;
     uint64_t history_renewal = 0;
-    size_t state_of_txn = 0;  // the transaction id that `state` was read in
+    size_t state_of_txn = 0;  // The id of the transaction in which `state` was read.
     GroupState state;
 
     ~GroupView() { Close(); }
     void Close();
   };
 
-  /// Where a key is looked for.
+  /// The group in which a key is looked up.
   struct Place {
     GroupView* group;
-    size_t index;  // in the map of now
+    size_t index;  // The index in the current group map.
   };
-  /// The group that holds `key`, renewed …
+  /// Returns the group that holds `key`, with its transaction renewed.
   StatusOr<Place> Enter(std::string_view key);
-  /// … or the one with the keys right before it ("": the last group). Null: there is none.
+  /// Returns the group that holds the keys immediately before `key`, or the last group if `key` is
+  /// empty. The group is null if there is none.
   StatusOr<Place> EnterBefore(std::string_view key);
-  /// Null: the map is older than the group's.
+  /// Opens or renews the transaction of a group. Returns null if the view's map is older than the
+  /// map that the group was last written under.
   StatusOr<GroupView*> Touch(size_t index);
-  /// Touch() gave this, and no group to read: goes on with a newer map, or fails as it did.
+  /// Switches to a newer group map after Touch() has returned no group, with the status `touched`.
+  /// Returns an error if there is no newer map or a new map would not help.
   Status FollowMap(size_t index, const Status& touched);
   const GroupMap& map() const { return reader_->map(); }
   Status Check(const GroupState& state) const;
-  /// The version of a stored row that S sees; false: none.
+  /// Decodes a stored row and finds the version that the snapshot sees. Returns false if the row
+  /// does not exist at the snapshot.
   StatusOr<bool> Resolve(GroupView& group, std::string_view user_key, std::string_view bytes,
                          StoredVersion* version);
   StatusOr<bool> FromHistory(GroupView& group, std::string_view user_key, Lsn drain,
                              StoredVersion* version);
-  /// One step of the chain: true with a version <= S, or false and *older names the next group.
+  /// Searches the history that one checkpoint wrote. Returns true if it has a version at or below
+  /// the snapshot. Otherwise sets `*older` to the LSN of the next checkpoint to search.
   StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn drain, Lsn* older,
                              StoredVersion* version);
   StatusOr<bool> HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn drain,
                                    Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
-  const SnapshotRegistry* snapshots_;               // null: of a PastView
-  std::vector<std::unique_ptr<GroupView>> groups_;  // as in the map
-  // Merged into others: to be read until the next renewal, and known to cursors for ever.
+  const SnapshotRegistry* snapshots_;               // Null in a PastView.
+  std::vector<std::unique_ptr<GroupView>> groups_;  // In the order of the group map.
+  // Groups that were merged into others. They stay readable until the next renewal. The objects are
+  // never freed before the view, because cursors point to them.
   std::vector<std::unique_ptr<GroupView>> left_;
   std::vector<BucketEntry> bucket_;
   Lsn snapshot_;
@@ -133,6 +151,7 @@ class BaseView {
   uint64_t renewals_ = 0;
 };
 
+/// Iterates over the live rows of a view in key order. It must be destroyed before the view.
 class BaseCursor {
  public:
   explicit BaseCursor(BaseView& view) : view_(view) {}
@@ -140,9 +159,10 @@ class BaseCursor {
   BaseCursor(const BaseCursor&) = delete;
   BaseCursor& operator=(const BaseCursor&) = delete;
 
-  /// To the first live row with key >= target …
+  /// Moves to the first live row whose key is at or after `target`.
   Status SeekForward(std::string_view target);
-  /// … or the last one with key < target ("": the last one).
+  /// Moves to the last live row whose key is before `target`, or to the last row if `target` is
+  /// empty.
   Status SeekBackward(std::string_view target);
   Status Next();
   Status Prev();
@@ -160,17 +180,19 @@ class BaseCursor {
   StatusOr<bool> Step(int operation, std::string_view key);
   StatusOr<bool> StepAhead();
   StatusOr<bool> StepBefore(std::string_view stored);
-  /// From the entry under the LMDB cursor on to a live row, through the groups to come.
+  /// Advances from the entry under the LMDB cursor to the next live row, across groups if
+  /// necessary.
   Status SettleForward(bool found);
   Status SettleBackward(bool found);
-  /// True when the entry under the cursor gives a row; a bucket its first or last.
+  /// Makes the entry under the LMDB cursor the current row, and returns true if the snapshot sees
+  /// it. For a bucket it takes the first or last visible row, depending on `forward`.
   StatusOr<bool> Emit(bool forward);
   Status LoadBucket();
   void EmitBucket(size_t index);
 
   BaseView& view_;
   BaseView::GroupView* group_ = nullptr;
-  std::string begin_, end_;  // of its range when the cursor entered it
+  std::string begin_, end_;  // The group's key range when the cursor entered it.
   MDB_cursor* cursor_ = nullptr;
   BaseView::GroupView* cursor_group_ = nullptr;
   uint64_t renewal_ = 0;
@@ -182,7 +204,7 @@ class BaseCursor {
   std::string_view key_;
   StoredVersion version_;
   std::vector<BucketEntry> parsed_;
-  std::vector<VisibleEntry> bucket_;  // empty on a plain key
+  std::vector<VisibleEntry> bucket_;  // Empty when the cursor is on a plain key.
   size_t bucket_index_ = 0;
   std::string long_key_;
 };

@@ -1,4 +1,4 @@
-// How a base gets on with splits and merges of its groups.
+// Implements the methods of BaseStore that split and merge groups.
 #include <unistd.h>
 
 #include <algorithm>
@@ -47,7 +47,8 @@ Status BaseStore::ReplaceGroupChanges(std::vector<GroupChange> changes) {
   return OkStatus();
 }
 
-/// Durable before what follows them in the log is: it may be recycled then.
+/// Makes the logged splits and merges durable. This precedes the checkpoint itself, after which the
+/// log that contains their records may be recycled.
 Status BaseStore::Remember(const std::vector<GroupChange>& logged, Lsn to) {
   std::vector<GroupChange> all = group_changes();
   const size_t before = all.size();
@@ -59,8 +60,9 @@ Status BaseStore::Remember(const std::vector<GroupChange>& logged, Lsn to) {
   return all.size() == before ? OkStatus() : ReplaceGroupChanges(std::move(all));
 }
 
-/// Groups that a failed drain left apart wait for the next one. No later drain meets the record
-/// again, then: it is done once.
+/// Returns true if all groups have the same applied LSN and it is at least `lsn`. Groups that a
+/// failed checkpoint left at different LSNs wait for the next checkpoint. This guarantees that no
+/// later checkpoint sees the record of the change again, so the change is made only once.
 bool BaseStore::AllHave(Lsn lsn) const {
   const Lsn applied = applied_lsn();
   return applied >= lsn && std::all_of(groups_.begin(), groups_.end(), [&](const auto& group) {
@@ -101,8 +103,9 @@ StatusOr<size_t> BaseStore::GiveSpareBack() {
   return 0;
 }
 
-/// What was done already stays in the file for a while: the map has no place for it any more. But a
-/// merge may take the group that a split made, which must not be made again then.
+/// Completed changes stay in the file `splits` for a while, which is harmless because the map no
+/// longer allows them. A merge, however, may remove the group that a split created, and the split
+/// would then be repeated after a restart. The file is therefore rewritten before a merge.
 Status BaseStore::BeginRegrouping(const GroupChange& change) {
   CHECK(regrouping_ == nullptr);
   DCHECK(map_.Allows(change));
@@ -119,13 +122,14 @@ Status BaseStore::BeginRegrouping(const GroupChange& change) {
   return OkStatus();
 }
 
-/// What it left behind is removed before the next attempt.
+/// Abandons the split or merge in progress. The rows that it has copied are removed before the next
+/// attempt.
 void BaseStore::GiveUpRegrouping() {
   if (regrouping_ != nullptr && regrouping_->change().merges()) regrouping_->into().CutLater();
   regrouping_.reset();
 }
 
-/// Repeated as a whole where it fails.
+/// Makes the new group map durable. If this fails, all of it is repeated.
 Status BaseStore::FinishRegrouping() {
   RETURN_IF_ERROR(regrouping_->Seal());
   GroupMap next = map_.After(regrouping_->change());
@@ -157,8 +161,9 @@ Status BaseStore::InstallMap() {
   return change.merges() ? OkStatus() : groups_[map_.IndexOfGroup(change.group)]->LookBeyondEnd();
 }
 
-/// Readers that have its files open keep them. Renamed first: one that comes too late must find no
-/// half of it.
+/// Removes one obsolete directory, and returns false if there is none. Readers that have its files
+/// open can continue. The directory is renamed first, so that a late reader does not find it half
+/// deleted.
 StatusOr<bool> BaseStore::RemoveGone() {
   std::string directory;
   {

@@ -21,11 +21,12 @@
 namespace sixfold::storage {
 namespace {
 
-/// The present does not depend on them.
+/// Loads the restore points, and treats a corrupt file as empty: current rows do not depend on it.
 StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& directory) {
   auto moments = LoadMoments(directory);
   if (!absl::IsDataLoss(moments.status())) return moments;
-  log::Warning("{}: its history window begins anew: {}", directory, ToString(moments.status()));
+  log::Warning("{}: the list of restore points is corrupt, so the history window starts over: {}",
+               directory, ToString(moments.status()));
   return std::vector<Moment>();
 }
 
@@ -50,7 +51,7 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
   RETURN_IF_ERROR(CheckBaseFiles(options.directory, store->map_));
   ASSIGN_OR_RETURN(std::vector<GroupChange> changes, LoadGroupChanges(options.directory));
   while (!changes.empty() && !store->map_.Allows(changes.front()))
-    changes.erase(changes.begin());  // done
+    changes.erase(changes.begin());  // This change is already in the map.
   {
     MutexLock lock(store->changes_mutex_);
     store->group_changes_ = std::move(changes);
@@ -70,7 +71,8 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
   return store;
 }
 
-/// What a crash left of groups that were merged, or were to be made by a split, and of an import.
+/// Finds the directories that a crash left behind: merged groups, targets of unfinished splits, and
+/// an unfinished import.
 Status BaseStore::FindGone() {
   MutexLock lock(changes_mutex_);
   std::error_code error;
@@ -115,7 +117,7 @@ Lsn BaseStore::floor() const {
   return highest;
 }
 
-/// What a group takes from a drain.
+/// The part of a checkpoint that goes to one group.
 struct BaseStore::Share {
   BaseGroup* group;
   std::string_view begin;
@@ -157,7 +159,8 @@ std::vector<BaseStore::Share> BaseStore::SharesOfDrain(Lsn to) {
   return shares;
 }
 
-/// For the groups: with all moments that the window has once it has moved.
+/// Returns the floors to pass to the groups. They list all restore points that the history window
+/// has after it has moved.
 DrainFloors BaseStore::WithWindow(DrainFloors floors) const {
   if (!floors.window_start_us.has_value()) return {.snapshots = std::move(floors.snapshots)};
   Lsn furthest;
@@ -177,7 +180,7 @@ StatusOr<DrainFloors> BaseStore::StoreWindow(const DrainFloors& floors) {
 StatusOr<DrainResult> BaseStore::Drain(Stretch& stretch, Lsn to, const DrainFloors& floors,
                                        BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
-  CHECK(!next_map_.has_value(), "a new map is to be installed first");
+  CHECK(!next_map_.has_value(), "InstallMap() must be called first");
   RETURN_IF_ERROR(Remember(stretch.group_changes(), to));
   if (regrouping_ != nullptr && regrouping_->out_of_step()) GiveUpRegrouping();
   ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
@@ -206,7 +209,7 @@ bool BaseStore::HasUntrimmed(const DrainFloors& floors) const {
   });
 }
 
-/// By drains of nothing.
+/// Trims by running empty checkpoints.
 Status BaseStore::TrimMore(const DrainFloors& floors, BackgroundWorker& worker) {
   ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
   std::vector<BaseGroup*> groups;
@@ -239,7 +242,8 @@ StatusOr<uint64_t> BaseStore::RangeHash(Lsn at) const {
   uint64_t hash = 0;
   for (const auto& group : groups_) {
     if (group->applied() != at) {
-      return FailedPrecondition("hash at {}: the copy is at {}", at, group->applied());
+      return FailedPrecondition("cannot compute the hash at LSN {}: the base store is at LSN {}",
+                                at, group->applied());
     }
     ASSIGN_OR_RETURN(hash, group->Hash(hash));
   }
@@ -275,8 +279,8 @@ std::vector<std::shared_ptr<LmdbEnv>> BaseStore::Envs() const {
 
 Status BaseStore::ReplaceRows(std::string_view begin, std::string_view end,
                               std::string_view chunk) {
-  CHECK(!next_map_.has_value(), "a new map is to be installed first");
-  GiveUpRegrouping();  // it may have copied what is replaced here, and begins anew
+  CHECK(!next_map_.has_value(), "InstallMap() must be called first");
+  GiveUpRegrouping();  // It may have copied the rows that are replaced here, so it must restart.
   ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
   auto next = rows.begin();
   for (size_t i = map_.IndexOf(begin); i < map_.size(); ++i) {

@@ -1,8 +1,13 @@
-// The base of one copy: the group map and the groups' environments. Written by the AZ's daemon from
-// one thread at a time (a background one: a drain syncs to disk); numbers and GetNewest from any.
+// The base store is the durable, ordered row store of one copy. It consists of a group map and one
+// LMDB environment for each protection group.
 //
-// A drain returns only when it is durable. The copy's applied LSN is the lowest of its groups'; a
-// drain that died amid its groups is repeated, and groups that have it skip it.
+// Threads: the storage daemon of the AZ writes it from one thread at a time, which is a background
+// thread because a checkpoint syncs to disk. The LSN accessors and GetNewest() may be called from
+// any thread. "Home thread" means the thread of the daemon's event loop.
+//
+// Durability: a checkpoint is durable when it returns. The applied LSN of the copy is the lowest
+// applied LSN of its groups. A checkpoint that was interrupted between groups is repeated, and the
+// groups that already have it skip it.
 #pragma once
 
 #include <functional>
@@ -23,98 +28,117 @@
 
 namespace sixfold::storage {
 
-/// What a drain to `to` of a copy behind this recent layer must keep. Publishes `to` first, so that
-/// a snapshot registered too late to be seen here is refused to its reader (snapshot_table.h).
-/// Snapshots held longer than `oldest_ns` (0: no limit) are not kept.
+/// Returns the snapshots that a checkpoint up to `to` must preserve. It publishes `to` before it
+/// reads the snapshot table, so that a reader that registers too late is refused (see
+/// snapshot_table.h). Snapshots older than `oldest_ns` nanoseconds are not preserved; 0 means no
+/// limit.
 DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns = 0, uint64_t oldest_ns = 0);
 
+/// The options for opening a base store.
 struct BaseOptions {
-  std::string directory;  // made where missing
+  std::string directory;  // Created if it does not exist.
   Uuid volume;
-  // Of each group: address space, of which a process has 128 TiB for all of them. Far beyond the
-  // largest limit that a group may have, so that one that waits for its split goes on growing.
+  // The address space mapped for each group; a process has 128 TiB in all. It is far above the
+  // largest size limit of a group, so that a group can keep growing while it waits to be split.
   size_t map_bytes = size_t{64} << 30;
-  size_t memory_bytes = size_t{512} << 20;  // that all groups together keep between drains
-  std::vector<std::string> split_keys;      // of a new base: where its groups are cut
+  /// The memory that all groups together may hold between checkpoints.
+  size_t memory_bytes = size_t{512} << 20;
+  std::vector<std::string> split_keys;  // The group boundaries of a new base store.
 };
 
 class BaseExport;
 class GroupCheck;
 
+/// The writable base store of one copy.
 class BaseStore {
  public:
-  /// Opens the base, or creates it empty at LSN 0 if it has no files at all. Returns DataLoss if
-  /// some of its files are missing or corrupt.
+  /// Opens the base store, or creates it empty at LSN 0 if it has no files at all. Returns DataLoss
+  /// if some of its files are missing or corrupt.
   static StatusOr<std::unique_ptr<BaseStore>> Open(const BaseOptions& options);
-  /// Removes a base from its disk. Nobody may have it open for writing.
+  /// Deletes a base store from disk. It must not be open for writing.
   static Status Wipe(const std::string& directory);
-  /// Where a copy of another base lies until it takes the place of this one (base_image.h).
+  /// Returns the directory in which an imported base store is built before it replaces the one in
+  /// `directory` (see base_image.h).
   static std::string ImportDirectory(const std::string& directory) { return directory + ".import"; }
 
   const std::string& directory() const { return options_.directory; }
+  /// Returns the lowest applied LSN of all groups.
   Lsn applied_lsn() const;
   /// Returns the applied LSN of the group that holds `key`. It is above applied_lsn() if a
   /// checkpoint was interrupted after it had committed that group.
   Lsn AppliedLsnOf(std::string_view key) const;
+  /// Returns the highest floor of all groups. Snapshots below it cannot be read.
   Lsn floor() const;
   const GroupMap& map() const { return map_; }
 
-  /// Takes a stretch of (applied_lsn(), to] into the base. Versions at or below applied are
-  /// skipped; its changes of groups are remembered. Each group is a part for `worker`, whose job
-  /// this is; null: one after the other.
+  /// Writes a batch that covers (applied_lsn(), to] to the base store, and records the splits and
+  /// merges in it. Versions that a group has already applied are skipped. If `worker` is not null,
+  /// the call must run as one of its jobs, and the groups are written in parallel.
   StatusOr<DrainResult> Drain(Stretch& stretch, Lsn to, const DrainFloors& floors,
                               BackgroundWorker* worker = nullptr);
 
-  /// Given these floors there is much left that nobody sees any more. Each drain trims some …
+  /// Returns true if, given these floors, a backlog of obsolete history or dropped rows remains.
+  /// Each checkpoint trims only a limited amount.
   bool HasUntrimmed(const DrainFloors& floors) const;
-  /// … and this some more. As a job of `worker`, in turn with drains.
+  /// Trims more of that backlog without applying new rows. Must run as a job of `worker`, and not
+  /// concurrently with a checkpoint.
   Status TrimMore(const DrainFloors& floors, BackgroundWorker& worker);
 
-  /// Its history was kept for snapshots that somebody else registered: none below applied_lsn() is
-  /// served any more. In turn with drains.
+  /// Raises the floor to the applied LSN, so that older snapshots are refused. This is needed when
+  /// the history was retained for a different set of snapshots. Must not run concurrently with a
+  /// checkpoint.
   Status RaiseFloor();
 
-  // Splits and merges of groups, after the drains that met their records (regrouping.h). The map of
-  // a base that was drained and has none left to do follows from the log alone.
-  /// Those to be done; any thread.
+  // A split or merge is carried out after the checkpoint that contains its log record (see
+  // group_split.h). Once none is pending, the group map is determined by the log alone.
+
+  /// Returns the pending splits and merges, in log order. Any thread.
   std::vector<GroupChange> group_changes() const;
-  /// There are some, or something of the last ones is still to be removed. Home thread.
+  /// Returns true if a split or merge is pending, or an earlier one has left rows or directories to
+  /// remove. Home thread.
   bool regrouping() const;
-  /// … and RegroupStep can get on with it: no drain is to come first. In turn with drains.
+  /// Returns true if such work is pending and SplitStep() can do it without waiting for another
+  /// checkpoint. Must not run concurrently with a checkpoint.
   bool may_regroup() const;
-  /// Files take much more than their tables need: RegroupStep gives it back when it has nothing
-  /// else to do. Home thread.
+  /// Returns true if the files are much larger than their tables. SplitStep() releases the space
+  /// when it has nothing else to do. Home thread.
   bool has_spare() const;
   /// Makes the groups return even small amounts of free pages to the file system. Home thread.
   void SetLowOnSpace(bool low);
-  /// Gets on with it by about `bytes` of rows that are copied or removed. How many it were. On a
-  /// background thread, in turn with drains.
+  /// Advances the pending split or merge by copying or removing about `bytes` of rows. Returns the
+  /// number of bytes processed. Runs on a background thread, and not concurrently with a
+  /// checkpoint.
   StatusOr<size_t> RegroupStep(size_t bytes);
-  /// The last step changed the map on disk: InstallMap() is to be called before anything else is
-  /// done with the base.
+  /// Returns true if the last SplitStep() has changed the group map on disk. InstallMap() must then
+  /// be called before any other operation.
   bool has_new_map() const { return next_map_.has_value(); }
-  /// Takes over what RegroupStep prepared. On the home thread: a group may go. Readers open the
-  /// base anew then.
+  /// Switches to the group map that SplitStep() has stored. Readers must then reopen the base
+  /// store. Home thread only, because a group may be destroyed.
   Status InstallMap();
-  /// As in the map; home thread.
+  /// Returns the group at `index` in the map. Home thread.
   BaseGroup& group(size_t index) const { return *groups_[index]; }
+  /// Returns the bytes in use in each group, in the order of the map.
   StatusOr<std::vector<uint64_t>> BytesOfGroups() const;
 
-  /// The newest value of a key; false: no row.
+  /// Stores the newest value of `key` in `*value`. Returns false if there is no such row.
   StatusOr<bool> GetNewest(std::string_view key, std::string* value) const;
-  /// XXH3 over all live rows at `at`, however they are cut into groups. FailedPrecondition unless
-  /// applied_lsn() == at.
+  /// Returns an XXH3 hash of all live rows, which does not depend on the group boundaries. Returns
+  /// FailedPrecondition unless every group has applied exactly `at`.
   StatusOr<uint64_t> RangeHash(Lsn at) const;
-  /// Reads all of it; not OK where anything is damaged (BaseGroup::Verify).
+  /// Reads the whole base store and returns an error if anything is corrupt (see
+  /// BaseGroup::Verify).
   Status Verify() const;
+  /// Returns the bytes in use in all groups.
   StatusOr<uint64_t> Bytes() const;
-  /// The groups' environments, but for those that cannot be opened.
+  /// Returns the LMDB environments of the groups, omitting those that cannot be opened.
   std::vector<std::shared_ptr<LmdbEnv>> Envs() const;
 
-  /// All rows as of the LSN it says, while drains go on.
+  /// Returns a consistent view of all rows, which later checkpoints do not change. Returns
+  /// Unavailable if a checkpoint has committed only some of the groups.
   StatusOr<std::unique_ptr<BaseExport>> Export() const;
-  /// Makes the rows of `chunk`, of an export at applied_lsn(), those of [begin, end): ends are
-  /// RangeEnd()s, or "". DataLoss where more than rows is damaged. In turn with drains.
+  /// Replaces the rows in [begin, end) with those of `chunk`, which must come from an export at
+  /// applied_lsn(). Each bound is empty or a result of RangeEnd(). Returns DataLoss if the page
+  /// structure is corrupt as well as the rows. Must not run concurrently with a checkpoint.
   Status ReplaceRows(std::string_view begin, std::string_view end, std::string_view chunk);
 
  private:
@@ -138,33 +162,34 @@ class BaseStore {
   BaseOptions options_;
   GroupMap map_;
   std::vector<std::unique_ptr<BaseGroup>> groups_;
-  std::vector<Moment> moments_;  // as their file has them
+  std::vector<Moment> moments_;  // The contents of the file `moments`.
   std::unique_ptr<Regrouping> regrouping_;
-  std::optional<GroupMap> next_map_;  // by RegroupStep, for InstallMap
+  std::optional<GroupMap> next_map_;  // Set by SplitStep() for InstallMap().
 
   mutable Mutex changes_mutex_;
-  std::vector<GroupChange> group_changes_
-      ABSL_GUARDED_BY(changes_mutex_);  // the first one is under way
-  std::vector<std::string> gone_
-      ABSL_GUARDED_BY(changes_mutex_);  // directories of groups that are in no map any more
+  /// The pending splits and merges. The first one is in progress.
+  std::vector<GroupChange> group_changes_ ABSL_GUARDED_BY(changes_mutex_);
+  /// Directories that belong to no group of the map and are waiting to be removed.
+  std::vector<std::string> gone_ ABSL_GUARDED_BY(changes_mutex_);
 };
 
-/// All rows of a base as of one LSN. Holds read transactions: keep it no longer than it is read.
-/// One thread at a time.
+/// A consistent view of all rows of a base store at one LSN. It holds a read transaction on every
+/// group, so it should be destroyed as soon as it has been read. One thread at a time.
 class BaseExport {
  public:
   Lsn lsn() const { return lsn_; }
   const GroupMap& map() const { return map_; }
-  /// Those that were still to be done.
+  /// Returns the splits and merges that were pending when the export was taken.
   const std::vector<GroupChange>& group_changes() const { return group_changes_; }
-  /// Of a group, as in the map.
+  /// Returns the read transaction of the group at this index in the map.
   LmdbReadTxn& txn(size_t group) const { return *txns_[group]; }
-  /// For who wants to read all of a group: is anything damaged? Not to outlive this.
+  /// Returns an object that checks one group for corruption. It must not outlive the export.
   std::unique_ptr<GroupCheck> Check(size_t group) const;
-  /// Rows of [begin, end), as VisitRows().
+  /// Visits the live rows in [begin, end) across all groups. See VisitRows().
   Status Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
                const DamageVisitor& damaged) const;
-  /// … as one chunk of bytes (docs/formats/base.md, "Rows").
+  /// Returns the live rows in [begin, end), encoded as one chunk (docs/internals/formats/base.md,
+  /// "Rows").
   StatusOr<std::string> ChunkOf(std::string_view begin, std::string_view end) const;
 
  private:
@@ -176,7 +201,7 @@ class BaseExport {
   std::vector<GroupChange> group_changes_;
 };
 
-/// The rows of a chunk, as views into it. DataLoss where it is not as it was made.
+/// Decodes a chunk into rows that point into it. Returns DataLoss if the chunk is corrupt.
 StatusOr<std::vector<BaseGroup::ImportedRow>> RowsOfChunk(std::string_view chunk);
 
 }  // namespace sixfold::storage

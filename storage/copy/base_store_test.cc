@@ -23,7 +23,8 @@ std::string ReadAll(const std::string& path) {
   return std::string((std::istreambuf_iterator<char>(file)), {});
 }
 
-/// In the file of a base's first group; how often.
+/// Replaces `from` with `to` in the data file of the first group. Returns the number of
+/// occurrences.
 int Replace(const std::string& base_directory, const std::string& from, const std::string& to) {
   const std::string path = base_directory + "/pg-1/data.mdb";
   std::string bytes = ReadAll(path);
@@ -40,7 +41,7 @@ TEST_F(BaseStoreTest, KeepsWhatItDrainedOverReopening) {
   Log(Lsn(10), {{kPut, "a", "1"}, {kPut, "b", "1"}});
   Log(Lsn(20), {{kPut, "a", "2"}, {kDelete, "b", ""}, {kPut, std::string(700, 'k'), "long"}});
   MustDrain(Lsn(20));
-  EXPECT_EQ(last_.rows_written, 2u);  // coalesced; b came and went
+  EXPECT_EQ(last_.rows_written, 2u);  // Versions are coalesced; "b" was inserted and deleted.
   store_.reset();
   store_ = Open("a");
   EXPECT_EQ(store_->applied_lsn(), Lsn(20));
@@ -57,7 +58,7 @@ TEST_F(BaseStoreTest, DrainingTheSameStretchAgainChangesNothing) {
   MustDrain(Lsn(10));
   EXPECT_EQ(last_.rows_written, 0u);
   Log(Lsn(20), {{MutationKind::kMax, "m", "3"}});
-  MustDrain(Lsn(20));  // the stretch holds the first record again
+  MustDrain(Lsn(20));  // The batch contains the first record again.
   EXPECT_EQ(last_.rows_written, 1u);
   EXPECT_EQ(Get(Lsn(20), "m"), "5");
   EXPECT_EQ(store_->RangeHash(Lsn(10)).status().code(), StatusCode::kFailedPrecondition);
@@ -80,9 +81,9 @@ TEST_F(BaseStoreTest, RegisteredSnapshotsKeepTheirVersions) {
   EXPECT_EQ(Get(Lsn(40), "gone"), "none");
   EXPECT_EQ(Get(Lsn(25), "new"), "none");
   EXPECT_EQ(Get(Lsn(40), "new"), "3");
-  EXPECT_EQ(Get(Lsn(30), "a"), "snapshot too old");  // nobody registered it
+  EXPECT_EQ(Get(Lsn(30), "a"), "snapshot too old");  // This snapshot is not registered.
 
-  // A second drain over the chain; the older snapshot ends.
+  // A second checkpoint extends the history chain, and the older snapshot ends.
   Log(Lsn(50), {{kPut, "a", "5"}});
   registry_.held = {Lsn(25), Lsn(40)};
   MustDrain(Lsn(50), {Lsn(25), Lsn(40)});
@@ -107,7 +108,8 @@ TEST_F(BaseStoreTest, FloorsTrimHistoryAndTombstones) {
   registry_.held = {};
   MustDrain(Lsn(22));
   EXPECT_EQ(store_->floor(), Lsn(22));
-  EXPECT_EQ(last_.trimmed, 5u);  // a, b and the bucket of history; two tombstone entries
+  // Three history entries (a, b and the bucket) and two tombstone entries are trimmed.
+  EXPECT_EQ(last_.trimmed, 5u);
   EXPECT_EQ(Get(Lsn(22), "b"), "none");
   EXPECT_EQ(Get(Lsn(22), longer), "none");
   EXPECT_EQ(Get(Lsn(22), "a"), "2");
@@ -150,7 +152,8 @@ TEST_F(BaseStoreTest, DamagedFirstPagesAreFound) {
   store_.reset();
   const std::string path = root_ / "a/pg-1/data.mdb";
   const std::string sound = ReadAll(path);
-  // Page number, kind, magic, version, page size, depth, root, the last page.
+  // The offsets are those of the page number, flags, magic, version, page size, depth, root and
+  // last page.
   for (const size_t at : {0, 10, 16, 20, 40, 46, 85, 141, 4096, 4096 + 41, 4096 + 133}) {
     SCOPED_TRACE(at);
     std::string bytes = sound;
@@ -165,11 +168,12 @@ TEST_F(BaseStoreTest, DamagedFirstPagesAreFound) {
   EXPECT_TRUE(store_->Verify().ok());
 }
 
-// Bytes from disk fire no assertion, LMDB's neither: whatever they became, reading them ends in
-// rows that were written or in an error.
+// Bytes from disk must not trigger an assertion, not even one of LMDB. Reading a corrupt file
+// returns either rows that were written or an error.
 TEST_F(BaseStoreTest, NoiseAnywhereIsAnErrorAtWorst) {
 #if defined(__SANITIZE_THREAD__)
-  GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
+  GTEST_SKIP()
+      << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
 #endif
   InstallMapGuard();
   std::vector<std::string> keys;
@@ -233,7 +237,7 @@ TEST_F(BaseStoreTest, CopiesWithOtherDrainsAndSnapshotsHashTheSame) {
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn)), *other->RangeHash(Lsn(lsn)));
 }
 
-/// Runs parts at once, and remembers how many there were.
+/// Runs all parts in parallel and records their number.
 class ManyThreads final : public BackgroundWorker {
  public:
   void Run(std::function<void()>, std::function<void()>) override {}
@@ -279,7 +283,7 @@ TEST_F(BaseStoreTest, AnImpossibleKeyOfAPeerIsRefused) {
   EXPECT_EQ(RowsOfChunk(chunk).status().code(), StatusCode::kDataLoss);
 }
 
-// A process killed at any moment leaves a base as its last finished drain left it.
+// A process that is killed at any time leaves the base store as of its last completed checkpoint.
 TEST_F(BaseStoreTest, AKilledDrainLeavesTheLastOne) {
   store_.reset();
   for (int round = 0; round < 5; ++round) {
@@ -320,10 +324,11 @@ TEST_F(BaseStoreTest, AKilledDrainLeavesTheLastOne) {
   }
 }
 
-// Wherever the pages end that can still be read, the drain fails and the process lives.
+// Wherever the file is truncated, the checkpoint fails and the process survives.
 TEST_F(BaseStoreTest, ADrainIntoABaseThatIsCutFails) {
 #if defined(__SANITIZE_THREAD__)
-  GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
+  GTEST_SKIP()
+      << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
 #endif
   InstallMapGuard();
   constexpr int kKeys = 400;

@@ -1,4 +1,4 @@
-// BaseExport: the rows of a base as of one LSN, and chunks of them.
+// Implements BaseExport, and the encoding of its rows as chunks.
 #include <algorithm>
 
 #include "core/base/bytes.h"
@@ -31,10 +31,11 @@ StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export() const {
   }
   for (size_t i = 0; i < out->txns_.size(); ++i) {
     ASSIGN_OR_RETURN(GroupState state, ReadGroupState(out->txns_[i]->get(), out->tables_[i]));
-    // Between two groups of one drain: rows would be of two LSNs.
-    if (Lsn(state.applied) != out->lsn_) return Unavailable("export: a drain is under way");
+    // A checkpoint has committed only some groups, so the rows would belong to two different LSNs.
+    if (Lsn(state.applied) != out->lsn_)
+      return Unavailable("cannot export the base store: a checkpoint is in progress");
   }
-  out->group_changes_ = group_changes();  // drains remember them before they commit
+  out->group_changes_ = group_changes();  // Checkpoints record these before they commit.
   return out;
 }
 
@@ -73,10 +74,10 @@ StatusOr<std::string> BaseExport::ChunkOf(std::string_view begin, std::string_vi
 }
 
 StatusOr<std::vector<BaseGroup::ImportedRow>> RowsOfChunk(std::string_view chunk) {
-  if (chunk.size() < 8) return Corrupt("rows: chunk of {} bytes", chunk.size());
+  if (chunk.size() < 8) return Corrupt("chunk of rows is too short ({} bytes)", chunk.size());
   const std::string_view body = chunk.substr(0, chunk.size() - 8);
   if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
-    return Corrupt("rows: a chunk's checksum does not fit");
+    return Corrupt("checksum mismatch in a chunk of rows");
   std::vector<BaseGroup::ImportedRow> rows;
   ByteReader reader(body);
   while (!reader.empty()) {
@@ -85,7 +86,7 @@ StatusOr<std::vector<BaseGroup::ImportedRow>> RowsOfChunk(std::string_view chunk
     row.lsn = Lsn(reader.Fixed<uint64_t>());
     row.value = reader.LengthPrefixed();
     if (!reader.ok() || row.key.size() > kMaxUserKeyBytes)
-      return Corrupt("rows: a chunk is damaged");
+      return Corrupt("chunk of rows is malformed");
     rows.push_back(row);
   }
   return rows;

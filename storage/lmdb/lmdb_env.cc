@@ -25,9 +25,9 @@ extern "C" void __tsan_release(void* address);
 namespace sixfold::storage {
 namespace {
 
-// The packaged LMDB is not instrumented: ThreadSanitizer is told what its transactions order.
-// Readers see what was committed before they began; pages are written again only after their
-// readers ended.
+// The packaged LMDB is not instrumented, so these functions tell ThreadSanitizer about the ordering
+// that its transactions provide. Readers see what was committed before they began, and a page is
+// rewritten only after its readers have ended.
 void OrderAfter([[maybe_unused]] MDB_env* env) {
 #if defined(__SANITIZE_THREAD__)
   __tsan_acquire(env);
@@ -41,15 +41,17 @@ void OrderBefore([[maybe_unused]] MDB_env* env) {
 
 constexpr size_t kReserveStepBytes = size_t{1} << 20;
 
-/// LMDB demands one open handle per environment and process, whoever asks: so this is process-wide.
+/// The open environments. This is global, because LMDB allows only one handle for each environment
+/// in a process.
 struct EnvRegistry {
   Mutex mutex;
-  std::map<std::string, std::weak_ptr<LmdbEnv>> open
-      ABSL_GUARDED_BY(mutex);  // expired: it is about to be closed
+  // An expired pointer means that the environment is about to be closed.
+  std::map<std::string, std::weak_ptr<LmdbEnv>> open ABSL_GUARDED_BY(mutex);
   ConditionVariable closed;
 
-  /// Null: it is not open. One that is on its way out is waited for: closing it would take the
-  /// file locks of its successor along, and with them what protects that one's readers.
+  /// Returns the open environment with this identity, or null. If it is being closed, waits for
+  /// that. Otherwise the close would release the file locks of the newly opened environment, which
+  /// protect its readers.
   std::shared_ptr<LmdbEnv> Find(const std::string& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     for (auto known = open.find(identity); known != open.end(); known = open.find(identity)) {
       if (auto found = known->second.lock()) return found;
@@ -64,8 +66,8 @@ EnvRegistry& Registry() {
   return *registry;
 }
 
-/// Of the data file: while an environment has it open its number is not given to another file. ""
-/// where there is none yet.
+/// Returns the device and inode of the data file, or an empty string if the file does not exist.
+/// The inode number is not reused while an environment has the file open.
 StatusOr<std::string> FileIdentity(const std::string& directory) {
   struct stat info;
   std::string path = directory + "/data.mdb";
@@ -85,7 +87,8 @@ int CompareVersioned(const MDB_val* a, const MDB_val* b) {
                      static_cast<const char*>(b->mv_data) + b_bytes, 8);
 }
 
-/// LMDB gives no value where rot made a page look like one of keys alone.
+/// Touches the pages of a value. LMDB returns a null value if corruption makes a page look like one
+/// that holds only keys.
 int TouchValue(const MDB_val& value) {
   if (value.mv_data == nullptr) return MDB_CORRUPTED;
   TouchPages(value.mv_data, value.mv_size);
@@ -119,7 +122,8 @@ Status AllocateReaderTable(const std::string& directory, unsigned max_readers) {
   return OkStatus();
 }
 
-/// Left by a jump where a guarded call met it; else the process ends, as LMDB has it.
+/// Makes a guarded call return EIO. Outside a guarded call this returns, and LMDB aborts the
+/// process.
 void OnLmdbAssertion(MDB_env*, const char*) { LeaveGuardedMapCall(); }
 
 }  // namespace
@@ -154,7 +158,8 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
                                                  const LmdbOptions& wanted) {
   LmdbOptions options = wanted;
 #if defined(SIXFOLD_SIM)
-  // A simulated daemon and its readers are one process: whoever opens first opens for all of them.
+  // A simulated daemon and its readers share one process, so the first caller opens it for writing
+  // on behalf of all.
   options.writable |= ::access((directory + "/data.mdb").c_str(), F_OK) == 0;
   // It has few readers, and clearing a large table at each of its many opens is slow.
   options.max_readers = std::min(options.max_readers, 126u);
@@ -166,7 +171,7 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
   MutexLock lock(registry.mutex);
   ASSIGN_OR_RETURN(std::string identity, FileIdentity(directory));
   if (auto found = registry.Find(identity)) {
-    lock.Unlock();  // this may have become its last owner
+    lock.Unlock();  // `found` may now be the last owner, and the destructor takes the mutex.
     if (options.writable && !found->writable()) {
       return FailedPrecondition("open {}: this process has it open for reading only", directory);
     }
@@ -195,10 +200,10 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
     return LmdbStatus(code, "open " + directory);
   }
   CHECK_EQ(mdb_env_get_maxkeysize(env->env_), 511);
-  // What is not used yet is reserved; holes in what was used stay.
+  // Reserve only space beyond the used part of the file, so that holes in that part remain.
   if (!options.memory_only) env->reserved_bytes_ = env->used_bytes();
   ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(directory));
-  // What is written through the map must not go to a page of zeros.
+  // A writable map is not guarded, because writes must not go to a substituted page of zeros.
   const std::span<char> map = MapOf(directory + "/data.mdb");
   env->map_ = map.data();
   if ((flags & MDB_WRITEMAP) == 0 && !map.empty()) env->range_.Set(map.data(), map.size());
@@ -247,11 +252,11 @@ StatusOr<unsigned> LmdbEnv::OpenTable(const char* name, KeyOrder order) {
   RETURN_IF_ERROR(Probe());
   MDB_dbi table = 0;
   int code = OpenTableIn(MDB_RDONLY, name, order, &table);
-  // Tables are what a new environment gets first. In one that was in use a table that is missing is
-  // damage, and nothing is to be built upon that.
+  // Tables are created in the first transactions of a new environment. In an environment that has
+  // been used, a missing table is corruption and must not be created again.
   const bool fresh = writable() && last_txn_id() < options_.max_tables;
   if (code == MDB_NOTFOUND && fresh) code = OpenTableIn(0, name, order, &table);
-  if (code == MDB_NOTFOUND) return NotFound("open table {} of {}: none", name, directory_);
+  if (code == MDB_NOTFOUND) return NotFound("table {} does not exist in {}", name, directory_);
   if (code != MDB_SUCCESS)
     return LmdbStatus(code, fmt::format("open table {} of {}", name, directory_));
   tables_[name] = table;
@@ -281,10 +286,12 @@ Status LmdbEnv::Reserve(size_t bytes) {
   if (wanted <= reserved_bytes_) return OkStatus();
   size_t target = (wanted / kReserveStepBytes + 1) * kReserveStepBytes;
   if (target > options_.map_bytes) {
-    return ResourceExhausted("reserve {} bytes for {}: beyond its map", bytes, directory_);
+    return ResourceExhausted(
+        "cannot reserve {} bytes for {}: the maximum map size would be exceeded", bytes,
+        directory_);
   }
   if (sim::kSimulated) return OkStatus();
-  // KEEP_SIZE: LMDB takes the file's size as the end of what it wrote.
+  // FALLOC_FL_KEEP_SIZE is needed because LMDB treats the file size as the end of its data.
   const auto from = static_cast<off_t>(reserved_bytes_);
   if (::fallocate(file(), FALLOC_FL_KEEP_SIZE, from, static_cast<off_t>(target) - from) != 0) {
     if (errno == EOPNOTSUPP) return OkStatus();
@@ -304,7 +311,8 @@ Status LmdbEnv::SyncFromNowOn() {
 
 std::vector<LmdbReader> LmdbEnv::Readers() const {
   std::vector<LmdbReader> readers;
-  // A line each: pid, thread, id of the transaction, or "-" between two.
+  // LMDB prints one line for each reader: the pid, the thread, and the transaction id or "-" if the
+  // slot is idle.
   const auto line = [](const char* text, void* context) {
     LmdbReader reader;
     unsigned long thread = 0, txn_id = 0;
@@ -341,7 +349,7 @@ int GuardedGet(MDB_txn* txn, unsigned table, MDB_val* key, MDB_val* value) {
 
 int GuardedCursorOpen(MDB_txn* txn, unsigned table, MDB_cursor** cursor) {
   return GuardedMapCall([=] {
-    // Reads what opening would read of the table, before there is a cursor that could be lost.
+    // Read the table's metadata first. A fault inside mdb_cursor_open() would leak the cursor.
     MDB_stat stat;
     if (int code = mdb_stat(txn, table, &stat)) return code;
     return mdb_cursor_open(txn, table, cursor);
@@ -380,7 +388,7 @@ Status LmdbEnv::Probe() const {
 
 StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
   CHECK(env->writable(), "{}", env->directory());
-  // Left in the middle, mdb_txn_begin would keep LMDB's lock.
+  // A fault inside mdb_txn_begin() would leave LMDB's write lock held.
   RETURN_IF_ERROR(env->Probe());
   MDB_txn* txn = nullptr;
   if (int code = mdb_txn_begin(env->get(), nullptr, 0, &txn))
@@ -416,7 +424,7 @@ Status LmdbWriteTxn::Commit() {
   if (!returned) mdb_txn_abort(txn);
 #if defined(SIXFOLD_SIM)
   if (sim::commit_watch != nullptr && !sim::commit_watch->After(env->directory()))
-    return Unavailable("the power is gone");
+    return Unavailable("simulated power failure");
 #endif
   return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env->directory());
 }

@@ -1,14 +1,16 @@
-// Thin ownership around LMDB, with its house rules in one place:
-//  1. One environment is open once per process: LmdbEnv::Open gives the open one again (found by
-//     device and inode of its file). The first opener decides whether it may be written.
-//  2. Environments are opened with MDB_NOTLS: a read transaction belongs to an object, not a
-//  thread.
-//  3. Maps are sized once, hugely, and never resized: address space only.
-//  4. Nothing of an environment is used after fork().
-//  5. An environment is never closed while a transaction of it lives (each keeps it open).
+// Thin RAII wrappers around LMDB. They enforce these rules:
 //
-// LMDB's errors become Status: MAP_FULL, ENOSPC and READERS_FULL are ResourceExhausted, CORRUPTED,
-// PAGE_NOTFOUND and the like DataLoss.
+// 1. An environment is open at most once in a process. LmdbEnv::Open() returns the existing object,
+//    which it finds by the device and inode of the data file. The first caller decides whether it
+//    is writable.
+// 2. Environments are opened with MDB_NOTLS, so a read transaction belongs to an object and not to
+//    a thread.
+// 3. A map is given a very large size once and is never resized. This costs only address space.
+// 4. An environment is never used after fork().
+// 5. An environment stays open as long as any of its transactions exists.
+//
+// LMDB errors become Status values. MDB_MAP_FULL, MDB_READERS_FULL and ENOSPC become
+// ResourceExhausted. MDB_CORRUPTED, MDB_PAGE_NOTFOUND and similar errors become DataLoss.
 #pragma once
 
 #include <cstddef>
@@ -31,11 +33,13 @@ struct MDB_val;
 
 namespace sixfold::storage {
 
-/// The Status of a failed LMDB call. `code` is not MDB_SUCCESS.
+/// Converts an LMDB error code, which must not be MDB_SUCCESS, to a Status. `attempted` describes
+/// the operation for the message.
 Status LmdbStatus(int code, std::string_view attempted);
 
-/// LMDB's calls on a map that may fail under them: EIO then, and a write transaction can only be
-/// aborted. All pages of a value that was read can be read afterwards.
+/// These wrap the corresponding LMDB functions in GuardedMapCall() (see map_guard.h). They return
+/// EIO if a mapped page cannot be read; a write transaction must then be aborted. The two that
+/// return a value touch all its pages, so that the caller can read it safely.
 int GuardedCursorGet(MDB_cursor* cursor, MDB_val* key, MDB_val* value, int operation);
 int GuardedGet(MDB_txn* txn, unsigned table, MDB_val* key, MDB_val* value);
 int GuardedCursorOpen(MDB_txn* txn, unsigned table, MDB_cursor** cursor);
@@ -45,22 +49,25 @@ int GuardedDel(MDB_txn* txn, unsigned table, MDB_val* key, MDB_val* value);
 int GuardedCursorPut(MDB_cursor* cursor, MDB_val* key, MDB_val* value, unsigned flags);
 int GuardedCursorDel(MDB_cursor* cursor, unsigned flags);
 
-/// How keys of a table compare.
+/// The sort order of a table's keys.
 enum class KeyOrder {
-  kBytes,      // as bytes
-  kVersioned,  // all but the last 8 bytes as bytes, then those 8: "a"+v sorts before "ab"+v
+  kBytes,  // Keys are compared byte by byte.
+  /// Keys are compared without their 8-byte version, and then by it: "a"+v sorts before "ab"+v.
+  kVersioned,
 };
 
+/// The options for opening an LMDB environment.
 struct LmdbOptions {
   bool writable = false;
-  bool memory_only = false;  // MDB_NOSYNC | MDB_WRITEMAP, for environments in shared memory
-  bool sync_later = false;   // nothing is durable before SyncFromNowOn(): a crash may ruin it all
+  bool memory_only = false;  // Uses MDB_NOSYNC | MDB_WRITEMAP, for shared memory.
+  /// Skips syncing until EnableSync(). A crash before that may destroy the environment.
+  bool sync_later = false;
   size_t map_bytes = size_t{64} << 30;
   unsigned max_tables = 8;
   unsigned max_readers = 8192;
 };
 
-/// A read transaction of some process, as the environment's lock file has it.
+/// A read transaction of any process, as listed in the environment's lock file.
 struct LmdbReader {
   int pid = 0;
   uint64_t thread = 0;
@@ -68,10 +75,13 @@ struct LmdbReader {
   auto operator<=>(const LmdbReader&) const = default;
 };
 
+/// An open LMDB environment.
 class LmdbEnv {
  public:
-  /// Opens the environment in `directory` (data.mdb, lock.mdb), or gives the one this process has
-  /// open. A writable one creates what is missing.
+  /// Opens the environment in `directory` (the files `data.mdb` and `lock.mdb`), or returns the one
+  /// that this process already has open. A writable environment is created if it does not exist.
+  /// Returns FailedPrecondition if it is already open read-only but is wanted for writing, and
+  /// Unavailable if the open environment has faulted.
   static StatusOr<std::shared_ptr<LmdbEnv>> Open(const std::string& directory,
                                                  const LmdbOptions& options);
   ~LmdbEnv();
@@ -79,34 +89,37 @@ class LmdbEnv {
   LmdbEnv& operator=(const LmdbEnv&) = delete;
 
   MDB_env* get() const { return env_; }
-  /// Where a transaction takes place.
+  /// Returns the environment of a transaction.
   static const LmdbEnv& Of(MDB_txn* txn);
   const std::string& directory() const { return directory_; }
   bool writable() const { return options_.writable; }
-  /// Opens table `name` ("" is the unnamed one), creating it where the environment is writable and
-  /// new: max_tables is how many it gets, in its first transactions.
-  /// Handles are cached. Never call it inside a write transaction of the same thread.
+  /// Returns the handle of the table `name`; an empty name means LMDB's unnamed table. A missing
+  /// table is created only in the first `max_tables` transactions of a writable environment. After
+  /// that, returns NotFound. Handles are cached. Must not be called while this thread has a write
+  /// transaction open.
   StatusOr<unsigned> OpenTable(const char* name, KeyOrder order);
-  /// The id of the last committed write transaction.
+  /// Returns the id of the last committed write transaction.
   size_t last_txn_id() const;
-  /// Bytes of the data file in use (its high-water mark).
+  /// Returns the high-water mark of the data file, in bytes.
   size_t used_bytes() const;
-  /// Makes sure the file system gives at least `bytes` beyond what is in use: a full disk becomes
-  /// an error here instead of a signal (memory_only) or a failed commit.
+  /// Preallocates at least `bytes` beyond used_bytes(). A full disk then causes ResourceExhausted
+  /// here, instead of a signal (with `memory_only`) or a failed commit.
   Status Reserve(size_t bytes);
-  /// With sync_later: makes durable what was committed, and what will be.
+  /// Ends `sync_later` mode: syncs all previous commits, and makes future commits durable.
   Status SyncFromNowOn();
-  /// A page of its map could not be read and shows zeros: nothing read from it counts any more.
+  /// Returns true if a mapped page could not be read and was replaced by zeros. Nothing read from
+  /// the environment can be trusted after that.
   bool faulted() const { return range_.faulted(); }
-  /// The descriptor of its data file.
+  /// Returns the file descriptor of the data file.
   int file() const;
-  /// Where its data file is mapped; null: not known.
+  /// Returns the address at which the data file is mapped, or null if it is not known.
   const void* map() const { return map_; }
-  /// Tries the pages that every write transaction begins with.
+  /// Touches the meta pages, with which every write transaction starts. Returns an error if they
+  /// cannot be read or the environment has faulted.
   Status Probe() const;
   /// Frees the reader slots of dead processes.
   void ClearDeadReaders();
-  /// The read transactions under way.
+  /// Returns the active read transactions of all processes.
   std::vector<LmdbReader> Readers() const;
 
  private:
@@ -125,38 +138,44 @@ class LmdbEnv {
   std::string registry_key_;
 };
 
-/// A write transaction: aborted unless committed. It does not commit what was made of pages that
-/// could not be read; its calls are made through Guarded…, but in memory_only environments.
+/// A write transaction, which is aborted unless Commit() is called. Except in `memory_only`
+/// environments, it must be used through the guarded functions above.
 class LmdbWriteTxn {
  public:
+  /// Begins a transaction. Blocks while the environment has another write transaction.
   static StatusOr<LmdbWriteTxn> Begin(std::shared_ptr<LmdbEnv> env);
   LmdbWriteTxn(LmdbWriteTxn&& other) noexcept
       : txn_(std::exchange(other.txn_, nullptr)), env_(std::move(other.env_)) {}
   ~LmdbWriteTxn();
   MDB_txn* get() const { return txn_; }
+  /// Commits the transaction. If the environment has faulted, it aborts instead and returns an
+  /// error, because the changes may be based on unreadable pages.
   Status Commit();
-  /// To be called between an MDB_RESERVE put into a MDB_WRITEMAP environment and the write into
-  /// the room it returned: LMDB may only just have seen that the page's last reader ended.
+  /// Tells ThreadSanitizer that earlier readers have finished. In an MDB_WRITEMAP environment, call
+  /// it between a put with MDB_RESERVE and the write to the reserved space: LMDB may have only just
+  /// seen that the last reader of the page has ended.
   void OrderAfterReaders() const;
 
  private:
   LmdbWriteTxn(MDB_txn* txn, std::shared_ptr<LmdbEnv> env) : txn_(txn), env_(std::move(env)) {}
   MDB_txn* txn_;
-  std::shared_ptr<LmdbEnv> env_;  // until it is committed
+  std::shared_ptr<LmdbEnv> env_;  // Null after Commit().
 };
 
-/// A read transaction that is renewed over and over. Not thread-safe.
+/// A read transaction that can be renewed repeatedly. Not thread-safe.
 class LmdbReadTxn {
  public:
+  /// Begins a transaction at the newest committed state. Returns ResourceExhausted if all reader
+  /// slots belong to live processes.
   static StatusOr<std::unique_ptr<LmdbReadTxn>> Begin(std::shared_ptr<LmdbEnv> env);
   ~LmdbReadTxn();
   LmdbReadTxn(const LmdbReadTxn&) = delete;
   LmdbReadTxn& operator=(const LmdbReadTxn&) = delete;
 
-  /// Moves on to the newest committed state; a no-op where it is there already. True when views
-  /// into the map ended (the state changed or the transaction had been released).
+  /// Moves to the newest committed state, unless the transaction is already there. Returns true if
+  /// it has moved or had been released, in which case earlier views into the map are invalid.
   StatusOr<bool> Renew();
-  /// Gives the snapshot back and keeps the reader slot.
+  /// Releases the snapshot but keeps the reader slot.
   void Release();
   bool active() const { return active_; }
   MDB_txn* get() const { return txn_; }

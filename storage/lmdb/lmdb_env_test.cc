@@ -12,7 +12,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// As another process would find it.
+/// Returns true if another process would find the lock file locked.
 bool IsInUse(int lock_file) {
   flock wanted{.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = 0, .l_len = 1};
   return ::fcntl(lock_file, F_OFD_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK;

@@ -18,7 +18,7 @@ constexpr size_t kMetaPageBytes = 4096;
 constexpr uint16_t kMetaFlag = 0x08;
 constexpr uint32_t kLmdbMagic = 0xbeefc0de;
 constexpr uint32_t kLmdbDataVersion = 1;
-constexpr uint16_t kDepthMax = 32;  // of LMDB's cursors
+constexpr uint16_t kDepthMax = 32;  // The size of the page stack in LMDB's cursors.
 constexpr uint64_t kNoPage = ~uint64_t{0};
 constexpr size_t kLastPageAt = 136;
 constexpr size_t kTxnAt = 144;
@@ -51,10 +51,11 @@ Status CheckLmdbMetas(const std::string& path, size_t map_bytes) {
   const ssize_t got = ::pread(file.get(), pages, sizeof(pages), 0);
   if (got < 0) return ErrnoStatus(errno, "read " + path);
   if (got == 0) return OkStatus();
-  if (got < static_cast<ssize_t>(sizeof(pages))) return Corrupt("{}: cut to {} bytes", path, got);
+  if (got < static_cast<ssize_t>(sizeof(pages)))
+    return Corrupt("{} is truncated to {} bytes", path, got);
   for (uint64_t n = 0; n < 2; ++n) {
     if (!IsMeta({pages + n * kMetaPageBytes, kMetaPageBytes}, n, map_bytes))
-      return Corrupt("{}: page {} is damaged", path, n);
+      return Corrupt("{}: meta page {} is corrupt", path, n);
   }
   return OkStatus();
 }
@@ -67,9 +68,11 @@ StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   const ssize_t got = ::pread(env.file(), meta, kMetaPageBytes, at);
   if (got != static_cast<ssize_t>(kMetaPageBytes))
     return ErrnoStatus(errno, "read " + env.directory());
-  // The second transaction after it writes there again, and begins when the first has ended.
+  // The second transaction after `txn` overwrites this page. It cannot begin before the first one
+  // has ended.
   if (env.last_txn_id() != txn || LoadFixed<uint64_t>(meta + kTxnAt) != txn)
-    return Unavailable("{}: it has changed meanwhile", env.directory());
+    return Unavailable("cannot copy the meta pages of {}: a newer transaction has committed",
+                       env.directory());
   char* const copy = pages.data() + other * kMetaPageBytes;
   std::memcpy(copy, meta, kMetaPageBytes);
   StoreFixed(copy, other);

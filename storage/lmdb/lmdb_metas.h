@@ -1,11 +1,22 @@
-// The two pages that lead into an LMDB data file. They are looked at before LMDB believes them: it
-// takes their page size, roots and counts as they are, and they have no checksum.
+// Checks and copies the two meta pages at the start of an LMDB data file. They have no checksum,
+// and LMDB trusts their page size, roots and counts, so they are validated before LMDB opens the
+// file.
 //
-// Layout (LMDB 0.9, data version 1, little-endian): page n of 0 and 1 has its number at 0, flags
-// (u16, 8: meta) at 10, magic (u32) at 16, version (u32) at 20, then the databases of free pages at
-// 40 and of tables at 88, each {pad u32 (the page size, of the first), flags u16, depth u16,
-// three counts of pages, entries, root page}, the last page used at 136, the transaction that wrote
-// it at 144: even ones write page 0, odd ones page 1. A root of all ones: empty.
+// Layout of pages 0 and 1 (LMDB 0.9, data version 1, little-endian):
+//
+//   offset  type      field
+//   0       u64       page number
+//   10      u16       flags (8: meta page)
+//   16      u32       magic
+//   20      u32       version
+//   40      database  free pages
+//   88      database  table of tables
+//   136     u64       last page in use
+//   144     u64       transaction id; even ids write page 0, and odd ids write page 1
+//
+// A database record consists of u32 padding (the page size, in the first record), u16 flags, u16
+// depth, and as u64 three page counts, the entry count and the root page. A root of all ones means
+// that the tree is empty.
 #pragma once
 
 #include <cstddef>
@@ -19,14 +30,14 @@ namespace sixfold::storage {
 
 class LmdbEnv;
 
-/// DataLoss where either of them cannot have been written by LMDB for a map of this size. OK for a
-/// file that is missing or empty: LMDB makes it.
+/// Returns DataLoss if either meta page cannot have been written by LMDB for a map of `map_bytes`.
+/// Returns OK if the file is missing or empty, because LMDB then creates it.
 Status CheckLmdbMetas(const std::string& path, size_t map_bytes);
 
-/// Both pages, each as what leads to the state that the transaction `txn` left. Unavailable where
-/// later ones may have written over that.
+/// Returns two meta pages that both describe the state after the transaction `txn`. Returns
+/// Unavailable if a later transaction has committed, since the page may have been overwritten.
 StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn);
-/// How many pages a file with such ones has.
+/// Returns the number of pages of a file that has these meta pages.
 uint64_t PagesByLmdbMetas(std::string_view metas);
 
 }  // namespace sixfold::storage

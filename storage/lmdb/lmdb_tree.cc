@@ -16,15 +16,16 @@ constexpr size_t kTreePageBytes = 4096;
 constexpr size_t kPageHeaderBytes = 16;
 constexpr size_t kEntryHeaderBytes = 8;
 constexpr uint16_t kBranch = 1, kLeaf = 2, kOverflow = 4;
-constexpr uint16_t kKinds = 0x6f;  // of a page; the other flags are LMDB's notes to itself
+// The flags that give the page type. The others are LMDB's bookkeeping.
+constexpr uint16_t kKinds = 0x6f;
 constexpr uint16_t kOnOverflowPages = 1;
 constexpr unsigned kTableOfTables = 1;
 constexpr uint64_t kEmptyTree = ~uint64_t{0};
 
 struct TreeEntry {
   std::string_view key;
-  uint64_t page = 0;         // of a branch: the child; of a leaf: the first overflow page, or 0
-  uint64_t value_bytes = 0;  // of a leaf
+  uint64_t page = 0;         // In a branch, the child. In a leaf, the first overflow page or 0.
+  uint64_t value_bytes = 0;  // Only in a leaf.
 };
 
 class TreeWalk {
@@ -32,11 +33,12 @@ class TreeWalk {
   TreeWalk(const LmdbEnv& env, std::string_view begin, std::string_view end)
       : env_(env), last_page_(env.used_bytes() / kTreePageBytes - 1), begin_(begin), end_(end) {}
 
-  /// Its keys are to be of [from, to) ("": to the last): a page that was not written may have been
-  /// another table's before.
+  /// Validates a page and its relevant descendants. Its keys must be in [from, to), where an empty
+  /// `to` means no upper bound. After a lost write, the page may still hold the data of another
+  /// table.
   Status Check(uint64_t number, size_t levels_left, std::string_view from = "",
                std::string_view to = "") {
-    // The page itself may be unreadable, or change under a damaged tree: a copy is looked at.
+    // Work on a copy, because the page may be unreadable, or may change if the tree is corrupt.
     const auto page = std::make_unique<char[]>(kTreePageBytes);
     RETURN_IF_ERROR(Copy(number, kTreePageBytes, page.get()));
     const bool leaf = levels_left == 1;
@@ -45,7 +47,7 @@ class TreeWalk {
     const size_t first_that_counts = leaf ? 0 : 1;
     if (entries.size() > first_that_counts &&
         (entries[first_that_counts].key < from || (!to.empty() && entries.back().key >= to)))
-      return Corrupt("page {} holds keys of another place", number);
+      return Corrupt("page {} holds keys outside its parent's range", number);
     for (size_t i = 0; i < entries.size(); ++i) {
       if (leaf && entries[i].page != 0) RETURN_IF_ERROR(CheckOverflow(entries[i]));
       if (leaf || !IsWanted(entries, i)) continue;
@@ -55,7 +57,7 @@ class TreeWalk {
     return OkStatus();
   }
 
-  /// Reads no leaf.
+  /// Collects leaf page numbers without reading the leaves.
   Status FindLeaves(uint64_t number, size_t levels_left, size_t most,
                     std::vector<uint64_t>* leaves) {
     if (leaves->size() >= most) return OkStatus();
@@ -73,12 +75,12 @@ class TreeWalk {
     return OkStatus();
   }
 
-  /// Where a page begins: all smaller keys lie before it.
+  /// A page and the lower bound of its keys.
   struct Beginning {
     std::string key;
     uint64_t page;
   };
-  /// From pages side by side on one level to those, or the entries, on the next one below.
+  /// Returns the children of adjacent pages on one level, or their entries if the pages are leaves.
   StatusOr<std::vector<Beginning>> GoDown(const std::vector<Beginning>& pages, bool leaves) {
     std::vector<Beginning> below;
     for (const Beginning& at : pages) {
@@ -95,7 +97,7 @@ class TreeWalk {
 
  private:
   Status Copy(uint64_t number, size_t bytes, char* to) const {
-    if (number < 2 || number > last_page_) return Corrupt("page {} is none", number);
+    if (number < 2 || number > last_page_) return Corrupt("page number {} is out of range", number);
     const char* const from = static_cast<const char*>(env_.map()) + number * kTreePageBytes;
     if (GuardedMapCall([=] {
           std::memcpy(to, from, bytes);
@@ -111,29 +113,30 @@ class TreeWalk {
     const uint16_t kind = LoadFixed<uint16_t>(page + 10) & kKinds;
     if (LoadFixed<uint64_t>(page) != number || kind != (leaf ? kLeaf : kBranch) ||
         lower < kPageHeaderBytes || lower % 2 != 0 || lower > upper || upper > kTreePageBytes)
-      return Corrupt("page {} is damaged", number);
+      return Corrupt("page {} is corrupt", number);
     size_t bytes = 0;
     for (size_t at = kPageHeaderBytes; at < lower; at += 2) {
       const size_t offset = LoadFixed<uint16_t>(page + at);
       if (offset < upper || offset + kEntryHeaderBytes > kTreePageBytes)
-        return Corrupt("page {}: an entry lies outside", number);
+        return Corrupt("page {}: an entry offset is out of bounds", number);
       TreeEntry entry;
       const size_t size = ParseEntry(page + offset, leaf, &entry);
-      if (offset + size > kTreePageBytes) return Corrupt("page {}: an entry runs out", number);
+      if (offset + size > kTreePageBytes)
+        return Corrupt("page {}: an entry extends beyond the end of the page", number);
       entry.key = {page + offset + kEntryHeaderBytes, LoadFixed<uint16_t>(page + offset + 6)};
-      // The first key of a branch stands for all that is smaller.
+      // The first key of a branch page is ignored: its child covers all smaller keys.
       const size_t first_that_counts = leaf ? 0 : 1;
       if (entries->size() > first_that_counts && entry.key <= entries->back().key)
-        return Corrupt("page {} is out of order", number);
+        return Corrupt("page {}: keys are out of order", number);
       entries->push_back(entry);
       bytes += size;
     }
     if (bytes != kTreePageBytes - upper || entries->empty())
-      return Corrupt("page {}: its entries do not fill it", number);
+      return Corrupt("page {}: the entry sizes do not match the page header", number);
     return OkStatus();
   }
 
-  /// Bytes it takes.
+  /// Parses one entry and returns its size in bytes.
   static size_t ParseEntry(const char* at, bool leaf, TreeEntry* entry) {
     const uint64_t low = LoadFixed<uint16_t>(at), high = LoadFixed<uint16_t>(at + 2);
     const uint64_t flags = LoadFixed<uint16_t>(at + 4);
@@ -157,11 +160,11 @@ class TreeWalk {
     if (LoadFixed<uint64_t>(header) != entry.page ||
         (LoadFixed<uint16_t>(header + 10) & kKinds) != kOverflow ||
         LoadFixed<uint32_t>(header + 12) != pages || entry.page + pages - 1 > last_page_)
-      return Corrupt("overflow page {} is damaged", entry.page);
+      return Corrupt("overflow page {} is corrupt", entry.page);
     return OkStatus();
   }
 
-  /// Leads to the range, or is next to what does.
+  /// Returns true if child `i` overlaps the key range or is adjacent to a child that does.
   bool IsWanted(const std::vector<TreeEntry>& entries, size_t i) const {
     const bool ends_before = i + 2 < entries.size() && entries[i + 2].key <= begin_;
     const bool begins_behind = i > 1 && !end_.empty() && entries[i - 1].key >= end_;
@@ -173,25 +176,27 @@ class TreeWalk {
   const std::string_view begin_, end_;
 };
 
-/// The root of a table's tree and its levels; 0 levels: it is empty.
+/// The root page and the depth of a table's tree. An empty tree has 0 levels.
 struct TreeRoot {
   uint64_t page = 0;
   size_t levels = 0;
 };
 
 StatusOr<TreeRoot> RootOf(const LmdbEnv& env, MDB_txn* txn, std::string_view table) {
-  if (env.map() == nullptr) return Unavailable("{}: its map was not found", env.directory());
+  if (env.map() == nullptr)
+    return Unavailable("cannot find the memory mapping of {}", env.directory());
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn, kTableOfTables, &cursor))
     return LmdbStatus(code, "open the table of tables");
   MDB_val key{table.size(), const_cast<char*>(table.data())}, value;
   const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET);
-  char record[48] = {};  // as in the metas, lmdb_metas.h
+  char record[48] = {};  // A database record, as described in lmdb_metas.h.
   if (code == MDB_SUCCESS && value.mv_size == sizeof(record))
     std::memcpy(record, value.mv_data, sizeof(record));
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS) return LmdbStatus(code, "look up a table");
-  if (value.mv_size != sizeof(record)) return Corrupt("table {} has no record", table);
+  if (value.mv_size != sizeof(record))
+    return Corrupt("table {} has an invalid metadata record", table);
   const TreeRoot root{LoadFixed<uint64_t>(record + 40), LoadFixed<uint16_t>(record + 6)};
   if (root.page == kEmptyTree) return TreeRoot();
   if (root.levels == 0 || root.levels > 32)

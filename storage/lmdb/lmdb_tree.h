@@ -1,14 +1,26 @@
-// A look at the pages of a table: before somebody changes them, and for who wants to read them
-// soon. LMDB believes its pages: where rot changed the size of an entry, removing that entry writes
-// over the process's memory. Their contents, keys and values, may be anything.
+// Reads the B-tree pages of an LMDB table directly, to validate them before a change, to prefetch
+// them, or to sample keys.
 //
-// Layout (LMDB 0.9, little-endian): a page has its number at 0, flags (u16: 1 branch, 2 leaf, 4
-// overflow) at 10, the end of its list of entries (u16) at 12 and the beginning of the entries at
-// 14; the list, from 16 on, is a u16 each. An entry is u16 and u16 (low and high half of the
-// value's size, or of the child's number), u16 flags (1: the value lies on overflow pages, whose
-// number is here; of a branch: more of the child's number), u16 key bytes, key, value. Entries lie
-// side by side up to the end of the page, each of an even size. An overflow page has its count of
-// pages (u32) at 12.
+// LMDB trusts its pages. If corruption has changed the size of an entry, deleting that entry
+// overwrites the memory of the process. Only the structure of pages is validated here, not the
+// contents of values.
+//
+// Layout of a page (LMDB 0.9, little-endian):
+//
+//   offset  type   field
+//   0       u64    page number
+//   10      u16    flags (1: branch, 2: leaf, 4: overflow)
+//   12      u16    end of the entry offsets; in an overflow page, a u32 page count
+//   14      u16    start of the entries
+//   16      u16[]  offset of each entry
+//
+// Layout of an entry. Entries have even sizes and are packed against the end of the page.
+//
+//   offset  type   in a leaf                           in a branch
+//   0       u32    value size                          child page number, low 32 bits
+//   4       u16    flags (1: value on overflow pages)  child page number, next 16 bits
+//   6       u16    key size                            key size
+//   8              key, then value or overflow page    key
 #pragma once
 
 #include <string>
@@ -20,19 +32,21 @@
 
 namespace sixfold::storage {
 
-/// Checks what leads to the entries of [begin, end) ("": to the last) of a table whose keys compare
-/// as bytes, and their neighbours, which LMDB may merge them with. DataLoss where a page is not as
-/// LMDB writes it. Blocks; `txn` is a read transaction.
+/// Validates the pages that lead to the entries in [begin, end), and their neighbors, with which
+/// LMDB may merge them. An empty `end` means no upper bound. The table must use KeyOrder::kBytes,
+/// and `txn` must be a read transaction. Returns DataLoss if a page is corrupt. May block on the
+/// disk.
 Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
                      std::string_view begin, std::string_view end);
 
-/// The numbers of the leaf pages, `most` of them at most, that a scan from `key` on comes to, in
-/// its order; one before may be among them. Reads branch pages only.
+/// Returns the numbers of up to `max_leaves` leaf pages that a forward scan from `key` will visit,
+/// in scan order. The list may start with a few preceding leaves. Reads only branch pages.
 StatusOr<std::vector<uint64_t>> LeavesFrom(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
                                            std::string_view key, size_t most);
 
-/// Keys of a table that cut it into parts of about as many pages: ascending, `least` at least where
-/// it has as many entries. Reads branch pages only, and not all of them, unless the table is small.
+/// Returns ascending keys that divide a table into ranges with about equal numbers of pages.
+/// Returns at least `min_keys` keys if the table has enough entries. Unless the table is small, it
+/// reads only some of the branch pages.
 StatusOr<std::vector<std::string>> KeysAcross(const LmdbEnv& env, MDB_txn* txn,
                                               std::string_view table, size_t least);
 

@@ -1,4 +1,4 @@
-// LMDB's byte strings as ours, and back. Nothing is copied.
+// Converts between LMDB's MDB_val and std::string_view without copying the bytes.
 #pragma once
 
 #include <string_view>

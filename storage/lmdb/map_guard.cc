@@ -23,7 +23,7 @@ constexpr size_t kRanges = 8192;
 constexpr uintptr_t kPageBytes = 4096;
 
 struct RangeSlot {
-  std::atomic<uintptr_t> begin = 0;  // 0: free; 1: being filled
+  std::atomic<uintptr_t> begin = 0;  // 0 if the slot is free, and 1 while it is being filled.
   std::atomic<uintptr_t> end = 0;
   std::atomic<std::atomic<bool>*> faulted = nullptr;
 };
@@ -41,7 +41,8 @@ RangeSlot* FindRange(uintptr_t address) {
   return nullptr;
 }
 
-/// A wild address is nobody's range; it ends the process where no guarded call is under way.
+/// Handles SIGSEGV. A wild address belongs to no range, so it is fatal unless a guarded call is in
+/// progress.
 void OnBadAddress(int number, siginfo_t* info, void* context) {
   LeaveGuardedMapCall();
   HandleFatalSignal(number, info, context);
@@ -72,7 +73,7 @@ void LeaveGuardedMapCall() {
 void InstallMapGuard() {
   struct sigaction action = {};
   action.sa_sigaction = OnBusError;
-  // The handler may be left by a jump: the signal must not stay blocked then.
+  // The handler may exit with a jump, which must not leave the signal blocked.
   action.sa_flags = SA_SIGINFO | SA_NODEFER | SA_ONSTACK;
   sigemptyset(&action.sa_mask);
   CHECK_EQ(::sigaction(SIGBUS, &action, nullptr), 0);
@@ -107,8 +108,8 @@ std::span<char> MapOf(const std::string& path) {
   std::span<char> found;
   char line[PATH_MAX + 128];
   while (::fgets(line, sizeof(line), maps) != nullptr) {
-    // begin-end permissions offset device inode path. Some file systems show another device there
-    // than to stat(): inode and path name the file.
+    // The fields are: begin-end, permissions, offset, device, inode, path. Some file systems report
+    // a different device here than in stat(), so the file is identified by inode and path.
     uintptr_t begin = 0, end = 0;
     unsigned long inode = 0;
     int at = 0;

@@ -1,16 +1,18 @@
-// What happens when a page of a mapped file cannot be read: its disk failed, or the file was cut.
-// The kernel sends SIGBUS; this turns it into an error of the read that met it.
+// Turns a failed read of a memory-mapped file into an error. The kernel sends SIGBUS when a mapped
+// page cannot be read, because the disk has failed or the file was truncated.
 //
-//  - Inside GuardedMapCall() (every LMDB call that reads, and those that write a base) the call is
-//    left and gives EIO. So it is where LMDB follows what rot made of its pages, to an address
-//    that nobody maps (SIGSEGV) or into one of its assertions (LeaveGuardedMapCall).
-//  - Elsewhere (somebody looks at bytes a call gave out) the page is replaced by zeros for this
-//    process, and the range is marked faulted for good: whoever reads from it must ask faulted()
-//    before the rows leave, and open the file anew later. Base rows have checksums besides.
-//  - SIGBUS at any other address, or SIGSEGV elsewhere, ends the process as ever.
+// - Inside GuardedMapCall(), the call is abandoned and returns EIO. This covers every LMDB call
+//   that reads, and those that write a base store. The same happens if a corrupt page leads LMDB to
+//   an unmapped address (SIGSEGV) or to one of its assertions (see LeaveGuardedMapCall()).
+// - Outside a guarded call, for example when code reads a value that LMDB has returned, the page is
+//   replaced by zeros in this process and the range is permanently marked as faulted. Readers must
+//   check faulted() before they return rows, and must later reopen the file. Rows of a base store
+//   also have checksums.
+// - SIGBUS outside a guarded range, and SIGSEGV outside a guarded call, terminate the process as
+//   usual.
 //
-// Only ranges that this process never writes through are guarded. Thread-safe; the handler takes no
-// lock.
+// Only ranges through which this process never writes are guarded. Thread-safe; the signal handler
+// takes no lock.
 #pragma once
 
 #include <setjmp.h>
@@ -23,16 +25,18 @@
 
 namespace sixfold::storage {
 
-/// Takes over SIGBUS and SIGSEGV; once, at the start of a program.
+/// Installs the handlers for SIGBUS and SIGSEGV. Call it once, at the start of the program.
 void InstallMapGuard();
-/// Inside a guarded call: does not return, the call gives EIO. Elsewhere nothing.
+/// Abandons the current guarded call, which then returns EIO. Does nothing outside a guarded call.
 void LeaveGuardedMapCall();
 
-/// Where this process maps the file (LMDB does not tell); empty: it does not.
+/// Returns the range at which this process maps the file, or an empty span if it is not mapped.
+/// This reads /proc/self/maps, because LMDB does not expose its mapping.
 std::span<char> MapOf(const std::string& path);
 
-/// Memory that is written for the first time costs a fault a page, half the time of a write; many
-/// pages at once cost a fifth of that. Where the kernel cannot (before 5.14) nothing is lost.
+/// Faults in a range of pages for writing. The first write to a page otherwise causes a page fault
+/// that takes half the time of the write; faulting many pages at once costs a fifth of that. Has no
+/// effect before Linux 5.14.
 void MapAhead(std::span<char> pages);
 
 /// A mapped range that is guarded while this object lives.
@@ -43,11 +47,13 @@ class GuardedRange {
   GuardedRange(const GuardedRange&) = delete;
   GuardedRange& operator=(const GuardedRange&) = delete;
 
+  /// Starts to guard a range. No other range may be set on this object.
   void Set(const void* begin, size_t bytes);
+  /// Stops guarding the range.
   void Clear();
-  /// Null: nothing is guarded.
+  /// Returns the start of the range, or null if nothing is guarded.
   const void* begin() const { return begin_; }
-  /// A page of it was replaced by zeros.
+  /// Returns true if a page of the range has been replaced by zeros.
   bool faulted() const { return faulted_.load(std::memory_order_relaxed); }
 
  private:
@@ -56,10 +62,11 @@ class GuardedRange {
   std::atomic<bool> faulted_ = false;
 };
 
-extern thread_local sigjmp_buf* map_guard_jump;  // where the handler leaves to; null: nowhere
+/// The target of the signal handler's jump. Null outside a guarded call.
+extern thread_local sigjmp_buf* map_guard_jump;
 
-/// Calls `call`, a C function or what does no more than one: it is left without unwinding. Gives
-/// what it returns, or EIO.
+/// Returns the result of `call`, or EIO if it faults. A fault leaves `call` without unwinding the
+/// stack, so it must behave like a C function and own no object with a destructor.
 template <typename Call>
 int GuardedMapCall(Call call) {
   sigjmp_buf here;
@@ -76,7 +83,8 @@ int GuardedMapCall(Call call) {
   return code;
 }
 
-/// Reads one byte of each page, inside a guarded call: what lies there can be read afterwards.
+/// Reads one byte of each page. Inside a guarded call, this verifies that the caller can read the
+/// bytes afterwards.
 inline void TouchPages(const void* data, size_t bytes) {
   constexpr size_t kPage = 4096;
   const volatile char* at = static_cast<const volatile char*>(data);

@@ -20,7 +20,8 @@ class MapGuardTest : public testing::Test {
  protected:
   void SetUp() override {
 #if defined(__SANITIZE_THREAD__)
-    GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
+    GTEST_SKIP()
+        << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
 #endif
     InstallMapGuard();
     path_ = testing::TempDir() + "guard-" + std::to_string(::getpid());
@@ -59,10 +60,10 @@ TEST_F(MapGuardTest, AGuardedCallIsLeftWithAnError) {
               EIO);
   }
   EXPECT_EQ(GuardedMapCall([&] { return map_[0] == 'x' ? 0 : 1; }), 0);
-  EXPECT_FALSE(range_.faulted());  // nobody saw anything of it
+  EXPECT_FALSE(range_.faulted());  // No zeros were returned to a reader.
 }
 
-/// What rot makes of a page leads anywhere.
+/// A corrupt page can lead LMDB to any address.
 TEST_F(MapGuardTest, AGuardedCallIsLeftAtAWildAddressAndAtAnAssertion) {
   const volatile char* const nowhere = reinterpret_cast<const char*>(uintptr_t{4096});
   for (int i = 0; i < 3; ++i) {

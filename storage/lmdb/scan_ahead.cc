@@ -9,10 +9,12 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr uint32_t kWindowLeaves = 1024;  // asked for at once; again when half of them are passed
-constexpr uint32_t kMaxUnseen = 4096;     // looked at again after so many, where all is in memory
+// The leaves prefetched at once. The next window is requested halfway through.
+constexpr uint32_t kWindowLeaves = 1024;
+// The most leaves between two checks while all pages are cached.
+constexpr uint32_t kMaxUnseen = 4096;
 constexpr size_t kSamples = 4;
-constexpr uint64_t kGapPages = 8;  // pages in between cost less than a call more
+constexpr uint64_t kGapPages = 8;  // Reading a gap this small is cheaper than another system call.
 
 bool IsInMemory(char* page, size_t bytes) {
   unsigned char there = 0;
@@ -25,7 +27,7 @@ void ScanAhead::Ask(MDB_txn* txn, std::string_view table, std::string_view key) 
   next_ = leaves_ + interval_;
   const LmdbEnv& env = LmdbEnv::Of(txn);
   auto leaves = LeavesFrom(env, txn, table, key, kWindowLeaves);
-  if (!leaves.ok() || leaves->empty()) return;  // the scan meets what is wrong itself
+  if (!leaves.ok() || leaves->empty()) return;  // The scan itself will report any error.
   const uint64_t last = leaves->back();
   if (const auto asked = std::find(leaves->begin(), leaves->end(), asked_to_);
       asked != leaves->end())

@@ -1,7 +1,8 @@
-// ScanAhead: asks the kernel for the pages that a scan comes to next. Maps of bases are read with
-// single rows in mind (MDB_NORDAHEAD), so that a scan of what is not in memory would wait for one
-// page of 4 KiB after the other. Where its pages are in memory it costs a look at a few of them now
-// and then.
+// Asks the kernel to prefetch the leaf pages that a scan will reach next.
+//
+// Base stores are mapped with MDB_NORDAHEAD, which suits point reads. Without prefetching, a scan
+// of uncached data would wait for one 4 KiB page at a time. If the pages are cached, the only cost
+// is an occasional check of a few of them.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +12,11 @@ struct MDB_txn;
 
 namespace sixfold::storage {
 
+/// The read-ahead state of one forward scan.
 class ScanAhead {
  public:
-  /// The scan, forward through a table whose keys compare as bytes, is at this key in the map.
+  /// Reports the scan's position, and prefetches if necessary. `key` must point into the map, and
+  /// the table must use KeyOrder::kBytes.
   void At(MDB_txn* txn, std::string_view table, std::string_view key) {
     const uintptr_t page = reinterpret_cast<uintptr_t>(key.data()) / kPageBytes;
     if (page == page_) [[likely]]
@@ -22,20 +25,20 @@ class ScanAhead {
     if (++leaves_ == next_) [[unlikely]]
       Ask(txn, table, key);
   }
-  /// It begins anew somewhere else.
+  /// Resets the state for a scan that starts at another position.
   void Reset() { *this = ScanAhead(); }
 
  private:
   static constexpr uintptr_t kPageBytes = 4096;
-  static constexpr uint32_t kFirstLeaves = 16;  // shorter scans are left alone
+  static constexpr uint32_t kFirstLeaves = 16;  // Shorter scans are not prefetched.
 
   void Ask(MDB_txn* txn, std::string_view table, std::string_view key);
 
   uintptr_t page_ = 0;
-  uint32_t leaves_ = 0;  // seen so far
+  uint32_t leaves_ = 0;  // The number of leaves seen so far.
   uint32_t next_ = kFirstLeaves;
   uint32_t interval_ = 512;
-  uint64_t asked_to_ = 0;  // the last page that was asked for
+  uint64_t asked_to_ = 0;  // The last page of the previous prefetch window.
 };
 
 }  // namespace sixfold::storage

@@ -22,7 +22,7 @@ class ScanAheadTest : public testing::Test {
     env_ = std::move(*LmdbEnv::Open(directory_ / "env", options));
     const unsigned rows = *env_->OpenTable("rows", KeyOrder::kBytes);
     LmdbWriteTxn txn = std::move(*LmdbWriteTxn::Begin(env_));
-    // Every other one first: pages are split, and do not follow one another.
+    // Insert the even keys first, so that pages split and are not in file order.
     for (int i = 0; i < kRows; ++i) {
       std::string key = KeyOf(i < kRows / 2 ? 2 * i : 2 * (i - kRows / 2) + 1), value(200, 'v');
       MDB_val name{key.size(), key.data()}, content{value.size(), value.data()};
@@ -34,7 +34,7 @@ class ScanAheadTest : public testing::Test {
   }
   ~ScanAheadTest() override { mdb_cursor_close(cursor_); }
 
-  /// The pages a scan comes to, in its order.
+  /// Returns the pages that a scan from `key` visits, in order.
   std::vector<uint64_t> PagesFrom(const std::string& key) {
     std::vector<uint64_t> pages;
     MDB_val name{key.size(), const_cast<char*>(key.data())}, value;
@@ -60,7 +60,7 @@ TEST_F(ScanAheadTest, LeavesAreThoseAScanComesTo) {
     ASSERT_TRUE(leaves.ok()) << ToString(leaves.status());
     const std::vector<uint64_t> pages = PagesFrom(key.empty() ? "0" : key);
     ASSERT_GE(leaves->size(), pages.size());
-    EXPECT_LE(leaves->size(), pages.size() + 4);  // a neighbour for each level
+    EXPECT_LE(leaves->size(), pages.size() + 4);  // There can be one neighbor for each level.
     leaves->erase(leaves->begin(), leaves->end() - static_cast<ptrdiff_t>(pages.size()));
     EXPECT_EQ(*leaves, pages);
   }

@@ -1,17 +1,19 @@
-// How keys lie in LMDB, whose keys end at 511 bytes.
+// Maps user keys to stored keys, because LMDB limits keys to 511 bytes.
 //
-//   plain key     user key of at most 490 bytes, as it is
-//   bucket key    the first 490 bytes of longer user keys, then one zero byte (491 bytes: no plain
-//                 key is that long). All user keys with those first 490 bytes live in its value.
+// - A plain key is a user key of at most 490 bytes, stored unchanged.
+// - A bucket key is the first 490 bytes of a longer user key, followed by a zero byte. No plain key
+//   has that length. The value of a bucket holds all long keys that start with those 490 bytes.
 //
-// A bucket sorts right behind the plain key of its 490 bytes and before every greater plain key, so
-// byte order of user keys is kept. A versioned key (recent, history) has 8 more bytes:
-//   plain         big-endian ~LSN: the newest version of a key comes first
-//   bucket        zeros; the versions are in the bucket
-// and its table compares as KeyOrder::kVersioned.
+// A bucket sorts immediately after the plain key of its 490 bytes and before every greater plain
+// key, so the byte order of user keys is preserved.
 //
-// A bucket's value is a list of entries, ordered by suffix (and newest first where versioned):
-//   u16 suffix bytes, u32 payload bytes, suffix, payload
+// The recent layer and the table `history` use versioned keys, which have 8 more bytes and are
+// compared with KeyOrder::kVersioned. For a plain key these bytes are the big-endian ~LSN, so the
+// newest version comes first. For a bucket they are zeros, and the versions are inside the bucket.
+//
+// The value of a bucket is a list of entries, ordered by suffix and then newest first:
+//
+//   u16 suffix size, u32 payload size, suffix, payload
 #pragma once
 
 #include <cstdint>
@@ -31,6 +33,7 @@ inline constexpr size_t kBucketKeyBytes = kMaxPlainKeyBytes + 1;
 inline constexpr size_t kMaxUserKeyBytes = 16384;
 inline constexpr size_t kVersionBytes = 8;
 
+/// Returns true if a user key is too long to be a plain key, and is stored in a bucket.
 inline bool IsLongKey(std::string_view user_key) { return user_key.size() > kMaxPlainKeyBytes; }
 inline bool IsBucketKey(std::string_view stored) { return stored.size() == kBucketKeyBytes; }
 
@@ -39,23 +42,24 @@ class KeyBuffer {
  public:
   std::string_view view() const { return {bytes_, size_}; }
 
-  /// The plain key, or the key of its bucket.
+  /// Sets the buffer to the plain key or, for a long key, to the key of its bucket.
   void SetStored(std::string_view user_key) {
     size_ = 0;
     AppendStored(user_key);
   }
-  /// … with a version behind it.
+  /// Sets the buffer to the stored key followed by a version. `lsn` is ignored for a long key.
   void SetVersioned(std::string_view user_key, Lsn lsn) {
     SetStored(user_key);
     AppendVersion(IsLongKey(user_key) ? kMaxLsn : lsn);
   }
-  /// From a key as stored, without its version.
+  /// Sets the buffer to a key that is already in stored form, followed by a version.
   void SetRawVersioned(std::string_view stored, Lsn lsn) {
     DCHECK(stored.size() <= kBucketKeyBytes);
     std::memcpy(bytes_, stored.data(), stored.size());
     size_ = stored.size();
     AppendVersion(lsn);
   }
+  /// Appends a number in big-endian order.
   void Append64(uint64_t value) {
     StoreFixed(bytes_ + size_, __builtin_bswap64(value));
     size_ += 8;
@@ -78,24 +82,27 @@ class KeyBuffer {
   size_t size_ = 0;
 };
 
+/// Returns the LSN at the end of a versioned key.
 inline Lsn VersionOf(std::string_view versioned) {
   return Lsn(~LoadBigEndian64(versioned.data() + versioned.size() - kVersionBytes));
 }
 inline std::string_view WithoutVersion(std::string_view versioned) {
   return versioned.substr(0, versioned.size() - kVersionBytes);
 }
-/// What a bucket keeps of a long key.
+/// Returns the part of a long key that is stored in its bucket entry.
 inline std::string_view SuffixOf(std::string_view user_key) {
   return user_key.substr(kMaxPlainKeyBytes);
 }
 
+/// One entry of a bucket. The views point into the bucket's value.
 struct BucketEntry {
   std::string_view suffix;
   std::string_view payload;
 };
 
-/// The entries of a bucket's value, in order. False when it is damaged.
+/// Parses the value of a bucket into `*entries`. Returns false if it is malformed or out of order.
 bool ParseBucket(std::string_view value, std::vector<BucketEntry>* entries);
+/// Appends one entry to the value of a bucket. The caller adds entries in order.
 void AppendBucketEntry(std::string* out, std::string_view suffix, std::string_view payload);
 
 }  // namespace sixfold::storage

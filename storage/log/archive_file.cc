@@ -53,7 +53,7 @@ Status WriteArchiveFile(const std::string& directory, const LogPiece& piece) {
   for (const BatchEntry& entry : piece.batches) {
     const auto batch = BatchAt(reader, kBlockBytes + (entry.first - piece.segment_start));
     if (!batch.ok() || batch->header().checksum != entry.checksum)
-      return Corrupt("the batch at {} is damaged", entry.first);
+      return Corrupt("cannot archive the log batch at LSN {}: it is corrupt", entry.first);
     bytes += batch->bytes();
   }
   const std::string name = ArchiveName(piece.batches.front().prev_end, piece.batches.back().end);

@@ -1,8 +1,12 @@
-// A sealed segment as it is archived: its batches in a row, without their padding. Each has its
-// checksum and names the one before it, so the file needs no frame of its own.
+// Writes and lists the files of the log archive.
 //
-// Its name is "<from>-<to>.log", 20 digits each: where the log before it ends, and where it does.
-// Any thread; all of it blocks.
+// An archive file holds the batches of one sealed segment, concatenated without their padding. Each
+// batch has its own checksum and identifies its predecessor, so the file needs no header.
+//
+// A file is named "<from>-<to>.log", where `from` is the end of the preceding log and `to` is the
+// end of the file's last batch. Both are decimal LSNs of 20 digits.
+//
+// These functions block, and may be called on any thread.
 #pragma once
 
 #include <string>
@@ -12,17 +16,20 @@
 
 namespace sixfold::storage {
 
+/// An archive file and the range of the log that it holds.
 struct ArchiveFile {
   Lsn from;
   Lsn to;
   std::string path;
 };
 
-/// Those of a directory, in the order of the log; none where there is no such directory.
+/// Returns the archive files in `directory` in LSN order. Returns an empty list if the directory
+/// does not exist.
 StatusOr<std::vector<ArchiveFile>> ListArchive(const std::string& directory);
 
-/// Makes the directory where it is missing, but not its parent, which may be a mount that is away.
-/// Durable when it returns. DataLoss, and no file, where the piece's disk has lost a batch.
+/// Writes the batches of `piece`, which must not be empty, to a new archive file. The file is
+/// durable when this returns. Creates `directory` if necessary, but not its parent, which may be a
+/// file system that is not mounted. Fails with DataLoss, and writes no file, if a batch is corrupt.
 Status WriteArchiveFile(const std::string& directory, const LogPiece& piece);
 
 }  // namespace sixfold::storage

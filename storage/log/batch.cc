@@ -20,7 +20,7 @@ uint64_t BatchChecksum(std::string_view unpadded) {
 
 StatusOr<BatchHeader> BatchHeader::Decode(std::string_view bytes) {
   if (bytes.size() < kBatchHeaderBytes || !bytes.starts_with(kBatchMagic)) {
-    return Corrupt("no batch header");
+    return Corrupt("the log batch header is missing or corrupt");
   }
   ByteReader in(bytes.substr(kBatchMagic.size()));
   BatchHeader h;
@@ -46,7 +46,7 @@ StatusOr<BatchHeader> BatchHeader::Decode(std::string_view bytes) {
                            h.first_lsn.value() % kBlockBytes == 0;
   const bool chain_sane = h.opens_epoch() ? h.prev_end <= h.first_lsn : h.prev_end == h.first_lsn;
   if (!sizes_agree || !chain_sane)
-    return Corrupt("batch header at {} contradicts itself", h.first_lsn);
+    return Corrupt("the header of the log batch at LSN {} has inconsistent fields", h.first_lsn);
   return h;
 }
 
@@ -78,14 +78,16 @@ StatusOr<BatchView> BatchView::Parse(std::string_view bytes) {
   BatchView view;
   ASSIGN_OR_RETURN(view.header_, BatchHeader::Decode(bytes));
   const BatchHeader& h = view.header_;
-  if (bytes.size() < h.unpadded_bytes()) return Corrupt("batch at {} is cut short", h.first_lsn);
+  if (bytes.size() < h.unpadded_bytes())
+    return Corrupt("the log batch at LSN {} is truncated", h.first_lsn);
   view.bytes_ = bytes.substr(0, h.unpadded_bytes());
   if (BatchChecksum(view.bytes_) != h.checksum)
-    return Corrupt("batch at {} fails its checksum", h.first_lsn);
+    return Corrupt("the log batch at LSN {} is corrupt: checksum mismatch", h.first_lsn);
   if (h.version > kLogFormatVersion) {
     return FailedPrecondition(
-        "batch at {} has log format {}, this program knows {}; use a newer one", h.first_lsn,
-        h.version, kLogFormatVersion);
+        "the log batch at LSN {} has format version {}, but this program supports only up to {}; "
+        "use a newer release",
+        h.first_lsn, h.version, kLogFormatVersion);
   }
   return view;
 }

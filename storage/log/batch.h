@@ -1,22 +1,34 @@
-// A batch: what is written to the log in one go, and what the writer sends to each daemon.
+// A batch is the unit in which the writer sends records to the storage daemons, and in which they
+// write records to the log.
 //
-// It starts at a log position that is a multiple of 4 KiB and fills whole 4 KiB blocks:
-//   0   8 magic "SXFBATCH"          64  u64 prev_checksum   the previous batch's checksum
-//   8   u16 format version          72  u64 prev_end        where the previous batch ends
-//  10   u16 flags (BatchFlags)      80  u64 vdl             durable LSN known to the writer when it
-//  closed 12   u32 record_count            88  u64 payload_bytes   records, without header and
-//  padding 16  16 volume id                 96  u64 sent_ns         writer's CLOCK_MONOTONIC (lag,
-//  never correctness) 32   u64 epoch                  104  16 reserved, zero 40   u64 first_lsn
-//  (position)   120  u64 checksum        XXH3 of bytes 0-119 and the payload 48   u64 end_lsn (next
-//  position)128  records, then zeros up to end_lsn 56   u64 prev_lsn (position of the previous
-//  batch)
+// A batch starts at a log position that is a multiple of 4 KiB, and is padded to whole 4 KiB
+// blocks. Integers are little-endian.
+//
+//   offset  size  field          meaning
+//        0     8  magic          "SXFBATCH"
+//        8     2  version        kLogFormatVersion
+//       10     2  flags          BatchFlags
+//       12     4  record_count   number of records
+//       16    16  volume         UUID of the volume
+//       32     8  epoch          epoch of the writer that built the batch
+//       40     8  first_lsn      position of this batch
+//       48     8  end_lsn        position just past this batch, including its padding
+//       56     8  prev_lsn       first_lsn of the previous batch
+//       64     8  prev_checksum  checksum of the previous batch
+//       72     8  prev_end       end_lsn of the previous batch
+//       80     8  vdl            VDL known to the writer when it built the batch
+//       88     8  payload_bytes  size of the records, without header and padding
+//       96     8  sent_ns        writer's CLOCK_MONOTONIC; used only to measure lag
+//      104    16  reserved       zero
+//      120     8  checksum       XXH3 of the payload, seeded with the XXH3 of bytes 0 to 119
+//      128        payload        records (record.h), followed by zeros up to end_lsn
 //
 // Invariants
-//  1. end_lsn - first_lsn == 128 + payload_bytes rounded up to 4 KiB.
-//  2. prev_end == first_lsn, except in a batch that opens an epoch: there prev_end < first_lsn and
-//     the positions between are annulled for ever.
-//  3. A batch is valid only where first_lsn equals the expected position and volume and chain
-//     (prev_lsn, prev_checksum, prev_end) agree with the log in front of it.
+// 1. end_lsn - first_lsn is 128 + payload_bytes, rounded up to a multiple of 4 KiB.
+// 2. prev_end == first_lsn, except in a batch that opens an epoch. There prev_end < first_lsn, and
+//    the positions in between are annulled: they are never used.
+// 3. A batch is valid only if first_lsn is the position at which it was found, and if its volume
+//    and its chain fields (prev_lsn, prev_checksum, prev_end) match the preceding log.
 #pragma once
 
 #include <cstdint>
@@ -32,16 +44,17 @@ namespace sixfold::storage {
 
 inline constexpr uint16_t kLogFormatVersion = 1;
 inline constexpr size_t kBatchHeaderBytes = 128;
-/// What is inside, so that nobody has to look: set by the writer.
+/// Flags with which the writer summarizes a batch, so that its records need not be scanned.
 enum BatchFlags : uint16_t {
-  kBatchOpensEpoch = 1,  // the only record is an EpochOpening
-  kBatchMembership = 2,  // a membership record
-  kBatchParts = 4,       // parts of large transactions
-  kBatchDrops = 8,       // dropped prefixes
+  kBatchOpensEpoch = 1,  // The only record is an EpochOpening.
+  kBatchMembership = 2,  // The batch contains a membership record.
+  kBatchParts = 4,       // The batch contains parts of large transactions.
+  kBatchDrops = 8,       // The batch contains dropped key prefixes.
 };
-/// Where the log of a new volume starts. Zero stays free to mean "nothing".
+/// The LSN at which the log of a new volume starts. LSN 0 is reserved to mean "none".
 inline constexpr Lsn kFirstLogLsn{kBlockBytes};
 
+/// The decoded header of a batch. The table at the top of this file describes its fields.
 struct BatchHeader {
   uint16_t version = kLogFormatVersion;
   uint16_t flags = 0;
@@ -62,30 +75,33 @@ struct BatchHeader {
   uint64_t unpadded_bytes() const { return kBatchHeaderBytes + payload_bytes; }
   uint64_t padded_bytes() const { return RoundUpToBlock(unpadded_bytes()); }
 
-  /// Reads and checks the fields' own sense (magic, sizes), not the checksum: enough to know how
-  /// many bytes to read.
+  /// Decodes a header and checks its magic and the consistency of its fields, but not the checksum.
+  /// That is enough to learn the size of the batch. Fails with DataLoss if the header is invalid.
   static StatusOr<BatchHeader> Decode(std::string_view bytes);
-  /// For bytes that are no header: whether a disk may have made that of one.
+  /// Returns true if `bytes`, which failed to decode, may be a corrupt batch header of `volume`:
+  /// either the magic or the volume id is intact.
   static bool MayHaveBeen(std::string_view bytes, const Uuid& volume);
-  /// Writes all fields but the checksum's.
+  /// Writes kBatchHeaderBytes to `out`, with the checksum field set to zero.
   void EncodeTo(char* out) const;
 };
 
-/// A whole batch whose checksum was verified. Views into the bytes it was parsed from.
+/// A complete batch whose checksum was verified. It points into the bytes that it was parsed from.
 class BatchView {
  public:
-  /// `bytes` starts with the batch and may go on past it. FailedPrecondition: it is whole, and of a
-  /// format newer than this program.
+  /// Parses the batch at the start of `bytes`, which may extend beyond it. Fails with DataLoss if
+  /// the batch is truncated or corrupt, and with FailedPrecondition if it is intact but has a newer
+  /// format than this program supports.
   static StatusOr<BatchView> Parse(std::string_view bytes);
-  /// Of bytes whose checksum was verified before.
+  /// Returns a view of a batch whose checksum the caller has already verified.
   static BatchView Verified(const BatchHeader& header, std::string_view bytes);
 
   const BatchHeader& header() const { return header_; }
-  /// Header and payload, without padding.
+  /// Returns the header and the payload, without padding.
   std::string_view bytes() const { return bytes_; }
   std::string_view payload() const { return bytes_.substr(kBatchHeaderBytes); }
 
-  /// Calls visit(const RecordView&) -> Status for each record in order; stops at the first error.
+  /// Calls `visit`, which takes a const RecordView& and returns a Status, for each record in order.
+  /// Stops at the first error and returns it.
   template <typename Visit>
   Status ForEachRecord(Visit visit) const {
     std::string_view rest = payload();
@@ -105,17 +121,18 @@ class BatchView {
   std::string_view bytes_;
 };
 
-/// Gathers records in an aligned buffer; Finish pads, fills in the header and its checksum.
+/// Builds a batch from encoded records in a buffer that is aligned for direct I/O.
 class BatchBuilder {
  public:
   explicit BatchBuilder(Lsn first_lsn) { Start(first_lsn); }
+  /// Discards all records and starts a batch at `first_lsn`, which must be a multiple of 4 KiB.
   void Start(Lsn first_lsn);
-  /// Copies an encoded record in; gives it its LSN.
+  /// Appends a copy of an encoded record and returns the record's LSN.
   Lsn Append(std::string_view record);
   bool empty() const { return record_count_ == 0; }
   uint64_t unpadded_bytes() const { return buffer_.size(); }
-  /// `header` says volume, epoch, flags, chain, VDL and time; sizes and checksum are set here and
-  /// given back in it. The buffer then holds the whole batch, padded.
+  /// Returns the complete, padded batch. The caller sets the volume, epoch, flags, chain fields,
+  /// VDL and send time in `*header`. This function fills in the positions, sizes and checksum.
   AlignedBuffer Finish(BatchHeader* header);
 
  private:

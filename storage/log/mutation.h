@@ -1,4 +1,5 @@
-// One change of one key, as a transaction hands it to the log and as copies apply it.
+// A mutation is one change to one key. Transactions write mutations to the log, and copies apply
+// them.
 #pragma once
 
 #include <cstdint>
@@ -6,10 +7,11 @@
 
 namespace sixfold::storage {
 
-/// kMax keeps the larger of the stored and the given value (sequences; bytewise, so big-endian).
+/// The operation of a mutation. kMax stores the larger of the existing and the given value, and is
+/// used for sequences. It compares bytewise, so numbers must be big-endian.
 enum class MutationKind : uint8_t { kPut = 1, kDelete = 2, kMax = 3 };
 
-/// At most one mutation a key in a record. The bytes belong to somebody else.
+/// A change to one key. It does not own its bytes. A record has at most one mutation per key.
 struct Mutation {
   MutationKind kind;
   std::string_view key;

@@ -8,7 +8,7 @@ namespace {
 
 void PutRecordHeader(const RecordHeader& header, uint32_t mutation_count, uint32_t dropped_count,
                      std::string* out) {
-  PutFixed<uint32_t>(out, 0);  // the length, known at the end
+  PutFixed<uint32_t>(out, 0);  // The length is filled in at the end.
   PutFixed(out, static_cast<uint8_t>(header.kind));
   PutFixed(out, kRecordVersion);
   PutFixed(out, header.flags);
@@ -76,7 +76,7 @@ StatusOr<EpochOpening> EpochOpening::Decode(std::string_view payload) {
   opening.new_start = Lsn(in.Fixed<uint64_t>());
   opening.writer = in.Bytes(16);
   if (!in.ok() || opening.new_start < opening.kept_end)
-    return Corrupt("damaged epoch-opening record");
+    return Corrupt("the epoch-opening record is corrupt");
   return opening;
 }
 
@@ -93,7 +93,7 @@ StatusOr<GroupSplit> GroupSplit::Decode(std::string_view payload) {
   split.group = GroupId(in.Fixed<uint64_t>());
   split.key = in.LengthPrefixed();
   if (!in.ok() || split.key.empty() || split.key.size() > kMaxSplitKeyBytes)
-    return Corrupt("damaged group-split record");
+    return Corrupt("the group split record is corrupt");
   return split;
 }
 
@@ -106,7 +106,7 @@ std::string GroupMerge::Encode() const {
 StatusOr<GroupMerge> GroupMerge::Decode(std::string_view payload) {
   ByteReader in(payload);
   const GroupMerge merge{GroupId(in.Fixed<uint64_t>())};
-  if (!in.ok()) return Corrupt("damaged group-merge record");
+  if (!in.ok()) return Corrupt("the group merge record is corrupt");
   return merge;
 }
 
@@ -129,14 +129,16 @@ StatusOr<RecordView> RecordView::Parse(std::string_view* input, Lsn start) {
   ByteReader in(*input);
   const auto length = in.Fixed<uint32_t>();
   if (length < kRecordHeaderBytes || length > input->size()) {
-    return Corrupt("record at {} has an impossible length {}", start, length);
+    return Corrupt("the log record that starts at LSN {} has the invalid length {}", start, length);
   }
   RecordView view;
   const auto kind = in.Fixed<uint8_t>();
   const auto version = in.Fixed<uint8_t>();
   if (version > kRecordVersion) {
-    return FailedPrecondition("record at {} has format version {}, this program knows {}", start,
-                              version, kRecordVersion);
+    return FailedPrecondition(
+        "the log record that starts at LSN {} has format version {}, but this program supports "
+        "only up to {}; use a newer release",
+        start, version, kRecordVersion);
   }
   view.header_.kind = static_cast<RecordKind>(kind);
   view.header_.flags = in.Fixed<uint16_t>();
@@ -161,7 +163,8 @@ StatusOr<std::vector<std::string_view>> RecordView::DroppedPrefixes() const {
   ByteReader in(cursor.rest());
   std::vector<std::string_view> prefixes;
   for (uint32_t i = 0; i < dropped_count_ && in.ok(); ++i) prefixes.push_back(in.LengthPrefixed());
-  if (!cursor.ok() || !in.ok()) return Corrupt("damaged record before {}", lsn_);
+  if (!cursor.ok() || !in.ok())
+    return Corrupt("the log record that ends at LSN {} is corrupt", lsn_);
   return prefixes;
 }
 

@@ -1,28 +1,37 @@
-// A record: what one transaction (or one part of a large one) adds to the volume's log.
+// A record is the log entry of one transaction, of one part of a large transaction, or of a control
+// operation such as a membership change.
 //
-// Layout (little-endian; docs/formats/log.md):
-//   0  u32 length      of the whole record
-//   4  u8  kind        RecordKind
-//   5  u8  version     kRecordVersion
-//   6  u16 flags       RecordFlags
-//   8  u64 txn
-//  16  u64 epoch       of the writer that made it
-//  24  i64 wall_us     microseconds since 1970 UTC when it was handed over
-//  32  u32 part        0, 1, 2 … of a large transaction; 0 for a whole one
-//  36  u32 mutation_count
-//  40  u32 dropped_count
-//  44  u32 reserved, zero
-//  48  mutations: u8 kind, varint key length, varint value length, key, value; sorted by key, one a
-//  key
-//      dropped key prefixes: varint length, bytes
-//      (kinds other than kCommit: counts are zero and the rest is their own payload)
+// Integers are little-endian. See also docs/internals/formats/log.md.
 //
-// The LSN of a record is the log position just past its last byte, so "everything <= S" is "every
-// record whose LSN <= S", and the end of a batch covers every record of it. A record does not
-// carry its LSN: it follows from where the batch lies.
+//   offset  size  field           meaning
+//        0     4  length          size of the whole record
+//        4     1  kind            RecordKind
+//        5     1  version         kRecordVersion
+//        6     2  flags           RecordFlags
+//        8     8  txn             transaction id
+//       16     8  epoch           epoch of the writer that created the record
+//       24     8  wall_us         time of submission in microseconds since 1970 UTC (signed)
+//       32     4  part            part number in a large transaction, from 0; otherwise 0
+//       36     4  mutation_count  number of mutations
+//       40     4  dropped_count   number of dropped key prefixes
+//       44     4  reserved        zero
+//       48        body
 //
-// Parts of a large transaction (kPart) are parked by txn until the record with kLastPart is
-// durable; all of it then takes that record's LSN. An epoch-opening record annuls all parked parts.
+// The body of a kCommit record holds its mutations, sorted by key and with at most one per key,
+// followed by its dropped key prefixes:
+//
+//   mutation:        u8 kind, varint key length, varint value length, key, value
+//   dropped prefix:  varint length, prefix
+//
+// In records of other kinds, both counts are zero and the body is the payload of that kind.
+//
+// The LSN of a record is the log position just past its last byte. The log up to S therefore
+// consists of the records whose LSN is <= S, and the end of a batch covers all its records. The LSN
+// is not stored, because it follows from the position of the batch.
+//
+// The parts of a large transaction (kPart) are buffered by transaction id until the record with
+// kLastPart is durable. All parts then take the LSN of that record. An epoch-opening record
+// discards all buffered parts.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +47,7 @@
 
 namespace sixfold::storage {
 
+/// The type of a record. The values are stored on disk.
 enum class RecordKind : uint8_t {
   kCommit = 1,
   kEpochOpening = 2,
@@ -47,14 +57,15 @@ enum class RecordKind : uint8_t {
 };
 
 enum RecordFlags : uint16_t {
-  kChangesCatalog = 1,  // moves the catalog LSN
-  kPart = 2,            // of a large transaction
-  kLastPart = 4,        // … and its last one (set together with kPart)
+  kChangesCatalog = 1,  // The commit advances the catalog LSN.
+  kPart = 2,            // The record is a part of a large transaction.
+  kLastPart = 4,        // The record is the last part. Always set together with kPart.
 };
 
 inline constexpr uint8_t kRecordVersion = 1;
 inline constexpr size_t kRecordHeaderBytes = 48;
 
+/// The header fields that the creator of a record chooses.
 struct RecordHeader {
   RecordKind kind = RecordKind::kCommit;
   uint16_t flags = 0;
@@ -64,36 +75,40 @@ struct RecordHeader {
   uint32_t part = 0;
 };
 
-/// Appends the record to *out. Mutations must be sorted by key, one a key.
+/// Appends an encoded kCommit record to `*out`. The mutations must be sorted by key, with at most
+/// one per key.
 void EncodeRecord(const RecordHeader& header, std::span<const Mutation> mutations,
                   std::span<const std::string> dropped_prefixes, std::string* out);
-/// A record of another kind than kCommit.
+/// Appends an encoded record of any kind other than kCommit to `*out`.
 void EncodeControlRecord(const RecordHeader& header, std::string_view payload, std::string* out);
 
-/// An EpochOpening's payload: LSNs in (kept_end, new_start] are annulled, and open parts too.
+/// The payload of a kEpochOpening record. It annuls the LSNs in (recovered_end, new_start], and the
+/// parts of all unfinished large transactions.
 struct EpochOpening {
   Lsn kept_end;
   Lsn new_start;
-  std::string writer;  // uuid, 16 bytes
+  std::string writer;  // The writer's UUID, as 16 bytes.
 
   std::string Encode() const;
   static StatusOr<EpochOpening> Decode(std::string_view payload);
 };
 
-inline constexpr size_t kMaxSplitKeyBytes = 490;  // a key that is stored as it is
+inline constexpr size_t kMaxSplitKeyBytes = 490;  // The longest key that LMDB stores unchanged.
 
-/// A GroupSplit's payload: what the group holds from `key` on becomes a group of its own, whose id
-/// is the record's LSN. Without effect where the key is not inside the group any more.
+/// The payload of a kGroupSplit record. The keys of `group` from `key` on become a new protection
+/// group, whose id is the record's LSN. The record has no effect if `key` is no longer inside the
+/// group.
 struct GroupSplit {
   GroupId group;
-  std::string key;  // 1 to kMaxSplitKeyBytes
+  std::string key;  // From 1 to kMaxSplitKeyBytes bytes long.
 
   std::string Encode() const;
   static StatusOr<GroupSplit> Decode(std::string_view payload);
 };
 
-/// A GroupMerge's payload: what the group holds goes to the one before it, which takes its place,
-/// too. Without effect where there is no such group any more, or none before it.
+/// The payload of a kGroupMerge record. The preceding protection group takes over the rows and the
+/// key range of `group`. The record has no effect if the group no longer exists or is the first
+/// one.
 struct GroupMerge {
   GroupId group;
 
@@ -101,26 +116,28 @@ struct GroupMerge {
   static StatusOr<GroupMerge> Decode(std::string_view payload);
 };
 
-/// One of the two, and where it was logged.
+/// A group split or merge, together with the LSN of its record.
 struct GroupChange {
   Lsn lsn;
   GroupId group;
-  std::string key;  // of a split; "": a merge
+  std::string key;  // The split key; empty for a merge.
 
   bool merges() const { return key.empty(); }
-  /// The group that a split makes.
+  /// Returns the id of the group that a split creates.
   GroupId made() const { return GroupId(lsn.value()); }
   bool operator==(const GroupChange&) const = default;
 };
 
-/// Walks the mutations of one record. Views point into the record.
+/// Iterates over the mutations of one record. The returned keys and values point into the record.
 class MutationCursor {
  public:
   MutationCursor() : rest_({}) {}
   MutationCursor(std::string_view bytes, uint32_t count) : rest_(bytes), left_(count) {}
-  /// False at the end, and on damage (then ok() is false).
+  /// Reads the next mutation. Returns false at the end, or if the record is corrupt, in which case
+  /// ok() becomes false.
   bool Next(Mutation* mutation);
   bool ok() const { return ok_; }
+  /// Returns the bytes that have not been read yet.
   std::string_view rest() const { return rest_.rest(); }
 
  private:
@@ -129,10 +146,12 @@ class MutationCursor {
   bool ok_ = true;
 };
 
-/// One record inside a batch; views into it.
+/// A parsed record. It points into the batch that contains it.
 class RecordView {
  public:
-  /// Takes one record off the front of *input. `start` is its log position.
+  /// Parses the record at the front of `*input` and removes it from there. `start` is the log
+  /// position of its first byte. Fails with DataLoss if its length is invalid, and with
+  /// FailedPrecondition if it has a newer format than this program supports.
   static StatusOr<RecordView> Parse(std::string_view* input, Lsn start);
 
   const RecordHeader& header() const { return header_; }
@@ -140,16 +159,17 @@ class RecordView {
   bool changes_catalog() const { return header_.flags & kChangesCatalog; }
   bool is_part() const { return header_.flags & kPart; }
   bool is_last_part() const { return header_.flags & kLastPart; }
-  /// Position just past the record.
+  /// Returns the record's LSN, which is the log position just past its last byte.
   Lsn lsn() const { return lsn_; }
   uint32_t mutation_count() const { return mutation_count_; }
   uint32_t dropped_count() const { return dropped_count_; }
   MutationCursor mutations() const { return MutationCursor(body_, mutation_count_); }
-  /// Walks the mutations to get past them; call it only when dropped_count() > 0.
+  /// Returns the dropped key prefixes, or DataLoss if the record is corrupt. This has to skip over
+  /// all mutations, so call it only if dropped_count() > 0.
   StatusOr<std::vector<std::string_view>> DroppedPrefixes() const;
-  /// Of kinds other than kCommit.
+  /// Returns the payload of a record of any kind other than kCommit.
   std::string_view payload() const { return body_; }
-  /// The whole record, encoded.
+  /// Returns the whole encoded record.
   std::string_view bytes() const { return bytes_; }
 
  private:

@@ -34,15 +34,18 @@ StatusOr<Lsn> DecodeSegmentHeader(std::string_view block, const Uuid& volume) {
   if (fields.find_first_not_of('\0') == std::string_view::npos) return kMaxLsn;
   if (!block.starts_with(kSegmentMagic) ||
       Checksum64(fields) != LoadFixed<uint64_t>(block.data() + fields.size()))
-    return Corrupt("damaged segment header");
+    return Corrupt("the log segment header is corrupt");
   ByteReader in(fields.substr(kSegmentMagic.size()));
   const auto version = in.Fixed<uint16_t>();
   if (version > kLogFormatVersion) {
-    return FailedPrecondition("log format {} is newer than this program's {}; use a newer program",
-                              version, kLogFormatVersion);
+    return FailedPrecondition(
+        "the log segment has format version {}, but this program supports only up to {}; use a "
+        "newer release",
+        version, kLogFormatVersion);
   }
   in.Bytes(6);
-  if (in.Bytes(16) != volume.view()) return FailedPrecondition("log of another volume");
+  if (in.Bytes(16) != volume.view())
+    return FailedPrecondition("the log segment belongs to another volume");
   return Lsn(in.Fixed<uint64_t>());
 }
 
@@ -55,7 +58,7 @@ std::string_view WindowReader::Get(uint64_t offset, size_t bytes) {
     window_.Resize(std::min<uint64_t>(wanted, file_.size() - start_));
     const Status status = file_.Read(start_, window_.size(), window_.data());
     if (!status.ok()) {
-      log::Warning("log: {}", ToString(status));
+      log::Warning("cannot read a log segment: {}", ToString(status));
       window_.Clear();
       return {};
     }
@@ -67,7 +70,8 @@ StatusOr<BatchView> BatchAt(WindowReader& reader, uint64_t offset) {
   const std::string_view head = reader.Get(offset, kBatchHeaderBytes);
   ASSIGN_OR_RETURN(const BatchHeader header, BatchHeader::Decode(head));
   const std::string_view whole = reader.Get(offset, header.unpadded_bytes());
-  if (whole.empty()) return Corrupt("batch runs past its segment");
+  if (whole.empty())
+    return Corrupt("the log batch is unreadable or extends past the end of its segment");
   return BatchView::Parse(whole);
 }
 

@@ -1,5 +1,5 @@
-// One file of a log as it lies on the disk: its header, and the batches behind it (segment_log.h
-// says where). Reading is for any thread.
+// Encodes segment headers, and reads and verifies the batches in a segment file. segment_log.h
+// describes the layout of the file. These functions may be called on any thread.
 #pragma once
 
 #include <memory>
@@ -13,27 +13,32 @@
 
 namespace sixfold::storage {
 
-/// 4 KiB.
+/// Returns the 4 KiB header of a segment whose first batch is at `start`.
 std::string EncodeSegmentHeader(const Uuid& volume, Lsn start);
-/// The start LSN; kMaxLsn for a file never used. DataLoss: it is damaged.
+/// Returns the start LSN in a segment header, or kMaxLsn if the file has never been used. Fails
+/// with DataLoss if the header is corrupt, and with FailedPrecondition if it belongs to another
+/// volume or has a newer format.
 StatusOr<Lsn> DecodeSegmentHeader(std::string_view block, const Uuid& volume);
-/// What a damaged header said, by the first batch behind it; kMaxLsn: that is damaged too.
+/// Returns the start LSN of a segment whose header is corrupt, by reading its first batch. Returns
+/// kMaxLsn if that batch is corrupt too or belongs to another volume.
 Lsn StartByFirstBatch(File& file, const Uuid& volume);
 
-/// Where a batch of the log is and what it chains by.
+/// The position and the chain fields of one batch in the log.
 struct BatchEntry {
-  Lsn prev_end;  // where the one before ends: at `first`, lower where an epoch opened
+  /// The end of the previous batch. Equal to `first`, unless this batch opens an epoch.
+  Lsn prev_end;
   Lsn first;
   Lsn end;
   Epoch epoch;
   uint64_t checksum = 0;
 };
 
-/// A file through a window of a MiB, so that small batches do not cost a read each.
+/// Reads a file through a 1 MiB buffer, so that small batches do not cost one read each.
 class WindowReader {
  public:
   explicit WindowReader(File& file) : file_(file) {}
-  /// Empty past the end of the file or when the disk fails.
+  /// Returns `bytes` bytes at `offset`, valid until the next call. Returns an empty view if the
+  /// range extends past the end of the file or the read fails.
   std::string_view Get(uint64_t offset, size_t bytes);
 
  private:
@@ -42,23 +47,26 @@ class WindowReader {
   uint64_t start_ = 0;
 };
 
-/// The batch at `offset`, or why there is none.
+/// Reads and verifies the batch at the file offset `offset`. Fails like BatchView::Parse(). A read
+/// error is reported as DataLoss.
 StatusOr<BatchView> BatchAt(WindowReader& reader, uint64_t offset);
 
-/// Batches of one segment that are durable, to be read again beside the home thread. The file is
-/// not given to other batches while somebody holds a piece of it.
+/// Consecutive durable batches of one segment, which can be read on another thread. The segment
+/// file is not reused while a LogPiece refers to it.
 struct LogPiece {
   std::shared_ptr<File> file;
   Uuid volume;
   Lsn segment_start;
-  std::vector<BatchEntry> batches;  // empty: there is nothing to read
+  std::vector<BatchEntry> batches;  // Empty if there is nothing to read.
 };
 
-/// What of a piece its disk does not give back as it was written.
+/// The parts of a LogPiece that are unreadable or differ from what was written.
 struct LogDamage {
+  /// True if the segment header is corrupt.
   bool header = false;
   std::vector<BatchEntry> batches;
 };
+/// Reads the segment header and all batches of `piece` from disk, and returns the corrupt ones.
 LogDamage FindDamage(const LogPiece& piece);
 
 }  // namespace sixfold::storage

@@ -23,11 +23,13 @@ bool Chains(const BatchHeader& header, const BatchHeader& previous) {
 
 }  // namespace
 
-/// Finds the log at startup. Each file holds a run of batches that chain to each other; a run goes
-/// on from a batch of another file, or is where the log starts. Several runs may go on from one
-/// batch: an opening that failed elsewhere, a tail that was cut. The log is the chain whose last
-/// batch has the highest epoch, then reaches furthest, among those that are whole and agree with
-/// the base.
+/// Reconstructs the log from its files at startup.
+///
+/// Each file holds a run of batches that chain to each other. A run either continues from a batch
+/// in another file or is the start of the log. Several runs may continue from the same batch, for
+/// example after a truncation or after an epoch opening that did not reach its quorum. Among the
+/// chains that are complete and consistent with the base store, the log is the one whose last batch
+/// has the highest epoch, and then the highest LSN.
 class SegmentLog::Scanner {
  public:
   Scanner(SegmentLog& log, std::vector<Segment> files, std::optional<Lsn> needed_from)
@@ -55,9 +57,9 @@ class SegmentLog::Scanner {
   struct FileRun {
     Segment segment;
     std::vector<BatchHeader> batches;
-    size_t parent = kNone;    // the run it goes on from …
-    size_t parent_batch = 0;  // … and the batch there
-    bool whole = false;       // the log in front of it is there as far as it is needed
+    size_t parent = kNone;    // The run from which this one continues.
+    size_t parent_batch = 0;  // The index of the batch in that run to which this one chains.
+    bool whole = false;       // True if all of the preceding log that is needed exists.
   };
 
   Status ReadRun(size_t number) {
@@ -76,7 +78,7 @@ class SegmentLog::Scanner {
     }
   }
 
-  /// Runs are in order of their starts, so a parent is judged before its children.
+  /// Links `run` to its parent. Runs are sorted by start LSN, so parents are processed first.
   void FindParent(FileRun& run) {
     if (run.batches.empty()) return;
     const BatchHeader& first = run.batches.front();
@@ -93,7 +95,7 @@ class SegmentLog::Scanner {
         !needed_from_.has_value() || first.prev_lsn == Lsn() || first.prev_end <= *needed_from_;
   }
 
-  /// The runs of the log, last first.
+  /// Returns the runs that make up the log, from the last to the first.
   std::vector<size_t> ChooseChain() {
     std::vector<size_t> best;
     for (size_t i = 0; i < runs_.size(); ++i) {
@@ -111,12 +113,13 @@ class SegmentLog::Scanner {
     return a.epoch != b.epoch ? a.epoch > b.epoch : a.end_lsn > b.end_lsn;
   }
 
-  /// Batches of run chain[at] that are part of the chain.
+  /// Returns the number of batches of the run chain[at] that belong to the chain.
   size_t Used(const std::vector<size_t>& chain, size_t at) const {
     return at == 0 ? runs_[chain[0]].batches.size() : runs_[chain[at - 1]].parent_batch + 1;
   }
 
-  /// The base holds whole batches: one of the chain ends where it does, unless it lies outside.
+  /// Returns true if the chain is consistent with the base store. The base store contains whole
+  /// batches, so its LSN must be the end of a batch in the chain, or lie outside the chain.
   bool AgreesWithBase(const std::vector<size_t>& chain) const {
     if (!needed_from_.has_value()) return true;
     if (*needed_from_ <= runs_[chain.back()].batches.front().prev_end) return true;
@@ -142,7 +145,7 @@ class SegmentLog::Scanner {
     log_.tail_ = {last.end, last.epoch, last.first, last.checksum};
   }
 
-  /// Something at or behind the end that a finished append would have left there.
+  /// Returns true if there are traces of a completed append at or after the tail.
   bool DamageAtTail(const std::vector<size_t>& chain) {
     for (const FileRun& run : runs_) {
       if (run.segment.start >= log_.tail_.end) return true;
@@ -155,7 +158,8 @@ class SegmentLog::Scanner {
           reader.Get(kBlockBytes + (at - segment.start), kBatchHeaderBytes);
       const auto header = BatchHeader::Decode(bytes);
       if (header.ok() && header->first_lsn == at) return true;
-      // Here the next batch was to begin, and a file used again has others' beginnings, if any.
+      // The next batch would have started here. A reused file may hold a valid header of an old
+      // batch here, but a corrupt header is suspicious.
       if (!header.ok() && at == log_.tail_.end && BatchHeader::MayHaveBeen(bytes, log_.volume_))
         return true;
     }
@@ -178,7 +182,7 @@ class SegmentLog::Scanner {
   std::optional<Lsn> needed_from_;
   std::vector<FileRun> runs_;
   std::map<std::pair<Lsn, uint64_t>, std::pair<size_t, size_t>>
-      by_name_;  // position, checksum -> run, batch
+      by_name_;  // Maps a position and checksum to a run and a batch in it.
 };
 
 StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::string& directory,
@@ -191,7 +195,8 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
   ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.List(directory));
   AlignedBuffer block(kBlockBytes);
   std::vector<Segment> files;
-  bool lost = false;  // a file may have held a part of the log, and does not say which
+  // True if a file may have held part of the log, but its start LSN is unreadable.
+  bool lost = false;
   for (const std::string& name : names) {
     if (!name.starts_with(kSegmentPrefix)) continue;
     const std::string path = directory + "/" + name;
@@ -202,7 +207,7 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
     uint64_t number = 0;
     std::from_chars(name.data() + kSegmentPrefix.size(), name.data() + name.size(), number);
     log->next_number_ = std::max(log->next_number_, number + 1);
-    if (disk.IsBeingRemoved(path)) continue;  // recycled before the log was closed
+    if (disk.IsBeingRemoved(path)) continue;  // It was recycled before the log was closed.
     ASSIGN_OR_RETURN(std::unique_ptr<File> file, disk.Open(path));
     if (file->size() < 2 * kBlockBytes) continue;
     RETURN_IF_ERROR(file->Read(0, kBlockBytes, block.data()));
@@ -217,7 +222,7 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
   }
   RETURN_IF_ERROR(Scanner(*log, std::move(files), needed_from).Run());
   log->damaged_at_tail_ |= lost;
-  if (log->damaged_at_tail_) SIM_MARK("damage behind the end of a log");
+  if (log->damaged_at_tail_) SIM_MARK("corruption after the end of a log");
   log->OrderSpare();
   return log;
 }
@@ -240,7 +245,8 @@ void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const Batch
   RunWaiting();
 }
 
-/// Not inside Append(): whoever appends hears of it later.
+/// Fails the waiting writes if a file could not be created for a reason other than a full disk.
+/// This is never called from within Append(), so its callbacks always run later.
 void SegmentLog::FailWaiting() {
   if (room_.ok() || room_.code() == StatusCode::kResourceExhausted) return;
   const Status why = room_;
@@ -275,19 +281,20 @@ void SegmentLog::RunWaiting() {
 bool SegmentLog::FitsCurrent(const Waiting& write) const {
   if (segments_.empty()) return false;
   const Segment& current = segments_.rbegin()->second;
-  // The first batch of a fresh segment, or one that goes on where the segment's batches are.
+  // The batch is either the first one of a new segment, or continues the segment's batches.
   if (write.first == current.start) return write.padded->size() <= current.capacity();
   if (write.opens_epoch || write.first < current.start) return false;
   return write.first - current.start + write.padded->size() <= current.capacity();
 }
 
-/// False when no file is ready: the write waits for the background.
+/// Starts a new segment for `write`. Returns false if no file is ready, in which case one is
+/// created in the background.
 bool SegmentLog::StartSegment(const Waiting& write) {
   // An open file accepts writes after it has been deleted, but a restart would not find them.
   std::erase_if(spares_,
                 [&](const Segment& spare) { return !disk_.Exists(spare.path).value_or(true); });
   const uint64_t bytes = write.padded->size() + kBlockBytes;
-  // What is still read or mended by somebody who knew it as a part of the log has to wait.
+  // A file that is still being read or repaired cannot be reused yet.
   const auto fits = [&](const Segment& spare) {
     return spare.file->size() >= bytes && spare.file.use_count() == 1;
   };
@@ -299,7 +306,7 @@ bool SegmentLog::StartSegment(const Waiting& write) {
   }
   Segment segment = std::move(*spare);
   spares_.erase(spare);
-  CHECK_EQ(segment.file.use_count(), 1);  // Invariant 2: nobody reads a file that is reused.
+  CHECK_EQ(segment.file.use_count(), 1);  // Invariant 2: a file that is reused has no readers.
   segment.start = write.first;
   segments_.insert_or_assign(write.first, std::move(segment));
   OrderSpare();
@@ -319,7 +326,8 @@ void SegmentLog::WriteBatch(Waiting write) {
                                   Status status) { done(std::move(status)); });
     return;
   }
-  // A fresh segment: its header and its first batch are under way together, acknowledged together.
+  // The header and the first batch of a new segment are written concurrently. The callback runs
+  // when both writes have completed.
   struct Both {
     int left = 2;
     Status status;
@@ -357,8 +365,9 @@ void SegmentLog::OrderSpare(uint64_t needed) {
       });
 }
 
-/// A new log starts with small files, each of which is ready before the one in front of it is full.
-/// Files also become small as the disk fills up, so that its last bytes can be used and recycled.
+/// Returns the size of the next segment file. A new log starts with small files, so that each is
+/// ready before the previous one is full. Files also become small as the disk fills up, so that its
+/// last bytes can be used and recycled.
 uint64_t SegmentLog::NextSegmentBytes() const {
   uint64_t largest = 0;
   for (const auto& [start, segment] : segments_) largest = std::max(largest, segment.file->size());
@@ -395,13 +404,13 @@ void SegmentLog::NoteRoom(const Status& made) {
   const bool news = made.ok() != room_.ok();
   room_ = made;
   if (!news) return;
-  SIM_MARK("no room for a segment, or again");
+  SIM_MARK("creating a segment fails, or succeeds again");
   if (!made.ok()) {
     const bool full = made.code() == StatusCode::kResourceExhausted;
-    log::Error("log {}: no {} for what comes{}: {}", directory_, full ? "room" : "file",
-               full ? ", it waits" : "", ToString(made));
+    log::Error("log {}: cannot create a segment file: {}{}", directory_, ToString(made),
+               full ? "; the disk is full, so writes to this copy wait until space is freed" : "");
   } else {
-    log::Info("log {}: there is room again", directory_);
+    log::Info("log {}: segment files are available again", directory_);
   }
 }
 
@@ -423,7 +432,7 @@ void SegmentLog::TruncateTo(Lsn end) {
   tail_ = {last.end, last.epoch, last.first, last.checksum};
 }
 
-/// Files that start at or after `lsn` hold nothing of the log any more.
+/// Turns the segments that start at or after `lsn` into spare files.
 void SegmentLog::DropSegmentsFrom(Lsn lsn) {
   for (auto it = segments_.lower_bound(lsn); it != segments_.end(); it = segments_.erase(it)) {
     spares_.push_back(std::move(it->second));
@@ -446,13 +455,15 @@ SegmentLog::Segment* SegmentLog::SegmentOf(Lsn lsn) {
 
 Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out) {
   if (from < start())
-    return Status(StatusCode::kOutOfRange, fmt::format("log starts at {}, not {}", start(), from));
+    return Status(
+        StatusCode::kOutOfRange,
+        fmt::format("the log starts at LSN {} and no longer contains LSN {}", start(), from));
   auto entry = std::lower_bound(index_.begin(), index_.end(), from,
                                 [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
   limit = std::min(limit, PlacedEnd());
   Segment* segment = nullptr;
   std::optional<WindowReader> reader;
-  // With the padding: who asks for as much as a window holds needs no second one.
+  // Padding is counted, so that a request for one read window of data needs only one read.
   size_t bytes = 0;
   for (; entry != index_.end() && entry->end <= limit; ++entry) {
     bytes += entry->end - entry->first;
@@ -464,8 +475,11 @@ Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out)
     const bool sound = batch.ok() && batch->header().checksum == entry->checksum;
     if (!sound && !out->empty()) break;
     if (!batch.ok())
-      return WithContext(batch.status(), fmt::format("{} at {}", segment->path, entry->first));
-    if (!sound) return Corrupt("{}: other batch at {}", segment->path, entry->first);
+      return WithContext(batch.status(), fmt::format("{} at LSN {}", segment->path, entry->first));
+    if (!sound) {
+      return Corrupt("{}: the log batch at LSN {} is not the one that was written there",
+                     segment->path, entry->first);
+    }
     out->append(batch->bytes());
   }
   return OkStatus();
@@ -520,7 +534,7 @@ void SegmentLog::WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
     const auto held = std::find_if(mending_.begin(), mending_.end(),
                                    [raw](const auto& each) { return each.get() == raw; });
     CHECK(held != mending_.end());
-    // Destroyed last: this is a callback of that file.
+    // The file must be destroyed last, because this is one of its callbacks.
     const std::shared_ptr<File> mended = std::move(*held);
     mending_.erase(held);
     done(std::move(status));

@@ -1,20 +1,25 @@
-// The log of one copy: batches in zero-written segment files, from start() to tail().end.
+// The log of one copy. It stores the batches from start() to tail().end in segment files, which are
+// filled with zeros in advance.
 //
-// A segment is a file of fixed size (a larger one when a single batch needs it): one 4 KiB header
-// {magic, version, volume, start LSN, checksum}, then batches; the batch at LSN p lies at offset
-// 4096 + (p - start). A segment is left when the next batch does not fit, or opens an epoch. Files
-// "segment-<n>"; which part of the log a file holds says its header alone.
+// A segment file is named "segment-<n>" and does not change its size. It begins with a 4 KiB header
+// (magic, version, volume, start LSN, checksum), which is followed by batches. The batch at LSN p
+// is at offset 4096 + (p - start). Only the header, not the name, says which part of the log a file
+// holds. A new segment is started when the next batch does not fit or opens an epoch. A batch that
+// exceeds the usual segment size gets a larger file.
 //
 // Invariants
-//  1. The batches of the index chain gaplessly, except where an epoch-opening batch annuls a range.
-//  2. A file is reused only for higher LSNs, after RecycleBefore() said that nobody needs its own.
-//  3. An acknowledged block is not rewritten: appends go to fresh positions only, except that the
-//     same batch may be written again, after a crash or where the disk has lost it.
-//  4. Truncation is in memory; it becomes durable with the first batch of a newer epoch behind it.
-//  Until
-//     then a restart may find the old tail again, and whoever cut it cuts it again.
+// 1. The batches in the index form a chain without gaps, except where an epoch-opening batch annuls
+//    a range.
+// 2. A file is reused only for higher LSNs, and only after RecycleBefore() has declared its
+//    contents unnecessary.
+// 3. An acknowledged block is never overwritten with different data. Appends use new positions
+//    only. The same batch may be written again after a crash, or to repair corruption.
+// 4. Truncation takes effect in memory only. It becomes durable with the first batch of a newer
+//    epoch that follows it. Until then a restart may find the old tail again, which must then be
+//    truncated again.
 //
-// Threads: the disk's home thread. Durable when a callback of Append says so.
+// The log must be used only on the disk's home thread. A batch is durable when the callback of
+// Append() reports success.
 #pragma once
 
 #include <deque>
@@ -31,25 +36,27 @@
 
 namespace sixfold::storage {
 
+/// The size of segment files and the number of unused ones to keep.
 struct SegmentLogOptions {
   uint64_t segment_bytes = 32 << 20;
-  size_t spare_segments = 1;      // kept ready ahead of need
-  size_t max_spare_segments = 8;  // more than that are deleted after recycling
+  size_t spare_segments = 1;      // The number of unused files that are prepared in advance.
+  size_t max_spare_segments = 8;  // Recycled files beyond this number are deleted.
 };
 
-/// The end of a log: what the next batch must chain to. Of an empty log: end is where it starts.
+/// The end of a log, to which the next batch must chain. In an empty log, `end` is the log's start.
 struct LogTail {
   Lsn end = kFirstLogLsn;
-  Epoch epoch;   // of the last batch
-  Lsn last_lsn;  // position of the last batch
+  Epoch epoch;   // The epoch of the last batch.
+  Lsn last_lsn;  // The position of the last batch; 0 if it is unknown or there is none.
   uint64_t last_checksum = 0;
 
-  /// Makes `next` the one that follows.
+  /// Sets the chain fields of `*next` so that it follows this tail.
   void Chain(BatchHeader* next) const {
     next->prev_lsn = last_lsn;
     next->prev_checksum = last_checksum;
     next->prev_end = end;
   }
+  /// Returns true if `next` chains to this tail.
   bool Accepts(const BatchHeader& next) const {
     if (next.prev_end != end) return false;
     return last_lsn == Lsn() || (next.prev_lsn == last_lsn && next.prev_checksum == last_checksum);
@@ -57,20 +64,23 @@ struct LogTail {
   bool operator==(const LogTail&) const = default;
 };
 
+/// Appends, reads, truncates and recycles the segment files of one copy.
 class SegmentLog {
  public:
   using Done = std::function<void(Status)>;
 
   ~SegmentLog() { *alive_ = false; }
 
-  /// Scans what is there. `needed_from`: the log below is not missed (the base holds it). Nothing:
-  /// there is no base, it is to be rebuilt; what was acknowledged is kept, wherever it starts.
+  /// Opens or creates the log in `directory` and scans its segments. The log below `needed_from`
+  /// may be missing, because the base store already contains it. Pass nothing if the base store has
+  /// to be rebuilt; the acknowledged log is then retained wherever it starts. Fails with
+  /// FailedPrecondition if a file belongs to another volume or has a newer format.
   static StatusOr<std::unique_ptr<SegmentLog>> Open(Disk& disk, const std::string& directory,
                                                     const Uuid& volume,
                                                     const SegmentLogOptions& options,
                                                     std::optional<Lsn> needed_from);
 
-  /// From here on the log can still be read.
+  /// Returns the lowest LSN from which the log can still be read.
   Lsn start() const { return index_.empty() ? tail_.end : index_.front().prev_end; }
   /// Returns the path of a segment that holds log above `lsn` and was deleted while it was open;
   /// empty if there is none. Reads and writes of such a file succeed, but a restart loses it.
@@ -79,64 +89,79 @@ class SegmentLog {
   Lsn newest_segment_start() const {
     return segments_.empty() ? kMaxLsn : segments_.rbegin()->first;
   }
-  /// Batches accepted so far, durable or not.
+  /// Returns the end of the batches appended so far, whether or not they are durable yet.
   const LogTail& tail() const { return tail_; }
   const std::deque<BatchEntry>& index() const { return index_; }
-  /// The scan met something at the tail's end that may once have been an acknowledged batch.
+  /// Returns true if Open() found data after the tail that may be the remains of an acknowledged
+  /// batch.
   bool damaged_at_tail() const { return damaged_at_tail_; }
-  /// Highest VDL named by a batch of the log.
+  /// Returns the highest VDL that any batch of the log has carried.
   Lsn vdl_seen() const { return vdl_seen_; }
-  /// The batch in question was brought by somebody else, or shown never to have been durable.
+  /// Resets corrupt_at_tail(). Call this once the doubtful batch has been received again, or is
+  /// known never to have been durable.
   void ClearDamage() { damaged_at_tail_ = false; }
 
-  /// Appends a batch that chains to the tail (CHECKed). The buffer is shared so that both copies of
-  /// a daemon write the same bytes. Call disk.Flush() afterwards.
+  /// Appends a batch, which must chain to the tail, and calls `done` when it is durable or the
+  /// write has failed. The buffer is shared so that both copies of a daemon can write the same
+  /// bytes. The caller must call Disk::Flush() afterwards.
   void Append(std::shared_ptr<const AlignedBuffer> padded, const BatchHeader& header, Done done);
-  /// Drops batches from `end` on; `end` is the end of a batch of the index (or start()).
+  /// Discards the batches after `end`, which must be start() or the end of a batch in the index.
   void TruncateTo(Lsn end);
-  /// Empties the log and lets it continue at `tail` (after a rebuild from a peer's base).
+  /// Empties the log and makes it continue at `tail`. This is used after the base store was rebuilt
+  /// from a peer.
   void RestartAt(const LogTail& tail);
-  /// Whole batches, unpadded and in a row, from the one that starts at or after `from`, none ending
-  /// past `limit`; at least one where there is one, then up to max_bytes, padding counted.
-  /// OutOfRange below start(). One that the disk does not give back ends them, and is the error of
-  /// a call that starts there. Batches that still wait for a segment file are left out.
+  /// Appends whole batches without padding to `*out`, which should be empty. Starts with the first
+  /// batch at or after `from`, and includes none that ends after `limit` or still waits for a
+  /// segment file. Reads at least one batch if there is one, and then up to `max_bytes`, counting
+  /// padding.
+  ///
+  /// Stops before a corrupt batch, and fails with DataLoss only if it is the first one. Fails with
+  /// OutOfRange if `from` is below start().
   Status Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out);
-  /// Where the batches end whose segments take no more, given that all up to `durable` stays.
+  /// Returns the end of the last sealed segment, given that the log up to `durable` will not be
+  /// truncated. A sealed segment receives no more batches.
   Lsn SealedUpTo(Lsn durable) const;
-  /// Frees segments that hold only LSNs below `lsn`.
+  /// Frees the segments that hold only LSNs below `lsn`. The newest segment is never freed.
   void RecycleBefore(Lsn lsn);
 
-  // Reading again what is on the disk, and mending it.
-  /// Batches from the one that starts at or after `from`, none ending past `limit`, about `bytes`.
+  // Scrubbing and repair.
+
+  /// Returns about `bytes` of consecutive batches from one segment. The piece starts with the first
+  /// batch at or after `from`, and includes none that ends after `limit`.
   LogPiece PieceAt(Lsn from, Lsn limit, size_t bytes);
-  /// Returns whether this very batch is still a part of the log and has its place in a segment.
+  /// Returns true if exactly this batch is still part of the log and has been assigned to a
+  /// segment.
   bool Holds(const BatchEntry& entry) const;
-  /// Writes a batch of the log (CHECKed) where it was.
+  /// Rewrites a batch in place. Requires Holds(entry).
   void MendBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry, Done done);
-  /// The header of the segment that starts there; nothing where it is gone.
+  /// Rewrites the header of the segment that starts at `segment_start`. If that segment no longer
+  /// exists, does nothing and does not call `done`.
   void MendHeader(Lsn segment_start, Done done);
 
-  /// Tries again to get a file ready where that failed. On a full disk what is appended waits for
-  /// it; on one that makes no file for another reason it fails.
+  /// Retries creating a segment file after a failure. If the disk is full, appended batches keep
+  /// waiting for the file. After any other error they fail.
   void Retry();
-  /// Has files made for so many bytes of log, while there is time: one at each call.
+  /// Prepares files in the background until the log's files total `bytes`. Each call requests at
+  /// most one file.
   void MakeRoom(uint64_t bytes);
-  /// What waits for a file holds up the writer.
+  /// Speeds up the disk's background work if a batch waits for a file, because that delays commits.
   void Hurry() {
     if (!waiting_.empty()) disk_.Hurry();
   }
-  /// While `low` is set, the log keeps no more unused segment files than it needs to go on.
+  /// While `low` is set, the log keeps only the minimum number of unused segment files.
   void SetLowOnSpace(bool low);
-  /// Why no file can be made for what comes; OK: one can.
+  /// Returns the error that prevents the creation of new segment files, or OK if there is none.
   const Status& room() const { return room_; }
 
+  /// Returns the total size of all segment files, including unused ones.
   uint64_t bytes_on_disk() const;
   /// Returns the size of the segments that hold log from `lsn` on, without the newest segment.
   uint64_t SealedBytesFrom(Lsn lsn) const;
+  /// Returns the number of batches that wait for a segment file.
   size_t writes_waiting() const { return waiting_.size(); }
-  /// Batches at the disk, whose callbacks are still to come.
+  /// Returns the number of writes that were submitted to the disk and have not completed.
   size_t writes_under_way() const { return writes_under_way_; }
-  /// Bytes of batches that wait or are at the disk.
+  /// Returns the total size of the batches that are waiting or in flight.
   size_t unwritten_bytes() const { return unwritten_bytes_; }
   const std::string& directory() const { return directory_; }
 
@@ -147,6 +172,7 @@ class SegmentLog {
     Lsn start;
     uint64_t capacity() const { return file->size() - kBlockBytes; }
   };
+  /// A batch that has not been submitted to the disk yet.
   struct Waiting {
     std::shared_ptr<const AlignedBuffer> padded;
     Lsn first;
@@ -162,13 +188,15 @@ class SegmentLog {
   void WriteBatch(Waiting write);
   bool FitsCurrent(const Waiting& write) const;
   bool StartSegment(const Waiting& write);
-  /// `needed`: no file at hand has this many bytes; 0: only for what comes.
+  /// Starts creating a spare file in the background. If `needed` is not 0, the file has at least
+  /// that many bytes. If it is 0, a file is created only if there are too few spares.
   void OrderSpare(uint64_t needed = 0);
   uint64_t NextSegmentBytes() const;
-  /// Says once that no file can be made, and once that it can again.
+  /// Stores the result of creating a file, and logs each change between success and failure.
   void NoteRoom(const Status& made);
   void RunWaiting();
   void FailWaiting();
+  /// Counts a write as in flight, and returns a callback that uncounts it and then calls `done`.
   Done Counted(size_t bytes, Done done);
   void WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
                   std::shared_ptr<const AlignedBuffer> padded, Done done);
@@ -181,17 +209,17 @@ class SegmentLog {
   std::string directory_;
   Uuid volume_;
   SegmentLogOptions options_;
-  std::map<Lsn, Segment> segments_;  // by start
+  std::map<Lsn, Segment> segments_;  // Keyed by start LSN.
   std::vector<Segment> spares_;
-  std::vector<std::shared_ptr<File>> mending_;  // a write for each is under way
+  std::vector<std::shared_ptr<File>> mending_;  // One entry for each repair write in flight.
   std::deque<BatchEntry> index_;
-  std::deque<Waiting> waiting_;  // for a segment to be ready
+  std::deque<Waiting> waiting_;  // The batches that wait for a segment file.
   LogTail tail_;
   Lsn vdl_seen_;
   bool damaged_at_tail_ = false;
   bool spare_ordered_ = false;
   bool low_on_space_ = false;
-  Status room_;  // of the last file that was to be made
+  Status room_;  // The result of the last attempt to create a file.
   size_t writes_under_way_ = 0;
   size_t unwritten_bytes_ = 0;
   uint64_t next_number_ = 1;

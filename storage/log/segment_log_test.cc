@@ -16,7 +16,7 @@ namespace {
 
 const Uuid kVolume = *Uuid::Parse("11111111-2222-4333-8444-555555555555");
 
-/// Removes once it is told to: a disk that is busy with other things.
+/// Simulates a busy disk by postponing background removals until RemoveNow() is called.
 class LateRemovals final : public ForwardingDisk {
  public:
   using ForwardingDisk::ForwardingDisk;
@@ -25,7 +25,7 @@ class LateRemovals final : public ForwardingDisk {
   bool IsBeingRemoved(const std::string& path) override {
     return std::find(late_.begin(), late_.end(), path) != late_.end();
   }
-  /// How many were there.
+  /// Performs the postponed removals and returns the number of files removed.
   size_t RemoveNow() {
     size_t removed = 0;
     for (const std::string& path : std::exchange(late_, {})) removed += below().Remove(path).ok();
@@ -36,7 +36,7 @@ class LateRemovals final : public ForwardingDisk {
   std::vector<std::string> late_;
 };
 
-/// Remembers how large files were made.
+/// Records the size of each file that is created.
 class CountedFiles final : public ForwardingDisk {
  public:
   using ForwardingDisk::ForwardingDisk;
@@ -74,7 +74,7 @@ class SegmentLogTest : public testing::Test {
     log_ = std::move(*log);
   }
 
-  /// A batch that chains to `tail`, with a payload of about `bytes`.
+  /// Returns a batch that chains to `tail`, with a payload of about `bytes`.
   std::shared_ptr<const AlignedBuffer> Make(const LogTail& tail, size_t bytes, BatchHeader* header,
                                             Epoch epoch = Epoch(1), uint64_t annul = 0) {
     BatchBuilder builder(tail.end + annul);
@@ -106,11 +106,11 @@ class SegmentLogTest : public testing::Test {
     ASSERT_TRUE(done);
   }
 
-  /// Changes a byte of the batch there, or of its segment's header.
+  /// Overwrites one byte of the batch at `lsn`, or of the header of its segment.
   void Damage(Lsn lsn, char with, size_t offset = 150, bool in_header = false) {
     const auto names = disk_->List(directory_ / "log");
     for (const auto& name : *names) {
-      if (name.ends_with(".partial")) continue;  // the next file, still being written
+      if (name.ends_with(".partial")) continue;  // The next file is still being created.
       const std::string path = directory_ / "log/" + name;
       auto file = disk_->Open(path);
       AlignedBuffer whole((*file)->size());
@@ -134,7 +134,7 @@ class SegmentLogTest : public testing::Test {
 
 TEST_F(SegmentLogTest, SurvivesReopenAcrossSegments) {
   for (int i = 0; i < 30; ++i) Append(100 + i * 300);
-  Append(100'000);  // larger than a segment
+  Append(100'000);  // This is larger than a segment.
   Append(10);
   const LogTail tail = log_->tail();
   const size_t batches = log_->index().size();
@@ -157,7 +157,7 @@ TEST_F(SegmentLogTest, SurvivesReopenAcrossSegments) {
 TEST_F(SegmentLogTest, EpochOpeningCutsTheOldTailForGood) {
   for (int i = 0; i < 3; ++i) Append(10);
   const LogTail kept = log_->tail();
-  for (int i = 0; i < 12; ++i) Append(10);  // reaches into a second segment
+  for (int i = 0; i < 12; ++i) Append(10);  // This reaches into a second segment.
   log_->TruncateTo(kept.end);
   EXPECT_EQ(log_->tail(), kept);
   Append(10, Epoch(2), 1 << 20);
@@ -174,7 +174,7 @@ TEST_F(SegmentLogTest, AFailedOpeningDoesNotHideTheKeptLog) {
   const LogTail kept = log_->tail();
   Append(10);
   const LogTail longer = log_->tail();
-  // Epoch 2 opens behind the first batch; then epoch 3 brings the second one after all and opens.
+  // Epoch 2 opens after the first batch. Then epoch 3 restores the second batch and opens after it.
   log_->TruncateTo(kept.end);
   Append(10, Epoch(2), 1 << 20);
   log_->TruncateTo(kept.end);
@@ -197,7 +197,8 @@ TEST_F(SegmentLogTest, TheLogAgreesWithTheBase) {
   const LogTail longer = log_->tail();
   log_->TruncateTo(kept.end);
   Append(10, Epoch(2), 1 << 20);
-  // The base took the second batch, so epoch 2's opening, which annuls it, cannot be the log.
+  // The base store contains the second batch, so the opening of epoch 2, which annuls that batch,
+  // cannot be part of the log.
   Reopen(longer.end);
   EXPECT_EQ(log_->tail(), longer);
 }
@@ -209,7 +210,7 @@ TEST_F(SegmentLogTest, TornOrRottenTailIsReported) {
   Reopen();
   EXPECT_EQ(log_->tail().end, last);
   EXPECT_TRUE(log_->damaged_at_tail());
-  Append(10);  // the position may be written again: nobody was told it was durable
+  Append(10);  // The position may be written again, because it was never reported as durable.
   Reopen();
   EXPECT_FALSE(log_->damaged_at_tail());
 }
@@ -217,7 +218,8 @@ TEST_F(SegmentLogTest, TornOrRottenTailIsReported) {
 TEST_F(SegmentLogTest, ALastBatchWhoseHeaderIsDamagedIsReported) {
   for (int i = 0; i < 4; ++i) Append(10);
   const Lsn last = log_->tail().last_lsn;
-  for (const size_t at : {3, 9, 20, 45, 90}) {  // magic, version, volume, position, length
+  // The offsets of the magic, version, volume, position and length.
+  for (const size_t at : {3, 9, 20, 45, 90}) {
     Damage(last, 'x', at);
     Reopen();
     EXPECT_EQ(log_->tail().end, last) << at;
@@ -226,7 +228,8 @@ TEST_F(SegmentLogTest, ALastBatchWhoseHeaderIsDamagedIsReported) {
   }
 }
 
-/// Its batches were acknowledged: a file that does not say what it holds is no empty one.
+/// A file with a corrupt header must not be treated as empty, because its batches were
+/// acknowledged.
 TEST_F(SegmentLogTest, ADamagedHeaderDoesNotEndTheLog) {
   for (int i = 0; i < 4; ++i) Append(10);
   const LogTail tail = log_->tail();
@@ -265,8 +268,8 @@ TEST_F(SegmentLogTest, RecyclesFilesAndReadsOnlyFromStart) {
   EXPECT_EQ(log_->tail(), tail);
 }
 
-/// A copy is taken out and in again while its disk has yet to remove what it had recycled: what is
-/// written to those files would be gone with them.
+/// A copy is detached and attached again before its disk has removed the recycled files. Batches
+/// written to those files would be deleted with them.
 TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
   LateRemovals late(*disk_);
   const auto reopen = [&](Lsn needed_from) {
@@ -279,7 +282,7 @@ TEST_F(SegmentLogTest, AFileThatIsStillBeingRemovedIsNotWrittenTo) {
   for (int i = 0; i < 50; ++i) Append(10);
   const Lsn keep = log_->tail().last_lsn;
   log_->RecycleBefore(keep);
-  for (int i = 0; i < 20; ++i) Append(10);  // into what was kept for it
+  for (int i = 0; i < 20; ++i) Append(10);  // These fill the spare files.
   reopen(keep);
   log_->RecycleBefore(keep);
   for (int i = 0; i < 20; ++i) Append(10);
@@ -324,7 +327,7 @@ TEST_F(SegmentLogTest, RecycledSegmentsClearAFullDiskError) {
   log_.reset();
 }
 
-/// The first commits do not wait for large files, nor do those behind them.
+/// Neither the first commits nor the following ones should have to wait for a large file.
 TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   CountedFiles disk(*disk_);
   log_ = std::move(
@@ -347,12 +350,12 @@ TEST_F(SegmentLogTest, FilesAreMadeAheadForWhatIsToCome) {
   log_.reset();
 }
 
-/// What it acknowledged counts, also while the base it went on from is being rebuilt.
+/// Acknowledged batches must be retained even while the base store is being rebuilt.
 TEST_F(SegmentLogTest, WithoutABaseTheLogIsKeptWhereverItStarts) {
   for (int i = 0; i < 30; ++i) Append(3000);
   const auto names = disk_->List(directory_ / "log");
   ASSERT_TRUE(disk_->Remove(directory_ / "log/" + names->front()).ok());
-  Reopen(log_->index().back().prev_end);  // the base has it
+  Reopen(log_->index().back().prev_end);  // The base store contains the deleted part.
   ASSERT_GT(log_->start(), kFirstLogLsn);
   const LogTail tail = log_->tail();
   const Lsn start = log_->start();
@@ -372,7 +375,7 @@ TEST_F(SegmentLogTest, LogBehindTheBaseStartsOver) {
   EXPECT_EQ(log_->tail().last_lsn, Lsn());
 }
 
-/// The range it annuls has no place in a file: it starts a fresh one.
+/// An annulled range takes no space in a file, so an epoch opening starts a new segment.
 TEST_F(SegmentLogTest, AnOpeningIsFoundAgainBehindTheRangeItAnnuls) {
   Append(100);
   Append(100, Epoch(2), 2 * kBlockBytes);
@@ -383,13 +386,13 @@ TEST_F(SegmentLogTest, AnOpeningIsFoundAgainBehindTheRangeItAnnuls) {
   EXPECT_EQ(log_->index().size(), 3u);
 }
 
-/// Epoch 2 opened here only, high above; epoch 3 kept less and opened below it.
+/// Epoch 2 opened on this copy only, at a high LSN. Epoch 3 then opened at a lower LSN.
 TEST_F(SegmentLogTest, AfterARestartTheHighestEpochCountsNotTheLongestLog) {
   Append(100);
   const Lsn kept = log_->tail().end;
   Append(100, Epoch(2), 64 * kBlockBytes);
   while (log_->bytes_on_disk() <
-         3 * (32 << 10)) {  // a fresh file is ready: epoch 2's is left alone
+         3 * (32 << 10)) {  // Wait for a spare file, so that the file of epoch 2 is not reused.
     const auto wake = loop_.After(1000, [this] { loop_.Stop(); });
     loop_.Run();
   }
@@ -445,7 +448,8 @@ TEST(SuperblockSlot, OneThatNobodyCouldHaveWrittenIsRefused) {
   const std::string name(kSuperblockNameBytesMax, 'n');
   std::string slot = Superblock{.cluster_id = name}.Encode();
   EXPECT_EQ(Superblock::Decode(slot)->cluster_id, name);
-  constexpr size_t kClusterAt = 73;  // its length in two bytes, 255 and then 256
+  // The two-byte length of the cluster id, which is changed from 255 to 256.
+  constexpr size_t kClusterAt = 73;
   slot[kClusterAt] = '\x80';
   slot[kClusterAt + 1] = '\x02';
   slot.resize(kBlockBytes - sizeof(uint64_t));
@@ -453,7 +457,7 @@ TEST(SuperblockSlot, OneThatNobodyCouldHaveWrittenIsRefused) {
   EXPECT_EQ(Superblock::Decode(slot).status().code(), StatusCode::kDataLoss);
 }
 
-/// Whoever changes one of these formats raises kDataFormat, too, and then these numbers.
+/// A change to any of these formats must also increment kDataFormat, and then update these numbers.
 static_assert(kDataFormat == 2 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
               kRecordVersion == 1);
 
@@ -484,8 +488,8 @@ TEST_F(SegmentLogTest, SuperblockKeepsTheLastDurableSlot) {
   }
   auto raw = disk_->Open(path);
   EXPECT_EQ((*SuperblockFile::Open(*disk_, path))->current().promised, Epoch(3));
-  ASSERT_TRUE(
-      (*raw)->WriteNow(kBlockBytes, std::string(kBlockBytes, 'x')).ok());  // slot of sequence 3
+  // This slot holds sequence number 3.
+  ASSERT_TRUE((*raw)->WriteNow(kBlockBytes, std::string(kBlockBytes, 'x')).ok());
   auto again = SuperblockFile::Open(*disk_, path);
   ASSERT_TRUE(again.ok());
   EXPECT_EQ((*again)->current().promised, Epoch(2));
@@ -494,7 +498,7 @@ TEST_F(SegmentLogTest, SuperblockKeepsTheLastDurableSlot) {
   EXPECT_EQ(SuperblockFile::Open(*disk_, path).status().code(), StatusCode::kDataLoss);
 }
 
-/// Also the second one goes beside it: a torn write of it leaves the first.
+/// The second superblock goes into the other slot, so a torn write leaves the first one intact.
 TEST_F(SegmentLogTest, TheFirstSuperblockIsNotOverwrittenByTheNext) {
   const std::string path = directory_ / "superblock";
   {

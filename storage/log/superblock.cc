@@ -39,17 +39,18 @@ std::string Superblock::Encode() const {
 
 StatusOr<Superblock> Superblock::Decode(std::string_view slot) {
   if (slot.size() < kBlockBytes || !slot.starts_with(kSuperblockMagic))
-    return Corrupt("no superblock");
+    return Corrupt("the superblock slot is empty or corrupt");
   if (Checksum64(slot.substr(0, kSuperblockChecksumOffset)) !=
       LoadFixed<uint64_t>(slot.data() + kSuperblockChecksumOffset)) {
-    return Corrupt("superblock fails its checksum");
+    return Corrupt("the superblock is corrupt: checksum mismatch");
   }
   ByteReader in(
       slot.substr(kSuperblockMagic.size(), kSuperblockChecksumOffset - kSuperblockMagic.size()));
   const auto version = in.Fixed<uint16_t>();
   if (version > kSuperblockVersion) {
-    return FailedPrecondition("superblock has format {}, this program knows up to {}", version,
-                              kSuperblockVersion);
+    return FailedPrecondition(
+        "the superblock has format version {}, but this program supports only up to {}", version,
+        kSuperblockVersion);
   }
   in.Bytes(6);
   Superblock s;
@@ -66,14 +67,15 @@ StatusOr<Superblock> Superblock::Decode(std::string_view slot) {
   const bool fits = s.cluster_id.size() <= kSuperblockNameBytesMax &&
                     s.az.size() <= kSuperblockNameBytesMax &&
                     s.membership.size() <= kSuperblockMembershipBytesMax;
-  if (!in.ok() || !fits) return Corrupt("superblock contradicts itself");
+  if (!in.ok() || !fits) return Corrupt("the superblock has invalid field lengths");
   return s;
 }
 
 StatusOr<std::unique_ptr<SuperblockFile>> SuperblockFile::Create(Disk& disk,
                                                                  const std::string& path,
                                                                  const Superblock& first) {
-  // Under another name until its first slot is written: a crash leaves no empty superblock.
+  // The file has a temporary name until its first slot is written, so that a crash cannot leave an
+  // empty superblock.
   const std::string partial = path + ".new";
   {
     ASSIGN_OR_RETURN(std::unique_ptr<File> file, disk.CreateZeroed(partial, 2 * kBlockBytes));
@@ -94,14 +96,18 @@ StatusOr<std::unique_ptr<SuperblockFile>> SuperblockFile::Open(Disk& disk,
   for (size_t slot = 0; slot < 2; ++slot) {
     auto superblock = Superblock::Decode(both.view().substr(slot * kBlockBytes, kBlockBytes));
     if (superblock.status().code() == StatusCode::kFailedPrecondition) {
-      return WithContext(superblock.status(), fmt::format("{}: use a newer program", path));
+      return WithContext(superblock.status(), fmt::format("{}: use a newer release", path));
     }
     if (!superblock.ok() || (found && superblock->sequence < opened->current_.sequence)) continue;
     opened->current_ = std::move(*superblock);
     found = true;
   }
-  if (!found)
-    return Corrupt("{}: no valid slot; move the copy's directory away and it is rebuilt", path);
+  if (!found) {
+    return Corrupt(
+        "{}: the superblock is corrupt (no valid slot); move the copy's directory away, and a new "
+        "copy will be built in its place",
+        path);
+  }
   return opened;
 }
 

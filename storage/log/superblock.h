@@ -1,11 +1,14 @@
-// A copy's superblock: what the copy vouches for beside its log.
+// The superblock holds the durable state of a copy other than its log: its identity, its promise
+// and the membership.
 //
-// File "superblock", 8 KiB: two slots of 4 KiB, written in turn (slot = sequence % 2) with
-// O_DIRECT|O_DSYNC, always before the reply they vouch for. The valid slot with the higher sequence
-// counts, so a torn write leaves the one before. Layout of a slot: docs/formats/superblock.md.
+// The file "superblock" has 8 KiB and consists of two 4 KiB slots. They are written alternately
+// (slot = sequence % 2) with O_DIRECT | O_DSYNC. The valid slot with the higher sequence number is
+// current, so a torn write leaves the previous state intact. The layout of a slot is described in
+// docs/internals/formats/superblock.md.
 //
-// Advanced by: promised/writer by a promise, membership by a membership record in the log, standing
-// by creation and admission. Nothing in it may ever be lost once replied.
+// A promise updates `promised` and `writer`. A membership record in the log updates `membership`.
+// `membership_state` is set when the copy is created and when it is admitted. Each update is
+// durable before the reply that depends on it is sent, and must never be lost after that.
 #pragma once
 
 #include <functional>
@@ -24,47 +27,59 @@ inline constexpr uint16_t kSuperblockVersion = 1;
 inline constexpr size_t kSuperblockNameBytesMax = 255;
 inline constexpr size_t kSuperblockMembershipBytesMax = 2048;
 
+/// Says whether a copy counts towards quorums. The values are stored on disk.
 enum class CopyStanding : uint8_t {
-  kMember = 1,      // counts in quorums (as the membership says)
-  kRebuilding = 2,  // came with an empty disk: counts in none until rebuilt and admitted
+  kMember = 1,  // The copy counts in quorums, provided that the membership lists it.
+  /// The copy started with an empty disk. It counts in no quorum until it has been rebuilt and
+  /// admitted.
+  kRebuilding = 2,
 };
 
+/// The contents of one superblock slot.
 struct Superblock {
   uint64_t sequence = 0;
   Uuid volume;
   CopyId copy;
   CopyStanding standing = CopyStanding::kMember;
+  /// The highest epoch that the copy has promised.
   Epoch promised;
-  Uuid writer;  // whom it was promised to
+  Uuid writer;  // The writer to which that epoch was promised.
   std::string cluster_id;
   std::string az;
-  std::string membership;  // encoded Membership (storage/quorum)
-  /// The log has held all durable batches up to here; 0 if unknown. Advanced once per segment and
-  /// checkpoint, so that a log that has lost files is not taken for a shorter one.
+  std::string membership;  // An encoded Membership (storage/quorum).
+  /// The LSN up to which the log has held all durable batches; 0 if unknown. It advances once per
+  /// segment and checkpoint, so that a log that has lost files is not treated as merely shorter.
   Lsn log_extent;
 
-  /// 4 KiB.
+  /// Returns the encoded slot, which has 4 KiB.
   std::string Encode() const;
-  /// FailedPrecondition for a newer format.
+  /// Decodes a slot. Fails with DataLoss if it is corrupt, and with FailedPrecondition if it has a
+  /// newer format than this program supports.
   static StatusOr<Superblock> Decode(std::string_view slot);
 };
 
+/// The superblock file of one copy. It must be used only on the disk's home thread.
 class SuperblockFile {
  public:
   using Done = std::function<void(Status)>;
 
+  /// Atomically creates the file with the contents `first`, and opens it.
   static StatusOr<std::unique_ptr<SuperblockFile>> Create(Disk& disk, const std::string& path,
                                                           const Superblock& first);
-  /// DataLoss when no slot is valid.
+  /// Opens an existing file. Fails with DataLoss if neither slot is valid, and with
+  /// FailedPrecondition if a slot has a newer format.
   static StatusOr<std::unique_ptr<SuperblockFile>> Open(Disk& disk, const std::string& path);
 
+  /// Returns the superblock that was last made durable.
   const Superblock& current() const { return current_; }
   /// Returns the superblock that will be current once all queued writes have finished. Every change
   /// must start from it, or it would undo those writes.
   const Superblock& newest() const { return queue_.empty() ? current_ : queue_.back().superblock; }
-  /// Makes `next` current and durable; its sequence is set here. One at a time: later ones queue.
+  /// Writes `next` with the next sequence number, and calls `done` once it is durable and current,
+  /// or the write has failed. Writes are queued and run one at a time.
   void Write(Superblock next, Done done);
-  /// What is on the disk is what was written last, or a write is under way. Blocks.
+  /// Returns true if the disk still holds the current superblock intact, or if a write is in
+  /// flight. Performs a blocking read.
   bool IsOnDisk();
 
  private:
@@ -79,7 +94,7 @@ class SuperblockFile {
   std::unique_ptr<File> file_;
   AlignedBuffer buffer_;
   Superblock current_;
-  std::vector<Queued> queue_;  // the front is under way
+  std::vector<Queued> queue_;  // The first entry is being written.
 };
 
 }  // namespace sixfold::storage

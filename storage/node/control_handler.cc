@@ -23,14 +23,14 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   if (command == "declare_lost") return loss_declarer_.Answer(request, std::move(reply));
   if (command == "replace")
     return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
-  if (!serving_.started()) return reply(R"({"error":"no copy yet"})");
-  if (command == "drain") {
+  if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
+  if (command == "checkpoint") {
     serving_.drainer().DrainSoon();
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));
-  reply(
-      R"({"error":"unknown command; known: status, drain, hash, detach, attach, replace, declare_lost"})");
+  reply(R"({"error":"unknown command; the commands are status, checkpoint, hash, detach, attach, )"
+        R"(replace and declare_lost"})");
 }
 
 void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,
@@ -66,7 +66,7 @@ void ControlHandler::FailCopyIfCorrupt(const CopyHash& hash) {
   for (const auto& slot : copies_.slots()) {
     if (slot->id() != hash.copy || !slot->serves()) continue;
     slot->base_suspect = true;
-    slot->host->Fail(WithContext(hash.hash.status(), "comparison"));
+    slot->host->Fail(WithContext(hash.hash.status(), "cannot hash the base store"));
   }
 }
 

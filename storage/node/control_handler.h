@@ -1,4 +1,5 @@
-// Answers the commands of a storage daemon's control socket (docs/formats/control-api.md).
+// Answers the commands of a storage daemon's control socket
+// (docs/internals/formats/control-api.md).
 //
 // Home thread only. The `hash` command reads the base stores on the checkpoint thread.
 #pragma once

@@ -13,13 +13,13 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kLookMs = 500;
-constexpr uint64_t kReturnMsMin = 1'000;   // a failed copy is looked for: at first …
-constexpr uint64_t kReturnMsMax = 30'000;  // … and at last after so long
-constexpr uint64_t kWellMs = 60'000;       // then its next failure is a first one again
+constexpr uint64_t kReturnMsMin = 1'000;   // The first delay before a failed copy is probed.
+constexpr uint64_t kReturnMsMax = 30'000;  // The delay doubles up to this limit.
+constexpr uint64_t kWellMs = 60'000;       // This much time online resets the delay.
 
 }  // namespace
 
-/// What is missing at the start is so since then, for all that is known.
+/// A copy that is missing at startup is assumed to have failed at that time.
 CopySwitch::CopySwitch(Disk& disk, const Clock& clock, const NodeOptions& options, CopySet& copies,
                        ServingState& serving, SessionSet& sessions, PeerCatchUp& catch_up)
     : disk_(disk),
@@ -64,7 +64,7 @@ void CopySwitch::Attach(CopyId copy, Done done) {
     return done(Open(*slot, /*base_sound=*/true));
   }
   if (!slot->out && slot->host->health().ok()) return done(OkStatus());
-  // Its disk failed, or it is still leaving: what is open is closed first.
+  // The copy has failed or is still leaving. Its files must be closed before it is reopened.
   Order& order = orders_[slot->number];
   order.attach = true;
   order.waiting.push_back(std::move(done));
@@ -95,7 +95,7 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
 
 void CopySwitch::Leave(CopySlot& slot) {
   if (!slot.out) {
-    log::Info("copy {} at {} leaves", slot.id(), slot.directory);
+    log::Info("copy {} at {} is going offline", slot.id(), slot.directory);
     slot.out_id = slot.id();
     slot.out = true;
     sessions_.ReleaseComparisons();
@@ -149,7 +149,8 @@ void CopySwitch::CheckLogFiles(CopySlot& slot) {
   if (!slot.deleted_segment.empty()) serving_.drainer().DrainSoon();
 }
 
-/// Writes to files of a directory that was removed or unmounted may still succeed, into nowhere.
+/// Fails the copy if its directory has been removed or unmounted. Writes to its open files could
+/// still succeed, but their data would be lost.
 void CopySwitch::LookForItsDisk(CopySlot& slot) {
   if (slot.host == nullptr || slot.out || !slot.host->health().ok()) return;
   if (CopyHost::Exists(disk_, slot.directory).value_or(false)) return;
@@ -173,17 +174,17 @@ bool CopySwitch::MayReturn(const CopySlot& slot) const {
   return slot.detached() && !slot.trouble.ok();
 }
 
-/// The very copy that failed: an empty directory may be what lies under a mount that is missing, so
-/// none is made there without an operator's word. That is, moving away what could not be read is
-/// one.
+/// Returns OK if the slot's directory holds the same copy that failed. An empty directory may be
+/// the mount point of a missing disk, so no copy is created there unless an operator requests it.
+/// Moving an unreadable copy out of the way counts as such a request.
 Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
   ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options_, slot.directory));
   if (!found.has_value() && slot.id() == CopyId())
     return CheckDiskIsMounted(disk_, options_, slot.directory);
   if (!found.has_value()) {
     return Unavailable(
-        "{} is gone; it goes on once that is back, and on an empty disk after: sixfoldctl copy "
-        "attach {}",
+        "directory {} has disappeared. The copy resumes when the directory is back. To build a new "
+        "copy on an empty disk instead, run: sixfoldctl copy attach {}",
         slot.directory, slot.id());
   }
   const bool same = slot.id() == CopyId() || found->copy == slot.id();
@@ -197,7 +198,7 @@ Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
 void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
   Order& order = orders_[slot.number];
   if (!MayReturn(slot) || order.looking || now_ms < order.look_at_ms) return;
-  // A substitute may lie on the sibling's disk, which was not mounted either.
+  // There may be a substitute copy on the sibling's disk, which may have been unmounted too.
   if (HasEmptyMount(slot)) slot.directory = DirectoryOfCopy(disk_, options_, slot.number);
   if (const Status there = CheckItIsThere(slot); !there.ok()) {
     if (MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
@@ -211,13 +212,14 @@ void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
       probe, kBlockBytes,
       [this, &slot, probe, alive = alive_](StatusOr<std::unique_ptr<File>> made) {
         if (!*alive) return;
-        // No room is no reason to stay out: what needs some waits for it.
+        // A full disk does not keep the copy offline, because writes wait until there is space.
         const bool full = made.status().code() == StatusCode::kResourceExhausted;
         OnDiskTried(slot, full ? OkStatus() : made.ok() ? disk_.Remove(probe) : made.status());
       });
 }
 
-/// Not by an empty directory's word alone, and only where the other one has room for twice as much.
+/// Returns true if the copy has been failed for `replace_after_ms`, is not itself a substitute, and
+/// the sibling's disk has free space for twice the size of the sibling.
 bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
   const NodeOptions& options = options_;
   const CopySlot& other = copies_.sibling(slot);
@@ -232,7 +234,7 @@ bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
 
 void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
   const std::string directory = SubstituteDirectory(options_, slot.number);
-  log::Warning("copy {} at {} has been away for {} s: a new one is built at {}", slot.id(),
+  log::Warning("copy {} at {} has been offline for {} s; building a replacement at {}", slot.id(),
                slot.directory, (now_ms - orders_[slot.number].failed_ms) / 1'000, directory);
   slot.Close();
   slot.directory = directory;
@@ -248,7 +250,8 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
   if (!status.ok()) return StayOut(slot, status);
   if (!slot.base_suspect || !serving_.started()) return Return(slot, true);
   orders_[slot.number].looking = true;
-  log::Info("copy {} at {}: its base is read through", slot.id(), slot.directory);
+  log::Info("copy {} at {}: verifying its base store before it comes back online", slot.id(),
+            slot.directory);
   auto sound = std::make_shared<Status>();
   const BaseOptions options{.directory = slot.base_directory(), .volume = copies_.volume()};
   serving_.drainer().RunInBackground(
@@ -261,8 +264,10 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
         orders_[slot.number].looking = false;
         if (!MayReturn(slot)) return;
         if (!sound->ok()) {
-          log::Warning("copy {} at {}: its base is rebuilt from peers: {}", slot.id(),
-                       slot.directory, ToString(*sound));
+          log::Warning(
+              "copy {} at {}: verification failed: {}; rebuilding its base store from the other "
+              "copies",
+              slot.id(), slot.directory, ToString(*sound));
         }
         Return(slot, sound->ok());
       });
@@ -271,21 +276,22 @@ void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
 void CopySwitch::Return(CopySlot& slot, bool base_sound) {
   const CopyId id = slot.id();
   if (const Status opened = Open(slot, base_sound); !opened.ok()) return StayOut(slot, opened);
-  log::Info("copy {} at {} is back", id, slot.directory);
+  log::Info("copy {} at {} is back online", id, slot.directory);
 }
 
 void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
   Order& order = orders_[slot.number];
   order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
-  if (HasEmptyMount(slot)) order.pause_ms = kReturnMsMin;  // Looking at it costs nothing.
+  if (HasEmptyMount(slot)) order.pause_ms = kReturnMsMin;  // This probe is cheap.
   order.look_at_ms = clock_.MonotonicMillis() + order.pause_ms;
   slot.Close();
   if (ToString(why) != ToString(slot.trouble))
-    log::Info("copy {} at {} stays out: {}", slot.id(), slot.directory, ToString(why));
+    log::Info("copy {} at {} remains offline: {}", slot.id(), slot.directory, ToString(why));
   slot.trouble = why;
 }
 
-/// Once no drain, no import and no write of its own uses them.
+/// Closes the copy's files, unless a checkpoint, a rebuild or a write still uses them. In that case
+/// the next tick tries again.
 void CopySwitch::CloseFiles(CopySlot& slot) {
   Order& order = orders_[slot.number];
   if (order.closing || !slot.host->idle()) return;
@@ -296,7 +302,7 @@ void CopySwitch::CloseFiles(CopySlot& slot) {
     slot.base.reset();
     return Closed(slot);
   }
-  // In turn with what else runs on the drain thread (a comparison).
+  // Close it on the checkpoint thread, after any comparison that is still reading it there.
   serving_.drainer().RunInBackground([&slot] { slot.base.reset(); },
                                      [this, &slot] { Closed(slot); });
 }
@@ -306,7 +312,7 @@ void CopySwitch::Closed(CopySlot& slot) {
   slot.Close();
   order.closing = false;
   log::Info("copy {} at {} is {}: its files are closed", slot.out_id, slot.directory,
-            slot.trouble.ok() ? "detached" : "out");
+            slot.trouble.ok() ? "detached" : "offline");
   const Status status = order.attach ? Open(slot, /*base_sound=*/true) : OkStatus();
   order.attach = false;
   for (const Done& done : std::exchange(order.waiting, {})) done(status);
@@ -337,8 +343,8 @@ Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
   slot.trouble = OkStatus();
   orders_[slot.number].returned_ms = clock_.MonotonicMillis();
   catch_up_.Enter(slot);
-  // The writer asks for promises when it connects.
-  sessions_.CloseWriters(Unavailable("a copy joined"));
+  // Make the writer reconnect, so that it requests a promise from this copy.
+  sessions_.CloseWriters(Unavailable("a copy came online, so the writer must reconnect"));
   return OkStatus();
 }
 

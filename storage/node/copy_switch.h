@@ -1,20 +1,26 @@
-// Takes single copies of this AZ out and back in while the other one goes on: by an operator's
-// word, or because a disk is gone or failing.
+// Takes one copy of the AZ offline and brings it back, while the other copy stays in service. This
+// happens at an operator's request, or because a disk has disappeared or is failing.
 //
 //   serving --detach--> leaving --nothing uses its files--> detached --attach--> serving
-//   serving --disk gone or failing--> failed (its files are closed too)
-//   failed --its disk can be used again, or attach--> serving; --detach--> detached
+//   serving --disk missing or failing--> failed (its files are closed too)
+//   failed  --disk usable again, or attach--> serving
+//   failed  --detach--> detached
 //
-// A copy that leaves acknowledges nothing from that moment on and serves neither reads nor peers.
-// Detached means that all its files are closed: its disk may be unmounted or replaced. It stays a
-// member; attached again it catches up, and where the directory is empty a new copy is rebuilt
-// there. A failed one is looked for again and again, ever more seldom: it returns by itself only
-// where that very copy lies on a disk that takes writes. One whose base failed has it read through
-// first, and rebuilt from its peers where that finds anything.
-// One that stays away for `replace_after_ms` is replaced: a new copy is built beside the other one
-// of the AZ, where there is room, and takes its place in the membership.
-// A restart of the daemon attaches what it finds, and waits for a mount that is empty (mounts.h).
-// The directory of a copy is locked while its files are open. Home thread only.
+// From the moment that a copy is leaving, it acknowledges nothing and serves neither readers nor
+// peers. A detached copy has closed all of its files, so its disk may be unmounted or replaced. It
+// remains a member of the volume. When it is attached again it catches up, or, if its directory is
+// empty, a new copy is built there.
+//
+// A failed copy is probed with exponential backoff. It returns automatically only if the same copy
+// is found on a writable disk. If its base store caused the failure, that is verified first, and
+// rebuilt from the other copies if it is corrupt.
+//
+// A copy that has been failed for `replace_after_ms` is replaced. A new copy is built on the disk
+// of the AZ's other copy, if that has enough space, and takes the old one's place in the
+// membership.
+//
+// A daemon that restarts attaches the copies that it finds, and waits for empty mounts (see
+// mounts.h). The directory of a copy is locked while its files are open. Home thread only.
 #pragma once
 
 #include <array>
@@ -40,30 +46,35 @@ class CopySwitch {
              ServingState& serving, SessionSet& sessions, PeerCatchUp& catch_up);
   ~CopySwitch() { *alive_ = false; }
 
-  /// The reply's status: OK once done.
+  /// Receives the result of Detach() or Attach() once the operation has finished.
   using Done = std::function<void(Status)>;
   /// Builds a new copy for a slot whose copy was declared lost. The slot must be detached and its
   /// directory empty. The declaration confirms that the disk is a replacement.
   Status ReplaceLostCopy(CopySlot& slot);
+  /// Takes a copy offline, and calls `done` once its files are closed. Reports NotFound if this AZ
+  /// has no such copy.
   void Detach(CopyId copy, Done done);
+  /// Reopens a detached or failed copy, or starts building a new one if its directory is empty.
+  /// Reports NotFound if this AZ has no such copy, and other errors if its disk cannot be used.
   void Attach(CopyId copy, Done done);
   /// Builds new copies on `mount`, whose disk an operator has replaced by an empty one. Returns an
   /// error, and changes nothing, if the mount is not this AZ's or still holds its copies.
   Status AcceptNewDisk(const std::string& mount);
-  /// Every 50 ms or so.
+  /// Takes failed copies offline and probes whether they can return. Call it about every 50 ms.
   void Tick();
 
  private:
+  /// Holds the progress of one slot on its way offline or back online.
   struct Order {
-    bool attach = false;  // once detached
+    bool attach = false;  // Reopen the copy once its files are closed.
     bool closing = false;
     std::vector<Done> waiting;
-    // Of a failed copy:
-    bool looking = false;      // for its return, beside the home thread
-    uint64_t look_at_ms = 0;   // next
-    uint64_t pause_ms = 0;     // … and how long after that
-    uint64_t returned_ms = 0;  // last
-    uint64_t failed_ms = 0;    // since when it is out
+    // These apply to a failed copy. Times are on the monotonic clock.
+    bool looking = false;      // A background job is checking its disk or base store.
+    uint64_t look_at_ms = 0;   // The time of the next probe.
+    uint64_t pause_ms = 0;     // The current delay between probes.
+    uint64_t returned_ms = 0;  // The time at which it last came online.
+    uint64_t failed_ms = 0;    // The time at which it failed.
   };
   CopySlot* Find(CopyId copy);
   void Leave(CopySlot& slot);
@@ -90,7 +101,7 @@ class CopySwitch {
   ServingState& serving_;
   SessionSet& sessions_;
   PeerCatchUp& catch_up_;
-  std::array<Order, 2> orders_;  // by slot
+  std::array<Order, 2> orders_;  // Indexed by slot.
   uint64_t looked_ms_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -1,16 +1,16 @@
 // Retains log for members that are absent or behind, so that they can catch up from the log and do
-// not need a new base.
+// not need a new base store.
 //
-// Once a second the daemon asks its peers how far their copies are. A member that does not answer
-// keeps its last known position. After a restart of this daemon, a member that has not answered yet
-// is assumed to need all the log that is still here.
+// Once a second the daemon asks its peers for the positions of their copies. A member that does not
+// answer keeps its last known position. After a restart of this daemon, a member that has not
+// answered yet is assumed to need all the log that is still here.
 //
-// Invariants
-//  1. A copy retains log for a member only while that log is no larger than the configured limit,
-//     than a quarter of the copy's disk, and than the space that is still free there. A disk that
-//     fills up therefore releases the log before it is full.
-//  2. Nothing is retained for a member whose position lies before the start of the log, because it
-//     needs a new base anyway.
+// Invariants:
+// 1. A copy retains log for a member only while that log is no larger than the configured limit,
+//    than a quarter of the copy's disk, and than the space that is still free there. A disk that
+//    fills up therefore releases the log before it is full.
+// 2. Nothing is retained for a member whose position lies before the start of the log, because it
+//    needs a new base store anyway.
 //
 // Retention is an optimization: durability never depends on it. Nothing here is persistent. Home
 // thread only.

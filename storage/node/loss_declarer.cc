@@ -56,7 +56,7 @@ nlohmann::json LossResultJson(const StatusOr<LossDeclarer::Result>& result) {
 struct LossDeclarer::Operation {
   Request request;
   Done done;
-  std::unique_ptr<PeerLinks> peers;  // null after the survey
+  std::unique_ptr<PeerLinks> peers;  // Null after the survey.
   uint64_t survey_deadline_ms = 0;
   LossDeclaration declaration;
   bool stored = false;
@@ -163,7 +163,7 @@ std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
     if (!operation_->declaration.membership.IsVacant(place)) continue;
     if (!slot->detached() || slot->trouble.ok()) continue;
     const auto found = FindCopy(seams_.disk, options_, slot->directory);
-    if (found.ok() && found->has_value()) continue;  // it may still return
+    if (found.ok() && found->has_value()) continue;  // The copy may still return.
     const bool replace = found.ok() && operation_->request.confirmed;
     replacements.push_back(
         {slot->directory, replace ? copy_switch_.ReplaceLostCopy(*slot) : found.status()});

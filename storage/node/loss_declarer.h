@@ -31,16 +31,16 @@ class LossDeclarer {
  public:
   struct Request {
     std::set<CopyId> lost;
-    bool confirmed = false;  // false: only check the request
+    bool confirmed = false;  // If false, the request is only checked.
   };
-  /// A directory of this AZ in which a new copy replaces a lost one.
+  /// Names a directory of this AZ in which a new copy replaces a lost one.
   struct Replacement {
     std::string directory;
-    Status status;  // not OK: the directory cannot be used yet
+    Status status;  // An error means that the directory cannot be used yet.
   };
   struct Result {
     LossDeclaration declaration;
-    bool stored = false;  // by this request
+    bool stored = false;  // True if this request wrote the declaration.
     std::vector<Replacement> replacements;
   };
   using Done = std::function<void(StatusOr<Result>)>;
@@ -53,9 +53,10 @@ class LossDeclarer {
   /// Starts a request. `done` receives the errors of PlanLossDeclaration, the error of a failed
   /// superblock write, or Unavailable if another request is running.
   void Declare(Request request, Done done);
-  /// Does the same for a JSON request of the control socket (docs/formats/control-api.md).
+  /// Calls Declare() for a JSON request of the control socket
+  /// (docs/internals/formats/control-api.md).
   void Answer(const std::string& request, std::function<void(std::string)> reply);
-  /// Advances the running request. Call it every 50 ms or so.
+  /// Advances the running request. Call it about every 50 ms.
   void Tick();
 
  private:
@@ -73,7 +74,7 @@ class LossDeclarer {
   const CopySet& copies_;
   SessionSet& sessions_;
   CopySwitch& copy_switch_;
-  std::shared_ptr<Operation> operation_;  // null while idle; shared with superblock writes
+  std::shared_ptr<Operation> operation_;  // Null while idle. Superblock writes share it.
 };
 
 }  // namespace sixfold::storage

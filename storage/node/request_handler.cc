@@ -13,7 +13,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kMaxFetchBytes = 16 << 20;
-constexpr uint64_t kFaultUsMax = uint64_t{100} * 365 * 86'400 * 1'000'000;  // a hundred years
+constexpr uint64_t kFaultUsMax = uint64_t{100} * 365 * 86'400 * 1'000'000;  // A hundred years.
 
 uint16_t Code(MessageType type) { return static_cast<uint16_t>(type); }
 
@@ -36,8 +36,8 @@ AckState AckStateFor(CopyState::AppendVerdict verdict) {
   return AckState::kGap;
 }
 
-/// Prefers a log that has the batch at `from`, then the log that knows most, then the log that
-/// reaches further back.
+/// Returns a key that ranks logs as sources for a fetch. A log that has the batch at `from` is
+/// best, then the log with the highest durable LSN, then the log that reaches further back.
 std::tuple<bool, Lsn, uint64_t> RankAsSource(const CopySlot& slot, Lsn from) {
   const Lsn start = slot.host->log().start();
   const Lsn known = slot.host->state().applicable();
@@ -84,7 +84,7 @@ void RequestHandler::OnMessage(NodeSession& session, uint16_t type, std::string_
 Status RequestHandler::Dispatch(NodeSession& session, uint16_t type, std::string_view body) {
   const auto kind = static_cast<MessageType>(type);
   if (session.sender.empty() && kind != MessageType::kHello)
-    return InvalidArgument("message before hello");
+    return InvalidArgument("the client sent a request before its hello message");
   switch (kind) {
     case MessageType::kHello:
       return OnHello(session, body);
@@ -113,10 +113,10 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
   reply.volume = copies_.volume();
   reply.az = options_.az;
   if (hello.cluster_id != options_.cluster_id) {
-    reply.error =
-        fmt::format("this is storage of cluster {}, not {}", options_.cluster_id, hello.cluster_id);
+    reply.error = fmt::format("this storage daemon belongs to cluster {}, not to cluster {}",
+                              options_.cluster_id, hello.cluster_id);
   } else {
-    session.sender = hello.sender.empty() ? "somebody" : hello.sender;
+    session.sender = hello.sender.empty() ? "unnamed client" : hello.sender;
     for (const auto& slot : copies_.slots()) {
       if (slot->takes_part()) reply.copies.push_back(slot->host->Report());
     }
@@ -166,7 +166,8 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const AppendView append, AppendView::Decode(body));
   ASSIGN_OR_RETURN(const BatchView view, BatchView::Parse(append.batch));
   if (copies_.volume().IsNil()) return OkStatus();  // Neither disk is mounted.
-  if (view.header().volume != copies_.volume()) return InvalidArgument("batch of another volume");
+  if (view.header().volume != copies_.volume())
+    return InvalidArgument("the batch belongs to another volume");
   const SharedBatch batch = TakeBatch(view);
   bool writing = false;
   Ack refusal{append.epoch, {}};
@@ -174,7 +175,7 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
     if (!slot->takes_part() || slot->rebuilding) continue;
     const auto verdict = slot->host->OnAppend(append.epoch, batch);
     const CopyState& state = slot->host->state();
-    // What somebody else is told is no answer to the writer of the promised epoch.
+    // The verdict on another writer's append must not be reported to the current writer.
     if (append.epoch == state.promised()) slot->answer = AckStateFor(verdict);
     if (verdict <= CopyState::AppendVerdict::kTruncateThenAppend) {
       writing = true;
@@ -188,8 +189,10 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   }
   seams_.disk.Flush();
   if (!refusal.copies.empty()) {
-    log::Info("refused an append of epoch {} by {}: copy {} promised epoch {}", append.epoch,
-              session.sender, refusal.copies[0].copy, refusal.copies[0].promised);
+    log::Info(
+        "refused an append of epoch {} from {}: the writer is fenced, because copy {} has promised "
+        "epoch {}",
+        append.epoch, session.sender, refusal.copies[0].copy, refusal.copies[0].promised);
     session.connection->Send(Code(MessageType::kAck), refusal.Encode());
     if (refusal.copies.size() == copies_.slots().size()) return OkStatus();
   }
@@ -210,7 +213,7 @@ Status RequestHandler::OnVdl(NodeSession& session, std::string_view body) {
     slot->host->OnVdl(notice.epoch, notice.vdl);
   }
   if (!current) {
-    // A writer that was replaced meanwhile and has nothing to append must hear of it too.
+    // An idle writer sends no appends, so this is how it learns that it has been fenced.
     Ack refusal{notice.epoch, {}};
     for (const auto& slot : copies_.slots()) {
       if (slot->host == nullptr || slot->host->state().promised() < notice.epoch) continue;
@@ -272,12 +275,13 @@ Status RequestHandler::OnFetch(NodeSession& session, std::string_view body) {
 /// instead: the candidate would choose the same log again, and no other copy may have the batch.
 /// When the copy is reopened, it reports how much of its log is intact.
 void RequestHandler::HandleUnreadableLog(CopySlot& slot, const Fetch& fetch, const Status& why) {
-  log::Warning("fetch: {}", ToString(why));
+  log::Warning("copy {}: cannot read the log at LSN {} for a fetch request: {}", slot.id(),
+               fetch.from, ToString(why));
   if (fetch.copy == CopyId()) {
     slot.log_suspect = fetch.from;
   } else {
     SIM_MARK("a candidate cannot read the log it keeps");
-    slot.host->Fail(WithContext(why, "read for a new epoch"));
+    slot.host->Fail(WithContext(why, "cannot read the log for a new writer's recovery"));
   }
 }
 
@@ -306,7 +310,8 @@ Status RequestHandler::OnFetchBase(NodeSession& session, std::string_view body) 
   if (known && session.image != nullptr) {
     const auto piece = session.image->NextPiece(std::min(fetch.max_bytes, kMaxFetchBytes));
     if (!piece.ok())
-      log::Warning("read a base for {}: {}", session.sender, ToString(piece.status()));
+      log::Warning("cannot read the base store to send it to {}: {}", session.sender,
+                   ToString(piece.status()));
     reply.result = piece.ok() ? FetchResult::kOk : FetchResult::kFailed;
     reply.session = session.image_id;
     reply.applied = session.image->lsn();
@@ -355,7 +360,7 @@ Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {
     page.fault_reader.store(order.reader);
     page.fault_percent_millis.store(order.percent_millis);
     page.fault_until_ns.store(until_us * 1000);
-    log::Warning("simulated: {} % of what is new is kept from readers for {} ms",
+    log::Warning("simulated fault: {}% of new changes are withheld from readers for {} ms",
                  static_cast<double>(order.percent_millis) / 1000, order.for_us / 1000);
     return OkStatus();
   }
@@ -364,8 +369,8 @@ Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {
     const uint32_t place = 2 * options_.az_index + slot->number;
     if ((order.copies >> place & 1) == 0) continue;
     fault_disk_.Inject({slot->directory, blocks, order.min_us, order.max_us, until_us});
-    log::Warning("simulated: the disk of copy {} at {} {} for {} ms", slot->id(), slot->directory,
-                 blocks ? "fails" : "is congested", order.for_us / 1000);
+    log::Warning("simulated fault: the disk of copy {} at {} {} for {} ms", slot->id(),
+                 slot->directory, blocks ? "fails" : "is congested", order.for_us / 1000);
   }
   return OkStatus();
 }

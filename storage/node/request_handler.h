@@ -1,4 +1,4 @@
-// Answers the messages of the storage protocol (docs/formats/storage-protocol.md).
+// Answers the messages of the storage protocol (docs/internals/formats/storage-protocol.md).
 //
 // A batch arrives once and is appended to both copies. CopyState makes the quorum decisions; this
 // class decodes requests, passes them to the copies and sends the replies. A malformed message

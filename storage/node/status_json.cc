@@ -18,13 +18,13 @@ std::string StateOf(const CopySlot& slot, Lsn vdl) {
   if (slot.rebuilding || slot.host->state().standing() == CopyStanding::kRebuilding)
     return "rebuilding";
   if (const CopyReport report = slot.host->Report(); report.membership.IsVacant(report.place))
-    return "rebuilding";  // it was declared lost and has not been admitted again
+    return "rebuilding";  // It was declared lost and has not been admitted again.
   if (slot.space.full()) return "full";
   if (slot.host->log_is_incomplete()) return "behind";
   return slot.host->state().acknowledged() < vdl ? "behind" : "ok";
 }
 
-/// What a person should know of it; "" where all is well.
+/// Returns an explanation of the copy's state for the operator, or "" if there is no problem.
 std::string ReasonOf(const CopySlot& slot) {
   if (!slot.trouble.ok()) return std::string(MessageOf(slot.trouble));
   if (slot.host == nullptr) return slot.out ? "" : slot.waits_for;
@@ -64,7 +64,7 @@ nlohmann::json NewestMembershipJson(const NodeStatus& status) {
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
   nlohmann::json copies = nlohmann::json::array();
-  // Of the copy that is furthest with splits and merges.
+  // These totals come from the copy that has completed the most splits and merges.
   uint64_t bytes = 0, group_changes = 0;
   size_t groups = 0;
   for (const CopySlot* slot : status.slots) {
@@ -93,7 +93,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
       copy["groups"] = map.size();
-      copy["regrouping"] = slot->base->regrouping();
+      copy["splitting"] = slot->base->regrouping();
       const auto size = slot->base->Bytes();
       if (size.ok() && (groups == 0 || map.changes() > group_changes)) {
         bytes = *size;

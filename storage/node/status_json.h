@@ -1,4 +1,5 @@
-// The storage daemon's status as JSON; docs/formats/control-api.md lists the fields.
+// Encodes the storage daemon's status and its other control replies as JSON, and reads the fields
+// of control requests. docs/internals/formats/control-api.md lists the fields.
 #pragma once
 
 #include <string>
@@ -11,20 +12,22 @@
 
 namespace sixfold::storage {
 
+/// Holds the values that the `status` command reports.
 struct NodeStatus {
   std::string az;
   Uuid volume;
   Epoch epoch;
   Lsn vdl;
   ApplyStatus apply;
-  bool readable = false;  // a base is served to the instances
+  bool readable = false;  // True if the instances can read from this AZ.
   Lsn archived;
   Lsn recent_applied;
   size_t recent_bytes = 0;
   size_t recent_limit_bytes = 0;
   bool recent_on_disk = false;
-  std::vector<std::string> warnings;  // for the operator; they do not affect health
-  uint64_t log_checks = 0;            // passes since the daemon started
+  std::vector<std::string> warnings;  // Notes for the operator that do not affect health.
+  uint64_t log_checks = 0;            // Log scrub passes since the daemon started.
+  /// Base store scrub passes since the daemon started.
   uint64_t row_checks = 0;
   std::vector<const CopySlot*> slots;
 };
@@ -32,18 +35,20 @@ struct NodeStatus {
 struct CopyHash {
   CopyId copy;
   Lsn base_lsn;
-  StatusOr<uint64_t> hash;  // over all live rows of its base
+  StatusOr<uint64_t> hash;  // A hash of all live rows of the base store.
 };
+/// Returns the reply to the `hash` command.
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes);
 
+/// Returns the reply to the `status` command.
 std::string EncodeNodeStatus(const NodeStatus& status);
-/// The "cmd" of a request; "" when it is none.
-/// The copy a command names ("copy": id); none: CopyId().
+/// Returns the copy that a request names ("copy": id), or CopyId() if it names none.
 CopyId ControlCopy(const std::string& request);
-/// Returns the mount that a command names ("mount": path), or "".
+/// Returns the mount that a request names ("mount": path), or "" if it names none.
 std::string ControlMount(const std::string& request);
-/// {"ok":true} or {"error":…}.
+/// Returns {"ok":true} if `status` is OK, and otherwise {"error": message}.
 std::string EncodeOutcome(const Status& status);
+/// Returns the command of a request ("cmd": name), or "" if the request is malformed.
 std::string ControlCommand(const std::string& request);
 
 }  // namespace sixfold::storage

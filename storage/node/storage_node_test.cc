@@ -1,4 +1,4 @@
-// One daemon and the writers that talk to it, message by message.
+// Tests one storage daemon by sending it the individual messages of writers and peers.
 #include "storage/node/storage_node.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// A writer's end of a connection.
+/// Implements a writer's end of a connection.
 struct TestWriter {
   std::unique_ptr<Connection> connection;
   Uuid id;
@@ -29,9 +29,9 @@ struct TestWriter {
   bool promised = false;
   std::vector<Ack> acks;
   std::vector<FetchReply> fetched;
-  std::map<CopyId, CopyReport> reports;  // of the last promise
+  std::map<CopyId, CopyReport> reports;  // From the last promise reply.
   LogTail tail;
-  Lsn vdl;  // batches say so
+  Lsn vdl;  // The VDL that new batches announce.
 
   void OnMessage(uint16_t type, std::string_view body) {
     switch (static_cast<MessageType>(type)) {
@@ -59,7 +59,7 @@ struct TestWriter {
   void Send(MessageType type, std::string_view head, std::string_view rest = {}) {
     connection->Send(static_cast<uint16_t>(type), head, rest);
   }
-  /// A batch behind `tail`, which moves on.
+  /// Appends a batch at `tail`, and advances `tail`.
   void Append(bool opens, const Mutation& mutation = {MutationKind::kPut, "k", "v"}) {
     BatchBuilder builder(tail.end + (opens ? 64 * kBlockBytes * epoch.value() : 0));
     std::string record;
@@ -76,7 +76,7 @@ struct TestWriter {
          padded.view().substr(0, header.unpadded_bytes()));
     tail = {header.end_lsn, epoch, header.first_lsn, header.checksum};
   }
-  /// Both copies say they have all of it.
+  /// Returns true if both copies have acknowledged every batch.
   bool Acknowledged() const {
     size_t copies = 0;
     if (acks.empty()) return false;
@@ -113,7 +113,7 @@ class StorageNodeTest : public testing::Test {
     ASSERT_TRUE(node.ok()) << node.status();
     node_ = std::move(*node);
   }
-  /// As a later start of the same daemon.
+  /// Stops the daemon and starts it again on the same directories.
   void Restart() {
     writers_.clear();
     node_.reset();
@@ -129,7 +129,7 @@ class StorageNodeTest : public testing::Test {
   BaseOptions BaseOf(size_t copy) const {
     return {.directory = options_.copy_directories[copy] + "/base", .volume = kVolume};
   }
-  /// While no daemon runs: a row that the copy has drained, the only one.
+  /// Checkpoints a single row into the copy's base store. The daemon must not be running.
   void DrainRow(size_t copy, const std::string& key, const std::string& value,
                 Lsn lsn = Lsn(8192)) {
     std::string bytes;
@@ -171,7 +171,7 @@ class StorageNodeTest : public testing::Test {
     }
     return condition();
   }
-  /// As many of the daemon's ticks, and what they send.
+  /// Waits until the daemon has run `ticks` ticks and their messages have arrived.
   void PassTicks(int ticks) {
     const uint64_t until_ms = clock_.MonotonicMillis() + static_cast<uint64_t>(ticks) * 60;
     ASSERT_TRUE(Until([&] { return clock_.MonotonicMillis() >= until_ms; }));
@@ -197,7 +197,7 @@ class StorageNodeTest : public testing::Test {
     ASSERT_TRUE(Until([&] { return writer.promised; }));
   }
 
-  /// What the candidate is given of the log of a copy.
+  /// Fetches the log of `copy` as a candidate, and returns the reply.
   FetchReply Fetch(TestWriter& candidate, uint64_t copy, Lsn from) {
     storage::Fetch fetch;
     fetch.epoch = candidate.epoch;
@@ -208,7 +208,7 @@ class StorageNodeTest : public testing::Test {
     EXPECT_TRUE(Until([&] { return candidate.fetched.size() > before; }));
     return candidate.fetched.back();
   }
-  /// The copy's file that batches were written to.
+  /// Returns the path of the copy's log segment that holds batches.
   std::string SegmentInUse(size_t copy) const {
     for (const auto& entry :
          std::filesystem::directory_iterator(options_.copy_directories[copy] + "/log")) {
@@ -231,8 +231,8 @@ class StorageNodeTest : public testing::Test {
   std::vector<std::unique_ptr<TestWriter>> writers_;
 };
 
-/// What an old writer still sends must not look to the new one as if its own copies refused it: it
-/// would take itself for one without a quorum, send nothing more, and never hear otherwise.
+/// The refusal of an old writer's append must not reach the new writer. The new writer would
+/// conclude that it has lost its quorum, stop sending, and never recover.
 TEST_F(StorageNodeTest, ARefusedAppendOfAnOldWriterIsNoAnswerToTheNewOne) {
   TestWriter& old = Connect();
   Promise(old, 1);
@@ -271,9 +271,9 @@ TEST_F(StorageNodeTest, OnlyItsCandidateReadsALogBeyondWhatIsDurable) {
   ASSERT_TRUE(Until([&] { return candidate.fetched.size() == 1; }));
   EXPECT_EQ(candidate.fetched[0].result, FetchResult::kOk);
   EXPECT_FALSE(candidate.fetched[0].batches.empty());
-  old.Send(MessageType::kFetch, fetch.Encode());  // names a promise it does not hold
+  old.Send(MessageType::kFetch, fetch.Encode());  // It does not hold this promise.
   fetch.copy = CopyId();
-  candidate.Send(MessageType::kFetch, fetch.Encode());  // as a peer
+  candidate.Send(MessageType::kFetch, fetch.Encode());  // This is a peer's request.
   ASSERT_TRUE(Until([&] { return candidate.fetched.size() == 2 && old.fetched.size() == 1; }));
   EXPECT_EQ(old.fetched[0].result, FetchResult::kRefused);
   EXPECT_TRUE(candidate.fetched[1].batches.empty());
@@ -290,7 +290,7 @@ TEST_F(StorageNodeTest, ACopyWhoseSuperblockIsNoiseLeavesTheOtherOneServing) {
   Promise(writer, 1);
   writer.Append(true);
   ASSERT_TRUE(Until([&] { return !writer.acks.empty() && writer.acks.back().copies.size() == 1; }));
-  std::filesystem::remove_all(lost);  // moved away: a new copy is built there
+  std::filesystem::remove_all(lost);  // A new copy is then built there.
   EXPECT_TRUE(Until([&] { return CopiesInState("empty") == 1; }));
 }
 
@@ -299,7 +299,7 @@ TEST_F(StorageNodeTest, ACopyWhoseMountIsGoneReturnsByItself) {
   std::filesystem::rename(mount, mount + "-away");
   EXPECT_TRUE(Until([&] { return CopiesInState("failed") == 1; }));
   EXPECT_EQ(CopiesInState("ok"), 1u);
-  // What lies under a mount is an empty directory: no copy is made there by itself.
+  // An unmounted disk leaves an empty directory. No copy may be created there automatically.
   std::filesystem::create_directories(mount);
   PassTicks(30);
   EXPECT_EQ(CopiesInState("failed"), 1u);
@@ -474,7 +474,7 @@ TEST_F(InheritedMemoryTest, ADirectoryThatOthersCanAccessIsDiscarded) {
   EXPECT_EQ(Directories().List().size(), 1u);
 }
 
-/// Two deaths amid drains, one after the other: a base may be what kills the daemon.
+/// After two consecutive crashes during checkpoints, a corrupt base store may be the cause.
 TEST_F(StorageNodeTest, BasesAreReadThroughAfterDeathsAmidDrains) {
   node_.reset();
   {
@@ -490,7 +490,7 @@ TEST_F(StorageNodeTest, BasesAreReadThroughAfterDeathsAmidDrains) {
   EXPECT_EQ(CopiesInState("rebuilding"), 1u);
 }
 
-/// A counter that grows needs its row. Where that is damaged the other copy's will do.
+/// Raising a counter requires its current row. If that is corrupt, the other copy's row is used.
 TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
   node_.reset();
   EXPECT_TRUE(Directories().Remove().ok());
@@ -520,7 +520,7 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
   }
 }
 
-/// A fresh recent layer begins with the base that is behind, and the other one knows later values.
+/// A new recent layer starts from the base store that is behind. The other one has later values.
 TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
   TestWriter& writer = Connect();
   Promise(writer, 1);
@@ -566,7 +566,7 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedInBothCopiesIsFetchedFromPeers)
   writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, writer.tail.end, 0}.Encode());
   EXPECT_TRUE(Until([&] { return CopiesInState("rebuilding") > 0; })) << node_->StatusJson();
   EXPECT_NE(node_->StatusJson().find("\"applied_lsn\":8192"), std::string::npos);
-  // Peers may have all of it only once a new epoch has opened, and that may need this copy's log.
+  // Peers may get the whole log only once a new epoch opens, which may need this copy's log.
   TestWriter& candidate = Connect();
   Promise(candidate, 2);
   for (const uint64_t copy : {1, 2}) {
@@ -576,14 +576,14 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedInBothCopiesIsFetchedFromPeers)
   }
 }
 
-/// Nobody else may have what is damaged there, and the candidate would choose that log for ever.
+/// No other copy may have the corrupt batch, and the candidate would choose this log forever.
 TEST_F(StorageNodeTest, ACopyWhoseLogACandidateCannotReadSaysHowFarItIsWhole) {
   TestWriter& writer = Connect();
   Promise(writer, 1);
   writer.Append(true);
   for (int i = 0; i < 3; ++i) writer.Append(false);
   ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
-  Overwrite(SegmentInUse(0), 3 * 4096 + 140, 8);  // the third batch
+  Overwrite(SegmentInUse(0), 3 * 4096 + 140, 8);  // Corrupts the third batch.
   TestWriter& candidate = Connect();
   Promise(candidate, 2);
   EXPECT_EQ(candidate.reports[CopyId(1)].tail, writer.tail);
@@ -600,7 +600,7 @@ TEST_F(StorageNodeTest, ACopyWhoseLogACandidateCannotReadSaysHowFarItIsWhole) {
   EXPECT_EQ(next.reports[CopyId(2)].tail, writer.tail);
 }
 
-/// Both know what the disk lost: the sibling the batch, the daemon its superblock.
+/// The sibling supplies the lost batch, and the daemon has the headers and superblock in memory.
 TEST_F(StorageNodeTest, WhatADiskLostOfALogIsWrittenAgain) {
   node_.reset();
   options_.scrub.interval_ms = 100;
@@ -637,7 +637,8 @@ TEST_F(StorageNodeTest, ACopyThatStaysAwayIsReplacedBesideTheOtherOne) {
   const std::string mount = options_.mounts[1];
   std::filesystem::rename(mount, mount + "-away");
   EXPECT_TRUE(Until([&] { return CopiesInState("failed") == 1; }));
-  EXPECT_TRUE(Until([&] { return CopiesInState("empty") == 1; }));  // no peer to build it from
+  // There is no peer to build from.
+  EXPECT_TRUE(Until([&] { return CopiesInState("empty") == 1; }));
   const std::string directory = options_.copy_directories[0] + "-in-place-of-1";
   EXPECT_NE(node_->StatusJson().find(directory), std::string::npos) << node_->StatusJson();
   EXPECT_EQ(CopiesInState("ok"), 1u);

@@ -8,7 +8,7 @@ namespace sixfold::storage {
 
 namespace {
 
-/// The position the quorum's slowest needed member has reached.
+/// Returns the highest LSN that a write quorum of `members` has acknowledged.
 Lsn ReachedByQuorum(const std::vector<CopyId>& members, const std::map<CopyId, Lsn>& acks) {
   std::vector<Lsn> reached;
   reached.reserve(members.size());
@@ -34,7 +34,7 @@ void AppendTracker::OnSent(Lsn end) {
 }
 
 bool AppendTracker::OnAck(CopyId copy, Lsn end) {
-  if (end > sent_) return false;  // nobody can hold what was not sent: a damaged message
+  if (end > sent_) return false;  // No copy can hold what was not sent, so the message is corrupt.
   Lsn& ack = acks_[copy];
   if (end <= ack) return false;
   ack = end;

@@ -1,7 +1,10 @@
-// The writer's account of acknowledgements: from cumulative acks of copies to the VDL. Pure.
+// Computes the VDL on the writer from the cumulative acknowledgements of the copies. This is a pure
+// state machine without I/O.
 //
-// Invariants: an ack never goes back; the VDL never goes back and never passes what was sent; a
-// copy that is no member counts in nothing.
+// Invariants
+// 1. The acknowledged LSN of a copy never decreases.
+// 2. The VDL never decreases and never exceeds the end of the log that was sent.
+// 3. A copy that is not a member does not count towards any quorum.
 #pragma once
 
 #include <map>
@@ -12,18 +15,22 @@
 
 namespace sixfold::storage {
 
+/// Tracks how far the log of one epoch has been sent, acknowledged and made durable.
 class AppendTracker {
  public:
-  /// `opened`: all up to it is durable (the epoch-opening batch's end).
+  /// Starts with the log durable up to `opened`, the end of the epoch-opening batch.
   AppendTracker(const Membership& membership, Lsn opened);
 
+  /// Records that the log was sent up to `end`. The new bytes must not exceed room().
   void OnSent(Lsn end);
-  /// Bytes of log that may still be sent: LSNs run at most kMaxAheadBytes ahead of the VDL, which
-  /// is what the next epoch's opening annuls.
+  /// Returns the number of bytes of log that may still be sent. LSNs run at most kMaxAheadBytes
+  /// ahead of the VDL, because that is the range which the opening of the next epoch annuls.
   uint64_t room() const { return kMaxAheadBytes - (sent_ - vdl_); }
-  /// True when the VDL moved. Acks end at batch ends, so the VDL always is a commit boundary.
+  /// Records that `copy` has stored the log up to `end`. Returns true if the VDL advanced. Copies
+  /// acknowledge whole batches, so the VDL never falls inside a record.
   bool OnAck(CopyId copy, Lsn end);
-  /// From now on durability means a write quorum of this membership (both sets of a change).
+  /// Switches to a newer membership, whose write quorum decides durability from now on. During a
+  /// change, a write quorum of both sets is required. Returns true if the VDL advanced.
   bool SetMembership(const Membership& membership);
 
   Lsn vdl() const { return vdl_; }

@@ -1,5 +1,5 @@
-// One copy in the chaos test: CopyState over a disk of batches that can lose and tear what is under
-// way. For tests only.
+// A simulated copy for the chaos test: a CopyState on a disk of batch headers, where a crash can
+// tear the writes in flight. For tests only.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -15,6 +15,7 @@
 
 namespace sixfold::storage {
 
+/// A message from a writer to a copy.
 struct ToCopy {
   MessageType type;
   Epoch epoch;
@@ -22,6 +23,7 @@ struct ToCopy {
   BatchHeader batch;
   Lsn vdl;
 };
+/// A message from a copy to a writer.
 struct ToWriter {
   MessageType type;
   CopyReport report;
@@ -29,7 +31,7 @@ struct ToWriter {
   CopyAck ack;
 };
 
-/// What one disk holds: every batch ever written whole, and the superblock.
+/// A copy whose simulated disk holds the promise and every batch that was completely written.
 class ChaosCopy {
  public:
   ChaosCopy(CopyId id, const Membership& membership, Random& random)
@@ -42,6 +44,7 @@ class ChaosCopy {
   const std::vector<BatchHeader>& log() const { return log_; }
   bool writing() const { return !pending_.empty(); }
 
+  /// Stops the copy. Each write in flight randomly either completes or is torn.
   void Crash() {
     for (const BatchHeader& batch : pending_) {
       if (random_.Uniform(2) == 0) {
@@ -55,6 +58,7 @@ class ChaosCopy {
     state_.reset();
   }
 
+  /// Starts the copy from the contents of its disk.
   void Restart() {
     log_.clear();
     CopyState::Found found;
@@ -70,7 +74,7 @@ class ChaosCopy {
     state_.emplace(found);
   }
 
-  /// A message in; what is to be answered, if anything yet.
+  /// Handles a message and returns the replies that can be sent now.
   std::vector<ToWriter> Handle(const ToCopy& m) {
     switch (m.type) {
       case MessageType::kPromise:
@@ -83,6 +87,7 @@ class ChaosCopy {
     }
   }
 
+  /// Fetches the durable batches that this copy lacks from `peer`.
   void TakeFromPeer(ChaosCopy& peer) {
     const Lsn vdl = peer.state().applicable();
     for (const BatchHeader& batch : peer.log()) {
@@ -95,7 +100,7 @@ class ChaosCopy {
     }
   }
 
-  /// Finishes one of the writes under way, whichever.
+  /// Completes a random write in flight and returns the resulting replies.
   std::vector<ToWriter> FinishWrite() {
     const size_t at = random_.Uniform(pending_.size());
     const BatchHeader batch = pending_[at];
@@ -109,8 +114,8 @@ class ChaosCopy {
   }
 
  private:
-  /// The scan of SegmentLog: of all ends whose chain is whole, the highest epoch's, then the
-  /// longest.
+  /// Mirrors the startup scan of SegmentLog: among the complete chains, chooses the one with the
+  /// highest epoch, and then the longest one.
   void FindLog(CopyState::Found* found) {
     std::vector<BatchHeader> ends;
     for (const auto& [first, batch] : disk_) ends.push_back(batch);

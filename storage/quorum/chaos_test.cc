@@ -1,12 +1,14 @@
-// The quorum under chaos: six copies and any number of writers that know nothing of each other,
-// with lost connections, crashes in the middle of writes, slow disks and peers that help each
-// other. Each seed is one history; a failure prints its seed.
+// A randomized test of the quorum protocol. It runs six copies and any number of independent
+// writers, with lost connections, crashes during writes, slow disks, and peers that fetch batches
+// from each other. Each seed produces one history, and a failure prints its seed.
 //
-// Checked after every step
-//  - what a writer called durable is in the log of every epoch that opens later
-//  - a copy applies only what some writer called durable, and all copies apply the same
-//  - an epoch is opened by one writer at most
-// and in the end, with everything up, a new writer opens the volume and commits.
+// After every step, the test checks that:
+// - every batch that a writer reported as durable is in the log of every epoch that opens later;
+// - a copy applies only batches that a writer reported as durable, and all copies apply the same
+//   ones;
+// - each epoch is opened by at most one writer.
+//
+// At the end all copies are restarted, and a new writer must be able to open the volume and commit.
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -33,7 +35,7 @@ struct ChaosWriter {
   Epoch epoch;
   RecoverySession session;
   std::optional<AppendTracker> tracker;
-  std::vector<BatchHeader> sent;  // from the opening on
+  std::vector<BatchHeader> sent;  // All batches sent, starting with the epoch opening.
   std::map<CopyId, Line> lines;
   bool dead = false;
   bool shipped = false;
@@ -78,7 +80,7 @@ class World {
     }
   }
 
-  /// Everything up, nobody interferes: a new writer must get to work.
+  /// Restarts all copies and checks that, without further faults, a new writer can commit.
   void Settle() {
     for (CopyId id : ids_) {
       if (!copies_.at(id)->up()) copies_.at(id)->Restart();
@@ -120,7 +122,7 @@ class World {
       const CopyReport report = copies_.at(id)->state().Report();
       highest = std::max({highest, report.promised, report.tail.epoch});
     }
-    // Two candidates may well pick the same number.
+    // Two candidates may choose the same epoch.
     const Epoch epoch = highest + 1 + random_.Uniform(2);
     writers_.push_back(std::make_unique<ChaosWriter>(Uuid::Generate(random_), membership_, epoch));
     for (CopyId id : ids_) Connect(*writers_.back(), id);
@@ -145,14 +147,14 @@ class World {
     if (&behind != &ahead && behind.up() && ahead.up()) behind.TakeFromPeer(ahead);
   }
 
-  /// One ordinary event: a write finishes, a message arrives, a writer appends.
+  /// Performs one normal event: a write completes, a message arrives, or a writer appends a batch.
   void Progress() {
     const CopyId id = AnyId();
     ChaosCopy& copy = *copies_.at(id);
     if (copy.up() && copy.writing() && random_.Uniform(2) == 0)
       return Answer(id, copy.FinishWrite());
     if (writers_.empty()) return;
-    // The younger ones mostly; old ones wake now and then.
+    // Mostly choose a recent writer, but occasionally wake an old one.
     const size_t youngest = std::min<size_t>(writers_.size(), 3);
     ChaosWriter& writer = random_.Uniform(20) == 0
                               ? *writers_[random_.Uniform(writers_.size())]
@@ -176,7 +178,8 @@ class World {
     if (!writer.open()) Advance(writer);
   }
 
-  /// Acks go to whoever's epoch the copy follows; replies to who asked.
+  /// Delivers acknowledgements to the writer that the copy follows, and rejections to the
+  /// requester.
   void Answer(CopyId id, const std::vector<ToWriter>& answers, ChaosWriter* asker = nullptr) {
     for (const ToWriter& answer : answers) {
       for (auto& writer : writers_) {
@@ -309,7 +312,7 @@ class World {
         << "epoch " << writer.epoch.value() << " opened twice";
     writer.tracker.emplace(membership_, writer.sent.front().end_lsn);
     NoteDurable(writer);
-    // The chain of the new epoch holds all that was ever called durable.
+    // The log of the new epoch must contain every batch that was ever reported as durable.
     const std::map<Lsn, uint64_t> chain = ChainBelow(writer.sent.front());
     for (const auto& [prev_end, checksum] : durable_) {
       if (prev_end >= writer.sent.front().prev_end) continue;
@@ -321,7 +324,7 @@ class World {
     for (const auto& [prev_end, checksum] : chain) durable_.emplace(prev_end, checksum);
   }
 
-  /// All batches in front of the opening, from any copy that holds it.
+  /// Returns all batches that precede `opening`, from any copy that holds it.
   std::map<Lsn, uint64_t> ChainBelow(const BatchHeader& opening) {
     for (CopyId id : ids_) {
       if (!copies_.at(id)->up()) continue;
@@ -388,7 +391,7 @@ class World {
   Membership membership_;
   std::map<CopyId, std::unique_ptr<ChaosCopy>> copies_;
   std::vector<std::unique_ptr<ChaosWriter>> writers_;
-  std::map<Lsn, uint64_t> durable_;  // by where it chains to: its checksum
+  std::map<Lsn, uint64_t> durable_;  // Maps each durable batch's prev_end to its checksum.
   std::map<Epoch, Uuid> opened_;
   std::map<CopyId, std::set<uint64_t>> checked_;
 };
@@ -407,7 +410,7 @@ TEST(QuorumChaos, NothingDurableIsLostAndNothingElseIsApplied) {
     batches += world.durable_batches();
     if (HasFailure()) return;
   }
-  // The histories are worth something: epochs opened and batches became durable in plenty.
+  // Check that the histories were not trivial: many epochs opened and many batches became durable.
   EXPECT_GT(epochs, 2 * (last - first + 1));
   EXPECT_GT(batches, 25 * (last - first + 1));
 }

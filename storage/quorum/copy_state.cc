@@ -48,7 +48,7 @@ void CopyState::PromisePersisted(Epoch epoch) {
   CHECK_LE(epoch, asked_);
   CHECK_GE(epoch, promised_);
   promised_ = epoch;
-  // What an older epoch left above the VDL is not this epoch's until its writer says so.
+  // Batches of an older epoch above the VDL are unverified until the new writer confirms them.
   verified_ = vdl_;
   CheckInvariants();
 }
@@ -77,7 +77,8 @@ CopyState::AppendVerdict CopyState::OnPeerBatch(const BatchHeader& header, Lsn v
   return verdict;
 }
 
-/// Nothing below `firm` is cut.
+/// Decides where a batch fits into the log, and updates the state. Never truncates the log below
+/// `truncation_floor`.
 CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
   if (header.end_lsn <= anchor_.end) return AppendVerdict::kDuplicate;
   if (header.first_lsn < tail_.end && MatchesHeld(header)) return AppendVerdict::kDuplicate;
@@ -88,24 +89,25 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
     return AppendVerdict::kAppend;
   }
   if (header.prev_end > tail_.end) {
-    SIM_MARK("a batch behind a gap");
+    SIM_MARK("a batch after a gap");
     return AppendVerdict::kGap;
   }
   if (header.prev_end < firm) return AppendVerdict::kDiverged;
-  // What older epochs left above the position this one chains to is in its way. It may be of a
-  // newer epoch than this batch: an opening that never reached its quorum.
+  // Batches of earlier writers above prev_end conflict with this one and must be truncated. They
+  // may have a newer epoch than this batch, if they are an opening that never reached its quorum.
   size_t keep = open_.size();
   while (keep > 0 && open_[keep - 1].entry.end > header.prev_end) --keep;
   const LogTail cut = keep > 0 ? TailAt(open_[keep - 1].entry) : anchor_;
   if (!cut.Accepts(header)) {
-    // What it chains to is missing here; something else lies there and will be cut in turn.
+    // The batch's predecessor is missing here. A different batch is in its place, and will be
+    // truncated when the predecessor arrives.
     return cut.end == header.prev_end && cut.end <= firm ? AppendVerdict::kDiverged
                                                          : AppendVerdict::kGap;
   }
   if (!header.opens_epoch() && cut.last_lsn != Lsn() && cut.epoch != header.epoch)
     return AppendVerdict::kDiverged;
-  SIM_MARK("a tail is cut");
-  CHECK_GE(cut.end, vdl_);  // Rule 3: what is known to be durable is never cut.
+  SIM_MARK("a tail is truncated");
+  CHECK_GE(cut.end, vdl_);  // Rule 3: the log is never truncated below the known VDL.
   open_.resize(keep);
   tail_ = cut;
   durable_ = std::min(durable_, cut.end);
@@ -154,7 +156,8 @@ void CopyState::OnVdl(Epoch epoch, Lsn vdl) {
   LearnVdl(vdl_heard_);
 }
 
-/// `vdl` is true of the log of the current epoch; of this copy only as far as it is verified.
+/// Advances the VDL. `vdl` refers to the log of the current epoch, so it applies to this copy only
+/// as far as its log is verified.
 void CopyState::LearnVdl(Lsn vdl) {
   vdl_heard_ = std::max(vdl_heard_, vdl);
   vdl_ = std::max(vdl_, std::min(vdl, verified_));

@@ -1,23 +1,25 @@
-// One copy's side of the protocol: what it promises, what it appends, what it may acknowledge and
-// what it may apply. Pure: no I/O, no clock, no threads. The daemon (or the simulator) tells it
-// what came in and what reached the disk, and does what the verdicts say.
+// One copy's side of the quorum protocol: which epochs it promises, which batches it appends, and
+// how far it may acknowledge and apply the log. This is a pure state machine without I/O, clocks or
+// threads. The storage daemon or the simulator reports incoming messages and completed writes, and
+// acts on the returned verdicts.
 //
-// Positions, each never above the next where it says so:
-//   applicable() = min(known VDL, acknowledged())     what the copy may apply
-//   acknowledged() = min(verified, durable)           what it tells the writer
-//   verified   end of what is known to be the log of the current epoch: sent or confirmed by its
-//              writer, or durable by a VDL. A tail left by an older epoch is durable, not verified.
-//   durable    end of the gapless prefix on disk
-//   tail       end of what was accepted, on disk or under way
+// Log positions
+//   tail          The end of the batches accepted so far, on disk or in flight.
+//   durable       The end of the gapless prefix that is on this copy's disk. At most `tail`.
+//   verified      The end of the prefix that is known to be in the current epoch's log, because
+//                 its writer sent or confirmed it, or because a VDL covers it. A tail left by
+//                 an older epoch is durable but not verified.
+//   acknowledged  min(verified, durable). The copy reports this position to the writer.
+//   applicable    min(known VDL, acknowledged). The copy may apply the log up to here.
 //
 // Rules
-//  1. An append of an epoch below the promised one, or below that of the tail, is refused.
-//  2. An epoch is promised to one writer only; the promise is on disk before the reply, and no
-//     append of an older epoch is accepted from the moment the promise is asked for.
-//  3. Only what chains to the tail is appended, and only an epoch-opening batch follows one of
-//     another epoch. A tail is cut only by what the current epoch's writer sends, and never at or
-//     below what is verified, or by what a peer vouches for as durable, and never what is known
-//     durable.
+// 1. An append is refused if its sender's epoch is below the promised epoch or the tail's epoch.
+// 2. An epoch is promised to only one writer. The promise is on disk before the reply is sent.
+//    Appends of older epochs are refused from the moment that the promise is requested.
+// 3. A batch is appended only if it chains to the tail, and only an epoch-opening batch may follow
+//    a batch of another epoch. The tail is truncated in only two cases. A batch from the current
+//    epoch's writer may truncate it, but never below `verified`. A batch that a peer reports as
+//    durable may truncate it, but never below the known VDL.
 #pragma once
 
 #include <deque>
@@ -28,9 +30,10 @@
 
 namespace sixfold::storage {
 
+/// The protocol state of one copy.
 class CopyState {
  public:
-  struct Found {  // at startup, from superblock and log
+  struct Found {  // The state that is read from the superblock and the log at startup.
     CopyId copy;
     CopyStanding standing = CopyStanding::kMember;
     Epoch promised;
@@ -40,41 +43,50 @@ class CopyState {
     std::deque<BatchEntry> index;
     Lsn log_start;
     Lsn vdl;
+    /// True if the log ends in a torn or corrupt batch.
     bool damaged = false;
   };
   explicit CopyState(const Found& found);
 
+  /// The action that the caller must take for a promise request.
   enum class PromiseVerdict {
-    kPersist,  // write epoch and writer to the superblock once no write is under way, then
-               // PromisePersisted()
-    kHeld,     // given to this writer already: reply
-    kRefused,  // a newer one, or the same to another writer: reply
+    /// Wait until no log write is in flight, write the epoch and the writer to the superblock, and
+    /// then call PromisePersisted().
+    kPersist,
+    kHeld,  // The epoch is already promised to this writer. Reply at once.
+    /// A newer epoch is known, or this one was promised to another writer. Reply with a refusal.
+    kRefused,
   };
+  /// Handles the request of `writer` for a promise of `epoch`.
   PromiseVerdict OnPromise(Epoch epoch, const Uuid& writer);
+  /// Records that the promise of `epoch` is durable in the superblock.
   void PromisePersisted(Epoch epoch);
 
+  /// The action that the caller must take for a batch. Callers depend on the order of the values.
   enum class AppendVerdict {
-    kAppend,              // write it; it is the tail now
-    kTruncateThenAppend,  // cut the log at header.prev_end, then write it
-    kDuplicate,           // held already: acknowledge
-    kGap,                 // something is missing in front of it
-    kFenced,
-    kUnpromised,  // of an epoch not promised here yet
-    kDiverged,    // contradicts what this copy knows to be durable: a bug or rot; refused
-    kChoked,      // CopyHost's: too much waits for its disk already
+    kAppend,              // Write the batch, which is now the tail.
+    kTruncateThenAppend,  // Truncate the log at header.prev_end, and then write the batch.
+    kDuplicate,           // The copy already has the batch. Acknowledge it.
+    kGap,                 // Refused: earlier batches are missing.
+    kFenced,              // Refused: the sender's epoch is outdated.
+    kUnpromised,          // Refused: the sender's epoch has not been promised here yet.
+    kDiverged,            // Refused: it contradicts the known log, which means a bug or corruption.
+    kChoked,              // Refused by CopyHost: too much data already waits for the disk.
   };
-  /// A batch from the writer (or candidate) of `sender`.
+  /// Handles a batch from the writer or candidate of the epoch `sender`.
   AppendVerdict OnAppend(Epoch sender, const BatchHeader& header);
-  /// A batch from a peer, which vouches that all up to `vdl` is durable. Then every later epoch has
-  /// it, so what stands against it came from a writer that was overtaken, whoever it is promised
-  /// to.
+  /// Handles a batch from a peer, which guarantees that the log is durable up to `vdl`. Every later
+  /// epoch contains such a batch. Conflicting batches therefore came from a superseded writer and
+  /// are truncated, whichever writer holds this copy's promise.
   AppendVerdict OnPeerBatch(const BatchHeader& header, Lsn vdl);
-  /// The write of the batch at `first` of `epoch` finished. Unknown ones (cut meanwhile) are
-  /// ignored.
+  /// Records that the batch of `epoch` at `first` is on disk. Ignores batches that were truncated
+  /// in the meantime.
   void OnWritten(Lsn first, Epoch epoch);
-  /// The writer of `epoch` says all up to `vdl` is durable.
+  /// Records that the writer of `epoch` reports the log as durable up to `vdl`. Ignores the report
+  /// unless `epoch` is the promised epoch.
   void OnVdl(Epoch epoch, Lsn vdl);
-  /// The base was replaced by a peer's image up to `tail.end`; the log goes on from there.
+  /// Records that the base store was replaced by a peer's image at `tail.end`. The log continues
+  /// from there.
   void OnRebuilt(const LogTail& tail);
   void set_membership(const Membership& membership) { membership_ = membership; }
   void set_standing(CopyStanding standing) { standing_ = standing; }
@@ -89,7 +101,8 @@ class CopyState {
   Lsn durable() const { return durable_; }
   Lsn verified() const { return verified_; }
   Lsn vdl() const { return vdl_; }
-  /// The highest VDL heard of, which may lie above what this copy has.
+  /// Returns the highest VDL that was reported to this copy, which may be beyond the end of its
+  /// log.
   Lsn vdl_heard() const { return vdl_heard_; }
   Lsn acknowledged() const {
     return SIM_BROKEN(kAckBeforeDisk) ? verified_ : std::min(verified_, durable_);
@@ -97,16 +110,20 @@ class CopyState {
   Lsn applicable() const {
     return SIM_BROKEN(kAppliedAhead) ? acknowledged() : std::min(vdl_, acknowledged());
   }
-  /// How far its log may be read out: to peers only what is known durable in the current epoch, all
-  /// else comes from the writer; to the candidate it promised `epoch` to all that is on disk.
+  /// Returns the LSN up to which peers may fetch the log. They get only batches that are known to
+  /// be durable in the volume. All other batches must come from the writer.
   Lsn given_to_peers() const { return SIM_BROKEN(kPeersGiveAll) ? durable_ : applicable(); }
+  /// Returns the LSN up to which the candidate of `epoch` may fetch the log: everything on disk if
+  /// that epoch is the promised one, and otherwise 0.
   Lsn given_to_candidate(Epoch epoch) const { return epoch == promised_ ? durable_ : Lsn(); }
   bool writes_under_way() const { return durable_ != tail_.end; }
+  /// Returns true if the log ends in a torn or corrupt batch that may have been acknowledged.
   bool uncertain() const { return damaged_; }
+  /// Returns the copy's state for a reply. The caller fills in `place`, `accepted` and `applied`.
   CopyReport Report() const;
 
  private:
-  struct Open {  // above the VDL
+  struct Open {  // A batch that is above the VDL or not on disk yet.
     BatchEntry entry;
     bool written = false;
   };
@@ -120,15 +137,16 @@ class CopyState {
   CopyId copy_;
   CopyStanding standing_;
   Epoch promised_;
-  Epoch asked_;  // promised, or being persisted
+  Epoch asked_;  // The highest epoch that is promised or being persisted.
   Uuid writer_;
   Membership membership_;
-  LogTail anchor_;  // the chain at or below the VDL, where open_ starts
+  /// The tail of the log before the first batch of tracked_. It is at or below the VDL.
+  LogTail anchor_;
   std::deque<Open> open_;
   LogTail tail_;
   Lsn durable_;
   Lsn verified_;
-  Lsn vdl_;  // <= verified
+  Lsn vdl_;  // Never above verified_.
   Lsn vdl_heard_;
   Lsn log_start_;
   bool damaged_;

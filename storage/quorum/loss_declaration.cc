@@ -41,15 +41,15 @@ std::set<CopyId> MissingMembers(const LossDeclaration& found) {
 Status CheckRecoveryIsNeededAndSafe(const LossDeclaration& found) {
   if (found.membership.IsWriteQuorum(found.survivors)) {
     return FailedPrecondition(
-        "copies {} answer and form a write quorum, so no declaration is needed. To rebuild a lost "
-        "copy, replace its disk and run: sixfoldctl copy replace AZ MOUNT",
+        "copies {} are reachable and form a write quorum, so no declaration is needed. To rebuild "
+        "a lost copy, replace its disk and run: sixfoldctl copy replace AZ MOUNT",
         JoinCopyIds(found.survivors));
   }
   if (!found.membership.IsReadQuorum(found.survivors)) {
     return FailedPrecondition(
-        "fewer than {} members of the volume answer{} (answering: {}; missing: {}), so "
-        "acknowledged "
-        "commits could be lost. Bring back one of the missing copies, or restore a backup",
+        "fewer than {} members of the volume are reachable{} (reachable: {}; missing: {}), so "
+        "acknowledged commits could be lost. Bring back one of the missing copies, or restore a "
+        "backup",
         kReadQuorum, found.membership.next.empty() ? "" : " on one side of a copy replacement",
         JoinCopyIds(found.survivors), JoinCopyIds(MissingMembers(found)));
   }

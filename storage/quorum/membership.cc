@@ -11,7 +11,7 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr uint16_t kMembershipVersion = 2;  // 1 had no epoch
+constexpr uint16_t kMembershipVersion = 2;  // Version 1 had no epoch.
 
 bool HasAtLeast(const std::vector<CopyId>& members, const std::set<CopyId>& copies, size_t quorum) {
   const auto in = [&](CopyId member) { return member != kVacant && copies.contains(member); };
@@ -55,8 +55,8 @@ StatusOr<Membership> Membership::Replacing(CopyId lost, CopyId fresh) const {
 }
 
 StatusOr<Membership> Membership::Admitting(size_t place, CopyId fresh) const {
-  if (!next.empty()) return FailedPrecondition("a membership change is under way already");
-  if (Contains(fresh)) return FailedPrecondition("copy {} is a member already", fresh);
+  if (!next.empty()) return FailedPrecondition("a membership change is already in progress");
+  if (Contains(fresh)) return FailedPrecondition("copy {} is already a member", fresh);
   if (place >= members.size()) return InvalidArgument("the volume has no place {}", place);
   Membership changed = *this;
   ++changed.version;
@@ -80,7 +80,7 @@ Membership Membership::LoggedAgain() const {
 }
 
 StatusOr<Membership> Membership::Settled() const {
-  if (next.empty()) return FailedPrecondition("no membership change is under way");
+  if (next.empty()) return FailedPrecondition("no membership change is in progress");
   return Membership{.version = version + 1, .epoch = epoch, .members = next};
 }
 
@@ -124,8 +124,10 @@ std::string Membership::Encode() const {
 StatusOr<Membership> Membership::Decode(std::string_view bytes) {
   ByteReader in(bytes);
   const auto format = in.Fixed<uint16_t>();
-  if (in.ok() && format > kMembershipVersion)
-    return FailedPrecondition("membership record of a newer format");
+  if (in.ok() && format > kMembershipVersion) {
+    return FailedPrecondition(
+        "the membership record has a newer format than this program supports; use a newer release");
+  }
   Membership membership;
   membership.version = in.Fixed<uint64_t>();
   if (format > 1) membership.epoch = Epoch(in.Fixed<uint64_t>());
@@ -134,7 +136,7 @@ StatusOr<Membership> Membership::Decode(std::string_view bytes) {
   const bool sane =
       membership.members.size() <= kCopies &&
       (membership.next.empty() || membership.next.size() == membership.members.size());
-  if (!in.ok() || !sane) return Corrupt("damaged membership record");
+  if (!in.ok() || !sane) return Corrupt("the membership record is corrupt");
   return membership;
 }
 

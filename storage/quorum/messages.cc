@@ -28,7 +28,7 @@ Strong Take(ByteReader& in) {
 
 template <typename T>
 StatusOr<T> Finished(const ByteReader& in, T&& message) {
-  if (!in.ok()) return Corrupt("damaged storage message");
+  if (!in.ok()) return Corrupt("malformed storage protocol message");
   return std::forward<T>(message);
 }
 
@@ -75,7 +75,8 @@ void PutReports(std::string* out, const std::vector<CopyReport>& reports) {
 
 Status TakeReports(ByteReader& in, std::vector<CopyReport>* reports) {
   const uint64_t count = in.Varint();
-  if (count > kMaxCopiesInMessage) return Corrupt("message names {} copies", count);
+  if (count > kMaxCopiesInMessage)
+    return Corrupt("malformed storage protocol message: it lists {} copies", count);
   for (uint64_t i = 0; i < count; ++i) {
     ASSIGN_OR_RETURN(CopyReport report, TakeReport(in));
     reports->push_back(std::move(report));
@@ -96,8 +97,9 @@ StatusOr<Hello> Hello::Decode(std::string_view body) {
   ByteReader in(body);
   const auto version = in.Fixed<uint16_t>();
   if (in.ok() && version != kStorageProtocolVersion) {
-    return FailedPrecondition("storage protocol version {} meets {}", version,
-                              kStorageProtocolVersion);
+    return FailedPrecondition(
+        "the peer uses storage protocol version {}, but this program uses version {}", version,
+        kStorageProtocolVersion);
   }
   Hello m;
   m.cluster_id = in.LengthPrefixed();
@@ -118,8 +120,9 @@ StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
   ByteReader in(body);
   const auto version = in.Fixed<uint16_t>();
   if (in.ok() && version != kStorageProtocolVersion) {
-    return FailedPrecondition("storage protocol version {} meets {}", version,
-                              kStorageProtocolVersion);
+    return FailedPrecondition(
+        "the peer uses storage protocol version {}, but this program uses version {}", version,
+        kStorageProtocolVersion);
   }
   HelloReply m;
   m.error = in.LengthPrefixed();
@@ -213,7 +216,8 @@ StatusOr<SpaceReport> SpaceReport::Decode(std::string_view body) {
   ByteReader in(body);
   SpaceReport m;
   const uint64_t count = in.Varint();
-  if (count > kMaxCopiesInMessage) return Corrupt("space report with {} copies", count);
+  if (count > kMaxCopiesInMessage)
+    return Corrupt("malformed space report: it lists {} copies", count);
   for (uint64_t i = 0; i < count; ++i)
     m.copies.push_back({Take<CopyId>(in), in.Fixed<uint64_t>(), std::string(in.LengthPrefixed())});
   return Finished(in, std::move(m));
@@ -234,10 +238,12 @@ StatusOr<Regroup> Regroup::Decode(std::string_view body) {
   Regroup m;
   m.known = Take<Lsn>(in);
   const uint64_t count = in.Varint();
-  if (count > kMaxChanges) return Corrupt("regroup message with {} changes", count);
+  if (count > kMaxChanges)
+    return Corrupt("malformed group change request: it lists {} changes", count);
   for (uint64_t i = 0; i < count; ++i) {
     Change change{GroupId(in.Fixed<uint64_t>()), std::string(in.LengthPrefixed())};
-    if (change.key.size() > kMaxSplitKeyBytes) return Corrupt("damaged regroup message");
+    if (change.key.size() > kMaxSplitKeyBytes)
+      return Corrupt("malformed group change request: a split key is too long");
     m.changes.push_back(std::move(change));
   }
   return Finished(in, std::move(m));
@@ -284,7 +290,7 @@ StatusOr<FaultOrder> FaultOrder::Decode(std::string_view body) {
   m.reader = in.Fixed<uint64_t>();
   const bool known = m.kind >= Kind::kDiskFailure && m.kind <= Kind::kReplicaFailure;
   if (!known || m.min_us > m.max_us || m.percent_millis > 100'000)
-    return Corrupt("damaged storage message");
+    return Corrupt("malformed fault simulation request");
   return Finished(in, std::move(m));
 }
 
@@ -413,7 +419,8 @@ StatusOr<CompareReply> CompareReply::Decode(std::string_view body) {
   m.at = Take<Lsn>(in);
   m.end = in.LengthPrefixed();
   const uint64_t count = in.Varint();
-  if (count > kMaxCopiesInMessage) return Corrupt("message names {} copies", count);
+  if (count > kMaxCopiesInMessage)
+    return Corrupt("malformed storage protocol message: it lists {} copies", count);
   for (uint64_t i = 0; i < count && in.ok(); ++i) {
     ComparedCopy each;
     each.copy = Take<CopyId>(in);

@@ -1,7 +1,9 @@
-// What writers, daemons and peers say to each other; docs/formats/storage-protocol.md.
+// The messages that writers and storage daemons exchange. The protocol is described in
+// docs/internals/formats/storage-protocol.md.
 //
-// Each is a plain struct with Encode and Decode. A batch travels without its padding. Bytes from
-// the wire are input: Decode gives a Status and never trusts a length.
+// Each message is a plain struct with Encode() and Decode(). Batches are sent without their
+// padding. Decode() treats its input as untrusted: it checks every length, and fails with DataLoss
+// if the message is malformed.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +22,11 @@ namespace sixfold::storage {
 
 inline constexpr uint16_t kStorageProtocolVersion = 1;
 
-/// The newest LSN runs at most this far ahead of the durable one (L). An epoch opens this far above
-/// the kept tail, so it is part of the format.
+/// The maximum distance by which the newest LSN may be ahead of the VDL. A new epoch opens at least
+/// this far above the end of the recovered log, so this value is part of the on-disk format.
 inline constexpr uint64_t kMaxAheadBytes = 64 << 20;
 
+/// The type of a message. The values are sent on the wire.
 enum class MessageType : uint16_t {
   kHello = 1,
   kHelloReply = 2,
@@ -44,31 +47,35 @@ enum class MessageType : uint16_t {
   kSpace = 17,
 };
 
-/// First on every connection.
+/// The first message on every connection. Decoding it, or its reply, fails with FailedPrecondition
+/// if the protocol versions differ.
 struct Hello {
   std::string cluster_id;
-  std::string sender;  // for messages: "writer db-1", "storage az-b"
+  std::string sender;  // A name for log messages, such as "writer in az-a".
   std::string Encode() const;
   static StatusOr<Hello> Decode(std::string_view body);
 };
 
-/// One copy's state, as it knows itself.
+/// The state of one copy, as that copy reports it.
 struct CopyReport {
   CopyId copy;
-  uint8_t place = 0;  // 0-5: whose successor it is, as an index into Membership::members
+  /// The index in Membership::members (0 to 5) that the copy holds or is to take.
+  uint8_t place = 0;
   CopyStanding standing = CopyStanding::kMember;
-  bool accepted = false;   // of a promise: it was given
-  bool uncertain = false;  // something at the tail's end may once have been acknowledged
+  bool accepted = false;  // In a reply to a promise request: true if the promise was given.
+  /// True if the log ends in a corrupt batch that may have been acknowledged.
+  bool uncertain = false;
   Epoch promised;
-  LogTail tail;  // durable
+  LogTail tail;  // The end of the copy's log. In an accepted promise, all of it is on disk.
   Lsn log_start;
-  Lsn vdl;      // highest known durable on this copy's own chain
-  Lsn applied;  // of its base
+  Lsn vdl;      // The highest LSN of this copy's log that is known to be durable in the volume.
+  Lsn applied;  // The LSN up to which the base store contains the log.
   Membership membership;
 };
 
+/// A storage daemon's reply to Hello, which describes its copies.
 struct HelloReply {
-  std::string error;  // not empty: refused
+  std::string error;  // The reason for refusing the connection; empty if it is accepted.
   Uuid volume;
   std::string az;
   std::vector<CopyReport> copies;
@@ -76,6 +83,7 @@ struct HelloReply {
   static StatusOr<HelloReply> Decode(std::string_view body);
 };
 
+/// Asks a daemon's copies to promise `epoch` to `writer`, which fences all older epochs.
 struct Promise {
   Epoch epoch;
   Uuid writer;
@@ -83,6 +91,7 @@ struct Promise {
   static StatusOr<Promise> Decode(std::string_view body);
 };
 
+/// The reply to Promise. Each report says whether that copy gave the promise.
 struct PromiseReply {
   Epoch epoch;
   std::vector<CopyReport> copies;
@@ -90,28 +99,32 @@ struct PromiseReply {
   static StatusOr<PromiseReply> Decode(std::string_view body);
 };
 
-/// Append: u64 epoch of the sender, then one batch without padding. Decoded in place.
+/// An Append message, decoded without copying. It consists of the sender's epoch (u64), followed by
+/// one batch without padding.
 struct AppendView {
   Epoch epoch;
   std::string_view batch;
+  /// Returns the part of the message that precedes the batch.
   static std::string EncodeHead(Epoch epoch);
   static StatusOr<AppendView> Decode(std::string_view body);
 };
 
+/// The state of a copy, as reported in an acknowledgement.
 enum class AckState : uint8_t {
-  kFollowing = 0,  // takes what is sent
-  kGap = 1,        // the next batch it needs starts at `end`
-  kFenced = 2,     // promised a newer epoch
-  kFailed = 3,     // its disk failed
+  kFollowing = 0,  // The copy accepts the batches that are sent to it.
+  kGap = 1,        // The copy is missing batches, and needs the one that follows `end`.
+  kFenced = 2,     // The copy has promised a newer epoch.
+  kFailed = 3,     // The copy's disk has failed.
 };
 
-/// Cumulative: the copy holds, durably and chained to what this epoch sent, all below `end`.
+/// A cumulative acknowledgement: the copy has the log of this epoch on disk up to `end`.
 struct CopyAck {
   CopyId copy;
   AckState state = AckState::kFollowing;
   Epoch promised;
   Lsn end;
 };
+/// The acknowledgements of a daemon's copies for the writer of `epoch`.
 struct Ack {
   Epoch epoch;
   std::vector<CopyAck> copies;
@@ -125,7 +138,8 @@ struct SpaceReport {
   static constexpr uint64_t kUnlimited = UINT64_MAX;
   struct Copy {
     CopyId copy;
-    uint64_t room_bytes = kUnlimited;  // bytes of log, not counting the reserve; 0: full
+    /// The bytes of log that still fit, not counting the reserve; 0 if the disk is full.
+    uint64_t room_bytes = kUnlimited;
     std::string directory;
     bool operator==(const Copy&) const = default;
   };
@@ -135,23 +149,24 @@ struct SpaceReport {
   static StatusOr<SpaceReport> Decode(std::string_view body);
 };
 
-/// A daemon to the writer: log these splits of groups that have outgrown their limit; or, where the
-/// key is empty, merges of groups into the one before them. The daemon's base has all up to
-/// `known`: a writer that logged such a change later than that does nothing.
+/// Asks the writer to log splits of protection groups that have outgrown their size limit, or
+/// merges of groups into their predecessors. The daemon's base store contains the log up to
+/// `known`. The writer ignores the request if it has logged a split or merge after that LSN.
 struct Regroup {
   struct Change {
     GroupId group;
+    /// The split key; empty for a merge.
     std::string key;
   };
   static constexpr size_t kMaxChanges = 256;
 
   Lsn known;
-  std::vector<Change> changes;  // in this order
+  std::vector<Change> changes;  // The changes, in the order in which they are to be logged.
   std::string Encode() const;
   static StatusOr<Regroup> Decode(std::string_view body);
 };
 
-/// The writer's sign of life.
+/// The writer's heartbeat, which carries the current VDL.
 struct VdlNotice {
   Epoch epoch;
   Lsn vdl;
@@ -160,29 +175,31 @@ struct VdlNotice {
   static StatusOr<VdlNotice> Decode(std::string_view body);
 };
 
-/// The writer's order to behave as if something were broken (ALTER SYSTEM SIMULATE). Not answered.
+/// Asks a storage daemon to simulate a fault (ALTER SYSTEM SIMULATE). There is no reply.
 struct FaultOrder {
   enum class Kind : uint8_t {
-    kDiskFailure = 1,     // writes of `copies` wait for the end
-    kDiskCongestion = 2,  // … take so much longer
-    kReplicaFailure = 3,  // readers do not hear of `percent` of what is new
+    kDiskFailure = 1,     // Writes of `copies` block until the fault ends.
+    kDiskCongestion = 2,  // Writes of `copies` are delayed by `min_us` to `max_us`.
+    kReplicaFailure = 3,  // Readers miss the share `percent_millis` of the updates.
   };
   Epoch epoch;
   Kind kind = Kind::kDiskFailure;
-  uint8_t copies = 0;  // bit n: the copy at place n
+  uint8_t copies = 0;  // Bit n selects the copy at place n.
   uint64_t min_us = 0;
   uint64_t max_us = 0;
+  /// The duration of the fault.
   uint64_t for_us = 0;
-  uint64_t percent_millis = 0;  // 100'000: all
-  uint64_t reader = 0;          // hash of its name; 0: every one
+  uint64_t percent_millis = 0;  // In thousandths of a percent, so 100'000 means all.
+  uint64_t reader = 0;          // The hash of the affected reader's name; 0 for all readers.
   std::string Encode() const;
   static StatusOr<FaultOrder> Decode(std::string_view body);
 };
 
-/// Asks for the log from the batch that starts at or after `from`. Peers get only what is at or
-/// below a VDL known to the daemon; `copy` (not zero) asks for that copy's log up to its tail,
-/// which only the candidate that holds its promise of `epoch` gets.
+/// Requests the log, starting with the first batch at or after `from`. If `copy` is zero, the
+/// daemon returns only batches at or below a VDL that it knows. Otherwise it returns that copy's
+/// log up to its tail, but only to the candidate that holds the copy's promise of `epoch`.
 struct Fetch {
+  /// Chosen by the requester and returned in the reply.
   uint64_t tag = 0;
   Epoch epoch;
   CopyId copy;
@@ -191,62 +208,70 @@ struct Fetch {
   std::string Encode() const;
   static StatusOr<Fetch> Decode(std::string_view body);
 };
+/// The result of a Fetch, FetchBase or Compare request. kRecycled means that the requested part of
+/// the log is no longer retained.
 enum class FetchResult : uint8_t { kOk = 0, kRecycled = 1, kRefused = 2, kFailed = 3 };
+/// The reply to Fetch. `batches` holds whole batches, concatenated without padding.
 struct FetchReply {
   uint64_t tag = 0;
   FetchResult result = FetchResult::kOk;
-  Lsn vdl;  // all batches given that end at or below it are durable
+  Lsn vdl;  // All returned batches that end at or below this LSN are durable.
   Lsn log_start;
   std::string batches;
   std::string Encode() const;
   static StatusOr<FetchReply> Decode(std::string_view body);
 };
 
-/// Asks for the next part of the base: how a copy whose log was recycled is built.
+/// Requests the next part of an image of the base store. This rebuilds a copy when its peers have
+/// already recycled the log that it lacks.
 struct FetchBase {
   uint64_t tag = 0;
-  uint64_t session = 0;  // zero: start one
+  uint64_t session = 0;  // Zero starts a new transfer.
   uint64_t max_bytes = 4 << 20;
   std::string Encode() const;
   static StatusOr<FetchBase> Decode(std::string_view body);
 };
+/// The reply to FetchBase, which carries one part of the image.
 struct FetchBaseReply {
   uint64_t tag = 0;
   FetchResult result = FetchResult::kOk;
   uint64_t session = 0;
   bool last = false;
-  Lsn applied;       // what the image holds
-  std::string part;  // storage/copy's own encoding
+  Lsn applied;       // The LSN up to which the image contains the log.
+  std::string part;  // The encoding is defined in storage/copy.
   std::string Encode() const { return EncodeHead() + part; }
-  /// … without the part, which follows it.
+  /// Returns the encoded message without `part`, which the caller must send directly after it.
   std::string EncodeHead() const;
   static StatusOr<FetchBaseReply> Decode(std::string_view body);
 };
 
-/// Asks a peer what its copies hold of a range of rows: a hash of each, or the rows of one.
+/// Asks a peer about a range of rows, for scrubbing. The peer returns either a hash of the range
+/// for each of its copies, or the rows of one copy.
 struct Compare {
   uint64_t tag = 0;
-  uint64_t session = 0;  // zero: start one, at the LSN that its bases have
-  CopyId copy;           // not zero: its rows are wanted
+  uint64_t session = 0;  // Zero starts a new session, at the LSN of the peer's base stores.
+  CopyId copy;           // If not zero, the rows of this copy are requested.
   uint64_t max_bytes = 1 << 20;
   std::string begin;
-  std::string end;  // "": where max_bytes are reached
+  std::string end;  // If empty, the range ends where `max_bytes` is reached.
   std::string Encode() const;
   static StatusOr<Compare> Decode(std::string_view body);
 };
+/// The hash of a range of rows in one copy.
 struct ComparedCopy {
   CopyId copy;
-  bool sound = false;  // all its rows could be read
+  bool sound = false;  // True if all rows of the range could be read.
   uint64_t hash = 0;
 };
+/// The reply to Compare.
 struct CompareReply {
   uint64_t tag = 0;
   FetchResult result = FetchResult::kOk;
   uint64_t session = 0;
-  Lsn at;           // what its copies hold
-  std::string end;  // the range ends before it; "": behind the last row
+  Lsn at;           // The LSN at which the peer's copies were read.
+  std::string end;  // The exclusive end of the range; empty if it extends past the last row.
   std::vector<ComparedCopy> copies;
-  std::string rows;  // storage/copy's own encoding
+  std::string rows;  // The encoding is defined in storage/copy.
   std::string Encode() const;
   static StatusOr<CompareReply> Decode(std::string_view body);
 };

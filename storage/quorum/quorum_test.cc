@@ -1,4 +1,4 @@
-// Each rule of the quorum has a test here that fails without it.
+// Each rule of the quorum protocol has a test here that fails if the rule is removed.
 #include <gtest/gtest.h>
 
 #include "storage/quorum/append_tracker.h"
@@ -22,7 +22,7 @@ std::set<CopyId> Ids(std::initializer_list<int> ids) {
   return set;
 }
 
-/// A log's batches without their bytes; the checksum tells them apart.
+/// Returns the header of a batch that follows `tail`. The checksum serves as its identity.
 BatchHeader Next(const LogTail& tail, Epoch epoch, uint64_t checksum, uint64_t annul = 0,
                  Lsn vdl = Lsn()) {
   BatchHeader h;
@@ -48,7 +48,7 @@ void GivePromise(CopyState& copy, int epoch, const Uuid& writer = kWriterA) {
   ASSERT_EQ(copy.OnPromise(Epoch(epoch), writer), PromiseIs::kPersist);
   copy.PromisePersisted(Epoch(epoch));
 }
-/// Appends and finishes the write.
+/// Appends a batch and completes its write.
 Append AppendNow(CopyState& copy, int sender, const BatchHeader& h) {
   const Append verdict = copy.OnAppend(Epoch(sender), h);
   if (verdict <= Append::kTruncateThenAppend) copy.OnWritten(h.first_lsn, h.epoch);
@@ -70,9 +70,9 @@ TEST(CopyPromise, FencesFromTheMomentItIsAskedFor) {
   const BatchHeader first = Next({}, Epoch(1), 11, 4096);
   ASSERT_EQ(copy.OnPromise(Epoch(2), kWriterB), PromiseIs::kPersist);
   EXPECT_EQ(copy.OnAppend(Epoch(1), first),
-            Append::kFenced);  // not on disk yet, fenced all the same
+            Append::kFenced);  // The promise is not on disk yet, but it already fences.
   EXPECT_EQ(copy.OnAppend(Epoch(2), first),
-            Append::kUnpromised);  // and not open for the new one either
+            Append::kUnpromised);  // The new epoch is not accepted yet either.
   copy.PromisePersisted(Epoch(2));
   EXPECT_EQ(copy.OnAppend(Epoch(2), Next({}, Epoch(2), 12, 4096)), Append::kAppend);
 }
@@ -80,7 +80,7 @@ TEST(CopyPromise, FencesFromTheMomentItIsAskedFor) {
 TEST(CopyAppend, RefusesAnOlderEpochThanItsTailEvenUnpromised) {
   CopyState copy = Fresh();
   GivePromise(copy, 1);
-  // A peer brought it a durable batch of epoch 2 while it still promises epoch 1.
+  // The copy gets a durable batch of epoch 2 from a peer while its promise is still for epoch 1.
   const BatchHeader opening = Next({}, Epoch(2), 21, 4096);
   ASSERT_EQ(copy.OnPeerBatch(opening, opening.end_lsn), Append::kAppend);
   copy.OnWritten(opening.first_lsn, opening.epoch);
@@ -100,7 +100,7 @@ TEST(CopyAppend, AcknowledgesOnlyWhatChainsGaplessly) {
   EXPECT_EQ(copy.OnAppend(Epoch(1), b2), Append::kAppend);
   EXPECT_EQ(copy.OnAppend(Epoch(1), b2), Append::kDuplicate);
   copy.OnWritten(b2.first_lsn, Epoch(1));
-  EXPECT_EQ(copy.acknowledged(), kFirstLogLsn);  // b1 is still under way
+  EXPECT_EQ(copy.acknowledged(), kFirstLogLsn);  // b1 is still in flight.
   copy.OnWritten(b1.first_lsn, Epoch(1));
   EXPECT_EQ(copy.acknowledged(), b2.end_lsn);
   BatchHeader other = Next(After(b2), Epoch(1), 4);
@@ -117,16 +117,17 @@ TEST(CopyApply, OnlyWhatIsKnownDurable) {
   EXPECT_LT(copy.applicable(), b1.end_lsn);
   AppendNow(copy, 1, b2);
   EXPECT_EQ(copy.applicable(), b1.end_lsn);
-  copy.OnVdl(Epoch(1), b2.end_lsn + kBlockBytes);  // ahead of what it has
+  copy.OnVdl(Epoch(1), b2.end_lsn + kBlockBytes);  // This is beyond the end of the copy's log.
   EXPECT_EQ(copy.applicable(), b2.end_lsn);
   const BatchHeader b3 = Next(After(b2), Epoch(1), 3);
   EXPECT_EQ(copy.OnAppend(Epoch(1), b3), Append::kAppend);
-  EXPECT_EQ(copy.applicable(), b2.end_lsn);  // not before it is on disk
+  EXPECT_EQ(copy.applicable(), b2.end_lsn);  // b3 is not on disk yet.
   copy.OnWritten(b3.first_lsn, Epoch(1));
   EXPECT_EQ(copy.applicable(), b3.end_lsn);
 }
 
-/// A copy with b1 durable everywhere and b2 (epoch 1) left over alone.
+/// A copy that has promised epoch 2. It holds b1, which is durable, and b2 of epoch 1, which
+/// reached only this copy.
 struct LeftOver {
   CopyState copy = Fresh();
   BatchHeader b1 = Next({}, Epoch(1), 1, 4096);
@@ -143,7 +144,8 @@ struct LeftOver {
 TEST(CopyApply, AnUnverifiedTailIsNeitherAcknowledgedNorApplied) {
   LeftOver l;
   EXPECT_EQ(l.copy.acknowledged(), l.b1.end_lsn);
-  l.copy.OnVdl(Epoch(2), l.b2.end_lsn + (1 << 20));  // of a log in which b2 was annulled
+  // This VDL is of a log in which b2 was annulled.
+  l.copy.OnVdl(Epoch(2), l.b2.end_lsn + (1 << 20));
   EXPECT_EQ(l.copy.applicable(), l.b1.end_lsn);
   EXPECT_EQ(l.copy.OnAppend(Epoch(2), l.b1), Append::kDuplicate);
   EXPECT_EQ(l.copy.acknowledged(), l.b1.end_lsn);
@@ -152,13 +154,15 @@ TEST(CopyApply, AnUnverifiedTailIsNeitherAcknowledgedNorApplied) {
 TEST(CopyAppend, OnlyAnEpochOpeningCutsAndOnlyAboveTheVdl) {
   LeftOver l;
   BatchHeader sneaky = Next(After(l.b1), Epoch(2), 9);
-  EXPECT_EQ(l.copy.OnAppend(Epoch(2), sneaky), Append::kDiverged);  // does not open an epoch
+  // The batch does not open an epoch.
+  EXPECT_EQ(l.copy.OnAppend(Epoch(2), sneaky), Append::kDiverged);
   const BatchHeader below = Next({}, Epoch(2), 9, 1 << 20);
-  EXPECT_EQ(l.copy.OnAppend(Epoch(2), below), Append::kDiverged);  // would cut b1, known durable
+  // It would truncate b1, which is durable.
+  EXPECT_EQ(l.copy.OnAppend(Epoch(2), below), Append::kDiverged);
   const BatchHeader opening = Next(After(l.b1), Epoch(2), 9, 1 << 20);
   EXPECT_EQ(l.copy.OnAppend(Epoch(2), opening), Append::kTruncateThenAppend);
   EXPECT_EQ(l.copy.acknowledged(), l.b1.end_lsn);
-  l.copy.OnWritten(l.b2.first_lsn, Epoch(1));  // a late completion of what was cut
+  l.copy.OnWritten(l.b2.first_lsn, Epoch(1));  // A truncated batch completes late.
   EXPECT_EQ(l.copy.acknowledged(), l.b1.end_lsn);
   l.copy.OnWritten(opening.first_lsn, Epoch(2));
   EXPECT_EQ(l.copy.acknowledged(), opening.end_lsn);
@@ -173,7 +177,8 @@ TEST(CopyAppend, WhatThisEpochConfirmedIsNeverCut) {
 
 TEST(CopyAppend, AnOpeningThatFailedElsewhereIsCutByTheKeptLog) {
   LeftOver l;
-  // Epoch 2 kept b1 and opened here only; epoch 3 found b2 elsewhere, kept it and opened behind it.
+  // Epoch 2 recovered up to b1 and opened on this copy only. Epoch 3 found b2 on another copy and
+  // opened after it.
   AppendNow(l.copy, 2, Next(After(l.b1), Epoch(2), 9, 1 << 20));
   GivePromise(l.copy, 3);
   EXPECT_EQ(AppendNow(l.copy, 3, l.b2), Append::kTruncateThenAppend);
@@ -184,7 +189,7 @@ TEST(CopyAppend, AnOpeningThatFailedElsewhereIsCutByTheKeptLog) {
 
 TEST(CopyAppend, ALeftOverOpeningIsNoContradiction) {
   LeftOver l;
-  // Epoch 2 opened here and nowhere else; epoch 3 kept the same log and opened above it.
+  // Epoch 2 opened on this copy only. Epoch 3 recovered the same log and opened at a higher LSN.
   AppendNow(l.copy, 2, Next(After(l.b1), Epoch(2), 9, 1 << 20));
   GivePromise(l.copy, 3);
   const BatchHeader opening3 = Next(After(l.b1), Epoch(3), 10, (1 << 20) + kBlockBytes);
@@ -217,13 +222,13 @@ TEST(CopyPeers, GiveOnlyWhatIsDurable) {
 
 TEST(CopyPeers, AreGivenOnlyWhatIsKnownDurableInThisEpoch) {
   LeftOver l;
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // b2 may be annulled by epoch 2
+  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // Epoch 2 may annul b2.
   EXPECT_EQ(l.copy.given_to_candidate(Epoch(2)), l.b2.end_lsn);
   EXPECT_EQ(l.copy.given_to_candidate(Epoch(1)), Lsn());
   EXPECT_EQ(AppendNow(l.copy, 2, l.b2), Append::kDuplicate);
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // this epoch's, but not durable yet
+  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // b2 is verified, but not durable yet.
   l.copy.OnVdl(Epoch(1), l.b2.end_lsn);
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // said by a writer of another epoch
+  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // That VDL came from another epoch.
   l.copy.OnVdl(Epoch(2), l.b2.end_lsn);
   EXPECT_EQ(l.copy.given_to_peers(), l.b2.end_lsn);
 }
@@ -254,16 +259,17 @@ TEST(Tracker, DurableAtFourOfSix) {
   EXPECT_FALSE(tracker.OnAck(CopyId(1), Lsn(300)));
   EXPECT_FALSE(tracker.OnAck(CopyId(2), Lsn(300)));
   EXPECT_FALSE(tracker.OnAck(CopyId(3), Lsn(200)));
-  EXPECT_FALSE(tracker.OnAck(CopyId(99), Lsn(300)));  // no member
+  EXPECT_FALSE(tracker.OnAck(CopyId(99), Lsn(300)));  // This copy is not a member.
   EXPECT_TRUE(tracker.OnAck(CopyId(4), Lsn(300)));
   EXPECT_EQ(tracker.vdl(), Lsn(200));
-  EXPECT_FALSE(tracker.OnAck(CopyId(5), Lsn(400)));  // never sent
-  EXPECT_FALSE(tracker.OnAck(CopyId(4), Lsn(200)));  // cumulative: never back
+  EXPECT_FALSE(tracker.OnAck(CopyId(5), Lsn(400)));  // This LSN was never sent.
+  EXPECT_FALSE(tracker.OnAck(CopyId(4), Lsn(200)));  // An acknowledgement never decreases.
   EXPECT_TRUE(tracker.OnAck(CopyId(3), Lsn(300)));
   EXPECT_EQ(tracker.vdl(), Lsn(300));
 }
 
-/// What is sent and lost lies inside the range the next epoch annuls: no LSN is used twice.
+/// Batches that are sent and lost lie inside the range that the next epoch annuls, so no LSN is
+/// used twice.
 TEST(Tracker, RunsNoFurtherAheadThanTheNextEpochAnnuls) {
   AppendTracker tracker(Six(), Lsn(4096));
   EXPECT_EQ(tracker.room(), kMaxAheadBytes);
@@ -293,16 +299,16 @@ TEST(Tracker, AMembershipChangeNeedsBothSets) {
   const Membership both = *six.Replacing(CopyId(6), CopyId(7));
   tracker.SetMembership(both);
   for (int id : {1, 2, 6}) tracker.OnAck(CopyId(id), Lsn(300));
-  EXPECT_FALSE(tracker.OnAck(CopyId(7), Lsn(300)));  // three of the old, three of the new
+  EXPECT_FALSE(tracker.OnAck(CopyId(7), Lsn(300)));  // Three of the old set, three of the new.
   EXPECT_TRUE(tracker.OnAck(CopyId(3), Lsn(300)));
   EXPECT_EQ(tracker.vdl(), Lsn(300));
   tracker.OnSent(Lsn(500));
   for (int id : {1, 2, 3}) tracker.OnAck(CopyId(id), Lsn(500));
-  EXPECT_FALSE(tracker.OnAck(CopyId(6), Lsn(500)));  // four of the old, three of the new
+  EXPECT_FALSE(tracker.OnAck(CopyId(6), Lsn(500)));  // Four of the old set, three of the new.
   EXPECT_TRUE(tracker.OnAck(CopyId(7), Lsn(500)));
   tracker.OnSent(Lsn(700));
   for (int id : {1, 2, 3}) tracker.OnAck(CopyId(id), Lsn(700));
-  EXPECT_FALSE(tracker.OnAck(CopyId(7), Lsn(700)));  // three of the old, four of the new
+  EXPECT_FALSE(tracker.OnAck(CopyId(7), Lsn(700)));  // Three of the old set, four of the new.
   EXPECT_TRUE(tracker.OnAck(CopyId(6), Lsn(700)));
 }
 
@@ -313,12 +319,12 @@ TEST(MembershipRule, OneChangeAtATimeAndBothQuorums) {
   EXPECT_FALSE(Six().Replacing(CopyId(1), CopyId(2)).ok());
   EXPECT_FALSE(Six().Settled().ok());
   EXPECT_TRUE(both.IsWriteQuorum(Ids({2, 3, 4, 5})));
-  EXPECT_FALSE(both.IsWriteQuorum(Ids({1, 2, 3, 4})));  // three of the new set
-  EXPECT_FALSE(both.IsWriteQuorum(Ids({7, 2, 3, 4})));  // three of the old set
+  EXPECT_FALSE(both.IsWriteQuorum(Ids({1, 2, 3, 4})));  // Only three are in the new set.
+  EXPECT_FALSE(both.IsWriteQuorum(Ids({7, 2, 3, 4})));  // Only three are in the old set.
   EXPECT_TRUE(both.Settled()->IsWriteQuorum(Ids({7, 2, 3, 4})));
   EXPECT_TRUE(both.IsReadQuorum(Ids({2, 3, 4})));
-  EXPECT_FALSE(both.IsReadQuorum(Ids({1, 2, 3})));  // two of the new set
-  EXPECT_FALSE(both.IsReadQuorum(Ids({7, 2, 3})));  // two of the old set
+  EXPECT_FALSE(both.IsReadQuorum(Ids({1, 2, 3})));  // Only two are in the new set.
+  EXPECT_FALSE(both.IsReadQuorum(Ids({7, 2, 3})));  // Only two are in the old set.
   EXPECT_EQ(*Membership::Decode(both.Encode()), both);
 }
 
@@ -350,7 +356,7 @@ using Step = RecoverySession::Step;
 TEST(Recovery, NeedsAWriteQuorumOfPromises) {
   RecoverySession r(Six(), Epoch(5));
   for (int id : {1, 2, 3}) r.OnPromise(Promised(id, TailOf(4, 8192)));
-  r.OnPromise(Promised(99, TailOf(4, 8192)));  // no member
+  r.OnPromise(Promised(99, TailOf(4, 8192)));  // This copy is not a member.
   CopyReport amnesiac = Promised(4, TailOf(4, 8192));
   amnesiac.standing = CopyStanding::kRebuilding;
   r.OnPromise(amnesiac);
@@ -363,7 +369,7 @@ TEST(Recovery, NeedsAWriteQuorumOfPromises) {
 
 TEST(Recovery, HighestEpochThenLongestOneHolderIsEnough) {
   RecoverySession r(Six(), Epoch(5));
-  r.OnPromise(Promised(1, TailOf(3, 1 << 20)));  // longer, of an older epoch
+  r.OnPromise(Promised(1, TailOf(3, 1 << 20)));  // This log is longer, but of an older epoch.
   r.OnPromise(Promised(2, TailOf(4, 40960)));
   r.OnPromise(Promised(3, TailOf(4, 45056), Lsn(40960)));
   r.OnPromise(Promised(4, TailOf(3, 1 << 20), Lsn(8192)));
@@ -373,13 +379,13 @@ TEST(Recovery, HighestEpochThenLongestOneHolderIsEnough) {
   EXPECT_EQ(r.source(), CopyId(3));
   const auto behind = r.behind();
   ASSERT_EQ(behind.size(), 3u);
-  EXPECT_EQ(behind[0].from, Lsn());       // copy 1: an older epoch's tail proves nothing
-  EXPECT_EQ(behind[1].from, Lsn(40960));  // copy 2: same epoch, a beginning of the kept log
+  EXPECT_EQ(behind[0].from, Lsn());       // Copy 1: the tail of an older epoch proves nothing.
+  EXPECT_EQ(behind[1].from, Lsn(40960));  // Copy 2: its log is a prefix of the recovered log.
   EXPECT_EQ(behind[2].from, Lsn(8192));
   r.OnAck(CopyId(2), Lsn(45056));
   r.OnAck(CopyId(1), Lsn(40960));
   r.OnAck(CopyId(4), Lsn(45056));
-  EXPECT_EQ(r.step(), Step::kShip);  // three
+  EXPECT_EQ(r.step(), Step::kShip);  // Only three copies have caught up.
   r.OnAck(CopyId(1), Lsn(45056));
   EXPECT_EQ(r.step(), Step::kOpen);
   EXPECT_EQ(r.opening_lsn(), Lsn(45056 + kMaxAheadBytes + 5 * kBlockBytes));
@@ -394,14 +400,14 @@ TEST(Recovery, TheSourceIsTheCopyWhoseLogBeginsFirst) {
     r.OnPromise(report);
   }
   r.OnPromise(
-      Promised(4, TailOf(3, 16384), Lsn(16384)));  // its log begins earlier, and ends too soon
+      Promised(4, TailOf(3, 16384), Lsn(16384)));  // This log starts earlier, but is incomplete.
   r.Choose(true);
   ASSERT_EQ(r.step(), Step::kShip);
   EXPECT_EQ(r.source(), CopyId(2));
   EXPECT_EQ(r.vdl(), Lsn(40960));
 }
 
-/// A copy that was replaced, or is not admitted yet, may hold what was annulled long ago.
+/// A copy that was replaced, or is not admitted yet, may hold batches that were annulled long ago.
 TEST(Recovery, WhatAStrangerHoldsIsNotKept) {
   RecoverySession r(Six(), Epoch(5));
   r.OnPromise(Promised(99, TailOf(4, 1 << 20), Lsn(1 << 20)));
@@ -446,7 +452,7 @@ TEST(Recovery, OpenOnlyWhenTheOpeningIsAtAWriteQuorum) {
   r.Choose(true);
   ASSERT_EQ(r.step(), Step::kOpen);
   const Lsn end = r.opening_lsn() + kBlockBytes;
-  r.OnAck(CopyId(1), end);  // before it was made: nonsense
+  r.OnAck(CopyId(1), end);  // This is ignored, because the opening batch does not exist yet.
   r.OnOpening(end);
   for (int id : {2, 3, 4}) r.OnAck(CopyId(id), end);
   EXPECT_EQ(r.step(), Step::kOpen);
@@ -458,12 +464,12 @@ TEST(Recovery, AnUncertainTailDoesNotVouchForTheEnd) {
   RecoverySession r(Six(), Epoch(5));
   for (int id : {1, 2, 3, 4}) {
     CopyReport report = Promised(id, TailOf(4, 8192));
-    report.uncertain = id <= 2;  // two certain ones: below the read quorum
+    report.uncertain = id <= 2;  // Two certain tails are fewer than a read quorum.
     r.OnPromise(report);
   }
   r.Choose(false);
   EXPECT_EQ(r.step(), Step::kCollect);
-  r.OnPromise(Promised(5, TailOf(4, 12288)));  // and indeed one more holds the batch
+  r.OnPromise(Promised(5, TailOf(4, 12288)));  // A fifth copy does hold the missing batch.
   r.Choose(false);
   EXPECT_EQ(r.kept(), TailOf(4, 12288));
 }

@@ -30,7 +30,7 @@ void RecoverySession::OnPromise(const CopyReport& report) {
   }
   if (!report.accepted) {
     above_epoch_ = std::max(above_epoch_, report.promised);
-    // An equal epoch was given to another writer; a newer one to a newer candidate.
+    // The copy promised this epoch to another writer, or a newer epoch to a later candidate.
     if (report.promised >= epoch_ && membership_.Contains(report.copy)) {
       SIM_MARK("an epoch was taken by another candidate");
       step_ = Step::kRestart;
@@ -38,7 +38,7 @@ void RecoverySession::OnPromise(const CopyReport& report) {
     return;
   }
   if (!membership_.Contains(report.copy) || report.standing != CopyStanding::kMember) return;
-  if (report.promised != epoch_) return;  // of an older question
+  if (report.promised != epoch_) return;  // This answers an earlier request.
   promised_.emplace(report.copy, report);
 }
 
@@ -61,18 +61,20 @@ void RecoverySession::Choose(bool all_answered) {
   CHECK(best != nullptr);
   if (!membership_.IsReadQuorum(certain)) {
     SIM_MARK("too few certain tails");
-    if (!all_answered) return;  // somebody may hold more
+    if (!all_answered) return;  // A copy that has not replied yet may hold more.
   }
   if (const Lsn durable = std::max(vdl, greeted_vdl_); best->tail.end < durable) {
     if (!all_answered) return;
-    return Fail(
-        Corrupt("the log is known durable up to {}, but no copy that answered holds it beyond {}",
-                durable, best->tail.end));
+    return Fail(Corrupt(
+        "cannot recover the volume: the log is known to be durable up to LSN {}, but no "
+        "reachable copy holds it beyond LSN {}; bring back the missing copies, or restore a "
+        "backup",
+        durable, best->tail.end));
   }
   kept_ = best->tail;
   vdl_ = vdl;
-  // Of the copies that hold all of it, the one whose log begins first can bring most of the others
-  // up.
+  // Among the copies that hold the chosen log, the one whose log starts earliest can serve the most
+  // lagging copies.
   source_ = best->copy;
   for (const auto& [copy, report] : promised_) {
     if (report.tail != kept_) continue;
@@ -89,10 +91,11 @@ std::vector<RecoverySession::Behind> RecoverySession::behind() const {
   std::vector<Behind> behind;
   for (const auto& [copy, report] : promised_) {
     if (at_kept_.contains(copy)) continue;
-    // One epoch has one writer, so a log whose last batch is of the kept epoch is a beginning of
-    // the kept log. Of any other only what is below its VDL is sure to be.
+    // Each epoch has one writer, so a log whose last batch has the chosen log's epoch is a prefix
+    // of the chosen log. Any other log is known to match only up to its VDL.
     const bool beginning = report.tail.epoch == kept_.epoch && report.tail.end <= kept_.end;
-    // A log that has lost files knows a VDL beyond its end, and is sure only of its base.
+    // A copy that has lost log files knows a VDL beyond the end of its log. Only its base store is
+    // then known to match.
     const Lsn sure =
         report.vdl <= report.tail.end ? report.vdl : std::max(report.applied, report.log_start);
     behind.push_back({copy, beginning ? report.tail.end : sure});

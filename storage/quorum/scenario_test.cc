@@ -1,6 +1,6 @@
-// The histories that the rules are for, on the real state machines: six copies that write at once,
-// and candidates that reach those whom the story lets them reach. Each fails when its rule is taken
-// out; test/model has the same ones.
+// Runs the histories that motivate the quorum rules on the real state machines. There are six
+// copies whose writes complete immediately, and each scenario decides which copies a candidate
+// reaches. Each test fails if its rule is removed. test/model checks the same scenarios.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -49,7 +49,7 @@ class Story : public testing::Test {
 
   CopyState& copy(int id) { return copies_.at(static_cast<uint64_t>(id)); }
 
-  /// What the writer of `epoch` would send next; it opens the epoch if `annulled` is not 0.
+  /// Returns the next batch of the writer of `epoch`. It opens the epoch if `annulled` is not 0.
   BatchHeader Batch(int epoch, const LogTail& tail, uint64_t annulled = 0,
                     uint64_t bytes = kBlockBytes) {
     BatchHeader h;
@@ -62,7 +62,7 @@ class Story : public testing::Test {
     return h;
   }
 
-  /// The copy has it on disk afterwards, if it takes it.
+  /// Sends a batch to a copy. If the copy accepts it, the write completes immediately.
   Verdict Append(int id, int sender, const BatchHeader& batch) {
     const Verdict verdict = copy(id).OnAppend(Epoch(static_cast<uint64_t>(sender)), batch);
     if (verdict <= Verdict::kTruncateThenAppend) copy(id).OnWritten(batch.first_lsn, batch.epoch);
@@ -87,7 +87,8 @@ class Story : public testing::Test {
     for (int id : asked) writer.session.OnPromise(AskPromise(id, writer));
     return writer;
   }
-  /// Asks, chooses, and opens behind a log that all of `asked` hold already.
+  /// Collects promises from the copies in `requested`, which must all hold the same log, and sends
+  /// the opening batch to the copies in `reached`.
   Writer Open(int epoch, Copies asked, Copies reached) {
     Writer writer = Candidate(epoch, asked);
     writer.session.Choose(true);
@@ -115,7 +116,7 @@ class Story : public testing::Test {
 
 TEST_F(Story, TheLongestTailOfAnOlderEpochAgainstAShorterOneOfANewer) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
-  // Longer than it may be, so that nothing but its epoch speaks against it.
+  // The batch is longer than the protocol allows, so that only its epoch counts against it.
   const BatchHeader left_over = Batch(1, first.tail, 0, 3 * kMaxAheadBytes);
   ASSERT_EQ(Append(1, 1, left_over), Verdict::kAppend);
   Writer second = Open(2, {2, 3, 4, 5, 6}, {2, 3, 4, 5});
@@ -134,7 +135,7 @@ TEST_F(Story, TheOpeningIsNotWrittenBeforeTheCopiesAreBroughtUp) {
   EXPECT_EQ(second.session.step(), RecoveryStep::kShip);
   const BatchHeader opening =
       Batch(2, TailAfter(commit), second.session.opening_lsn() - commit.end_lsn);
-  EXPECT_EQ(Append(5, 2, opening), Verdict::kGap);  // nor would a copy take it
+  EXPECT_EQ(Append(5, 2, opening), Verdict::kGap);  // A copy would not accept the opening either.
   EXPECT_LT(copy(5).acknowledged(), commit.end_lsn);
   ASSERT_EQ(Append(5, 2, commit), Verdict::kAppend);
   second.session.OnAck(CopyId(5), copy(5).acknowledged());
@@ -150,7 +151,7 @@ TEST_F(Story, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
   Append(1, 1, tail);
   Open(2, {2, 3, 4, 5, 6}, {2});
   const LogTail opening_at_two = copy(2).tail();
-  // The third does not hear of that opening, keeps the tail, and has it at a write quorum …
+  // The third writer does not see that opening, chooses the tail, and sends it to a write quorum.
   Writer third = Candidate(3, {1, 3, 4, 5, 6});
   third.session.Choose(true);
   ASSERT_EQ(third.session.kept(), TailAfter(tail));
@@ -158,9 +159,10 @@ TEST_F(Story, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
     Append(id, 3, tail);
     third.session.OnAck(CopyId(static_cast<uint64_t>(id)), copy(id).acknowledged());
   }
-  EXPECT_EQ(third.session.step(), RecoveryStep::kOpen);  // … which makes it neither open
-  for (int id : {1, 3, 4, 5, 6}) EXPECT_LT(copy(id).applicable(), tail.end_lsn);  // nor durable:
-  // the fourth keeps the opening of the second, which annulled it.
+  EXPECT_EQ(third.session.step(), RecoveryStep::kOpen);  // That does not open the volume.
+  // Nor does it make the tail durable.
+  for (int id : {1, 3, 4, 5, 6}) EXPECT_LT(copy(id).applicable(), tail.end_lsn);
+  // The fourth writer chooses the opening of the second, which annulled the tail.
   Writer fourth = Candidate(4, {2, 3, 4, 5});
   fourth.session.Choose(true);
   EXPECT_EQ(fourth.session.kept(), opening_at_two);
@@ -172,7 +174,7 @@ TEST_F(Story, APeerOutsideTheEpochFillsNoGapWithAnnulledBatches) {
   Append(1, 1, annulled);
   Writer second = Open(2, {2, 3, 4, 5, 6}, {2, 3, 4, 5});
   ASSERT_EQ(second.session.step(), RecoveryStep::kDone);
-  // Copy 1 is at home in epoch 1, and may even hear how far the log is durable by now.
+  // Copy 1 is still in epoch 1, but may receive the current VDL.
   copy(1).OnVdl(Epoch(2), second.tail.end);
   EXPECT_LE(copy(1).given_to_peers(), first.tail.end);
   AskPromise(1, second);
@@ -182,7 +184,8 @@ TEST_F(Story, APeerOutsideTheEpochFillsNoGapWithAnnulledBatches) {
   EXPECT_EQ(copy(6).acknowledged(), second.tail.end);
 }
 
-/// … and takes what is durable, whatever its own writer told it to hold before it was overtaken.
+/// A copy that missed an epoch accepts durable batches from its peers, even if they conflict with
+/// batches from its own, superseded writer.
 TEST_F(Story, APeerOutsideTheEpochTakesWhatIsDurable) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   copy(1).OnVdl(Epoch(1), first.tail.end);
@@ -203,8 +206,8 @@ TEST_F(Story, ACandidateWithAnOutdatedMembershipStartsOver) {
   EXPECT_EQ(outdated.session.membership(), changed);
 }
 
-/// A record that was annulled stays in the superblock of the copy that took it; the next writer
-/// gives its number to another change.
+/// An annulled membership record stays in the superblock of the copy that stored it. The next
+/// writer uses the same version number for a different change.
 TEST_F(Story, OfTwoMembershipsOfOneNumberTheNewerEpochsCounts) {
   Membership annulled = *Founders().Replacing(CopyId(1), CopyId(7));
   annulled.epoch = Epoch(1);
@@ -225,7 +228,7 @@ TEST_F(Story, ARottenLastBatchIsNotTakenForATornOne) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   const BatchHeader commit = Batch(1, first.tail);
   for (int id : {1, 2, 3, 4}) ASSERT_EQ(Append(id, 1, commit), Verdict::kAppend);
-  for (int id : {1, 2}) {  // they restart, and cannot read it any more
+  for (int id : {1, 2}) {  // These copies restart and can no longer read the batch.
     CopyState::Found found;
     found.copy = CopyId(static_cast<uint64_t>(id));
     found.promised = Epoch(1);
@@ -257,7 +260,7 @@ TEST_F(Story, NoLsnThatAnOpenWriterUsedIsUsedAgain) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   AppendTracker tracker(Founders(), first.tail.end);
   LogTail tail = first.tail;
-  while (tracker.room() > 0) {  // as far ahead as it may, and nobody but copy 1 has it
+  while (tracker.room() > 0) {  // Send as far ahead as allowed, to copy 1 only.
     const BatchHeader batch =
         Batch(1, tail, 0, std::min<uint64_t>(tracker.room(), 1024 * kBlockBytes));
     tracker.OnSent(batch.end_lsn);

@@ -1,9 +1,11 @@
 // A number in shared memory that is stored twice, so that corruption cannot move it in the
-// direction that would make a reader return wrong rows. One writer, any number of readers, no lock.
+// direction that would make a reader return wrong rows. It has one writer and any number of
+// readers, and needs no lock.
 //
-// The two words differ for an instant during a store, and for good after corruption. A reader
-// cannot tell which, so it takes the safer of the two. If they are too far apart to be successive
-// values, it takes the safest value of all. The writer finds corruption with intact().
+// The two words differ briefly during a store, and permanently after corruption. A reader cannot
+// tell these cases apart, so it takes the safer of the two. If they are too far apart to be
+// successive values, it takes the safest possible value. The writer detects corruption with
+// intact().
 #pragma once
 
 #include <algorithm>
@@ -12,14 +14,14 @@
 
 namespace sixfold::storage {
 
-/// Says which of two values is safer: too low an applied LSN only delays a reader, and too high a
-/// floor only refuses a snapshot.
+/// The direction in which an error is harmless. For example, an applied LSN that is too low only
+/// delays a reader, and a floor that is too high only refuses a snapshot.
 enum class Safer { kLower, kHigher };
 
 template <Safer kSafer>
 class MirroredNumber {
  public:
-  /// Is loaded when both words are implausible, which includes memory that is all zeros.
+  /// The value that load() returns if the words are too far apart, as in memory that is all zeros.
   static constexpr uint64_t kSafest = kSafer == Safer::kLower ? 0 : UINT64_MAX;
 
   uint64_t load(std::memory_order order = std::memory_order_seq_cst) const {

@@ -21,7 +21,7 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr int kSpins = 200;  // about 2 us of pauses: two cores have no time to burn
+constexpr int kSpins = 200;  // About 2 us. Longer spinning would waste CPU on small hosts.
 constexpr uint64_t kChangeMaxUs = 1'000'000;
 
 uint64_t NowMicros() {
@@ -47,7 +47,7 @@ void StorePath(char* to, std::string_view path) {
 StatusOr<SharedMapping> SharedMapping::Open(const std::string& path, size_t bytes, bool create) {
   UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC | (create ? O_CREAT : 0), 0600));
   if (!file.valid()) {
-    if (errno == ENOENT) return Unavailable("open {}: no storage daemon has made it", path);
+    if (errno == ENOENT) return Unavailable("open {}: no storage daemon has created it yet", path);
     return ErrnoStatus(errno, "open " + path);
   }
   struct stat info;
@@ -55,7 +55,7 @@ StatusOr<SharedMapping> SharedMapping::Open(const std::string& path, size_t byte
   if (static_cast<size_t>(info.st_size) < bytes) {
     if (!create) return Unavailable("open {}: not ready", path);
     if (::posix_fallocate(file.get(), 0, static_cast<off_t>(bytes)) != 0) {
-      return ResourceExhausted("create {}: no room for {} bytes", path, bytes);
+      return ResourceExhausted("create {}: no space for {} bytes", path, bytes);
     }
   }
   void* data = ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0);
@@ -96,7 +96,7 @@ void ForEachMirroredNumber(ProgressPage& page, Visit visit) {
     visit(*number);
 }
 
-/// Clears all but `generation`, which readers compare.
+/// Clears the published state. It keeps `generation`, which readers compare with their own.
 void ClearPage(ProgressPage& page, const Uuid& volume) {
   ForEachMirroredNumber(page, [](auto& number) { number.store(0); });
   for (auto* number : {&page.lag_us, &page.keeps_snapshots[0], &page.keeps_snapshots[1],
@@ -181,9 +181,11 @@ StatusOr<Progress> Progress::Open(const std::string& directory) {
   ProgressPage& page = progress.page();
   if (page.magic.load() == 0) return Unavailable("open {}/progress: not ready", directory);
   if (!HasCurrentFormat(page)) {
-    return FailedPrecondition("open {}/progress: of another version ({})", directory, page.version);
+    return FailedPrecondition("open {}/progress: unsupported format version {}", directory,
+                              page.version);
   }
-  if (!DaemonLives(page)) return Unavailable("open {}/progress: its daemon is gone", directory);
+  if (!DaemonLives(page))
+    return Unavailable("open {}/progress: the storage daemon is not running", directory);
   return progress;
 }
 
@@ -224,7 +226,7 @@ bool Progress::WaitApplied(Lsn lsn, uint64_t timeout_us) const {
 void Progress::PublishPlaces(std::string_view recent_directory, std::string_view base_directory) {
   ProgressPage& p = page();
   uint64_t before = p.generation.load();
-  p.generation.store(before | 1);  // odd already: the daemon died in here
+  p.generation.store(before | 1);  // It is already odd if a previous daemon died here.
   StorePath(p.recent_directory, recent_directory);
   StorePath(p.base_directory, base_directory);
   const uint64_t generation = (before | 1) + 1;
@@ -237,7 +239,7 @@ StatusOr<Progress::Places> Progress::ReadPlaces() const {
   Places places;
   places.generation = p.generation.load();
   if (places.generation % 2 != 0 || places.generation == 0) {
-    return Unavailable("the storage daemon is changing what it serves");
+    return Unavailable("the storage daemon is switching to another recent layer or copy");
   }
   char text[ProgressPage::kPathBytes];
   std::memcpy(text, p.recent_directory, sizeof(text));
@@ -247,7 +249,7 @@ StatusOr<Progress::Places> Progress::ReadPlaces() const {
   const uint64_t checksum = p.places_checksum.load();
   std::atomic_thread_fence(std::memory_order_seq_cst);
   if (p.generation.load() != places.generation) {
-    return Unavailable("the storage daemon is changing what it serves");
+    return Unavailable("the storage daemon is switching to another recent layer or copy");
   }
   if (checksum != PlacesChecksum(places.generation, places.recent_directory, places.base_directory))
     return Corrupt("the progress page in shared memory is corrupt");
@@ -274,7 +276,8 @@ uint64_t ProcessStartTime(int pid) {
   ssize_t got = ::read(file.get(), text, sizeof(text) - 1);
   if (got <= 0) return 0;
   text[got] = '\0';
-  // The command name (field 2) may hold spaces and parentheses: fields count from its last ")".
+  // The command name (field 2) may contain spaces and parentheses, so count fields from the last
+  // ")".
   const char* at = std::strrchr(text, ')');
   if (at == nullptr) return 0;
   at += 2;

@@ -1,14 +1,15 @@
-// The page of shared memory in which an AZ's storage daemon tells every compute of its host how far
-// the AZ is. A file of 4096 bytes, `progress`, in the recent layer's directory;
-// docs/formats/progress.md has the layout. Written by the daemon alone (but for `waiters` and
-// `corrupt`), read by all, atomics only.
+// The progress page is a page of shared memory in which the storage daemon of an AZ publishes its
+// progress to all database instances on the host. It is the 4096-byte file `progress` in the
+// directory of the recent layer; docs/internals/formats/progress.md has the layout. Only the daemon
+// writes it, except for `waiters` and `corrupt`. Numbers are accessed atomically.
 //
-// Order of publication: what a number promises is readable before the number is stored.
-// `generation` is odd while the daemon swaps the recent environment or the copy it serves; readers
-// reopen both when it changed. The file itself is never replaced while its directory lives.
+// Ordering: data is readable before the number that announces it is stored. `generation` is odd
+// while the daemon switches the recent layer's environment or the copy that it serves. Readers
+// reopen both when the generation has changed. The file is never replaced while its directory
+// exists.
 //
-// The page is not trusted. The numbers that decide what a reader returns are mirrored, and the
-// paths have a checksum. The daemon verifies the page periodically (RecentLayer::Verify).
+// The page is not trusted. The numbers that determine what a reader returns are mirrored, and the
+// paths have a checksum. The daemon verifies the page periodically (see RecentLayer::Verify).
 #pragma once
 
 #include <atomic>
@@ -24,6 +25,7 @@
 
 namespace sixfold::storage {
 
+/// The layout of the progress page.
 struct ProgressPage {
   static constexpr uint64_t kMagic = 0x31475250'58494653;  // "SFIXPRG1"
   static constexpr uint32_t kVersion = 2;
@@ -33,50 +35,56 @@ struct ProgressPage {
   uint32_t version;
   uint32_t flags;
   uint8_t volume[16];
-  std::atomic<uint64_t> generation;             // of the recent environment and the served copy
-  MirroredNumber<Safer::kLower> epoch;          // of the writer this AZ hears from
-  MirroredNumber<Safer::kLower> durable;        // VDL known here
-  MirroredNumber<Safer::kLower> applied;        // all durable records up to here are readable here
-  MirroredNumber<Safer::kHigher> catalog;       // last catalog change at or below applied
-  MirroredNumber<Safer::kLower> heard_ns;       // CLOCK_MONOTONIC of the writer's last sign of life
-  std::atomic<uint64_t> lag_us;                 // from a heartbeat's sending to its being readable
-  MirroredNumber<Safer::kHigher> drain_target;  // no drain has taken versions above it
-  MirroredNumber<Safer::kHigher> floor;  // no snapshot below it is readable in the served copy
+  std::atomic<uint64_t> generation;        // Changes with the environment or the served copy.
+  MirroredNumber<Safer::kLower> epoch;     // The epoch of the writer that this AZ follows.
+  MirroredNumber<Safer::kLower> durable;   // The VDL known in this AZ.
+  MirroredNumber<Safer::kLower> applied;   // All durable records up to this LSN are readable.
+  MirroredNumber<Safer::kHigher> catalog;  // The last catalog change at or below `applied`.
+  MirroredNumber<Safer::kLower> heard_ns;  // When the writer was last heard from (CLOCK_MONOTONIC).
+  std::atomic<uint64_t> lag_us;  // The delay from sending a heartbeat until its LSN is readable.
+  /// No checkpoint has included versions above this LSN.
+  MirroredNumber<Safer::kHigher> drain_target;
+  MirroredNumber<Safer::kHigher> floor;  // The served copy refuses snapshots below this LSN.
   std::atomic<uint64_t> daemon_pid;
-  std::atomic<uint64_t> daemon_start;  // its start time, /proc/<pid>/stat field 22
-  std::atomic<uint32_t> wake;          // futex word: changes when applied moves and somebody waits
+  std::atomic<uint64_t> daemon_start;  // The daemon's start time (field 22 of /proc/<pid>/stat).
+  /// A futex word. It changes when `applied` advances while there are waiters.
+  std::atomic<uint32_t> wake;
   std::atomic<uint32_t> waiters;
-  MirroredNumber<Safer::kHigher>
-      covered_from;                         // older versions are in the base only: it must reach it
-  std::atomic<uint64_t> drains_unfinished;  // begun since the last one that ended
-  // A simulated failure of readers, until then: these miss so much of what is new.
-  MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC; 0: none
-  std::atomic<uint64_t> fault_percent_millis;    // 100'000: all
-  std::atomic<uint64_t> fault_reader;            // InstanceHash (quorum/messages.h); 0: every one
-  std::atomic<uint64_t> corruptions_found;       // in this AZ's copies, since the daemon started
+  /// Versions at or below this LSN are only in the base store, which must have applied it.
+  MirroredNumber<Safer::kHigher> covered_from;
+  /// The checkpoints begun since the last one that finished.
+  std::atomic<uint64_t> drains_unfinished;
+  // Fault injection: until `fault_until_ns`, readers miss a share of the new commits.
+  MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC, or 0 if no fault is injected.
+  std::atomic<uint64_t> fault_percent_millis;    // The share missed; 100'000 means all.
+  std::atomic<uint64_t> fault_reader;  // An InstanceHash (quorum/messages.h), or 0 for all readers.
+  std::atomic<uint64_t> corruptions_found;  // In this AZ's copies, since the daemon started.
   std::atomic<uint64_t> corruptions_repaired;
-  // By disk: the copy whose base keeps what the snapshots registered here see. A copy that was away
-  // when they were registered, and had drained further before, does not.
+  // For each disk, the id of the copy whose base store retains the history that this AZ's
+  // registered snapshots need. A copy does not retain it if it was offline when they were
+  // registered and had already been checkpointed beyond them.
   std::atomic<uint64_t> keeps_snapshots[2];
-  // The environment has committed this LMDB transaction. An older state of it is stale.
+  // The last LMDB transaction committed in the environment. An older state of it is stale.
   MirroredNumber<Safer::kLower> recent_txn;
-  // Identifies the batch that ends at `applied`, and the one before (LogFingerprint). The daemon
-  // may die between storing a fingerprint and storing the LSN.
+  // The LogFingerprint of the log batch that ends at `applied`, and the previous one. Both are
+  // needed because the daemon may crash between storing a fingerprint and storing the LSN.
   std::atomic<uint64_t> fingerprints[2];
-  std::atomic<uint64_t> places_checksum;  // of the generation and the two paths
-  std::atomic<uint64_t> corrupt;          // not 0: a process has found corruption; nobody may read
+  std::atomic<uint64_t> places_checksum;  // Covers the generation and the two paths.
+  /// Nonzero if a process has found corruption. No process may read then.
+  std::atomic<uint64_t> corrupt;
   uint64_t reserved[24];
-  char recent_directory[kPathBytes];  // of the environment of this generation
-  char base_directory[kPathBytes];    // base of the copy served
+  char recent_directory[kPathBytes];  // The environment of this generation.
+  char base_directory[kPathBytes];    // The base store of the served copy.
   char unused[1536];
 };
 static_assert(sizeof(ProgressPage) == 4096);
 static_assert(sizeof(std::atomic<uint64_t>) == 8 && std::atomic<uint64_t>::is_always_lock_free);
 
-/// A file mapped shared, read and write. Owns the mapping.
+/// Owns a shared, writable mapping of a file.
 class SharedMapping {
  public:
-  /// Creates the file with `bytes` zero bytes where it is missing and `create` is set.
+  /// Maps the first `bytes` of a file. If the file is missing or too short, it is extended with
+  /// zeros if `create` is true. Otherwise returns Unavailable.
   static StatusOr<SharedMapping> Open(const std::string& path, size_t bytes, bool create);
   SharedMapping() = default;
   SharedMapping(SharedMapping&& other) noexcept;
@@ -92,51 +100,58 @@ class SharedMapping {
   size_t bytes_ = 0;
 };
 
+/// A mapped progress page, with the operations of the storage daemon and of readers.
 class Progress {
  public:
-  /// Daemon: creates the page, or clears the one that is there.
+  /// Creates the page, or clears an existing one. Daemon only.
   static StatusOr<Progress> Create(const std::string& directory, const Uuid& volume);
-  /// Daemon: maps the page that an earlier daemon left, without changing it. Fails with DataLoss if
-  /// it is corrupt or has another format.
+  /// Maps the page that an earlier daemon left, without changing it. Returns DataLoss if it is
+  /// corrupt or has another format. Daemon only.
   static StatusOr<Progress> OpenAbandoned(const std::string& directory);
-  /// Daemon: takes over a page from OpenAbandoned(), so that readers can open it again.
+  /// Takes over a page from OpenAbandoned(), so that readers can open it again. Daemon only.
   void TakeOver();
-  /// Daemon: returns DataLoss if anything that it has stored in the page was overwritten.
+  /// Returns DataLoss if anything that the daemon has stored in the page was overwritten. Daemon
+  /// only.
   Status Verify(const Uuid& volume) const;
   /// Returns true if both words of every mirrored number agree.
   bool NumbersAreIntact() const;
-  /// A reader's. Unavailable while no daemon has made it, or the one that did is dead: the page may
-  /// be of an earlier life, or of another volume.
+  /// Opens the page for a reader. Returns Unavailable if no daemon has created it, or if that
+  /// daemon is dead, because the page may then be stale or belong to another volume. Returns
+  /// FailedPrecondition if it has another format.
   static StatusOr<Progress> Open(const std::string& directory);
 
   ProgressPage& page() const { return *static_cast<ProgressPage*>(mapping_.data()); }
 
-  /// Daemon: everything up to `applied` is readable; wakes who waits for it. Never goes back.
+  /// Announces that everything up to `applied` is readable, and wakes waiting readers. `applied`
+  /// must not decrease. Daemon only.
   void PublishApplied(Lsn applied, Lsn catalog, uint64_t fingerprint);
-  /// Reader: waits until applied >= lsn; false after the timeout.
+  /// Waits until the applied LSN has reached `lsn`. Returns false on timeout.
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) const;
 
+  /// The directories that readers use in one generation.
   struct Places {
     uint64_t generation = 0;
     std::string recent_directory;
-    std::string base_directory;  // empty: none is served
+    std::string base_directory;  // Empty if no copy is served.
   };
-  /// Daemon: names the environments of the next generation.
+  /// Publishes the directories of the next generation. Daemon only.
   void PublishPlaces(std::string_view recent_directory, std::string_view base_directory);
-  /// Returns a consistent copy. Unavailable while the daemon is changing them; DataLoss if corrupt.
+  /// Returns a consistent copy of the paths. Returns Unavailable while the daemon is changing them,
+  /// and DataLoss if they are corrupt.
   StatusOr<Places> ReadPlaces() const;
-  /// Reader: waits for a change to end, which takes microseconds unless the daemon loses its
-  /// processor amid it. Unavailable where the daemon has died there, or stands still for a second.
+  /// Reads the paths, and waits if the daemon is changing them. That takes microseconds unless the
+  /// daemon is preempted. Returns Unavailable if the daemon has died during the change or stalls
+  /// for a second.
   StatusOr<Places> AwaitPlaces() const;
 
  private:
   explicit Progress(SharedMapping mapping) : mapping_(std::move(mapping)) {}
   SharedMapping mapping_;
-  uint64_t own_start_ = 0;  // in the daemon: its ProcessStartTime()
+  uint64_t own_start_ = 0;  // The daemon's ProcessStartTime(). It is 0 in a reader.
 };
 
-/// Start time of process `pid` in clock ticks since boot; 0 where there is none. With the pid it
-/// names a process for good.
+/// Returns the start time of the process `pid` in clock ticks since boot, or 0 if there is no such
+/// process. Together with the pid, it identifies a process even if pids are reused.
 uint64_t ProcessStartTime(int pid);
 
 }  // namespace sixfold::storage

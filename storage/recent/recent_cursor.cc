@@ -115,7 +115,7 @@ Status RecentCursor::SettleForward(bool found) {
     } else if (VersionOf(entries_.key()) <= snapshot_) {
       return EmitPlain();
     } else {
-      // Newer than S: on to this key's newest version <= S, or to the next key.
+      // This version is too new. Seek to the key's newest visible version, or to the next key.
       buffer_.SetRawVersioned(key, snapshot_);
       ASSIGN_OR_RETURN(found, entries_.Seek(buffer_.view()));
     }
@@ -168,7 +168,7 @@ Status RecentCursor::SeekBackward(std::string_view target) {
   return SettleBackward(found);
 }
 
-// The LMDB cursor is on the oldest version of a key, on a bucket, or on the layer's own entry.
+// On entry, the LMDB cursor is on the oldest version of a key, on a bucket, or on the state entry.
 Status RecentCursor::SettleBackward(bool found) {
   valid_ = false;
   while (found) {

@@ -1,6 +1,8 @@
-// Reads the recent layer at one LSN S: for each user key its newest version <= S, tombstones
-// included. Keys whose versions are all newer are not there. One thread; the views it gives point
-// into the map (long keys: into the cursor) and live until its read transaction is renewed.
+// Reads the recent layer at a snapshot LSN. For each user key it yields the newest version at or
+// below the snapshot, which may be a tombstone. Keys that have only newer versions are skipped.
+//
+// Not thread-safe. The returned views point into the map, or into the cursor for a long key, and
+// are valid until the read transaction is renewed.
 #pragma once
 
 #include <memory>
@@ -16,22 +18,26 @@
 
 namespace sixfold::storage {
 
+/// A cursor for point reads and scans of the recent layer.
 class RecentCursor {
  public:
-  /// `txn`, of `env`, is active at each call; both outlive the cursor.
+  /// Opens a cursor. `txn` belongs to `env` and must be active during every call. Both must outlive
+  /// the cursor.
   static StatusOr<std::unique_ptr<RecentCursor>> Open(const RecentEnv& env, LmdbReadTxn& txn);
   RecentCursor(const RecentCursor&) = delete;
   RecentCursor& operator=(const RecentCursor&) = delete;
 
-  /// After the transaction was renewed, and to move to another S. Positions are lost.
+  /// Sets the snapshot and invalidates the position. Must also be called after the transaction has
+  /// been renewed.
   Status Renew(Lsn snapshot);
 
-  /// The newest version <= S of one key. False: none here (the base knows more). Moves the cursor.
+  /// Stores the version of a key that the snapshot sees in `*version`. Returns false if the recent
+  /// layer has none, in which case the caller consults the base store. Invalidates the position.
   StatusOr<bool> Get(std::string_view user_key, RecentVersion* version);
 
-  /// To the first key >= target …
+  /// Moves to the first key at or after `target`.
   Status SeekForward(std::string_view target);
-  /// … or the last key < target ("": the last one).
+  /// Moves to the last key before `target`, or to the last key if `target` is empty.
   Status SeekBackward(std::string_view target);
   Status Next();
   Status Prev();
@@ -59,7 +65,8 @@ class RecentCursor {
   std::string_view key_;
   RecentVersion version_;
 
-  // The bucket under the cursor: visible entries only; empty when the cursor is on a plain key.
+  // The bucket under the cursor. `parsed_` has all its entries, and `bucket_` has the visible ones.
+  // `bucket_` is empty when the cursor is on a plain key.
   std::vector<BucketEntry> parsed_;
   std::vector<BucketEntry> bucket_;
   size_t bucket_index_ = 0;

@@ -15,6 +15,7 @@
 
 namespace sixfold::storage {
 
+/// A cursor that verifies every entry that it returns.
 class RecentEntries {
  public:
   explicit RecentEntries(const RecentEnv& env) : env_(env) {}
@@ -26,8 +27,7 @@ class RecentEntries {
   /// Attaches the cursor to a transaction. A read transaction needs this after each renewal.
   Status Attach(MDB_txn* txn);
 
-  // Each of these moves the cursor and returns false if there is no such entry.
-  /// Moves to the first entry whose stored key is at or after `target`.
+  // Each of the next four functions moves the cursor, and returns false if there is no such entry.
   StatusOr<bool> Seek(std::string_view target);
   StatusOr<bool> Next();
   StatusOr<bool> Prev();
@@ -48,7 +48,7 @@ class RecentEntries {
 
   const RecentEnv& env_;
   MDB_cursor* cursor_ = nullptr;
-  bool on_predecessor_ = false;  // the LMDB cursor is one entry before key()
+  bool on_predecessor_ = false;  // True if the LMDB cursor is one entry before key().
   std::string_view key_;
   std::string_view payload_;
 };

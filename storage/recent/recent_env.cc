@@ -29,7 +29,8 @@ RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn) {
 }
 
 StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload) {
-  if (payload.size() < 9) return Corrupt("recent bucket entry of {} bytes", payload.size());
+  if (payload.size() < 9)
+    return Corrupt("recent layer bucket entry is too short ({} bytes)", payload.size());
   return DecodeRecentValue(payload.substr(8), Lsn(LoadFixed<uint64_t>(payload.data())));
 }
 

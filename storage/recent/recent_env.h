@@ -1,7 +1,7 @@
-// One environment `recent-<n>` of a recent layer, as its writer or a reader has it open: LMDB's
-// tree of versions, and the file with the values that are too large for the tree
-// (docs/formats/recent.md). Every entry and every value has a checksum that is valid only in this
-// environment. Thread-safe.
+// One environment of the recent layer, as its writer or a reader has it open. The directory
+// `recent-<n>` holds an LMDB tree of row versions, and a file with the values that are too large
+// for the tree (docs/internals/formats/recent.md). Every entry has a checksum that is valid only in
+// this environment, and that also protects its value. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -17,28 +17,34 @@
 
 namespace sixfold::storage {
 
+/// A decoded row version of the recent layer.
 struct RecentVersion {
   std::string_view value;
   Lsn lsn;
   bool tombstone = false;
 };
 
-/// A version is stored as u8 flags, bytes. In a bucket u64 LSN stands before it.
+/// The flags of a version. A version is stored as a u8 of flags followed by its bytes. In a bucket,
+/// a u64 LSN precedes it.
 inline constexpr uint8_t kRecentTombstone = 1;
-inline constexpr uint8_t kRecentValueApart = 2;  // the bytes are a ValuePlace; never in a bucket
+/// The bytes are a ValueLocation. This flag is never used in a bucket.
+inline constexpr uint8_t kRecentValueApart = 2;
 /// The value of every LMDB entry ends with a u32 checksum.
 inline constexpr size_t kEntryChecksumBytes = 4;
 
 /// Decodes a version whose value is in `payload` itself.
 RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn);
+/// Decodes the payload of a bucket entry. Returns DataLoss if it is too short.
 StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 
+/// The tree and the value file of one environment.
 class RecentEnv {
  public:
   /// Creates an environment that holds only its state entry. Replaces whatever is at `directory`.
   static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& directory,
                                                      size_t map_bytes);
-  /// Fails with DataLoss if the state entry is corrupt or belongs to another environment.
+  /// Opens an environment for reading. Returns DataLoss if the state entry is corrupt or belongs to
+  /// another environment.
   static StatusOr<std::unique_ptr<RecentEnv>> OpenToRead(const std::string& directory);
   /// Removes the files. Processes that have them open can continue to read them.
   static Status Remove(const std::string& directory);

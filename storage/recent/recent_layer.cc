@@ -13,8 +13,8 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kReserveBytes = size_t{4} << 20;
-constexpr size_t kSliceBytes = size_t{32} << 20;  // of one LMDB transaction
-constexpr size_t kEntryBytes = 48;                // a small entry's share of its page
+constexpr size_t kSliceBytes = size_t{32} << 20;  // The most bytes in one LMDB transaction.
+constexpr size_t kEntryBytes = 48;  // The page space that a small entry needs besides its data.
 // A small entry can make LMDB copy a whole page, which is this many times larger.
 constexpr size_t kPageBytesPerEntryByte = 128;
 constexpr size_t kRoomCheckStepBytes = size_t{1} << 20;
@@ -63,7 +63,7 @@ StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Inherit(const RecentOptions&
                                                             Progress progress) {
   progress.TakeOver();
   ProgressPage& page = progress.page();
-  page.durable.store(page.applied.load());  // nothing above it has been proven
+  page.durable.store(page.applied.load());  // Nothing above `applied` has been verified.
   return Assemble(options, std::move(progress));
 }
 
@@ -104,7 +104,8 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
     ServeBase(base_directory);
     return OkStatus();
   }
-  // With the old places nothing above either may be read, with the new ones nothing below `from`.
+  // A reader with the old paths must not read above the old applied LSN or above `from`. A reader
+  // with the new paths must not read below `from`.
   page.applied.store(std::min(published_.applied, from).value());
   page.covered_from.store(from.value());
   published_.base_directory = base_directory;
@@ -166,14 +167,14 @@ Status RecentLayer::WriteRecords(std::span<const DurableRecord> records, size_t 
       slice_bytes += mutation.key.size() + mutation.value.size() + kEntryBytes;
       RETURN_IF_ERROR(WriteMutation(record.lsn, mutation));
     }
-    if (!mutations.ok()) return Corrupt("record at {} is damaged", record.lsn);
+    if (!mutations.ok()) return Corrupt("log record at LSN {} is corrupt", record.lsn);
   }
   return writer_->Commit(&digests_);
 }
 
 Status RecentLayer::WriteMutation(Lsn lsn, const Mutation& mutation) {
   if (mutation.key.empty() || mutation.key.size() > kMaxUserKeyBytes) {
-    return Corrupt("record at {} has a key of {} bytes", lsn, mutation.key.size());
+    return Corrupt("log record at LSN {} has a key of {} bytes", lsn, mutation.key.size());
   }
   if (mutation.kind != MutationKind::kMax)
     return writer_->Put(mutation.key,
@@ -226,7 +227,8 @@ StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
     trim_target_ = up_to;
     trim_position_.clear();
     covered_from_ = up_to.value();
-    progress_.page().covered_from.store(up_to.value());  // before anybody can see a hole
+    // Publish this before any version is removed.
+    progress_.page().covered_from.store(up_to.value());
     digests_.ForgetUpTo(up_to);
     env().tree()->ClearDeadReaders();
   }
@@ -312,7 +314,7 @@ StatusOr<std::unique_ptr<RecentWriter>> RecentLayer::NewEnvironment(Medium mediu
   const std::string& parent =
       medium == Medium::kDisk ? options_.space.disk_directory : options_.directory;
   RETURN_IF_ERROR(CreateIfMissing(parent));
-  // With the generation in it, a name that readers have been told is never used again.
+  // The name includes the generation, so that a name that readers have seen is never reused.
   const std::string directory = fmt::format(
       "{}/recent-{}-{}", parent, progress_.page().generation.load() / 2, ++environments_);
   auto writer = RecentWriter::Create(directory, options_.map_bytes);

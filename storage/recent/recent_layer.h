@@ -1,22 +1,24 @@
-// The recent layer: the newest versions of rows, in shared memory, for one AZ.
+// The recent layer is the shared memtable of one AZ: it holds the row versions that have not yet
+// been checkpointed to the base store.
 //
-// Its directory (core/base/disk/shared_memory_directories.h) holds `progress` (progress_page.h),
-// `snapshots` (snapshot_table.h) and one environment `recent-<n>` (recent_env.h). The environment
-// moves to a directory on disk while it does not fit (recent_space.h).
-// The AZ's storage daemon alone writes it, from one thread; computes read it through RecentCursor.
+// Its directory in shared memory (core/base/disk/shared_memory_directories.h) contains `progress`
+// (progress_page.h), `snapshots` (snapshot_table.h) and one environment `recent-<n>`
+// (recent_env.h). The environment moves to a directory on disk while it does not fit
+// (recent_space.h). Only the storage daemon of the AZ writes it, from one thread. Database
+// instances read it through RecentCursor.
 //
 // Invariants:
-//  1. It holds every version with covered_from() < LSN <= applied(); older ones are in the base
-//     store, which has applied up to covered_from() at least.
-//  2. applied() is published only after its versions are committed, so a reader that reads the page
-//     and then renews a read transaction finds them.
-//  3. Applying a record again changes nothing.
-//  4. Shared memory is an untrusted cache. A daemon builds its environment from the log, never from
-//     what it finds, and keeps in private memory what the environment must contain (digests()).
-//  5. Once corrupt() is true nothing is applied or read any more. The owner discards the layer.
+// 1. It holds every version with covered_from() < LSN <= applied(). Older versions are in the base
+//    store, which has applied at least covered_from().
+// 2. applied() is published only after its versions are committed. A reader that reads the progress
+//    page and then renews its read transaction therefore finds them.
+// 3. Applying a record again changes nothing.
+// 4. Shared memory is an untrusted cache. A daemon builds its environment from the log, never from
+//    what it finds, and keeps digests of the expected contents in private memory (digests()).
+// 5. Once corrupt() is true, nothing more is applied or read. The owner discards the layer.
 //
-// Readers outlive a daemon. When the next one has proven that the previous environment belongs to
-// its log, it leaves that environment to the readers until its own has caught up (Inherit).
+// Readers can outlive a daemon. If the next daemon can prove that the previous environment matches
+// its log, it leaves that environment to the readers until its own has caught up (see Inherit).
 #pragma once
 
 #include <atomic>
@@ -35,73 +37,84 @@
 
 namespace sixfold::storage {
 
-/// A record known durable, stamped: parts of a large transaction carry the LSN of its last part.
+/// A log record that is known to be durable, with its commit LSN. All parts of a large transaction
+/// carry the LSN of its last part.
 struct DurableRecord {
   Lsn lsn;
   bool changes_catalog = false;
   MutationCursor mutations;
 };
 
+/// The options for creating a recent layer.
 struct RecentOptions {
   std::string directory;
   Uuid volume;
-  size_t full_bytes = size_t{512} << 20;  // full() beyond it
+  size_t full_bytes = size_t{512} << 20;  // full() returns true from this size on.
   size_t map_bytes = size_t{16} << 30;
-  Lsn start;  // the base store holds everything up to here
+  Lsn start;  // The base store holds everything up to this LSN.
   RecentSpace space;
 };
 
+/// The storage daemon's handle on the recent layer.
 class RecentLayer {
  public:
   /// Creates an empty layer, and discards whatever is in its directory. Everything above
   /// `options.start` must then be applied.
   static StatusOr<std::unique_ptr<RecentLayer>> Open(const RecentOptions& options);
-  /// Creates an empty layer too, but keeps the registered snapshots and lets readers use the
-  /// previous daemon's environment until this layer is as far. The caller has verified that
-  /// `progress` belongs to the log, and that it covers `options.start`.
+  /// Creates an empty layer, but keeps the registered snapshots and lets readers use the previous
+  /// daemon's environment until this layer has caught up. The caller has verified that `progress`
+  /// matches the log and covers `options.start`.
   static StatusOr<std::unique_ptr<RecentLayer>> Inherit(const RecentOptions& options,
                                                         Progress progress);
   ~RecentLayer();
 
-  /// Throws all versions away and starts a new environment that covers from `from` on, to be read
-  /// with the base in `base_directory` ("": none is served yet). A reader never finds the new
-  /// applied LSN with the old environment. Definitions cached below `from` count as changed: a
-  /// change of the catalog may be among what was not applied here.
+  /// Discards all versions and starts a new environment that covers the LSNs above `from`. Readers
+  /// combine it with the base store in `base_directory`, which is empty if no copy is served yet. A
+  /// reader never sees the new applied LSN with the old environment. The catalog counts as changed
+  /// at `from`, because the skipped records may include a catalog change.
   Status Reset(Lsn from, std::string_view base_directory);
 
-  /// Finds the value of a key's newest version in the base; false: no row. Needed by kMax.
+  /// Looks up the newest value of a key in the base store, and returns false if there is no such
+  /// row. MutationKind::kMax needs this.
   using BaseLookup = std::function<StatusOr<bool>(std::string_view key, std::string* value)>;
   void set_base_lookup(BaseLookup lookup) { base_lookup_ = std::move(lookup); }
 
-  /// Applies records (ascending LSN, all <= applied_to, a durable commit boundary) in one LMDB
-  /// transaction, or several where they are large, then publishes applied_to and wakes waiting
-  /// readers. `fingerprint` identifies the batch that ends there. What a failure leaves behind is
-  /// above applied(): nobody sees it, and the same records may be applied again.
+  /// Applies records, publishes `applied_to` and wakes waiting readers. The records ascend by LSN
+  /// and are at or below `applied_to`, which is a durable commit boundary. `fingerprint` identifies
+  /// the log batch that ends there. It uses one LMDB transaction, or several if the records are
+  /// large.
+  ///
+  /// After a failure, any versions already written are above applied(). Readers do not see them,
+  /// and the same records can be applied again.
   Status Apply(std::span<const DurableRecord> records, Lsn applied_to, uint64_t fingerprint = 0);
-  /// Applies records without publishing them: the first slices of what is too much to do at once.
+  /// Applies records without publishing them. This is used for all but the last slice of a range
+  /// that is too large to apply at once.
   Status ApplySlice(std::span<const DurableRecord> records);
 
-  /// Removes versions <= up_to, which the base has; looks at `entries` entries at most and goes on
-  /// from there at the next call with the same `up_to`. True when done.
+  /// Removes versions at or below `up_to`, which the base store must already have. It examines at
+  /// most `entries` entries, and the next call with the same `up_to` resumes there. Returns true
+  /// when it is done.
   StatusOr<bool> TrimStep(Lsn up_to, size_t entries);
+  /// Calls TrimStep() until all versions at or below `up_to` are removed.
   Status Trim(Lsn up_to);
 
-  /// Checks that the files still exist and that nobody has overwritten the progress page or
-  /// reported corruption. Returns DataLoss with the cause otherwise. It does not read the versions.
+  /// Checks that the files still exist, that the progress page is intact, and that no process has
+  /// reported corruption. Otherwise marks the layer corrupt and returns DataLoss with the cause. It
+  /// does not read the versions.
   Status Verify();
 
-  /// Names the base of the copy that readers shall use with this layer; they reopen it, since
-  /// another base may lie where one of the same name was.
+  /// Publishes the base store that readers use with this layer. They reopen it even if the path is
+  /// unchanged, because another base store may have replaced it.
   void ServeBase(std::string_view base_directory);
 
   Progress& progress() { return progress_; }
   SnapshotTable& snapshots() { return snapshots_; }
-  /// Returns the environment, until the next call that changes the layer.
+  /// Returns the environment. The reference is valid until the next call that changes the layer.
   const RecentEnv& env() const { return *writer_->env(); }
   Medium medium() const { return medium_; }
   size_t full_bytes() const { return options_.full_bytes; }
 
-  // From any thread.
+  // The remaining public functions may be called from any thread.
   Lsn applied() const { return Lsn(applied_.load(std::memory_order_acquire)); }
   Lsn covered_from() const { return Lsn(covered_from_.load(std::memory_order_acquire)); }
   size_t bytes() const { return bytes_; }
@@ -137,22 +150,23 @@ class RecentLayer {
   const RecentOptions options_;
   Progress progress_;
   SnapshotTable snapshots_;
-  std::vector<WatchedFile> files_;  // progress and snapshots
+  std::vector<WatchedFile> files_;  // The files `progress` and `snapshots`.
   BaseLookup base_lookup_;
 
   std::unique_ptr<RecentWriter> writer_;
   Medium medium_ = Medium::kMemory;
-  uint64_t environments_ = 0;    // created so far
-  uint64_t approved_bytes_ = 0;  // the files can grow to this size without another check for room
+  uint64_t environments_ = 0;    // The number of environments created so far.
+  uint64_t approved_bytes_ = 0;  // The files can grow to this size without another check for space.
   VersionDigests digests_;
   std::atomic<uint64_t> applied_ = 0;
   std::atomic<uint64_t> covered_from_ = 0;
-  std::atomic<size_t> bytes_ = 0;  // with the values beside the tree
+  std::atomic<size_t> bytes_ = 0;  // The size of the tree and of the values in the value file.
   Lsn catalog_;
   std::string trim_position_;
   Lsn trim_target_;
 
-  // What readers have been told. It is ahead of applied() while they use an inherited environment.
+  // The state that has been published to readers. It is ahead of applied() while they use an
+  // inherited environment.
   struct Published {
     std::string recent_directory;
     std::string base_directory;

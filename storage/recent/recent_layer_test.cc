@@ -27,7 +27,7 @@ class RecentLayerTest : public testing::Test {
     ASSERT_TRUE(layer.ok()) << layer.status();
     layer_ = std::move(*layer);
   }
-  /// Restarts as a daemon does that has found the directory to match its log.
+  /// Restarts the layer as a daemon does after it has verified that the directory matches its log.
   void Inherit(Lsn start) {
     layer_.reset();
     auto layer = RecentLayer::Inherit(Options(start), *Progress::OpenAbandoned(directory_));
@@ -67,7 +67,7 @@ class RecentLayerTest : public testing::Test {
     return version.tombstone ? "gone" : std::string(version.value);
   }
 
-  /// Rows "a" to "z" of 100 KB, full of `fill`, in one version.
+  /// Writes the rows "a" to "z" in one commit, each with 100 KB of `fill`.
   void PutLargeRows(Lsn lsn, char fill) {
     const std::string value(100'000, fill);
     const std::string_view letters = "abcdefghijklmnopqrstuvwxyz";
@@ -76,7 +76,8 @@ class RecentLayerTest : public testing::Test {
       mutations.push_back({MutationKind::kPut, letters.substr(i, 1), value});
     Apply(lsn, mutations);
   }
-  /// … again and again, each time trimmed. The LSN of the last ones.
+  /// Trims the layer and rewrites the large rows, `times` times. Returns the LSN of the last
+  /// commit.
   Lsn ReplaceLargeRows(Lsn lsn, int times, char fill) {
     for (int i = 0; i < times; ++i) {
       EXPECT_TRUE(layer_->Trim(lsn).ok());
@@ -145,7 +146,7 @@ TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaught
   EXPECT_EQ(Get(Lsn(20), "a"), "1");
   EXPECT_EQ(Get(Lsn(20), "b"), "2");
   EXPECT_TRUE(layer_->Verify().ok());
-  Inherit(Lsn(5));  // a second restart, before it has caught up
+  Inherit(Lsn(5));  // Restart a second time, before the layer has caught up.
   EXPECT_EQ(Get(Lsn(20), "b"), "2");
   Put(Lsn(10), "a", "1 from the log");
   Put(Lsn(20), "b", "2 from the log");
@@ -193,11 +194,12 @@ TEST_F(RecentLayerTest, ACorruptValueIsNotReturned) {
   EXPECT_EQ(Get(Lsn(20), "large"), "corrupt");
 }
 
-/// The reader would go on to the base store, and return an older row.
+/// Otherwise the reader would fall back to the base store and return an older row.
 TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   const auto key = [](int i) { return fmt::format("key {:04} end", i); };
   for (int i = 0; i < 600; ++i) Put(Lsn(10 + i), key(i), "value");
-  for (int i = 0; i < 600; i += 37) FlipBitOf(key(i), i % 2 == 0 ? 0 : 5);  // lower and higher
+  // Make some keys lower and some higher.
+  for (int i = 0; i < 600; i += 37) FlipBitOf(key(i), i % 2 == 0 ? 0 : 5);
   for (int i = 0; i < 600; ++i) {
     EXPECT_THAT(Get(Lsn(1000), key(i)), testing::AnyOf("value", "corrupt")) << i;
     if (i % 37 == 0) {
@@ -208,7 +210,7 @@ TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
 
 TEST_F(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
   Put(Lsn(10), "b key", "1");
-  FlipBitOf("b key", 0);  // it now sorts before "a"
+  FlipBitOf("b key", 0);  // The key now sorts before "a".
   const Mutation mutation{MutationKind::kPut, "a", "2"};
   std::string bytes;
   EncodeRecord({}, std::span(&mutation, 1), {}, &bytes);
@@ -319,7 +321,7 @@ TEST_F(RecentLayerTest, ValuesThatAnUnfinishedTrimHasLeftStay) {
   EXPECT_TRUE(Get(Lsn(10), "a") == std::string(100'000, 'a'));
 }
 
-/// Half of a key's versions gone must not show an older row than the base has.
+/// A partly trimmed key must not show an older version than the base store has.
 TEST_F(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "a", "2");
@@ -351,7 +353,7 @@ TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   auto layer = RecentLayer::Open(options);
   ASSERT_TRUE(layer.ok()) << layer.status();
   EXPECT_EQ((*layer)->applied(), Lsn(0));
-  // Not what was known of the other volume, nor its rows in memory.
+  // Neither the state nor the rows of the other volume remain.
   const ProgressPage& page = (*layer)->progress().page();
   EXPECT_EQ(page.durable.load() + page.catalog.load() + page.epoch.load() + page.floor.load(), 0u);
   size_t environments = 0;
@@ -369,12 +371,12 @@ TEST_F(RecentLayerTest, StartingOverFromABaseTellsReaders) {
   EXPECT_EQ(layer_->progress().ReadPlaces()->base_directory, "/rebuilt");
   EXPECT_EQ(page.applied.load(), 50u);
   EXPECT_EQ(page.covered_from.load(), 50u);
-  // What came in between was not looked at: definitions may have changed.
+  // The skipped records may have changed the catalog.
   EXPECT_EQ(page.catalog.load(), 50u);
   EXPECT_EQ(Get(Lsn(50), "a"), "none");
 }
 
-/// A reader on another thread never finds the new position with the old environment.
+/// A reader on another thread never sees the new applied LSN with the old environment.
 TEST_F(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
   ProgressPage& page = layer_->progress().page();
   std::atomic<bool> stop{false};
@@ -384,7 +386,7 @@ TEST_F(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
       const uint64_t before = page.generation.load();
       const uint64_t applied = page.applied.load();
       const uint64_t number = page.generation.load();
-      // Generation 2n is published for the n-th start; it stands at 10 n.
+      // The n-th reset publishes generation 2n and the applied LSN 10n.
       if (before == number && number % 2 == 0 && applied > 10 * (number / 2)) ++wrong;
       ++looks;
     }
@@ -420,7 +422,8 @@ TEST_F(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   EXPECT_TRUE(layer_->snapshots().Collect().empty());
 }
 
-// Random versions of keys that share prefixes, some long, against a map of key -> LSN -> value.
+// Writes random versions of keys that share prefixes, some of them long, and compares the layer
+// with a map of key -> LSN -> value.
 TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
   SeededRandom random(20);
   std::vector<std::string> keys;

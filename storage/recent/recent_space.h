@@ -1,5 +1,6 @@
-// The space that a recent layer may use, and the choice between its two locations: shared memory,
-// and a directory on disk that is mapped in the same way and so is served from the page cache.
+// Determines how much space a recent layer may use, and in which of its two locations it lives. One
+// is shared memory. The other is a directory on disk, which is mapped in the same way and is
+// therefore served from the page cache.
 #pragma once
 
 #include <cstdint>
@@ -7,20 +8,23 @@
 
 namespace sixfold::storage {
 
+/// The location of a recent layer's row versions.
 enum class Medium { kMemory, kDisk };
 
+/// The locations that a recent layer may use.
 struct RecentSpace {
-  /// Names the directory that takes the row versions when shared memory cannot; empty: none. It is
-  /// created when it is needed.
+  /// The directory that holds the row versions when shared memory cannot, or empty if there is
+  /// none. It is created on demand.
   std::string disk_directory;
-  /// Limits the bytes that the layer's files take in shared memory.
+  /// The most bytes that the layer's files may take in shared memory.
   uint64_t memory_limit_bytes = UINT64_MAX;
-  /// Says where the row versions are while both locations have room.
+  /// The location that is used while both have space.
   Medium preferred = Medium::kMemory;
 };
 
+/// The result of SizeRecentLayer().
 struct RecentSizing {
-  uint64_t full_bytes = 0;  // the layer is checkpointed when its versions take this much
+  uint64_t full_bytes = 0;  // The layer is checkpointed when its versions reach this size.
   uint64_t memory_limit_bytes = 0;
   Medium preferred = Medium::kMemory;
 };

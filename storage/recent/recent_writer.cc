@@ -12,7 +12,7 @@
 namespace sixfold::storage {
 namespace {
 
-// Up to here a value stays in the tree, where a reader has it without another miss of the cache.
+// Values up to this size stay in the tree, where reading them costs no additional cache miss.
 constexpr size_t kInTreeBytesMax = 256;
 constexpr size_t kCopyTransactionBytes = size_t{1} << 20;
 constexpr size_t kCopyReserveBytes = 4 * kCopyTransactionBytes;
@@ -235,7 +235,7 @@ StatusOr<std::optional<RecentVersion>> RecentWriter::NewestBefore(std::string_vi
     ASSIGN_OR_RETURN(const Bucket* bucket, LoadBucket(key));
     const auto versions = bucket->find(SuffixOf(key));
     if (versions == bucket->end()) return version;
-    const auto older = versions->second.upper_bound(lsn);  // they are ordered newest first
+    const auto older = versions->second.upper_bound(lsn);  // Versions are ordered newest first.
     if (older != versions->second.end()) version = DecodeRecentValue(older->second, older->first);
     return version;
   }

@@ -1,9 +1,10 @@
-// Writes one environment of the recent layer: puts and trims versions, and copies them to another
-// environment. It knows the encoding (docs/formats/recent.md) and nothing about readers.
+// Writes one environment of the recent layer: it puts and trims versions, and copies them to
+// another environment. It implements the encoding (docs/internals/formats/recent.md) and knows
+// nothing about readers.
 //
 // Changes happen between Begin() and Commit(), in one LMDB transaction. After an error the caller
-// calls Abort(). An error other than ResourceExhausted marks the environment as corrupt. The
-// daemon's home thread only.
+// calls Abort(). An error other than ResourceExhausted marks the environment as corrupt. Only the
+// storage daemon's home thread may use it.
 #pragma once
 
 #include <map>
@@ -78,14 +79,15 @@ class RecentWriter {
   const std::shared_ptr<RecentEnv> env_;
   ValueHeap heap_;
   std::vector<WatchedFile> files_;
-  const char* lock_map_ = nullptr;  // LMDB's mapping of its lock file; null: not known
+  const char* lock_map_ = nullptr;  // LMDB's mapping of its lock file, or null if it is not known.
   size_t last_txn_id_ = 0;
   size_t tree_bytes_ = 0;
   size_t used_bytes_ = 0;
 
-  // The transaction under way. Long keys gather in buckets_, so that a bucket is rewritten once.
+  // The current transaction. Long keys are collected in `buckets_`, so that each bucket is
+  // rewritten only once.
   std::optional<LmdbWriteTxn> txn_;
-  std::optional<RecentEntries> entries_;  // opened on demand
+  std::optional<RecentEntries> entries_;  // Opened on demand.
   std::map<std::string, Bucket, std::less<>> buckets_;
   std::vector<DigestChange> digest_changes_;
 };

@@ -35,7 +35,8 @@ StatusOr<SnapshotSlot*> SnapshotTable::Publish(Lsn lsn, ConnectionId owner, uint
     Republish(&slot, lsn, owner, now_ns);
     return &slot;
   }
-  return ResourceExhausted("register snapshot: all {} slots of this AZ are taken", kSlots);
+  return ResourceExhausted(
+      "cannot register a snapshot: all {} snapshot slots of this AZ are in use", kSlots);
 }
 
 void SnapshotTable::Republish(SnapshotSlot* slot, Lsn lsn, ConnectionId owner, uint64_t now_ns) {
@@ -60,7 +61,7 @@ bool SnapshotTable::Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) 
 std::vector<SnapshotTable::Live> SnapshotTable::Collect() {
   std::atomic_thread_fence(std::memory_order_seq_cst);
   std::vector<Live> live;
-  std::map<uint64_t, uint64_t> starts;  // of the processes seen
+  std::map<uint64_t, uint64_t> starts;  // The start time of each process seen so far.
   size_t used = std::min<size_t>(header().used.load(), kSlots);
   for (size_t i = 0; i < used; ++i) {
     SnapshotSlot& slot = slots()[i];

@@ -1,10 +1,14 @@
-// The snapshots that live in an AZ: a table in shared memory, file `snapshots` in the recent
-// layer's directory, written by computes, read by the storage daemon before each drain.
+// The table of the snapshots that are registered in an AZ. It is the file `snapshots` in the recent
+// layer's directory in shared memory. Database instances write it, and the storage daemon reads it
+// before each checkpoint.
 //
-// Rule: a drain publishes the LSN it will go to (drain_target), fences, and then reads the slots; a
-// reader publishes its slot, fences, and then reads drain_target. So either the drain sees the slot
-// or the reader sees that it came too late: no version is thrown away under a registered snapshot.
-// A slot belongs to a live process; only slots of dead ones (pid and start time) are cleared.
+// Protocol: a checkpoint publishes its target LSN (ProgressPage::checkpoint_target), issues a
+// memory fence, and then reads the slots. A reader publishes its slot, issues a fence, and then
+// reads the target. Either the checkpoint sees the slot, or the reader sees that it has registered
+// too late. A version that a registered snapshot needs is therefore never discarded.
+//
+// A slot belongs to one process. Other processes clear it only if its owner, identified by pid and
+// start time, is dead.
 #pragma once
 
 #include <atomic>
@@ -19,47 +23,57 @@
 
 namespace sixfold::storage {
 
+/// The registration of one snapshot.
 struct SnapshotSlot {
-  std::atomic<uint64_t> pid;  // 0: free; claimed by compare-and-swap
+  std::atomic<uint64_t> pid;  // 0 if the slot is free. It is claimed by compare-and-swap.
   std::atomic<uint64_t> process_start;
-  std::atomic<uint64_t> lsn;       // 0: claimed, not published
-  std::atomic<uint64_t> owner;     // ConnectionId that took it first
-  std::atomic<uint64_t> since_ns;  // CLOCK_MONOTONIC
+  std::atomic<uint64_t> lsn;       // 0 if the slot is claimed but has no snapshot.
+  std::atomic<uint64_t> owner;     // The ConnectionId that first took the snapshot.
+  std::atomic<uint64_t> since_ns;  // The time of registration (CLOCK_MONOTONIC).
   uint64_t reserved[3];
 };
 static_assert(sizeof(SnapshotSlot) == 64);
 
+/// One process's mapping of the snapshot table.
 class SnapshotTable {
  public:
   static constexpr size_t kSlots = 16384;
 
+  /// Maps the table in `directory`. If it does not exist, it is created if `create` is true.
+  /// Otherwise returns Unavailable.
   static StatusOr<SnapshotTable> Open(const std::string& directory, bool create);
 
-  /// Takes a slot for `lsn`. The caller then checks drain_target (see above).
+  /// Claims a slot and registers a snapshot at `lsn`. The caller must then check the checkpoint
+  /// target (see above). Returns ResourceExhausted if all slots are taken.
   StatusOr<SnapshotSlot*> Publish(Lsn lsn, ConnectionId owner, uint64_t now_ns);
+  /// Removes the snapshot and frees the slot.
   static void Withdraw(SnapshotSlot* slot);
-  /// Takes the snapshot out of a slot but keeps the slot, for Republish.
+  /// Removes the snapshot but keeps the slot for Republish().
   static void Empty(SnapshotSlot* slot) { slot->lsn.store(0); }
+  /// Registers a snapshot in a slot that this process already owns. The caller must then check the
+  /// checkpoint target.
   static void Republish(SnapshotSlot* slot, Lsn lsn, ConnectionId owner, uint64_t now_ns);
 
-  /// Returns true if Collect() would report `slot` with this snapshot. A reader asks before it
-  /// relies on its registration, because corruption may have removed it.
+  /// Returns true if Collect() would report `slot` with this snapshot. A reader checks this before
+  /// it relies on its registration, because corruption may have removed it.
   bool Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const;
-  /// Releases the shared memory. Slots remain valid addresses, but nobody else sees them.
+  /// Releases the shared memory. Pointers to slots remain valid, but other processes no longer see
+  /// their contents.
   void Detach() { mapping_.Detach(); }
 
+  /// A registered snapshot of a live process.
   struct Live {
     Lsn lsn;
     int pid;
     ConnectionId owner;
     uint64_t since_ns;
   };
-  /// All published snapshots by LSN. Slots of dead processes are cleared on the way.
+  /// Returns all registered snapshots by ascending LSN. It also frees the slots of dead processes.
   std::vector<Live> Collect();
 
  private:
   struct Header {
-    std::atomic<uint64_t> used;  // slots ever used: the scan ends there
+    std::atomic<uint64_t> used;  // The number of slots ever used. Scans stop there.
     uint64_t reserved[7];
   };
   static_assert(sizeof(Header) == 64);

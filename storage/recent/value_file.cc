@@ -19,7 +19,7 @@ StatusOr<std::unique_ptr<ValueFile>> ValueFile::Open(const std::string& director
   if (!values->file_.valid() || ::fstat(values->file_.get(), &info) != 0)
     return ErrnoStatus(errno, "open " + path);
   values->size_ = static_cast<size_t>(info.st_size);
-  if (values->size_ > kMapBytes) return Corrupt("{} has {} bytes", path, values->size_);
+  if (values->size_ > kMapBytes) return Corrupt("{} is too large ({} bytes)", path, values->size_);
   void* const map = ::mmap(nullptr, kMapBytes, writable ? PROT_READ | PROT_WRITE : PROT_READ,
                            MAP_SHARED, values->file_.get(), 0);
   if (map == MAP_FAILED) return ErrnoStatus(errno, "map " + path);
@@ -34,7 +34,8 @@ ValueFile::~ValueFile() {
 }
 
 Status ValueFile::Read(ValuePlace place, std::string_view* value) const {
-  if (place.offset > kMapBytes - place.bytes) return Corrupt("a value lies beyond {}", path_);
+  if (place.offset > kMapBytes - place.bytes)
+    return Corrupt("a value is located beyond the end of {}", path_);
   *value = {map_ + place.offset, place.bytes};
   if (range_.begin() == nullptr) return OkStatus();
   const int error = GuardedMapCall([value] {
@@ -44,10 +45,11 @@ Status ValueFile::Read(ValuePlace place, std::string_view* value) const {
   return error == 0 ? OkStatus() : ErrnoStatus(error, "read " + path_);
 }
 
-/// With the memory taken here, a full /dev/shm is an error and not a signal.
+/// Allocates the memory now, so that a full /dev/shm causes an error here and not a signal later.
 Status ValueFile::Grow(size_t bytes) {
-  if (bytes > kMapBytes - size_) return ResourceExhausted("grow {}: beyond its map", path_);
-  // The simulator has many short lives, which touch few of the pages.
+  if (bytes > kMapBytes - size_)
+    return ResourceExhausted("cannot extend {}: the maximum map size would be exceeded", path_);
+  // The simulator runs many short-lived daemons, which touch few of the pages.
   const size_t taken = sim::kSimulated ? 1 : bytes;
   const size_t from = size_ + bytes - taken;
   if (const int error =

@@ -1,11 +1,12 @@
-// The file `values` of a recent environment: bytes of versions that lie beside LMDB's tree.
+// The file `values` of a recent environment holds large row values outside the LMDB tree.
 //
-// LMDB copies a page for each entry that it adds, so the more entries share one the better; and for
-// a value of several pages it searches its list of free pages for so many neighbours, which after a
-// trim is long and has few. (Rows of 64 KiB: seven tenths of a daemon's time went there.)
+// There are two reasons. LMDB copies a page for each entry that it adds, so it is faster when many
+// entries share a page. Also, for a value that spans several pages, LMDB searches its free list for
+// a run of adjacent pages, and after a trim that list is long and has few runs. With rows of 64
+// KiB, this took 70% of the storage daemon's time.
 //
-// The file is mapped once, hugely, and grows under the map. What lies where is ValueHeap's
-// business. Thread-safe but for Grow().
+// The file is mapped once with a very large size, and grows under the mapping. ValueHeap allocates
+// its space. Thread-safe, except for Grow().
 #pragma once
 
 #include <cstddef>
@@ -20,32 +21,36 @@
 
 namespace sixfold::storage {
 
-/// Where a value lies.
+/// The location and checksum of a value in the file.
 struct [[gnu::packed]] ValuePlace {
   uint64_t offset;
   uint32_t bytes;
-  uint32_t checksum;  // RecentEnv::ValueChecksum()
+  uint32_t checksum;  // The result of RecentEnv::ValueChecksum().
 };
 static_assert(sizeof(ValuePlace) == 16);
 
+/// A mapping of the file `values`.
 class ValueFile {
  public:
   static constexpr size_t kMapBytes = size_t{16} << 30;
   static std::string PathIn(const std::string& directory) { return directory + "/values"; }
 
-  /// A writable one is created where it is missing.
+  /// Maps the file in `directory`. If `writable` is true, a missing file is created.
   static StatusOr<std::unique_ptr<ValueFile>> Open(const std::string& directory, bool writable);
   ~ValueFile();
 
-  /// A view into the map. DataLoss beyond it; for a reader an error, too, where the file was cut.
+  /// Points `*value` at the value in the mapping. Returns DataLoss if the location is outside the
+  /// mapping. In a read-only file, it also returns an error if the file has been truncated.
   Status Read(ValuePlace place, std::string_view* value) const;
-  /// Its map, of kMapBytes; there is memory behind size() of them.
+  /// Returns the start of the mapping. It spans kMapBytes, of which the first size() are backed by
+  /// the file.
   char* data() const { return map_; }
-  /// When it was opened, or last grown by this process.
+  /// Returns the size of the file when this process opened it or last extended it.
   size_t size() const { return size_; }
-  /// By so many zeros. ResourceExhausted where shared memory or the map has no room for them.
+  /// Extends the file by `bytes` zeros. Returns ResourceExhausted if the file system or the mapping
+  /// has no space for them.
   Status Grow(size_t bytes);
-  /// A page could not be read and shows zeros (map_guard.h).
+  /// Returns true if a page could not be read and was replaced by zeros (see map_guard.h).
   bool faulted() const { return range_.faulted(); }
 
  private:

@@ -18,7 +18,7 @@ StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
   }
   Filled& last = filled_.back();
   const uint64_t offset = last.extent + last.value_bytes;
-  last.newest = std::max(last.newest, lsn);  // a round may be applied again
+  last.newest = std::max(last.newest, lsn);  // Records may be applied again.
   last.value_bytes += bytes;
   DCHECK(last.value_bytes <= kExtentBytes);
   bytes_ += bytes;
@@ -32,13 +32,14 @@ StatusOr<uint64_t> ValueHeap::TakeFree() {
     RETURN_IF_ERROR(file_.Grow(extent + kExtentBytes - file_.size()));
     return extent;
   }
-  SIM_MARK("an extent of values is used again");
+  SIM_MARK("an extent of values is reused");
   const uint64_t extent = free_.back();
   free_.pop_back();
   return extent;
 }
 
-/// As LMDB it leaves one transaction more alone: a reader may be about to show that it has begun.
+/// Frees the retired extents that no reader can see. Like LMDB, it keeps a margin of one
+/// transaction, because a reader may have begun but not yet filled its reader slot.
 void ValueHeap::FreeUnseen() {
   size_t oldest = tree_.last_txn_id();
   for (const LmdbReader& reader : tree_.Readers()) oldest = std::min(oldest, reader.txn_id);

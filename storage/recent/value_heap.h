@@ -1,13 +1,14 @@
-// Hands out the room of a ValueFile. Versions come by ascending LSN and are trimmed by it, so
-// values are appended to an extent of 1 MiB, and extents are given back whole.
+// Allocates the space of a ValueFile. Versions arrive and are trimmed in LSN order, so values are
+// appended to extents of 1 MiB, and each extent is freed as a whole.
 //
-//   free --Allocate--> filled --Retire--> retired --no reader is as old--> free
+//   free --Allocate()--> filled --Retire()--> retired --older readers have ended--> free
 //
 // Invariants:
-//  1. No entry of the tree with an LSN above an extent's `newest` points into it.
-//  2. An extent is written again only when every read transaction that could see an entry pointing
-//     into it has ended: the rule by which LMDB uses its own pages again.
-// All bookkeeping is in private memory. The writer's thread only.
+// 1. No entry of the tree with an LSN above an extent's `newest` points into that extent.
+// 2. An extent is reused only after every read transaction that could see an entry pointing into it
+//    has ended. LMDB reuses its own pages by the same rule.
+//
+// All bookkeeping is in private memory. Only the writer's thread may use it.
 #pragma once
 
 #include <cstddef>
@@ -23,20 +24,23 @@ namespace sixfold::storage {
 class LmdbEnv;
 class ValueFile;
 
+/// An extent allocator for one value file.
 class ValueHeap {
  public:
   static constexpr size_t kExtentBytes = size_t{1} << 20;
   static constexpr size_t kValueBytesMax = kExtentBytes;
 
-  /// Starts with an empty file. `tree` has the entries that point into it; both outlive this.
+  /// The file must be empty. `tree` holds the entries that point into it. Both must outlive the
+  /// heap.
   ValueHeap(ValueFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {}
 
-  /// Where in the file a value of the version `lsn` may be written, of at most kValueBytesMax.
-  /// ResourceExhausted where the file cannot grow.
+  /// Allocates `bytes`, at most kValueBytesMax, for the value of a version at `lsn`. Returns the
+  /// offset in the file, or ResourceExhausted if the file cannot grow.
   StatusOr<uint64_t> Allocate(size_t bytes, Lsn lsn);
-  /// The tree's last transaction left it no version at or below `lsn`.
+  /// Retires the extents that hold only values at or below `lsn`. The tree's last committed
+  /// transaction must have no such versions left.
   void Retire(Lsn lsn);
-  /// Of the values in extents that are not retired.
+  /// Returns the total size of the values in extents that are not retired.
   size_t bytes() const { return bytes_; }
 
  private:
@@ -47,7 +51,7 @@ class ValueHeap {
   };
   struct Retired {
     uint64_t extent;
-    size_t txn_id;  // the first transaction whose readers cannot see it
+    size_t txn_id;  // The first transaction whose readers cannot see the extent.
   };
 
   StatusOr<uint64_t> TakeFree();
@@ -55,9 +59,9 @@ class ValueHeap {
 
   ValueFile& file_;
   const LmdbEnv& tree_;
-  // Extents, by their offsets:
-  std::vector<Filled> filled_;   // the last one is appended to
-  std::deque<Retired> retired_;  // oldest first
+  // Extents are identified by their offsets in the file.
+  std::vector<Filled> filled_;   // Values are appended to the last one.
+  std::deque<Retired> retired_;  // Oldest first.
   std::vector<uint64_t> free_;
   size_t bytes_ = 0;
 };

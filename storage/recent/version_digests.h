@@ -1,7 +1,7 @@
-// What the recent layer must contain, kept in the daemon's private memory: for each commit, the sum
-// of the hashes of its row versions. A checkpoint compares the sum with what it reads from shared
-// memory (storage/copy/checkpoint/verified_stretch.h), which also reveals versions that are
-// missing.
+// Records what the recent layer must contain, in the daemon's private memory: for each commit, the
+// sum of the hashes of its row versions. A checkpoint compares the sum with what it reads from
+// shared memory (storage/copy/checkpoint/verified_checkpoint_batch.h), which also reveals missing
+// versions.
 //
 // The hash covers a version's meaning and not its encoding, and a sum does not depend on order. The
 // check therefore does not depend on the layer's data structure. Thread-safe.
@@ -26,8 +26,10 @@ struct DigestChange {
   uint64_t amount = 0;
 };
 
+/// The digests of the commits in the recent layer.
 class VersionDigests {
  public:
+  /// Adds each amount to the digest of its commit.
   void Add(std::span<const DigestChange> changes);
   /// Returns the sum of the digests of the commits with from < LSN <= to.
   uint64_t Sum(Lsn from, Lsn to) const;
@@ -36,7 +38,7 @@ class VersionDigests {
 
  private:
   mutable Mutex mutex_;
-  std::deque<DigestChange> commits_ ABSL_GUARDED_BY(mutex_);  // by ascending LSN
+  std::deque<DigestChange> commits_ ABSL_GUARDED_BY(mutex_);  // By ascending LSN.
 };
 
 }  // namespace sixfold::storage

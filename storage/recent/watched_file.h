@@ -11,6 +11,7 @@
 
 namespace sixfold::storage {
 
+/// Detects that the file at a path has been deleted, replaced or truncated.
 class WatchedFile {
  public:
   /// Remembers the file that `path` names now. The caller keeps the file open or mapped, so that

@@ -11,10 +11,10 @@
 namespace sixfold::storage {
 namespace {
 
-/// While a read transaction stands, no page that the layer's writer frees is used again, and it
-/// frees about one for each row that it applies: so this one moves on every few entries, and ends
-/// with the last. The versions of the stretch are in each of them, as nothing above `from` is
-/// trimmed.
+/// Iterates over the recent layer. While a read transaction is open, LMDB cannot reuse the pages
+/// that the writer frees, which is about one for each applied row. The iterator therefore renews
+/// its transaction every few hundred entries and releases it at the end. Every transaction sees all
+/// versions of the batch, because nothing above `from` is trimmed.
 class RecentKeys final : public StretchKeys {
  public:
   RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, Lsn from, Lsn to,
@@ -39,7 +39,8 @@ class RecentKeys final : public StretchKeys {
         continue;
       }
       if (IsBucketKey(plain)) {
-        if (!ParseBucket(entries_.payload(), &bucket_)) return Corrupt("recent bucket is damaged");
+        if (!ParseBucket(entries_.payload(), &bucket_))
+          return Corrupt("recent layer bucket is corrupt");
         bucket_at_ = 0;
         bucket_prefix_ = plain.substr(0, kMaxPlainKeyBytes);
         RETURN_IF_ERROR(Step());
@@ -84,7 +85,7 @@ class RecentKeys final : public StretchKeys {
     return false;
   }
 
-  /// Between two keys.
+  /// Renews the read transaction. The cursor must be on the first entry of a key.
   Status Renew() {
     steps_ = 0;
     if (!there_) return OkStatus();
@@ -115,7 +116,7 @@ class RecentKeys final : public StretchKeys {
   Lsn from_;
   Lsn to_;
   const std::string end_;
-  size_t steps_ = 0;  // since the transaction was renewed
+  size_t steps_ = 0;  // Steps since the transaction was renewed.
   bool there_ = false;
   std::vector<BucketEntry> bucket_;
   size_t bucket_at_ = 0;
@@ -146,8 +147,8 @@ class RecentStretch final : public Stretch {
 
 StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn from, Lsn to) {
   if (from < recent.covered_from()) {
-    return FailedPrecondition("drain from {}: the recent layer starts at {}", from,
-                              recent.covered_from());
+    return FailedPrecondition("cannot checkpoint from LSN {}: the recent layer starts at LSN {}",
+                              from, recent.covered_from());
   }
   CHECK_LE(to, recent.applied());
   return VerifyStretch(std::make_unique<RecentStretch>(recent.ShareEnv(), from, to),
@@ -160,11 +161,11 @@ Status RecordStretch::Add(const DurableRecord& record) {
   Mutation mutation;
   while (mutations.Next(&mutation)) {
     if (mutation.key.empty() || mutation.key.size() > kMaxUserKeyBytes) {
-      return Corrupt("record at {} has a key of {} bytes", record.lsn, mutation.key.size());
+      return Corrupt("log record at LSN {} has a key of {} bytes", record.lsn, mutation.key.size());
     }
     entries_.push_back({mutation.key, {record.lsn, mutation.kind, mutation.value}});
   }
-  if (!mutations.ok()) return Corrupt("record at {} is damaged", record.lsn);
+  if (!mutations.ok()) return Corrupt("log record at LSN {} is corrupt", record.lsn);
   return OkStatus();
 }
 
@@ -187,7 +188,7 @@ class RecordStretch::SortedKeys final : public StretchKeys {
     *key = entries_[at_].key;
     while (at_ < entries_.size() && entries_[at_].key == *key) {
       const StretchVersion& version = entries_[at_++].version;
-      // Parts of one transaction share its LSN; a later part's mutation of the key stands.
+      // The parts of one transaction share its LSN. The mutation in the later part wins.
       if (!versions->empty() && versions->back().lsn == version.lsn) versions->pop_back();
       versions->push_back(version);
     }

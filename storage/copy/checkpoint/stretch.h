@@ -1,6 +1,9 @@
-// What a drain takes into the base: a stretch of durable log, coalesced by key and in key order.
-// It comes out of the recent layer (the usual way: it has the order already) or out of log records.
-// Groups are drained side by side: each goes over the keys of its own range.
+// A CheckpointBatch is the input of one checkpoint: the row versions of a range of the durable log,
+// grouped by key and in key order.
+//
+// A batch normally comes from the recent layer, which is already sorted, but it can also be built
+// from log records. Groups are checkpointed in parallel, each with an iterator over its own key
+// range.
 #pragma once
 
 #include <memory>
@@ -19,39 +22,43 @@ namespace sixfold::storage {
 class RecentLayer;
 struct DurableRecord;
 
+/// One change to a row, with the LSN of its commit.
 struct StretchVersion {
   Lsn lsn;
   MutationKind kind;
   std::string_view value;
 };
 
+/// A key prefix, such as that of a dropped table, whose rows all cease to exist at `lsn`.
 struct DroppedPrefix {
   std::string prefix;
   Lsn lsn;
 };
 
-/// Goes over the keys of a range, once.
+/// Iterates once over the keys of a batch in one key range.
 class StretchKeys {
  public:
   virtual ~StretchKeys() = default;
-  /// The next key, ascending, and its versions by ascending LSN, one a record. False at the end.
-  /// Views live until the next call.
+  /// Stores the next key in `*key` and its versions in `*versions`, by ascending LSN and one for
+  /// each commit. Returns false at the end. The views are valid until the next call.
   virtual StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) = 0;
 };
 
+/// The row versions, dropped prefixes and group changes that one checkpoint applies.
 class Stretch {
  public:
   virtual ~Stretch() = default;
-  /// Those of [begin, end), which lie between stored keys (version_key.h); "" as the end: none. Not
-  /// longer than the stretch lives. Any thread.
+  /// Returns an iterator over the keys in [begin, end). An empty `end` means no upper bound. The
+  /// bounds must not fall inside a bucket (see version_key.h). The iterator must not outlive the
+  /// batch. Any thread.
   virtual StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
                                                       std::string_view end) = 0;
-  /// Key prefixes that died in the stretch.
+  /// Returns the key prefixes that were dropped in the batch's range of the log.
   const std::vector<DroppedPrefix>& dropped() const { return dropped_; }
   void AddDropped(std::string_view prefix, Lsn lsn) {
     dropped_.push_back({std::string(prefix), lsn});
   }
-  /// Splits and merges of groups that were logged in it, ascending.
+  /// Returns the splits and merges in the batch's range of the log, by ascending LSN.
   const std::vector<GroupChange>& group_changes() const { return group_changes_; }
   void AddGroupChange(const GroupChange& change) { group_changes_.push_back(change); }
 
@@ -60,16 +67,22 @@ class Stretch {
   std::vector<GroupChange> group_changes_;
 };
 
-/// Versions with from < LSN <= to of a recent layer that covers them (covered_from() <= from).
-/// Dropped prefixes are not in the recent layer: the caller adds them from the log. The versions
-/// are verified (verified_stretch.h): on a mismatch reading fails and the layer is marked corrupt.
+/// Returns a batch of the recent layer's versions with from < LSN <= to. Returns FailedPrecondition
+/// if `from` is below recent.covered_from(). The recent layer does not store dropped prefixes, so
+/// the caller adds them from the log.
+///
+/// The versions are verified (see verified_checkpoint_batch.h). On a mismatch, reading fails and
+/// the layer is marked corrupt.
 StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn from, Lsn to);
 
-/// Collects records by ascending LSN. The records' bytes must live as long as the stretch.
+/// A batch that is built from log records, which are added by ascending LSN. The bytes of the
+/// records must outlive the batch.
 class RecordStretch final : public Stretch {
  public:
+  /// Adds the mutations of a record. Returns DataLoss if the record is malformed.
   Status Add(const DurableRecord& record);
-  /// … with the record's dropped prefixes.
+  /// Adds the mutations and the dropped prefixes of a record. Returns DataLoss if the record is
+  /// malformed.
   Status Add(Lsn lsn, const RecordView& record);
   size_t mutations() const { return entries_.size(); }
 
@@ -83,7 +96,8 @@ class RecordStretch final : public Stretch {
   };
   class SortedKeys;
   std::vector<Entry> entries_;
-  std::once_flag sorted_;  // by the first that goes over them: nothing is added from then on
+  /// The first call of Keys() sorts the entries. Nothing may be added after that.
+  std::once_flag sorted_;
 };
 
 }  // namespace sixfold::storage

@@ -15,7 +15,7 @@ class RecentStretchTest : public testing::Test {
  protected:
   static constexpr size_t kKeys = 5'000;
 
-  /// Some are long enough to share buckets.
+  /// Returns the key of a row. Some keys are long enough to share buckets.
   static std::string KeyOf(size_t number) {
     if (number % 100 >= 3) return fmt::format("{:05}", number);
     return fmt::format("{:05}{:-<600}{}", number - number % 100, "", number % 100);
@@ -55,7 +55,7 @@ class RecentStretchTest : public testing::Test {
     }
   }
 
-  const TemporaryDirectory directory_{"stretch"};
+  const TemporaryDirectory directory_{"checkpoint-batch"};
   const std::unique_ptr<RecentLayer> layer_ =
       *RecentLayer::Open({.directory = directory_ / "recent", .map_bytes = size_t{1} << 30});
 };
@@ -77,7 +77,7 @@ TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFrom
   }
   EXPECT_FALSE(*keys->Next(&key, &versions));
   EXPECT_TRUE(layer_->env().tree()->Readers().empty());
-  // Each Put copies three pages or more: one transaction for all would have kept 60 MB.
+  // Each Put() copies at least three pages, so a single read transaction would have pinned 60 MB.
   EXPECT_LT(layer_->env().tree()->used_bytes(), bytes_before + (10 << 20));
 }
 

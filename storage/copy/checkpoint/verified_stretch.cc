@@ -120,7 +120,7 @@ class VerifiedStretch final : public Stretch {
 
   const std::unique_ptr<Stretch> source_;
   const CorruptionHandler on_corruption_;
-  std::vector<Landmark> landmarks_ = {Landmark()};  // the first is before all keys
+  std::vector<Landmark> landmarks_ = {Landmark()};  // The first landmark precedes all keys.
   uint64_t total_digest_ = 0;
 };
 

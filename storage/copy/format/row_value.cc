@@ -50,10 +50,11 @@ StatusOr<StoredVersion> DecodeRowValue(std::string_view user_key, std::string_vi
   uint8_t flags = bytes.empty() ? 0xff : static_cast<uint8_t>(bytes[0]);
   if ((flags & ~kKnownFlags) != 0) return Corrupt("row {}: unknown format", ToHex(user_key));
   if ((flags & kHasPrevious) != 0) header += 8;
-  if (bytes.size() < header) return Corrupt("row {}: {} bytes", ToHex(user_key), bytes.size());
+  if (bytes.size() < header)
+    return Corrupt("row {}: value is too short ({} bytes)", ToHex(user_key), bytes.size());
   if (LoadFixed<uint32_t>(bytes.data() + 1) !=
       RowChecksum(user_key, flags, bytes.substr(kSummedFrom))) {
-    return Corrupt("row {}: its checksum does not fit", ToHex(user_key));
+    return Corrupt("row {}: checksum mismatch", ToHex(user_key));
   }
   StoredVersion version;
   version.tombstone = (flags & kTombstone) != 0;

@@ -1,11 +1,15 @@
-// A row version as the base stores it (tables rows and history, and entries of their buckets):
+// The encoding of a row version in the base store. It is used in the tables `rows` and `history`,
+// and in the entries of their buckets.
 //
-//   0  u8  flags     1 tombstone, 2 has `previous`; the upper four bits are the format, 0
-//   1  u32 checksum  low half of XXH3-64 over what follows it, seeded by flags and the XXH3 of the
-//                    user key: a value under a wrong key is found too
-//   5  u64 LSN       of the commit that wrote it
-//  13  u64 previous  (only with flag 2) drain LSN of the history group that holds older versions
-//  ..  the value
+//   offset  type  field     meaning
+//   0       u8    flags     1: tombstone; 2: has `previous`. The upper 4 bits are the format (0).
+//   1       u32   checksum  The low half of XXH3-64 over the following bytes.
+//   5       u64   LSN       The commit that wrote this version.
+//   13      u64   previous  Only with flag 2: the checkpoint whose history has older versions.
+//   ...           value
+//
+// The checksum is seeded with the flags and the XXH3 of the user key, so it also detects a value
+// that is stored under the wrong key.
 #pragma once
 
 #include <cstdint>
@@ -17,18 +21,21 @@
 
 namespace sixfold::storage {
 
+/// A decoded row version. `value` points into the encoded bytes.
 struct StoredVersion {
   std::string_view value;
   Lsn lsn;
-  Lsn previous;  // 0: there is nothing older
+  Lsn previous;  // The checkpoint whose history has the next older version, or 0.
   bool tombstone = false;
 };
 
-/// Bytes EncodeRowValue writes.
+/// Returns the size of the encoded version in bytes.
 size_t RowValueBytes(const StoredVersion& version);
+/// Encodes `version` into `to`, which must have room for RowValueBytes(version) bytes.
 void EncodeRowValue(std::string_view user_key, const StoredVersion& version, char* to);
+/// Returns the encoded version as a string.
 std::string EncodeRowValue(std::string_view user_key, const StoredVersion& version);
-/// DataLoss when the checksum does not fit.
+/// Decodes a row version. Returns DataLoss if it is malformed or its checksum does not match.
 StatusOr<StoredVersion> DecodeRowValue(std::string_view user_key, std::string_view bytes);
 
 }  // namespace sixfold::storage

@@ -21,15 +21,16 @@ void EndSmallFile(std::string* bytes) { PutFixed(bytes, Checksum64(*bytes)); }
 
 StatusOr<SmallFile> OpenSmallFile(const SmallFileKind& kind, std::string_view bytes) {
   constexpr size_t kFrameBytes = 4 + 4 + 8;
-  if (bytes.size() < kFrameBytes) return Corrupt("{}: {} bytes", kind.name, bytes.size());
+  if (bytes.size() < kFrameBytes)
+    return Corrupt("{}: file is too short ({} bytes)", kind.name, bytes.size());
   const std::string_view body = bytes.substr(0, bytes.size() - 8);
   if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
-    return Corrupt("{}: the checksum does not fit", kind.name);
+    return Corrupt("{}: checksum mismatch", kind.name);
   ByteReader reader(body);
-  if (reader.Fixed<uint32_t>() != kind.magic) return Corrupt("{}: it is something else", kind.name);
+  if (reader.Fixed<uint32_t>() != kind.magic) return Corrupt("{}: wrong magic number", kind.name);
   const auto version = reader.Fixed<uint32_t>();
   if (version == 0 || version > kind.version)
-    return FailedPrecondition("{}: version {} is not known", kind.name, version);
+    return FailedPrecondition("{}: format version {} is not supported", kind.name, version);
   return SmallFile{version, reader};
 }
 

@@ -1,5 +1,7 @@
-// Small files of a base that are replaced whole (docs/formats/base.md):
-//   u32 magic, u32 version, what they hold, u64 XXH3 of all before.
+// The common framing of a base store's small metadata files, which are always replaced as a whole
+// (docs/internals/formats/base.md):
+//
+//   u32 magic, u32 version, body, u64 XXH3 of all preceding bytes
 #pragma once
 
 #include <string>
@@ -10,23 +12,28 @@
 
 namespace sixfold::storage {
 
+/// Identifies one type of small file.
 struct SmallFileKind {
-  const char* name;  ///< as errors call it
+  const char* name;  // The name used in error messages.
   uint32_t magic;
-  uint32_t version;  ///< the newest, which is written; all from 1 on are read
+  uint32_t version;  // The version that is written. Versions from 1 up to this one can be read.
 };
 
+/// Returns the header of a new file, to which the caller appends the body.
 std::string BeginSmallFile(const SmallFileKind& kind);
+/// Completes a file by appending its checksum.
 void EndSmallFile(std::string* bytes);
 
+/// The format version and the body of a verified file.
 struct SmallFile {
   uint32_t version;
   ByteReader body;
 };
-/// DataLoss where the bytes are not what was written, FailedPrecondition for a newer version.
+/// Verifies the framing and returns the body, which points into `bytes`. Returns DataLoss if the
+/// bytes are corrupt, and FailedPrecondition if the version is not supported.
 StatusOr<SmallFile> OpenSmallFile(const SmallFileKind& kind, std::string_view bytes);
 
-/// NotFound where there is none.
+/// Returns the contents of a file. Returns NotFound if it does not exist.
 StatusOr<std::string> ReadSmallFile(const std::string& path);
 
 }  // namespace sixfold::storage

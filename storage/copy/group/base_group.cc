@@ -31,7 +31,8 @@ constexpr size_t kLmdbPageBytes = 4096;
 constexpr size_t kSpareBytesMin = size_t{4} << 20;
 constexpr size_t kSpareBytesMinLowOnSpace = size_t{1} << 20;
 constexpr uint64_t kPreallocatedShare = 16;  // At most 1/16 of the free space is preallocated.
-constexpr unsigned kTablesOfAGroup = 4;      // made one a transaction, then the state
+// Each is created in a transaction of its own, and then the state.
+constexpr unsigned kTablesOfAGroup = 4;
 
 uint64_t StateChecksum(const GroupState& state) {
   return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
@@ -67,11 +68,13 @@ StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables) {
   if (code == MDB_NOTFOUND) return NotFound("the group has no state");
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read group state");
   GroupState state;
-  if (value.mv_size != sizeof(state)) return Corrupt("group state of {} bytes", value.mv_size);
+  if (value.mv_size != sizeof(state))
+    return Corrupt("group state has the wrong size ({} bytes)", value.mv_size);
   std::memcpy(&state, value.mv_data, sizeof(state));
   if (state.checksum != 0 && state.checksum != StateChecksum(state))
     return Corrupt("group state fails its checksum");
-  if (state.version != 1) return FailedPrecondition("group format {} is not known", state.version);
+  if (state.version != 1)
+    return FailedPrecondition("group format version {} is not supported", state.version);
   return state;
 }
 
@@ -95,7 +98,8 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
   ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(directory, options));
   options.sync_later = false;
   std::unique_ptr<BaseGroup> group(new BaseGroup(env, options));
-  // What was made here before is there: what is not is damage, not to be made anew.
+  // In an environment that was initialized before, a missing table or state is corruption and must
+  // not be created again.
   const bool made_before = env->last_txn_id() > kTablesOfAGroup;
   auto tables = GroupTables::Open(*env);
   if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", directory);
@@ -136,10 +140,10 @@ StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
   return LmdbWriteTxn::Begin(std::move(env));
 }
 
-/// LMDB writes to the file, not through the map: without room a commit fails, and no more.
+/// LMDB writes to the file and not through the map, so a full disk only makes the commit fail.
 Status BaseGroup::MakeRoom() {
   ASSIGN_OR_RETURN(const auto env, Env());
-  env->ClearDeadReaders();  // of killed computes: they keep freed pages from being used again
+  env->ClearDeadReaders();  // Readers of killed instances would prevent the reuse of freed pages.
   if (SIM_DISK_FULL(env->directory())) return ErrnoStatus(ENOSPC, "write " + env->directory());
   // The last free bytes are not preallocated: this transaction may need few of them, or none.
   const size_t bytes = std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
@@ -147,7 +151,8 @@ Status BaseGroup::MakeRoom() {
   return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
 }
 
-/// LMDB does not tell how many pages it copied: about one an entry at most, and none twice.
+/// LMDB does not report how many pages it copied. The estimate is one page for each changed entry,
+/// up to the size of the file.
 Status BaseGroup::LimitMemory(size_t changed_entries) {
   ASSIGN_OR_RETURN(auto env, Env());
   memory_bytes_ =
@@ -156,7 +161,7 @@ Status BaseGroup::LimitMemory(size_t changed_entries) {
   memory_bytes_ = 0;
   env.reset();
   env_.CloseWhenUnused();
-  return Env().status();  // here, so that the home thread need not
+  return Env().status();  // Reopen it here, so that the home thread does not have to.
 }
 
 Status BaseGroup::NoteUntrimmed(MDB_txn* txn, Lsn history) {
@@ -197,7 +202,7 @@ StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* valu
   std::string_view bytes = ViewOf(found);
   if (IsLongKey(user_key)) {
     std::vector<BucketEntry> entries;
-    if (!ParseBucket(bytes, &entries)) return Corrupt("row bucket is damaged");
+    if (!ParseBucket(bytes, &entries)) return Corrupt("row bucket is corrupt");
     auto at = std::find_if(entries.begin(), entries.end(), [&](const BucketEntry& entry) {
       return entry.suffix == SuffixOf(user_key);
     });
@@ -252,7 +257,7 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
   };
   if (!IsBucketKey(stored)) return one(stored, bytes);
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(bytes, &entries)) return damage(Corrupt("row bucket is damaged"));
+  if (!ParseBucket(bytes, &entries)) return damage(Corrupt("row bucket is corrupt"));
   std::string user_key;
   for (const BucketEntry& entry : entries) {
     user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
@@ -275,7 +280,7 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
   ScanAhead ahead;
   std::string_view before = from.view();
   while (code == MDB_SUCCESS && (end.empty() || ViewOf(key) < end)) {
-    // LMDB goes from page to page whatever is on them.
+    // LMDB does not check the order of keys as it moves from page to page.
     if (ViewOf(key) < before) failed = Corrupt("rows are out of order");
     if (!failed.ok()) break;
     before = ViewOf(key);
@@ -384,7 +389,8 @@ StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
     code = GuardedCursorDel(cursor, 0);
   }
   mdb_cursor_close(cursor);
-  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "cut rows");
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
+    return LmdbStatus(code, "delete rows beyond the end of the group");
   GroupState state = state_;
   state.map_changes = map_changes_;
   RETURN_IF_ERROR(Commit(std::move(txn), state));
@@ -406,7 +412,7 @@ Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
   return Commit(std::move(txn), state, window_floor_);
 }
 
-/// The last change of a transaction.
+/// Stores the state and the window floor as the last change of the transaction, and commits it.
 Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor) {
   RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));
   RETURN_IF_ERROR(StoreState(txn.get(), state));

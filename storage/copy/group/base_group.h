@@ -1,28 +1,40 @@
-// One protection group of one copy: an LMDB environment with ordinary full durability.
+// One protection group of one copy, stored in a fully durable LMDB environment.
 //
-// Tables (docs/formats/base.md); keys are stored keys (storage/lmdb/version_key.h):
-//   rows        key -> row value (row_value.h): the newest version; a tombstone where a live
-//               snapshot still sees what was before
-//   history     drain LSN, key, ~LSN -> row value: versions that this drain replaced and a
-//               registered snapshot or a moment of the history window (moments.h) still sees
-//   tombstones  drain LSN, key -> where to look when the floor passes that drain
-//   meta        "state" -> GroupState; "dead" ~ LSN ~ prefix -> "": prefixes whose rows are to go;
-//               "window" -> the window floor, where it is below applied; graves (graves.h)
-// A long key's entry lies in the bucket of its first 490 bytes, in each of these tables.
+// Tables (docs/internals/formats/base.md). Keys are stored keys (storage/lmdb/version_key.h), and
+// row values are encoded as in row_value.h.
 //
-// History is a chain: a row names the drain whose group of history entries holds its next older
-// versions, and each of those names the next older group. A reader at S walks it until LSN <= S; an
-// end means that the key was not there.
+//   `rows`        key -> the newest version of the row. It is a tombstone if the row was deleted
+//                 but a live snapshot still sees an older version.
+//   `history`     checkpoint LSN, key, ~LSN -> a version that this checkpoint replaced and that a
+//                 registered snapshot or a restore point (restore_points.h) still sees.
+//   `tombstones`  checkpoint LSN, key -> a reminder to remove the tombstone from `rows` when the
+//                 floor passes that checkpoint.
+//   `meta`        `state` -> GroupState.
+//                 `dead`, LSN, prefix -> empty: a dropped prefix whose rows are to be removed.
+//                 `window` -> the window floor, if it is below the applied LSN.
+//                 `grave`, key -> retained tombstones (retained_tombstones.h).
+//
+// In each table, the entry of a long key is in the bucket of the key's first 490 bytes.
+//
+// The history of a row is a chain. The row names the checkpoint whose history entries hold its next
+// older versions, and each of those names the next older checkpoint. A reader follows the chain to
+// the first version at or below its snapshot. If the chain ends first, the row did not exist.
+//
+// The floor is the lowest LSN at which a snapshot can be read. The window floor is the lowest LSN
+// at which a restore point can be read.
 //
 // Invariants:
-//  1. A drain and everything it implies (rows, history, trimming, state) is one LMDB transaction.
-//     After any crash the group is as its last drain left it: state.applied says which.
-//  2. A version with LSN <= applied is never applied again.
-//  3. What S sees is right for every S >= floor that is either >= applied or was registered before
-//     the drains above it. Readers refuse any other S.
-//  4. What a listed moment >= window floor sees is right, graves taken into account.
-//  5. History groups with a drain LSN at or below both floors are needed by no one.
-// The group map's owner (BaseStore) calls from one thread; readers use their own read transactions.
+// 1. A checkpoint, with its rows, history, trimming and state, is one LMDB transaction. After a
+//    crash the group is as of its last checkpoint, which state.applied identifies.
+// 2. A version at or below the applied LSN is never applied again.
+// 3. A snapshot at or above the floor is read correctly if it is at or above the applied LSN, or
+//    was registered before the checkpoints that passed it. Readers refuse all other snapshots.
+// 4. A listed restore point at or above the window floor is read correctly, provided that the
+//    retained tombstones are taken into account.
+// 5. No reader needs history whose checkpoint LSN is at or below both floors.
+//
+// Threads: the owning BaseStore calls from one thread at a time. Readers use their own read
+// transactions.
 #pragma once
 
 #include <atomic>
@@ -42,20 +54,26 @@
 
 namespace sixfold::storage {
 
-/// What must stay readable.
+/// The snapshots and restore points that must remain readable after a checkpoint.
 struct DrainFloors {
-  std::vector<Lsn> snapshots;              // registered ones, ascending
-  std::optional<int64_t> window_start_us;  // wall clock; nothing: there is no history window
-  std::vector<Moment> moments;  // for a base those to be added to its window, for a group all
+  std::vector<Lsn> snapshots;  // The registered snapshots, ascending.
+  /// The wall-clock start of the history window, or nullopt if there is no window.
+  std::optional<int64_t> window_start_us;
+  /// For BaseStore, the restore points to add to the window. For BaseGroup, all restore points in
+  /// the window.
+  std::vector<Moment> moments;
 
-  // The lowest LSN that must stay readable after a drain to `to`:
+  // These return the lowest LSN that must remain readable after a checkpoint up to `to`: for
+  // snapshots, for restore points, and for both.
   Lsn OfSnapshots(Lsn to) const { return snapshots.empty() ? to : std::min(snapshots.front(), to); }
   Lsn OfWindow(Lsn to) const { return moments.empty() ? to : std::min(moments.front().lsn, to); }
   Lsn Lowest(Lsn to) const { return std::min(OfSnapshots(to), OfWindow(to)); }
 };
 
-inline constexpr uint32_t kGroupIncomplete = 2;  // part of another group is being copied into it
+/// A flag in GroupState: the group is the target of a split that is still copying rows.
+inline constexpr uint32_t kGroupIncomplete = 2;
 
+/// The persistent state of a group, stored byte for byte under the key `state`.
 struct GroupState {
   uint32_t version = 1;
   uint32_t flags = 0;
@@ -63,113 +81,132 @@ struct GroupState {
   uint64_t group = 0;
   uint64_t applied = 0;
   uint64_t floor = 0;
-  uint64_t map_changes = 0;  // of the group map that its last drain followed
-  uint64_t checksum = 0;     // XXH3 of what is before it; 0: written by a program that had none
+  uint64_t map_changes = 0;  // GroupMap::changes() of the map that the last checkpoint used.
+  uint64_t checksum = 0;     // XXH3 of the fields above, or 0 if an older release wrote the state.
 };
 static_assert(sizeof(GroupState) == 64);
 
-/// Reads "state"; NotFound in a fresh environment.
+/// Reads the state of a group. Returns NotFound in a new environment, DataLoss if the state is
+/// corrupt, and FailedPrecondition if its format is unknown.
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
-/// No moment below it can be read.
+/// Returns the window floor. Restore points below it cannot be read.
 StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
 
+/// The statistics of one checkpoint.
 struct DrainResult {
   size_t rows_written = 0;
-  size_t rows_lost = 0;  // damaged ones, which were to be replaced anyway
+  size_t rows_lost = 0;  // Corrupt entries that were overwritten or discarded.
   size_t history_written = 0;
   size_t trimmed = 0;
 };
 
 class GroupDrain;
 
+/// A protection group that is open for writing.
 class BaseGroup {
  public:
-  /// Opens the group, or creates it empty at LSN 0. Several syncs; with `sync_later` (of a new one
-  /// that nobody would miss) none is before FinishAsPart().
+  /// Opens the group, or creates it empty at LSN 0. Creation syncs several times. With
+  /// `sync_later`, which is for a new group that a crash may destroy, nothing is synced before
+  /// FinishAsSplitTarget(). Returns DataLoss if a table or the state is missing, and
+  /// FailedPrecondition if the directory belongs to another volume or group.
   static StatusOr<std::unique_ptr<BaseGroup>> Open(const std::string& directory, GroupId id,
                                                    const Uuid& volume, size_t map_bytes,
                                                    bool sync_later = false);
 
   GroupId id() const { return GroupId(state_.group); }
-  /// Its place in the group map; before the first drain, and whenever the map changes.
+  /// Sets the change count of the group map and the end of the group's key range. Must be called
+  /// before the first checkpoint and whenever the map changes.
   void SetPlace(uint64_t map_changes, std::string_view end) {
     map_changes_ = map_changes;
     end_ = end;
   }
-  /// Returns the number of map changes that the group's last checkpoint or cut had seen.
+  /// Returns the change count of the group map as of the last checkpoint or DeleteRowsBeyondEnd().
   uint64_t stored_map_changes() const { return state_.map_changes; }
   /// Makes the group return even small amounts of free pages to the file system. Any thread.
   void set_low_on_space(bool low) { low_on_space_.store(low, std::memory_order_relaxed); }
-  /// What LMDB may keep of the memory that its transactions took (group_env.h).
+  /// Sets how much memory LMDB may keep from past write transactions (see group_env.h).
   void set_memory_bytes_max(size_t bytes) { memory_bytes_max_ = bytes; }
-  /// After a transaction that put or removed so many entries: sees to that limit.
+  /// Enforces that limit after a transaction that put or deleted `changed_entries` entries, by
+  /// reopening the environment if necessary.
   Status LimitMemory(size_t changed_entries);
-  /// Keys end before it; "": no end.
+  /// Returns the exclusive end of the group's key range. It is empty for the last group.
   const std::string& end() const { return end_; }
-  /// Serves no snapshot below `to`, which is applied, any more. In turn with drains.
+  /// Refuses snapshots below `to` from now on. `to` must not be above applied(). Must not run
+  /// concurrently with a checkpoint.
   Status RaiseFloor(Lsn to);
-  /// … and no moment.
+  /// Refuses restore points below `to` from now on. Must not run concurrently with a checkpoint.
   Status RaiseWindowFloor(Lsn to);
-  // In turn with drains.
+  /// Returns the window floor. Must not run concurrently with a checkpoint.
   Lsn window_floor() const { return window_floor_; }
-  /// History at or below it may be gone.
+  /// Returns the LSN at or below which history may have been trimmed. Must not run concurrently
+  /// with a checkpoint.
   Lsn history_floor() const { return std::min(floor(), window_floor_); }
-  /// It has rows beyond its end: they belong to another group since it was split, or were copied
-  /// for a merge that was given up. Any thread.
+  /// Returns true if the group contains rows beyond end(). They have moved to another group in a
+  /// split, or were copied for a merge that was aborted. Any thread.
   bool needs_cut() const { return needs_cut_.load(std::memory_order_relaxed); }
-  /// Looks whether it has.
+  /// Reads the table `rows` to update has_rows_beyond_end().
   Status LookBeyondEnd();
   void CutLater() { needs_cut_.store(true); }
-  /// Its file takes much more than its tables need. Any thread.
+  /// Returns true if the file is much larger than its tables. Any thread.
   bool has_spare() const { return spare_since_.load(std::memory_order_relaxed) != 0; }
-  /// Gives it back (free_pages.h), in turn with drains. Where readers are in the way it stays.
+  /// Returns free pages to the file system (see free_pages.h), unless a reader may still need them.
+  /// Must not run concurrently with a checkpoint.
   Status GiveSpareBack();
-  /// Removes about `bytes` of them, in turn with drains. How many it were. From here on the group's
-  /// state tells readers that the map has changed.
+  /// Deletes about `bytes` of the rows beyond end(), and returns the number of bytes deleted. From
+  /// then on the group's state tells readers that the map has changed. Must not run concurrently
+  /// with a checkpoint.
   StatusOr<size_t> CutBeyondEnd(size_t bytes);
 
-  /// Once the floor has come here there is more to trim than the last drain did: rows of dropped
-  /// tables, or much history. kMaxLsn: nothing. Any thread.
+  /// Returns the floor at which there will be more to trim than the last checkpoint removed, such
+  /// as the rows of a dropped table or a large history. Returns kMaxLsn if there is no such
+  /// backlog. Any thread.
   Lsn untrimmed() const { return Lsn(untrimmed_.load(std::memory_order_relaxed)); }
 
-  // Any thread.
+  // These two may be called from any thread.
   Lsn applied() const { return Lsn(applied_.load(std::memory_order_acquire)); }
   Lsn floor() const { return Lsn(floor_.load(std::memory_order_acquire)); }
-  /// A fresh group takes over how far `from` is; it is not to be opened until FinishAsPart.
+  /// Initializes a new group as the target of a split, with the applied LSN, floors and dropped
+  /// prefixes of `from`. The group must not be opened elsewhere before FinishAsSplitTarget().
   Status BeginAsPartOf(const BaseGroup& from);
+  /// Marks the target of a split as complete and makes it durable.
   Status FinishAsPart();
-  /// Asks the file system for room before a transaction, in proportion to what the group has.
+  /// Preallocates disk space before a write transaction, in proportion to the size of the group.
   Status MakeRoom();
-  /// Not to be kept longer than it is used. Errors, also of transactions: GroupEnv::Use's.
+  /// Returns the LMDB environment, which callers should release promptly. This and the next two
+  /// functions fail as GroupEnv::Use() does.
   StatusOr<std::shared_ptr<LmdbEnv>> Env() const { return env_.Use(); }
   StatusOr<std::unique_ptr<LmdbReadTxn>> BeginRead() const;
   StatusOr<LmdbWriteTxn> BeginWrite();
   const GroupTables& tables() const { return tables_; }
 
-  /// Begins a drain to `to`; feed keys ascending, then Finish.
+  /// Begins a checkpoint up to `to`. The caller applies keys in ascending order and then calls
+  /// Finish().
   StatusOr<std::unique_ptr<GroupDrain>> BeginDrain(Lsn to, const DrainFloors& floors);
 
-  /// The newest version of a key; false: none or a tombstone. Any thread.
+  /// Stores the newest value of a key in `*value`. Returns false if the row does not exist or was
+  /// deleted. Any thread.
   StatusOr<bool> GetNewest(std::string_view user_key, std::string* value);
-  /// XXH3 over the live rows (key, LSN, value) in order, going on from `before`; dead prefixes are
-  /// left out.
+  /// Returns the XXH3 hash of the key, LSN and value of each live row in order, seeded with
+  /// `before`. Rows under dropped prefixes are skipped.
   StatusOr<uint64_t> Hash(uint64_t before);
-  /// Reads all of it: not OK where rows fail their checksums, tables cannot be walked to their
-  /// ends, or hold another number of entries than they say.
+  /// Reads the whole group. Returns an error if a row fails its checksum, or if a table cannot be
+  /// read to its end or has the wrong number of entries.
   Status Verify();
-  /// Bytes in use.
+  /// Returns the bytes that the pages of the group's tables occupy.
   StatusOr<size_t> Bytes();
 
+  /// A row from another copy.
   struct ImportedRow {
     std::string_view key;
     std::string_view value;
     Lsn lsn;
   };
-  /// Not OK where changing rows of [begin, end) would go by damaged pages (lmdb_tree.h).
+  /// Returns an error if changing the rows in [begin, end) would touch a page whose structure is
+  /// corrupt (see lmdb_tree.h).
   Status CheckPages(std::string_view begin, std::string_view end) const;
-  /// Makes these the rows of [begin, end), where others cannot be read or are wrong. What was
-  /// before them is given up: the floor rises to applied(). DataLoss, and nothing changed, where it
-  /// is not the rows alone that are damaged. In turn with drains.
+  /// Repairs [begin, end) by replacing all its rows with `rows`. Older versions are lost, so both
+  /// floors rise to applied(). Returns DataLoss and changes nothing if the page structure is
+  /// corrupt. Must not run concurrently with a checkpoint.
   Status ReplaceRows(std::string_view begin, std::string_view end,
                      const std::vector<ImportedRow>& rows);
 
@@ -187,7 +224,7 @@ class BaseGroup {
   Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
 
   mutable GroupEnv env_;
-  size_t memory_bytes_ = 0;  // that LMDB keeps, at most
+  size_t memory_bytes_ = 0;  // An upper bound of the memory that LMDB holds.
   size_t memory_bytes_max_ = SIZE_MAX;
   GroupTables tables_;
   GroupState state_;
@@ -196,29 +233,35 @@ class BaseGroup {
   std::string end_;
   std::atomic<bool> needs_cut_ = false;
   std::atomic<bool> low_on_space_ = false;
-  std::atomic<size_t> spare_since_ = 0;  // the transaction that left spare pages; 0: none are
-  size_t spare_kept_ = 0;                // bytes of those that were not worth it the last time
+  /// The transaction after which the file had space worth releasing, or 0.
+  std::atomic<size_t> spare_since_ = 0;
+  size_t spare_kept_ = 0;  // Unused bytes that the last ReleaseFreeSpace() left in place.
   std::atomic<uint64_t> untrimmed_ = kMaxLsn.value();
   std::atomic<uint64_t> applied_ = 0;
   std::atomic<uint64_t> floor_ = 0;
 };
 
-/// Walks the live rows of a group in one read transaction, ascending from `begin`, before `end`
-/// ("": all). The views are good during the call; return false to stop. Dead prefixes are left out.
+/// Receives one live row, and returns false to stop. The views are valid only during the call.
 using RowVisitor =
     std::function<StatusOr<bool>(std::string_view key, std::string_view value, Lsn lsn)>;
-/// Told of rows that fail their checksums; without one such a row ends the walk.
+/// Receives the error for a row that is corrupt.
 using DamageVisitor = std::function<void(const Status& damage)>;
+/// Visits the live rows in [begin, end) in key order, and skips rows under dropped prefixes. An
+/// empty `end` means no upper bound. A corrupt row is reported to `on_corruption`; if that is null,
+/// the scan ends with the error.
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
                  std::string_view end, const RowVisitor& visit,
                  const DamageVisitor& damaged = nullptr);
-/// The same for what is stored at one key: a row, or several long ones that share it.
+/// Visits the live rows in one entry of the table `rows`, which is a single row or a bucket of long
+/// keys. Skips keys before `begin`. Returns false if `visit` has asked to stop.
 StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const std::vector<DroppedPrefix>& dead, std::string_view begin,
                            const RowVisitor& visit, const DamageVisitor& damaged);
-/// Bytes in use.
+/// Returns the bytes that the pages of a group's tables occupy.
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables);
+/// Returns true if `key` starts with one of the dropped prefixes.
 bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key);
+/// Returns the dropped prefixes whose rows have not all been removed yet, by ascending LSN.
 StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupTables& tables);
 
 }  // namespace sixfold::storage

@@ -16,16 +16,16 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kPageBytes = 4096;
-constexpr size_t kRunPages = 16;    // shorter ones would cut the file into crumbs
-constexpr unsigned kFreeTable = 0;  // LMDB's own: transaction -> count, pages that it freed
+constexpr size_t kRunPages = 16;    // Punching shorter runs would fragment the file.
+constexpr unsigned kFreeTable = 0;  // LMDB's free list: transaction id -> count, page numbers.
 using PageNumber = size_t;
 
 struct FreePages {
-  std::vector<PageNumber> old;  // sorted
-  size_t later = 0;             // how many were freed since
+  std::vector<PageNumber> old;  // The pages freed up to the given transaction, sorted.
+  size_t later = 0;             // The number of pages freed after it.
 };
 
-/// Told of the pages that a transaction freed: of their numbers, side by side.
+/// Receives the pages that one transaction has freed, as a packed array of page numbers.
 using FreedVisitor = std::function<void(size_t txn, std::string_view numbers)>;
 
 PageNumber NumberAt(std::string_view numbers, size_t at) {
@@ -78,7 +78,7 @@ StatusOr<std::vector<bool>> FreePagesOf(LmdbReadTxn& read, size_t pages) {
 }
 
 StatusOr<std::optional<size_t>> PunchFreePages(const std::shared_ptr<LmdbEnv>& env, size_t last) {
-  // What its next write transaction may overwrite, nobody needs: LMDB's own rule.
+  // Follow LMDB's own rule: a page is unused if the next write transaction may overwrite it.
   ASSIGN_OR_RETURN(const LmdbWriteTxn lock, LmdbWriteTxn::Begin(env));
   if (last + 1 >= mdb_txn_id(lock.get())) return std::nullopt;
   for (const LmdbReader& reader : env->Readers()) {
@@ -94,8 +94,8 @@ StatusOr<std::optional<size_t>> PunchFreePages(const std::shared_ptr<LmdbEnv>& e
     const auto bytes = static_cast<off_t>((end - i) * kPageBytes);
     if (::fallocate(env->file(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, bytes) == 0)
       continue;
-    if (errno == EOPNOTSUPP) break;  // this file system has none
-    return ErrnoStatus(errno, "give back pages of " + env->directory());
+    if (errno == EOPNOTSUPP) break;  // The file system does not support holes.
+    return ErrnoStatus(errno, "release free pages of " + env->directory());
   }
   return found.later * kPageBytes;
 }

@@ -1,6 +1,7 @@
-// The free pages of a group's file, and giving their disk space back. LMDB keeps the pages that a
-// transaction freed in its file, to write them anew one day; a group that lost most of its rows
-// would keep its size for ever. Runs of such pages become holes in the file instead.
+// Finds the free pages of a group's file and returns their disk space to the file system.
+//
+// LMDB keeps freed pages in its file for later reuse, so a group that has lost most of its rows
+// would never shrink. Instead, holes are punched in the file where there are runs of free pages.
 #pragma once
 
 #include <cstddef>
@@ -15,16 +16,19 @@ namespace sixfold::storage {
 class LmdbEnv;
 class LmdbReadTxn;
 
-/// Which of the first `pages` pages of the file hold nothing that the transaction sees.
+/// Returns one flag for each of the first `pages` pages, which is true if the page is free in the
+/// snapshot of `read`.
 StatusOr<std::vector<bool>> FreePagesOf(LmdbReadTxn& read, size_t pages);
 
-/// Makes holes of the pages that transactions up to `last` freed. Returns how many bytes later ones
-/// freed, which are for the next time. Nothing, and nothing is done, while a reader may still see
-/// what the pages were, or fewer than two transactions followed: a crash may need them. Has the
-/// writer's lock meanwhile.
+/// Punches holes for the pages that transactions up to `last` have freed. Returns the bytes that
+/// later transactions have freed, which are left for the next call. Holds LMDB's write lock while
+/// it runs.
+///
+/// Does nothing and returns nullopt if a reader may still see the pages, or if fewer than two
+/// transactions have followed `last`, because crash recovery may need the pages.
 StatusOr<std::optional<size_t>> PunchFreePages(const std::shared_ptr<LmdbEnv>& env, size_t last);
 
-/// What the environment's file takes of its disk.
+/// Returns the disk space that is allocated to the environment's data file, in bytes.
 StatusOr<size_t> AllocatedBytes(const LmdbEnv& env);
 
 }  // namespace sixfold::storage

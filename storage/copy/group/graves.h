@@ -1,10 +1,12 @@
-// Graves: tombstones that no snapshot needs any more, but the history window does. They lie apart
-// from `rows`, so that scans of the present do not wade through days of deleted rows.
+// Retained tombstones are tombstones that no snapshot needs any more, but the history window does.
+// They are stored outside the table `rows`, so that scans of current data do not have to skip days
+// of deleted rows.
 //
-//   in `meta`:  "grave", stored key -> bucket (version_key.h) of tombstones as row values
+//   table `meta`:  `grave`, stored key -> bucket (version_key.h) of tombstones, as row values
 //
-// Each leads to the history of one life of its key, and goes when that does. A key that is inserted
-// again begins a chain of its own: nothing but reads of the past (past_view.h) looks here.
+// Each tombstone leads to the history of one incarnation of its key, and is removed with that
+// history. A key that is inserted again starts a new chain. Only reads at a restore point
+// (past_view.h) look at retained tombstones.
 #pragma once
 
 #include <optional>
@@ -17,21 +19,26 @@
 
 namespace sixfold::storage {
 
+/// A retained tombstone and the key of its row.
 struct Grave {
   std::string user_key;
   StoredVersion tombstone;
 };
 
-/// The graves of a group in one LMDB transaction, which outlives this.
+/// Accesses the retained tombstones of a group in one LMDB transaction, which must outlive this
+/// object.
 class Graves {
  public:
   Graves(MDB_txn* txn, const GroupTables& tables) : txn_(txn), table_(tables.meta) {}
 
-  /// The first stored key of [begin, end) that has any; "" is no end.
+  /// Returns the first stored key in [begin, end) that has retained tombstones, or nullopt. An
+  /// empty `end` means no upper bound.
   StatusOr<std::optional<std::string>> FirstIn(std::string_view begin, std::string_view end) const;
-  /// Those at a stored key whose history lies above `floor`. DataLoss where one is damaged.
+  /// Returns the tombstones at a stored key whose history is above `floor`. Returns DataLoss if one
+  /// is corrupt.
   StatusOr<std::vector<Grave>> At(std::string_view stored, Lsn floor) const;
-  /// Makes these, which ascend by key, or none the ones at a stored key.
+  /// Replaces the tombstones at a stored key with `retained`, which must be sorted by key. An empty
+  /// list deletes the entry.
   Status Replace(std::string_view stored, const std::vector<Grave>& graves);
 
  private:

@@ -7,7 +7,7 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's own
+constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's internal tables.
 
 }  // namespace
 
@@ -61,11 +61,11 @@ Status GroupCheck::EndTable(int code) {
   todo_.pop_back();
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "walk table");
   if (code == MDB_SUCCESS || entries_ != expected_)
-    return Corrupt("table of {} entries has another number", expected_);
+    return Corrupt("table does not have the {} entries that its metadata lists", expected_);
   return OkStatus();
 }
 
-/// LMDB goes from page to page whatever is on them.
+/// Checks the order of keys too, because LMDB does not as it moves from page to page.
 Status GroupCheck::LookAtRow(std::string_view key, std::string_view value) {
   if (!end_.empty() && key >= end_) return OkStatus();
   if (key < before_) return Corrupt("rows are out of order");

@@ -1,6 +1,6 @@
-// Reads through a group, so that whatever is damaged there is met: all its tables with as many
-// entries as they should have, its rows in order and with sound checksums. Some of it at a time,
-// so that who does so beside others can leave the disk to them in between.
+// Checks a group for corruption by reading all of it. Every table must have the number of entries
+// that it claims, and the rows must be in order and have valid checksums. The check runs in steps,
+// so that the caller can pause between them and leave the disk to other work.
 #pragma once
 
 #include <string>
@@ -13,16 +13,18 @@ struct MDB_cursor;
 
 namespace sixfold::storage {
 
+/// The state of one incremental check of a group.
 class GroupCheck {
  public:
-  /// `txn`, which outlives it, reads the group; `end` as of VisitRows().
+  /// `txn` is a read transaction on the group and must outlive this object. Rows at or after `end`
+  /// are counted but not verified; an empty `end` means no upper bound.
   GroupCheck(MDB_txn* txn, const GroupTables& tables, std::string_view end);
   ~GroupCheck();
   GroupCheck(const GroupCheck&) = delete;
   GroupCheck& operator=(const GroupCheck&) = delete;
 
-  /// Goes on by entries of about so many bytes; false: that was all. Not OK: something is damaged.
-  /// One thread at a time.
+  /// Checks about `bytes` more of entries. Returns false when the check is complete, and an error
+  /// if it finds corruption. One thread at a time.
   StatusOr<bool> Step(size_t bytes);
 
  private:
@@ -34,11 +36,11 @@ class GroupCheck {
   MDB_txn* const txn_;
   const GroupTables tables_;
   const std::string end_;
-  std::vector<unsigned> todo_;  // tables, the one under way last
+  std::vector<unsigned> todo_;  // The last one is being checked.
   MDB_cursor* cursor_ = nullptr;
-  size_t entries_ = 0;   // of that one, so far
-  size_t expected_ = 0;  // … and in all
-  // Of the rows:
+  size_t entries_ = 0;   // The entries seen so far in the current table.
+  size_t expected_ = 0;  // The entries that the current table claims to have.
+  // These are used for the table `rows` only.
   std::vector<DroppedPrefix> dead_;
   std::string_view before_;
   ScanAhead ahead_;

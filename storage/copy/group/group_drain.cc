@@ -20,7 +20,7 @@ Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_vi
               unsigned flags) {
   MDB_val stored = ValOf(key), value = ValOf(bytes);
   if (int code = GuardedPut(txn, table, &stored, &value, flags))
-    return LmdbStatus(code, "drain: put");
+    return LmdbStatus(code, "checkpoint: put");
   return OkStatus();
 }
 
@@ -73,9 +73,9 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
     RETURN_IF_ERROR(GiveUpHistory(user_key, damage));
   }
   const bool has_old = exists && damage.ok();
-  // What is below the floor is needed by nobody (and may be trimmed already).
+  // No reader needs history at or below the floor, and it may have been trimmed already.
   Lsn older = has_old && old.previous > history_floor() ? old.previous : Lsn(0);
-  std::string old_value;  // puts may move the pages of this transaction
+  std::string old_value;  // A copy is needed because puts may move the pages of this transaction.
   std::vector<StoredVersion> chain;
   if (has_old) {
     bool needed = Seen(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
@@ -91,7 +91,7 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
     chain.push_back(next);
   }
 
-  std::vector<StoredVersion> kept;  // newest first
+  std::vector<StoredVersion> kept;  // Newest first.
   for (size_t i = chain.size() - 1; i-- > 0;) {
     if (!Seen(chain[i].lsn, chain[i + 1].lsn)) continue;
     kept.push_back(chain[i]);
@@ -103,7 +103,7 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
   StoredVersion& final = chain.back();
   final.previous = kept.empty() ? older : to_;
   if (!final.tombstone) return WriteRow(user_key, final);
-  // A tombstone only stands where somebody may still look behind it.
+  // A tombstone is stored only if a reader may still need an older version.
   if (final.previous == Lsn(0)) return exists ? RemoveRow(user_key) : OkStatus();
   final.value = {};
   RETURN_IF_ERROR(NoteTombstone(user_key));
@@ -121,9 +121,9 @@ Status GroupDrain::EnterBucket(std::string_view user_key) {
   MDB_val key = ValOf(stored.view()), value;
   int code = GuardedGet(txn_.get(), group_.tables().rows, &key, &value);
   if (code == MDB_NOTFOUND) return OkStatus();
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "drain: read bucket");
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read bucket");
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is damaged");
+  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is corrupt");
   for (const BucketEntry& entry : entries) {
     bucket_.rows.emplace(entry.suffix, entry.payload);
   }
@@ -133,7 +133,7 @@ Status GroupDrain::EnterBucket(std::string_view user_key) {
 Status GroupDrain::FlushBucket() {
   RowBucket bucket = std::exchange(bucket_, RowBucket());
   if (bucket.prefix.empty() || !bucket.changed) return OkStatus();
-  std::string first_key = bucket.prefix + '\0';  // any key of the bucket stands for it
+  std::string first_key = bucket.prefix + '\0';  // Any key in the bucket yields the bucket's key.
   KeyBuffer key;
   key.SetStored(first_key);
   if (!bucket.history.empty()) {
@@ -158,8 +158,9 @@ Status GroupDrain::FlushBucket() {
   if (bucket.rows.empty()) {
     MDB_val stored = ValOf(key.view());
     int code = GuardedDel(txn_.get(), group_.tables().rows, &stored, nullptr);
-    return code == MDB_SUCCESS || code == MDB_NOTFOUND ? OkStatus()
-                                                       : LmdbStatus(code, "drain: delete bucket");
+    return code == MDB_SUCCESS || code == MDB_NOTFOUND
+               ? OkStatus()
+               : LmdbStatus(code, "checkpoint: delete bucket");
   }
   std::string value;
   for (const auto& [suffix, row] : bucket.rows) AppendBucketEntry(&value, suffix, row);
@@ -172,9 +173,9 @@ Status GroupDrain::FlushBucket() {
 }
 
 Status GroupDrain::GiveUpHistory(std::string_view user_key, const Status& damage) {
-  // Where the page is damaged, not the row alone, nothing is to be changed on it.
+  // If the structure of the page is corrupt, and not only the row, the page must not be modified.
   if (!group_.CheckPages(user_key, std::string(user_key) + '\0').ok()) return damage;
-  SIM_MARK("a damaged row is replaced by a drain");
+  SIM_MARK("a corrupt row is replaced by a checkpoint");
   ++result_.rows_lost;
   floor_ = window_floor_ = to_;
   return OkStatus();
@@ -200,7 +201,7 @@ StatusOr<bool> GroupDrain::ReadOld(std::string_view user_key, StoredVersion* old
   MDB_val key = ValOf(user_key), value;
   int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_KEY);
   if (code == MDB_NOTFOUND) return false;
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "drain: read row");
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read row");
   decode(ViewOf(value));
   row_found_ = true;
   return true;
@@ -217,10 +218,10 @@ Status GroupDrain::WriteRow(std::string_view user_key, const StoredVersion& vers
   bool append = rows_empty_ || user_key > last_row_key_;
   MDB_val key = ValOf(user_key);
   MDB_val room{RowValueBytes(version), nullptr};
-  // Appended pages are left full: half the file of a bulk load in key order.
+  // Appending leaves pages full, which halves the file size after a bulk load in key order.
   unsigned flags = MDB_RESERVE | (append ? MDB_APPEND : 0);
   if (int code = GuardedCursorPut(rows_, &key, &room, flags)) {
-    return LmdbStatus(code, "drain: put row");
+    return LmdbStatus(code, "checkpoint: put row");
   }
   EncodeRowValue(user_key, version, static_cast<char*>(room.mv_data));
   if (append) {
@@ -238,7 +239,7 @@ Status GroupDrain::RemoveRow(std::string_view user_key) {
     return OkStatus();
   }
   CHECK(row_found_);
-  if (int code = GuardedCursorDel(rows_, 0)) return LmdbStatus(code, "drain: delete row");
+  if (int code = GuardedCursorDel(rows_, 0)) return LmdbStatus(code, "checkpoint: delete row");
   row_found_ = false;
   return OkStatus();
 }
@@ -276,7 +277,8 @@ Status GroupDrain::NoteTombstone(std::string_view user_key) {
 Status GroupDrain::AddDead(const DroppedPrefix& dropped) {
   if (dropped.lsn <= group_.applied()) return OkStatus();
   if (dropped.prefix.empty() || dropped.prefix.size() > 256) {
-    return Corrupt("dropped prefix of {} bytes at {}", dropped.prefix.size(), dropped.lsn);
+    return Corrupt("dropped prefix has an invalid size ({} bytes) at LSN {}", dropped.prefix.size(),
+                   dropped.lsn);
   }
   std::string key(kDeadMark);
   PutBigEndian64(&key, dropped.lsn.value());
@@ -335,7 +337,7 @@ Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view pay
   std::vector<std::string> user_keys;
   if (IsBucketKey(stored)) {
     std::vector<BucketEntry> entries;
-    if (!ParseBucket(payload, &entries)) return Corrupt("tombstone bucket is damaged");
+    if (!ParseBucket(payload, &entries)) return Corrupt("tombstone bucket is corrupt");
     for (const BucketEntry& entry : entries) {
       user_keys.push_back(std::string(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix));
     }
@@ -345,12 +347,12 @@ Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view pay
   for (const std::string& user_key : user_keys) {
     RETURN_IF_ERROR(EnterBucket(user_key));
     StoredVersion row;
-    Status damage;  // of a row that somebody wrote since, or will find
+    Status damage;  // A corrupt row is left for a later write or scrub.
     ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &damage));
     if (!found || !damage.ok() || !row.tombstone || row.lsn > floor_) continue;
     RETURN_IF_ERROR(RemoveRow(user_key));
     if (row.lsn <= window_floor_ || row.previous <= history_floor()) continue;
-    SIM_MARK("a tombstone moves to the graves");
+    SIM_MARK("a tombstone is retained for the history window");
     const Grave grave{user_key, row};
     KeyBuffer place;
     place.SetStored(user_key);
@@ -359,7 +361,8 @@ Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view pay
   return OkStatus();
 }
 
-/// Removes those whose history has gone. Damaged ones cost the window, not the copy.
+/// Removes the retained tombstones at a stored key whose history is gone, and adds `fresh` unless
+/// it is null. If they are corrupt, the history window is lost, but the copy stays usable.
 Status GroupDrain::TendGraves(std::string_view stored, const Grave* fresh) {
   Graves graves(txn_.get(), group_.tables());
   auto kept = graves.At(stored, history_floor());
@@ -390,7 +393,7 @@ Status GroupDrain::TrimDead() {
       if (code == MDB_SUCCESS) code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "drop rows");
-    if (removed > 0) SIM_MARK("a dropped table has given its rows back");
+    if (removed > 0) SIM_MARK("the rows of a dropped table are removed");
     std::string mark(kDeadMark);
     PutBigEndian64(&mark, dropped.lsn.value());
     mark += dropped.prefix;

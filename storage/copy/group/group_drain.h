@@ -1,8 +1,9 @@
-// One drain of one protection group: an LMDB write transaction that takes a stretch key by key.
-// Destroyed unfinished it leaves no trace.
+// One checkpoint of one protection group: an LMDB write transaction that applies a batch key by
+// key. If it is destroyed before Finish(), it has no effect.
 //
-// A row that fails its checksum and is to be replaced is no reason to stop: its new version does
-// away with the damage. Snapshots that needed the old one, or what is behind it, are refused.
+// A corrupt row that is about to be replaced does not stop the checkpoint, because the new version
+// removes the corruption. The floors are raised, so that snapshots that needed the old version or
+// its history are refused.
 #pragma once
 
 #include <map>
@@ -16,9 +17,11 @@
 
 namespace sixfold::storage {
 
+/// A checkpoint in progress, as returned by BaseGroup::BeginCheckpoint().
 class GroupDrain {
  public:
-  /// How much one drain removes at most; the rest waits for the next.
+  /// These limit how many entries and dropped rows one checkpoint removes. The rest waits for the
+  /// next checkpoint.
   static constexpr size_t kTrimEntries = 50'000;
   static constexpr size_t kDeadRows = 50'000;
 
@@ -26,10 +29,13 @@ class GroupDrain {
   GroupDrain(const GroupDrain&) = delete;
   GroupDrain& operator=(const GroupDrain&) = delete;
 
-  /// `versions` ascend by LSN. Keys ascend from call to call.
+  /// Applies the versions of one key, which are ordered by ascending LSN. Keys must ascend from
+  /// call to call. Versions that the group has already applied are removed from `versions`.
   Status Take(std::string_view user_key, std::vector<StretchVersion>& versions);
+  /// Records a dropped prefix. Its rows are removed once both floors have passed its LSN.
   Status AddDead(const DroppedPrefix& dropped);
-  /// Trims, stores the state and commits: durable when it returns.
+  /// Trims obsolete entries, stores the state and commits. The checkpoint is durable when this
+  /// returns OK.
   StatusOr<DrainResult> Finish();
 
  private:
@@ -39,16 +45,19 @@ class GroupDrain {
              const DrainFloors& floors);
   Status OpenCursors();
 
-  // A bucket of rows being rewritten: suffix -> row value. Written when the drain leaves it.
+  // The bucket of long keys that is being rewritten. It is stored when the checkpoint moves on to a
+  // key outside it.
   struct RowBucket {
-    std::string prefix;  // empty: none
+    std::string prefix;  // Empty if no bucket is open.
     std::map<std::string, std::string, std::less<>> rows;
-    std::map<std::string, std::vector<std::string>, std::less<>> history;  // newest first
+    /// Maps a suffix to its replaced versions, newest first.
+    std::map<std::string, std::vector<std::string>, std::less<>> history;
     std::vector<std::string> tombstones;
     bool changed = false;
   };
 
-  /// What is to be replaced. Its damage, where it fails its checksum.
+  /// Reads the stored version of a key, and returns false if there is none. If the row is corrupt,
+  /// it sets `*corruption` instead of `*old`.
   StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* damage);
   Status GiveUpHistory(std::string_view user_key, const Status& damage);
   Status WriteRow(std::string_view user_key, const StoredVersion& version);
@@ -57,6 +66,7 @@ class GroupDrain {
   Status NoteTombstone(std::string_view user_key);
   Status EnterBucket(std::string_view user_key);
   Status FlushBucket();
+  /// Returns true if a snapshot or restore point has an LSN in [from, until).
   bool Seen(Lsn from, Lsn until) const;
 
   Status TrimHistory();
@@ -74,12 +84,12 @@ class GroupDrain {
   Lsn window_floor_;
   DrainFloors floors_;
   MDB_cursor* rows_ = nullptr;
-  bool row_found_ = false;    // rows_ stands on the key being taken
-  std::string last_row_key_;  // the greatest key in rows: beyond it LMDB appends
+  bool row_found_ = false;    // True if `rows_` is positioned on the current key.
+  std::string last_row_key_;  // The greatest key in `rows`. Greater keys are appended.
   bool rows_empty_ = false;
   RowBucket bucket_;
   DrainResult result_;
-  Lsn untrimmed_ = kMaxLsn;  // kTrimEntries were not all
+  Lsn untrimmed_ = kMaxLsn;  // Set to the floor if trimming stopped at kTrimEntries.
 };
 
 }  // namespace sixfold::storage

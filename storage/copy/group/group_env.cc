@@ -20,28 +20,31 @@ StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::Use() {
   if (auto env = open_.lock()) return env;
   const size_t last_txn_id = last_txn_id_;
   lock.Unlock();
-  ASSIGN_OR_RETURN(auto env, OpenAgain(last_txn_id));  // two who do so at once get the same
+  // Concurrent callers get the same environment.
+  ASSIGN_OR_RETURN(auto env, OpenAgain(last_txn_id));
   lock.Lock();
   open_ = kept_ = env;
   return env;
 }
 
 void GroupEnv::CloseWhenUnused() {
-  std::shared_ptr<LmdbEnv> closing;  // after the lock is given back
+  std::shared_ptr<LmdbEnv> closing;  // Destroyed after the mutex is released.
   MutexLock lock(mutex_);
   closing = std::move(kept_);
   if (closing != nullptr) last_txn_id_ = closing->last_txn_id();
 }
 
-/// LMDB would make an empty environment where it finds no file, or one without bytes.
+/// Checks the file first, because LMDB would create an empty environment if it is missing or empty.
 StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::OpenAgain(size_t last_txn_id) const {
   struct stat info = {};
   if (::stat((directory_ + "/data.mdb").c_str(), &info) != 0 && errno != ENOENT)
     return ErrnoStatus(errno, "open " + directory_);
-  if (info.st_size == 0) return Corrupt("open {}: its file is gone", directory_);
+  if (info.st_size == 0)
+    return Corrupt("cannot reopen {}: data.mdb is missing or empty", directory_);
   ASSIGN_OR_RETURN(auto env, LmdbEnv::Open(directory_, options_));
   if (env->last_txn_id() < last_txn_id)
-    return Corrupt("open {}: its file has lost transaction {}", directory_, last_txn_id);
+    return Corrupt("cannot reopen {}: data.mdb has lost committed transaction {}", directory_,
+                   last_txn_id);
   RETURN_IF_ERROR(GroupTables::Open(*env).status());
   return env;
 }

@@ -1,11 +1,12 @@
-// The LMDB environment of a protection group as its daemon has it: open for writing, and opened
-// anew now and then.
+// Holds the storage daemon's writable LMDB environment of one protection group, and reopens it from
+// time to time to release memory.
 //
-// LMDB copies each page that a transaction changes into memory from malloc, and keeps that memory
-// for later transactions until the environment is closed. With many groups it would add up to the
-// size of the volume. Other processes notice nothing of the closing.
+// LMDB copies each page that a transaction changes into heap memory, and keeps that memory for
+// later transactions until the environment is closed. With many groups, this would add up to the
+// size of the volume. Closing the environment does not affect other processes.
 //
-// Thread-safe. Whoever uses the environment keeps it open, and with it the memory, for so long.
+// Thread-safe. The environment and its memory stay alive as long as any caller holds a pointer to
+// it.
 #pragma once
 
 #include <memory>
@@ -17,25 +18,29 @@
 
 namespace sixfold::storage {
 
-/// Handles of a group's tables (base_group.h); the same whenever its environment is opened.
+/// The handles of a group's tables (see base_group.h). They are the same each time the environment
+/// is opened.
 struct GroupTables {
   unsigned rows = 0;
   unsigned history = 0;
   unsigned tombstones = 0;
   unsigned meta = 0;
 
+  /// Opens the four tables, and creates them in a new writable environment.
   static StatusOr<GroupTables> Open(LmdbEnv& env);
 };
 
+/// An LMDB environment that can be closed while it is idle and is reopened on demand.
 class GroupEnv {
  public:
-  /// `options`: for opening it again.
+  /// `options` are used to reopen the environment.
   GroupEnv(std::shared_ptr<LmdbEnv> env, const LmdbOptions& options)
       : directory_(env->directory()), options_(options), kept_(std::move(env)), open_(kept_) {}
 
-  /// Opens it where it is closed. DataLoss where its file is gone, or older than it was.
+  /// Returns the environment, and reopens it if it is closed. Returns DataLoss if its file has
+  /// disappeared or is older than it was.
   StatusOr<std::shared_ptr<LmdbEnv>> Use();
-  /// It is closed as soon as nobody uses it.
+  /// Closes the environment as soon as its last user has released it.
   void CloseWhenUnused();
 
  private:
@@ -44,9 +49,11 @@ class GroupEnv {
   const std::string directory_;
   const LmdbOptions options_;
   Mutex mutex_;
-  std::shared_ptr<LmdbEnv> kept_ ABSL_GUARDED_BY(mutex_);  // null: it is closed, or to be
+  /// Keeps the environment open. Null if it is closed or about to be.
+  std::shared_ptr<LmdbEnv> kept_ ABSL_GUARDED_BY(mutex_);
   std::weak_ptr<LmdbEnv> open_ ABSL_GUARDED_BY(mutex_);
-  size_t last_txn_id_ ABSL_GUARDED_BY(mutex_) = 0;  // when it was last let go
+  /// The last committed transaction when CloseWhenUnused() was called.
+  size_t last_txn_id_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace sixfold::storage

@@ -10,7 +10,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// A base of eight groups that may keep a MiB.
+/// Provides a base store of eight groups with a memory limit of 1 MiB.
 class GroupEnvTest : public BaseStoreTest {
  protected:
   void SetUp() override {
@@ -19,7 +19,7 @@ class GroupEnvTest : public BaseStoreTest {
     options.split_keys = {"1", "2", "3", "4", "5", "6", "7"};
     store_ = *BaseStore::Open(options);
   }
-  /// Two MiB of pages in each group.
+  /// Writes 2 MiB of pages to each group.
   void DrainMuch() {
     const std::string value(1900, 'v');
     for (int row = 0; row < 8'000; ++row)

@@ -78,15 +78,17 @@ StatusOr<GroupMap> GroupMap::Decode(std::string_view bytes) {
   ASSIGN_OR_RETURN(SmallFile file, OpenSmallFile(kGroupsFile, bytes));
   ByteReader& reader = file.body;
   const auto count = reader.Fixed<uint32_t>();
-  if (count == 0 || count > kMaxGroups) return Corrupt("group map: {} groups", count);
+  if (count == 0 || count > kMaxGroups)
+    return Corrupt("group map: invalid number of groups ({})", count);
   GroupMap map;
   if (file.version >= 2) map.changes_ = reader.Fixed<uint64_t>();
   for (uint32_t i = 0; i < count; ++i) {
     const GroupId id(reader.Fixed<uint64_t>());
     std::string begin(reader.LengthPrefixed());
-    if (!reader.ok() || (i == 0) != begin.empty()) return Corrupt("group map: group {}", i);
+    if (!reader.ok() || (i == 0) != begin.empty())
+      return Corrupt("group map: entry {} is invalid", i);
     if (i > 0) {
-      if (begin <= map.groups_.back().begin) return Corrupt("group map: group {}", i);
+      if (begin <= map.groups_.back().begin) return Corrupt("group map: entry {} is invalid", i);
       map.groups_.back().end = begin;
     }
     map.groups_.push_back({id, std::move(begin), ""});

@@ -1,9 +1,14 @@
-// Which protection group holds which key. A group is a key range with one LMDB environment per
-// copy; ranges are disjoint and cover all keys. File `groups` in the base directory
-// (docs/formats/base.md):
-//   u32 magic "SFGM", u32 version, u32 count, u64 changes (version 2), then per group u64 id,
-//   varint-prefixed first key, then u64 XXH3 of all before.
-// It is replaced whole (written beside, fsynced, renamed).
+// The group map assigns each key to a protection group. A group is a key range with one LMDB
+// environment in each copy. The ranges are disjoint and cover all keys.
+//
+// The map is stored in the file `groups` in the directory of the base store
+// (docs/internals/formats/base.md):
+//
+//   u32 magic "SFGM", u32 version, u32 group count, u64 change count (since version 2)
+//   for each group: u64 id, first key with a varint length prefix
+//   u64 XXH3 of all preceding bytes
+//
+// The file is replaced atomically: a new file is written, synced and renamed.
 #pragma once
 
 #include <string>
@@ -16,36 +21,43 @@
 
 namespace sixfold::storage {
 
+/// The id and the key range [begin, end) of one group.
 struct GroupRange {
   GroupId id;
-  std::string begin;  // "" for the first
-  std::string end;    // "" for the last: no end
+  std::string begin;  // Empty for the first group.
+  std::string end;    // Empty for the last group, which has no upper bound.
 };
 
+/// The groups of a base store, in key order.
 class GroupMap {
  public:
   GroupMap() = default;
-  /// Groups cut at `split_keys` (ascending, none empty).
+  /// Returns a new map whose group boundaries are `split_keys`, which must be ascending and not
+  /// empty strings.
   static GroupMap Cut(const std::vector<std::string>& split_keys);
+  /// Reads the file `groups`. Returns NotFound if it is missing, and DataLoss if it is corrupt.
   static StatusOr<GroupMap> Load(const std::string& base_directory);
+  /// Replaces the file `groups` atomically and durably.
   Status Store(const std::string& base_directory) const;
   std::string Encode() const;
+  /// Parses the result of Encode(). Returns DataLoss if the bytes are corrupt.
   static StatusOr<GroupMap> Decode(std::string_view bytes);
 
-  /// How often it was changed: of two maps of one base the one with more is newer.
+  /// Returns the number of splits and merges that the map has undergone. Among two maps of one base
+  /// store, the one with more changes is newer.
   uint64_t changes() const { return changes_; }
-  /// A split's group is there and its key inside of it, not at its beginning; or a merge's group is
-  /// there and another one before it.
+  /// Returns true if `change` can be applied. Its group must exist. For a split, the key must be
+  /// inside the group and after its first key. For a merge, another group must precede it.
   bool Allows(const GroupChange& change) const;
-  /// The map after it.
+  /// Returns the map that results from `change`, which must be allowed.
   GroupMap After(const GroupChange& change) const;
   bool Has(GroupId id) const { return IndexOfGroup(id) < size(); }
-  /// size() where there is none.
+  /// Returns the index of the group with this id, or size() if there is none.
   size_t IndexOfGroup(GroupId id) const;
 
   size_t size() const { return groups_.size(); }
   const GroupRange& group(size_t index) const { return groups_[index]; }
-  /// Index of the group that holds `key`.
+  /// Returns the index of the group that holds `key`.
   size_t IndexOf(std::string_view key) const {
     if (groups_.size() == 1) [[likely]]
       return 0;
@@ -58,7 +70,7 @@ class GroupMap {
   uint64_t changes_ = 0;
 };
 
-/// The directory of a group's environment.
+/// Returns the directory of a group's LMDB environment.
 std::string GroupDirectory(const std::string& base_directory, GroupId id);
 
 /// Returns the lower of two ends of key ranges. An empty end lies after all keys.

@@ -8,8 +8,9 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr SmallFileKind kMomentsFile{"moments", 0x57484653 /* "SFHW" */, 1};
-constexpr ptrdiff_t kMomentsMax = 2 * kMomentsAWindow;  // where a clock was set far back
+constexpr SmallFileKind kMomentsFile{"restore point list", 0x57484653 /* "SFHW" */, 1};
+// Bounds the list if the clock is set far back.
+constexpr ptrdiff_t kMomentsMax = 2 * kMomentsAWindow;
 
 }  // namespace
 
@@ -43,7 +44,7 @@ StatusOr<std::vector<Moment>> DecodeMoments(std::string_view bytes) {
     const Moment moment{static_cast<int64_t>(file.body.Fixed<uint64_t>()),
                         Lsn(file.body.Fixed<uint64_t>())};
     if (!file.body.ok() || moment.lsn <= last.lsn || moment.wall_us < last.wall_us)
-      return Corrupt("moments: cut short, or out of order");
+      return Corrupt("restore point list is truncated or out of order");
     moments.push_back(moment);
   }
   return moments;

@@ -1,12 +1,13 @@
-// The history window of a base: the moments of the last `history_seconds` at which its rows can
-// still be read (past_view.h). The file `moments` lists them (docs/formats/base.md).
+// The restore points of a base store are the points in time at which its past rows can still be
+// read (see past_view.h). Together they form the history window, which covers the last
+// `history_seconds`. They are listed in the file `moments` (docs/internals/formats/base.md).
 //
 // Invariants:
-//  1. Moments ascend by LSN and by time.
-//  2. A moment is durable in the list before any group drains beyond it, and drains keep what the
-//     listed ones see.
-//  3. They leave the list at its front only: so a group's window floor tells a reader with an old
-//     list which ones are gone.
+// 1. Restore points ascend by LSN and by time.
+// 2. A restore point is durable in the list before any group is checkpointed beyond it, and
+//    checkpoints retain the versions that the listed restore points see.
+// 3. Restore points are removed only from the front of the list. A reader with an old list can
+//    therefore tell from a group's window floor which ones have expired.
 #pragma once
 
 #include <cstdint>
@@ -19,27 +20,30 @@
 
 namespace sixfold::storage {
 
-/// At this time the AZ showed all up to this LSN.
+/// Records that at the time `wall_us`, all commits up to `lsn` were visible in the AZ.
 struct Moment {
-  int64_t wall_us = 0;  // since 1970 UTC
+  int64_t wall_us = 0;  // Microseconds since 1970, UTC.
   Lsn lsn;
   bool operator==(const Moment&) const = default;
 };
 
-/// A long window has them further apart than a second: the list is written at each drain.
+/// The number of restore points in a full window. In a long window they are more than a second
+/// apart, because the whole list is written at each checkpoint.
 inline constexpr size_t kMomentsAWindow = 4096;
 
-/// `listed`, then those of `coming` that no group has drained beyond (`applied`: the furthest),
-/// beginning with the last one at or before `start_us`.
+/// Returns the new list of restore points. It appends to `listed` those of `added` that are not
+/// below `applied`, the highest applied LSN of any group. It then removes all that precede the last
+/// restore point at or before `start_us`.
 std::vector<Moment> MoveWindow(std::vector<Moment> listed, const std::vector<Moment>& coming,
                                Lsn applied, int64_t start_us);
 
+/// Returns the contents of the file `moments` for this list.
 std::string EncodeMoments(const std::vector<Moment>& moments);
-/// DataLoss where the bytes are not what was written.
+/// Parses the contents of the file `moments`. Returns DataLoss if they are corrupt.
 StatusOr<std::vector<Moment>> DecodeMoments(std::string_view bytes);
-/// Empty where the base has no window.
+/// Reads the restore points of a base store. Returns an empty list if it has no history window.
 StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_directory);
-/// Durable when it returns.
+/// Replaces the file `moments` atomically and durably.
 Status StoreMoments(const std::string& base_directory, const std::vector<Moment>& moments);
 
 }  // namespace sixfold::storage

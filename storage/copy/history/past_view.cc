@@ -10,8 +10,8 @@
 
 namespace sixfold::storage {
 
-/// Merges the rows and the graves of one group, which one transaction shows: a tombstone on its way
-/// from here to there is met once.
+/// Merges the rows and the retained tombstones of one group. Both are read in one transaction, so a
+/// tombstone that is being moved from one table to the other is seen exactly once.
 class PastView::GroupWalk {
  public:
   GroupWalk(BaseView& view, BaseView::GroupView& group, std::string_view end)
@@ -20,7 +20,7 @@ class PastView::GroupWalk {
     if (rows_ != nullptr) mdb_cursor_close(rows_);
   }
 
-  /// False: `visit` wants no more.
+  /// Visits the rows of the group from `begin`. Returns false if `visit` has asked to stop.
   StatusOr<bool> Run(std::string_view begin, const RowVisitor& visit) {
     RETURN_IF_ERROR(CheckWindow());
     RETURN_IF_ERROR(Seek(begin));
@@ -43,8 +43,8 @@ class PastView::GroupWalk {
   Status CheckWindow() const {
     ASSIGN_OR_RETURN(const Lsn floor, ReadWindowFloor(txn(), tables(), group_.state));
     if (lsn() >= floor) return OkStatus();
-    return MakeStatus(StatusCode::kOutOfRange, "read at {}: the history window begins at {}", lsn(),
-                      floor);
+    return MakeStatus(StatusCode::kOutOfRange,
+                      "cannot read at LSN {}: the history window begins at LSN {}", lsn(), floor);
   }
 
   Status Seek(std::string_view begin) {
@@ -67,7 +67,7 @@ class PastView::GroupWalk {
     return OkStatus();
   }
 
-  /// Fills live_ from the lowest stored key that is left.
+  /// Fills `live_` from the lowest remaining stored key.
   Status TakeStoredKey() {
     live_.clear();
     const int order = !grave_.has_value() ? -1 : !row_.has_value() ? 1 : row_->compare(*grave_);
@@ -80,7 +80,7 @@ class PastView::GroupWalk {
     if (!IsBucketKey(*row_)) {
       entries.push_back({"", ViewOf(row_value_)});
     } else if (!ParseBucket(ViewOf(row_value_), &entries)) {
-      return Corrupt("row bucket is damaged");
+      return Corrupt("row bucket is corrupt");
     }
     for (const BucketEntry& entry : entries) {
       std::string key = std::string(row_->substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
@@ -108,9 +108,10 @@ class PastView::GroupWalk {
   BaseView::GroupView& group_;
   const Graves graves_;
   const std::string_view end_;
-  std::vector<DroppedPrefix> dead_;  // by then
+  // The prefixes that were dropped at or before the restore point.
+  std::vector<DroppedPrefix> dead_;
   MDB_cursor* rows_ = nullptr;
-  // The stored keys that come next:
+  // The next stored key among the rows, and among the retained tombstones.
   std::optional<std::string_view> row_;
   std::optional<std::string> grave_;
   MDB_val row_value_ = {};
@@ -122,9 +123,10 @@ StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_direc
   ASSIGN_OR_RETURN(const auto moments, LoadMoments(base_directory));
   const auto later = std::ranges::upper_bound(moments, wall_us, {}, &Moment::wall_us);
   if (later == moments.begin()) {
-    return MakeStatus(StatusCode::kOutOfRange,
-                      "read {}: its history window (history_seconds) does not reach back so far",
-                      base_directory);
+    return MakeStatus(
+        StatusCode::kOutOfRange,
+        "cannot read {}: the requested time is before its history window (history_seconds)",
+        base_directory);
   }
   ASSIGN_OR_RETURN(auto reader, BaseReader::Open(base_directory));
   return std::unique_ptr<PastView>(new PastView(std::move(reader), *std::prev(later)));

@@ -1,7 +1,8 @@
-// Reads a base as it was at a moment of its history window (moments.h), from any process of the
-// host and with no snapshot registered: rows and graves, each followed back through history.
+// Reads a base store as it was at a restore point (see restore_points.h). It works from any process
+// on the host and needs no registered snapshot. Both rows and retained tombstones are followed back
+// through their history.
 //
-// One thread. Holds read transactions during a call only.
+// Not thread-safe. Read transactions are held only during a call.
 #pragma once
 
 #include <memory>
@@ -12,15 +13,18 @@
 
 namespace sixfold::storage {
 
+/// A read-only view of a base store at one restore point.
 class PastView {
  public:
-  /// At the last moment at or before `wall_us` (since 1970 UTC). OutOfRange where there is none.
+  /// Opens a view at the last restore point at or before `wall_us`, in microseconds since 1970 UTC.
+  /// Returns OutOfRange if there is none.
   static StatusOr<std::unique_ptr<PastView>> Open(const std::string& base_directory,
                                                   int64_t wall_us);
 
   const Moment& moment() const { return moment_; }
-  /// The rows of then from `begin` on, ascending, until `visit` says false. OutOfRange where the
-  /// window has left the moment behind, Unavailable where the base was not drained so far yet.
+  /// Visits the rows that existed at the restore point, in key order from `begin`, until `visit`
+  /// returns false. Returns OutOfRange if the restore point has expired, and Unavailable if the
+  /// base store has not been checkpointed that far yet.
   Status Visit(std::string_view begin, const RowVisitor& visit);
 
  private:

@@ -10,7 +10,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// Time is counted in moments.
+/// The clock of these tests advances by one for each restore point.
 class PastViewTest : public RegroupingTest {
  protected:
   void NoteMoment() {
@@ -149,7 +149,8 @@ TEST_F(PastViewTest, EveryMomentIsThereAmidSplitsMergesSnapshotsAndRestarts) {
   ++lsn_;
   DrainAll();
   EXPECT_EQ(EntriesOf(&GroupTables::history), 0u);
-  EXPECT_EQ(EntriesOf(&GroupTables::meta), store_->map().size());  // each one's state
+  // Only each group's state remains.
+  EXPECT_EQ(EntriesOf(&GroupTables::meta), store_->map().size());
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ StatusOr<std::vector<GroupChange>> DecodeGroupChanges(std::string_view bytes) {
     change.lsn = Lsn(reader.Fixed<uint64_t>());
     change.group = GroupId(reader.Fixed<uint64_t>());
     change.key = reader.LengthPrefixed();
-    if (!reader.ok()) return Corrupt("splits: cut short");
+    if (!reader.ok()) return Corrupt("list of pending splits is truncated");
     changes.push_back(std::move(change));
   }
   return changes;

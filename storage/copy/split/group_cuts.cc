@@ -6,7 +6,8 @@
 namespace sixfold::storage {
 
 StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts) {
-  constexpr size_t kKeysAPart = 64;  // what lies between them differs in size, by a factor of two
+  // The ranges between sampled keys differ in size by up to a factor of two.
+  constexpr size_t kKeysAPart = 64;
   ASSIGN_OR_RETURN(const auto read, group.BeginRead());
   ASSIGN_OR_RETURN(const auto keys,
                    KeysAcross(read->env(), read->get(), "rows", kKeysAPart * parts));
@@ -14,7 +15,7 @@ StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts
   for (size_t part = 1; part < parts; ++part) {
     const size_t before = part * (keys.size() + 1) / parts;
     if (before == 0) continue;
-    // A bucket's first 490 bytes come right before all of its keys.
+    // The first 490 bytes of a bucket's key sort immediately before all keys in the bucket.
     std::string cut = keys[before - 1].substr(0, kMaxPlainKeyBytes);
     if (cuts.empty() || cut > cuts.back()) cuts.push_back(std::move(cut));
   }

@@ -1,4 +1,4 @@
-// Where a group is to be cut.
+// Chooses the keys at which a protection group is split.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,9 @@
 
 namespace sixfold::storage {
 
-/// Keys that cut its rows into so many parts of about the same size: ascending; fewer where it has
-/// too few rows. Reads a few pages, however large the group is. Any thread.
+/// Returns ascending keys that divide the group's rows into `parts` parts of about equal size.
+/// Returns fewer keys if the group has too few rows. Reads only a few pages, however large the
+/// group is. Any thread.
 StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts);
 
 }  // namespace sixfold::storage

@@ -14,7 +14,8 @@
 namespace sixfold::storage {
 namespace {
 
-/// One slice of the copying: a read transaction of one group, a write transaction of the other.
+/// Copies one slice, in a read transaction of the source group and a write transaction of the
+/// target group.
 class CopySlice {
  public:
   static StatusOr<CopySlice> Begin(const BaseGroup& from, BaseGroup& to) {
@@ -23,9 +24,9 @@ class CopySlice {
     ASSIGN_OR_RETURN(LmdbWriteTxn write, to.BeginWrite());
     CopySlice slice(from, to, std::move(read), std::move(write));
     if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().rows, &slice.rows_))
-      return LmdbStatus(code, "regroup: open rows");
+      return LmdbStatus(code, "split or merge: open rows");
     if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().history, &slice.history_))
-      return LmdbStatus(code, "regroup: open history");
+      return LmdbStatus(code, "split or merge: open history");
     ASSIGN_OR_RETURN(slice.dead_, ReadDeadPrefixes(slice.read_->get(), from.tables()));
     std::erase_if(slice.dead_,
                   [&](const DroppedPrefix& dropped) { return dropped.lsn > slice.floor_; });
@@ -45,8 +46,8 @@ class CopySlice {
     if (history_ != nullptr) mdb_cursor_close(history_);
   }
 
-  /// Rows from *position on and before `end`, about `bytes`; moves *position. How many bytes it
-  /// were; *complete: there are no more.
+  /// Copies about `bytes` of the rows in [*position, end) and returns the number of bytes copied.
+  /// Sets `*complete` if no rows remain, and otherwise advances `*position`.
   StatusOr<size_t> CopyRows(std::string* position, std::string_view end, size_t bytes,
                             bool* complete) {
     MDB_val key = ValOf(*position), value;
@@ -61,16 +62,17 @@ class CopySlice {
       ahead.At(read_->get(), "rows", ViewOf(key));
       const std::string_view stored = ViewOf(key), row = ViewOf(value);
       copied += stored.size() + row.size();
-      // The other group may have forgotten already that what lies there is to go.
+      // Skip dropped rows, because the target group may already have forgotten their prefix.
       if (!HasDeadPrefix(dead_, stored)) RETURN_IF_ERROR(CopyRow(stored, row));
       code = GuardedCursorGet(rows_, &key, &value, MDB_NEXT);
     }
-    if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "regroup: read rows");
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
+      return LmdbStatus(code, "split or merge: read rows");
     *complete = true;
     return copied;
   }
-  /// Graves of [begin, end) with their history, about `bytes`. The stored key to go on with;
-  /// nothing: these were all.
+  /// Copies about `bytes` of the retained tombstones in [begin, end), with their history. Returns
+  /// the stored key at which to resume, or nullopt if none remain.
   StatusOr<std::optional<std::string>> CopyGraves(std::string begin, std::string_view end,
                                                   size_t bytes) {
     const Graves from(read_->get(), from_.tables());
@@ -111,12 +113,12 @@ class CopySlice {
     put_bytes_ += key.size() + bytes.size();
     MDB_val k = ValOf(key), v = ValOf(bytes);
     if (int code = GuardedPut(write_.get(), table, &k, &v, flags))
-      return LmdbStatus(code, "regroup: put");
+      return LmdbStatus(code, "split or merge: put");
     return OkStatus();
   }
 
-  /// What a row leads to: its history, and where its tombstone is to be looked for. (The drain that
-  /// left the tombstone is not known any more; a later one does as well.)
+  /// Copies the history of a row, and for a tombstone adds an entry to the table `tombstones`. The
+  /// checkpoint that wrote the tombstone is no longer known, but a later LSN serves equally well.
   Status CopyBehind(std::string_view stored, std::string_view user_key, std::string_view row) {
     ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, row));
     if (version.tombstone) RETURN_IF_ERROR(PutTombstone(stored, {}));
@@ -124,7 +126,7 @@ class CopySlice {
   }
   Status CopyBehindBucket(std::string_view stored, std::string_view bucket) {
     std::vector<BucketEntry> entries;
-    if (!ParseBucket(bucket, &entries)) return Corrupt("row bucket is damaged");
+    if (!ParseBucket(bucket, &entries)) return Corrupt("row bucket is corrupt");
     std::string tombstones, user_key;
     for (const BucketEntry& entry : entries) {
       user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
@@ -134,13 +136,16 @@ class CopySlice {
     }
     return tombstones.empty() ? OkStatus() : PutTombstone(stored, tombstones);
   }
-  /// From the newest drain that replaced a version of it on.
+  /// Copies the history chain of a key, starting at the newest checkpoint that replaced a version
+  /// of it.
   Status CopyHistory(std::string_view stored, std::string_view user_key, Lsn drain) {
-    while (drain > floor_) {  // what is at or below it may be trimmed already
+    while (drain > floor_) {  // History at or below the floor may have been trimmed.
       ASSIGN_OR_RETURN(const Lsn older, IsBucketKey(stored)
                                             ? CopyVersionBucket(stored, user_key, drain)
                                             : CopyVersions(stored, drain));
-      if (older >= drain) return Corrupt("history of {} does not go back", ToHex(user_key));
+      if (older >= drain)
+        return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
+                       ToHex(user_key));
       drain = older;
     }
     return OkStatus();
@@ -152,7 +157,8 @@ class CopySlice {
     return Put(to_.tables().tombstones, name.view(), suffixes, 0);
   }
 
-  /// The versions of a plain key that this drain replaced; what the oldest names as the next group.
+  /// Copies the versions of a plain key that this checkpoint replaced. Returns the LSN of the next
+  /// older checkpoint in the chain.
   StatusOr<Lsn> CopyVersions(std::string_view stored, Lsn drain) {
     KeyBuffer first;
     first.Append64(drain.value());
@@ -169,9 +175,10 @@ class CopySlice {
       code = GuardedCursorGet(history_, &key, &value, MDB_NEXT);
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
-      return LmdbStatus(code, "regroup: read history");
+      return LmdbStatus(code, "split or merge: read history");
     if (older == drain)
-      return Corrupt("history of {} at drain {} is missing", ToHex(stored), drain);
+      return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(stored),
+                     drain);
     return older;
   }
   StatusOr<Lsn> CopyVersionBucket(std::string_view stored, std::string_view user_key, Lsn drain) {
@@ -182,11 +189,12 @@ class CopySlice {
     MDB_val key = ValOf(name.view()), value;
     int code = GuardedCursorGet(history_, &key, &value, MDB_SET_KEY);
     if (code == MDB_NOTFOUND)
-      return Corrupt("history of {} at drain {} is missing", ToHex(user_key), drain);
-    if (code != MDB_SUCCESS) return LmdbStatus(code, "regroup: read history");
+      return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
+                     drain);
+    if (code != MDB_SUCCESS) return LmdbStatus(code, "split or merge: read history");
     RETURN_IF_ERROR(Put(to_.tables().history, name.view(), ViewOf(value), 0));
     std::vector<BucketEntry> entries;
-    if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("history bucket is damaged");
+    if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("history bucket is corrupt");
     Lsn older = drain;
     for (const BucketEntry& entry : entries) {
       if (entry.suffix != SuffixOf(user_key)) continue;
@@ -202,10 +210,10 @@ class CopySlice {
   LmdbWriteTxn write_;
   MDB_cursor* rows_ = nullptr;
   MDB_cursor* history_ = nullptr;
-  size_t entries_ = 0;  // that were put
+  size_t entries_ = 0;  // The number of entries written.
   size_t put_bytes_ = 0;
   Lsn floor_;
-  std::vector<DroppedPrefix> dead_;  // at or below floor_
+  std::vector<DroppedPrefix> dead_;  // The prefixes dropped at or below `floor_`.
 };
 
 }  // namespace
@@ -229,8 +237,8 @@ std::unique_ptr<Regrouping> Regrouping::Merge(BaseGroup& from, const GroupRange&
   return std::unique_ptr<Regrouping>(new Regrouping(from, into, range.begin, range.end, change));
 }
 
-/// LMDB keeps for each environment as much memory as its largest transaction needed. One of a new
-/// group costs no sync, so it is a small one.
+/// LMDB keeps as much memory for each environment as its largest transaction needed. A transaction
+/// on a new group costs no sync, so a split uses many small transactions.
 StatusOr<size_t> Regrouping::Step(size_t bytes) {
   constexpr size_t kBytesATransaction = 1 << 20;
   if (made_ == nullptr) return CopySome(bytes);
@@ -248,7 +256,7 @@ StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
   ASSIGN_OR_RETURN(CopySlice slice, CopySlice::Begin(from_, into_));
   std::string position = position_;
   bool complete = false;
-  // Graves that are copied ahead of their rows are copied again with them.
+  // Retained tombstones that are copied ahead of their rows are copied again with those rows.
   ASSIGN_OR_RETURN(const auto next_grave, slice.CopyGraves(position, end_, bytes));
   ASSIGN_OR_RETURN(const size_t copied,
                    slice.CopyRows(&position, next_grave.value_or(end_), bytes, &complete));
@@ -258,7 +266,7 @@ StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
   return std::max(copied, slice.put_bytes());
 }
 
-/// History that the other one has given up was not copied.
+/// Raises the floors of the target, because history that the source has discarded was not copied.
 Status Regrouping::Seal() {
   CHECK(complete_ && !out_of_step());
   RETURN_IF_ERROR(into_.RaiseFloor(from_.floor()));

@@ -1,12 +1,14 @@
-// A split or merge of protection groups in the making, while drains go on.
+// Carries out one split or merge of protection groups while checkpoints continue.
 //
-//   split   what lies from the cut on is copied into a new group
-//   merge   all of a group is copied into the one before it, behind that one's end
+// - A split copies the rows from the split key onward into a new group.
+// - A merge copies all rows of a group into the preceding group, beyond that group's end.
 //
-// Rows are copied a slice at a time, between drains; drains take what is copied already into both
-// groups. When all is copied the two are equal there, and the group map may change. Nothing of it
-// survives a crash: a new group is wiped, rows behind a group's end are cut, the copying starts
-// over. So a new group is not waited for at the disk before it is complete.
+// Rows are copied one slice at a time, between checkpoints. Checkpoints write the key range that
+// has already been copied to both groups. When everything is copied, the two groups agree on that
+// range and the group map can change.
+//
+// Progress does not survive a crash: the new group is deleted, or the rows beyond a group's end
+// are, and copying starts over. A new group is therefore not synced to disk until it is complete.
 #pragma once
 
 #include <memory>
@@ -18,31 +20,35 @@
 
 namespace sixfold::storage {
 
+/// A split or merge in progress. Its methods must not run concurrently with a checkpoint.
 class Regrouping {
  public:
-  /// `from` has this range. The new group's directory is made anew.
+  /// Starts to split `from`, whose key range is `range`. Creates the new group in `directory`,
+  /// replacing anything that is there.
   static StatusOr<std::unique_ptr<Regrouping>> Split(BaseGroup& from, const GroupRange& range,
                                                      const GroupChange& change,
                                                      const std::string& directory,
                                                      const Uuid& volume, size_t map_bytes);
-  /// `into` ends where `from` begins, and has nothing behind its end.
+  /// Starts to merge `from`, whose key range is `range`, into the preceding group `into`. That
+  /// group must have no rows beyond its end.
   static std::unique_ptr<Regrouping> Merge(BaseGroup& from, const GroupRange& range,
                                            BaseGroup& into, const GroupChange& change);
 
   const GroupChange& change() const { return change_; }
   BaseGroup& into() const { return into_; }
-  /// Copies about `bytes` more, in turn with drains. How many it were.
+  /// Copies about `bytes` more, and returns the number of bytes copied.
   StatusOr<size_t> Step(size_t bytes);
-  /// All is copied.
+  /// Returns true if all rows have been copied.
   bool complete() const { return complete_; }
-  /// Drains take the keys of [begin, held_end) into `into`, too.
+  /// Checkpoints must write the keys in [begin(), copied_end()) to into() as well.
   std::string_view begin() const { return begin_; }
   std::string_view held_end() const { return complete_ ? end_ : position_; }
-  /// A drain went into one of the two only.
+  /// Returns true if a checkpoint has reached only one of the two groups.
   bool out_of_step() const { return into_.applied() != from_.applied(); }
-  /// All is copied: `into` is durable, and may be read as the new map has it. Can be repeated.
+  /// Makes into() durable and readable under the new map. Requires complete(). It can be called
+  /// again after a failure.
   Status Seal();
-  /// The new group of a split; null after a merge.
+  /// Transfers ownership of the group that a split has created. Returns null for a merge.
   std::unique_ptr<BaseGroup> TakeMade() { return std::move(made_); }
 
  private:
@@ -58,11 +64,11 @@ class Regrouping {
 
   BaseGroup& from_;
   BaseGroup& into_;
-  std::unique_ptr<BaseGroup> made_;  // what into_ is, in a split
-  const std::string begin_;          // of what is copied
+  std::unique_ptr<BaseGroup> made_;  // Owns `into_` in a split. Null in a merge.
+  const std::string begin_;          // The start of the key range that is copied.
   const std::string end_;
   const GroupChange change_;
-  std::string position_;  // the stored key to go on with
+  std::string position_;  // The stored key at which copying resumes.
   bool complete_ = false;
 };
 

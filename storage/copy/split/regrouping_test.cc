@@ -22,7 +22,7 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreSplit) {
   }
   HoldNow();
   DrainAll();
-  const auto old_view = NewView();  // of the map with one group
+  const auto old_view = NewView();  // This view uses the map with one group.
   ExpectAll(*old_view);
   const std::vector<std::string> cuts = {"100", std::string(245, 'k') + "050",
                                          std::string(490, 'k'), "050", "150"};
@@ -47,7 +47,7 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreSplit) {
     ExpectAll(*NewView());
   }
   EXPECT_EQ(store_->map().size(), cuts.size() + 1);
-  // The same rows as in a base that was never split.
+  // The rows equal those of a base store that was never split.
   const auto never_split = Open("whole");
   ASSERT_TRUE(never_split->ReplaceRows("", "", *(*store_->Export())->ChunkOf("", "")).ok());
   RecordStretch nothing;
@@ -86,7 +86,7 @@ TEST_F(RegroupingTest, DyingBetweenTheMapAndItsInstallationIsNoHarm) {
   EXPECT_EQ(store_->map().size(), 2u);
   EXPECT_TRUE(store_->group_changes().empty());
   ExpectAll(*NewView());
-  FinishRegrouping();  // what went to the other group is still to be removed
+  FinishRegrouping();  // The moved rows still have to be removed from the source group.
   ExpectAll(*NewView());
 }
 
@@ -94,8 +94,8 @@ TEST_F(RegroupingTest, OneThatLiesOutsideItsGroupHasNoEffect) {
   ChangeSome(100);
   HoldNow();
   LogSplit(GroupId(1), "100");
-  LogSplit(GroupId(1), "150");  // is in the other one by then
-  LogSplit(GroupId(9), "050");  // there is no such group
+  LogSplit(GroupId(1), "150");  // By then this key belongs to the new group.
+  LogSplit(GroupId(9), "050");  // This group does not exist.
   DrainAll();
   FinishRegrouping();
   EXPECT_EQ(store_->map().size(), 2u);
@@ -151,9 +151,9 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
     FinishRegrouping();
   }
   HoldNow();
-  const auto old_view = NewView();  // of six groups
+  const auto old_view = NewView();  // This view has opened six groups.
   ExpectAll(*old_view);
-  const auto unused_view = NewView();  // … none of which it has opened
+  const auto unused_view = NewView();  // This view has opened none of them.
   while (store_->map().size() > 1) {
     const size_t index = 1 + random_.Uniform(store_->map().size() - 1);
     const GroupId merged = store_->map().group(index).id;
@@ -181,7 +181,7 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn_)), hash);
 }
 
-/// What it holds of a group that was merged stays until it is renewed.
+/// A view's transaction on a merged group stays valid until the view is renewed.
 TEST_F(RegroupingTest, AViewMeetsAMergeAmidItsReads) {
   for (int i = 0; i < 200; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kPut, fmt::format("{:03}", i), fmt::format("value {}", i)}});
@@ -199,7 +199,7 @@ TEST_F(RegroupingTest, AViewMeetsAMergeAmidItsReads) {
   Log(Lsn(++lsn_), {{MutationKind::kPut, "001", "new"}, {MutationKind::kPut, "151", "new"}});
   DrainAll();
   StoredVersion version;
-  ASSERT_TRUE(*view->Get("001", &version));  // its group says that the map has changed
+  ASSERT_TRUE(*view->Get("001", &version));  // This group reports that the map has changed.
   EXPECT_EQ(version.value, "value 1");
   EXPECT_EQ(behind.key(), "150");
   EXPECT_EQ(behind.version().value, "value 150");
@@ -227,7 +227,7 @@ TEST_F(RegroupingTest, AMergeBeginsAnewAfterACrashOrWhenItIsGivenUp) {
   ChangeSome(50);
   DrainAll();
   for (int i = 0; i < 3; ++i) EXPECT_FALSE(Step(200));
-  // Rows are mended: what was copied of them may be wrong.
+  // A repair aborts the merge, because the rows copied so far may be wrong.
   const std::string chunk = *(*store_->Export())->ChunkOf("120", "140");
   ASSERT_TRUE(store_->ReplaceRows("120", "140", chunk).ok());
   const uint64_t hash = *store_->RangeHash(Lsn(lsn_));
@@ -238,7 +238,7 @@ TEST_F(RegroupingTest, AMergeBeginsAnewAfterACrashOrWhenItIsGivenUp) {
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn_)), hash);
 }
 
-/// Its split must not be met again, though it was logged before the merge and both were pending.
+/// The split must not be repeated after a restart, although it and the merge were pending together.
 TEST_F(RegroupingTest, AGroupThatWasMadeAndMergedStaysAway) {
   ChangeSome(200);
   HoldNow();
@@ -250,7 +250,7 @@ TEST_F(RegroupingTest, AGroupThatWasMadeAndMergedStaysAway) {
   }
   EXPECT_EQ(store_->map().size(), 2u);
   while (!store_->has_new_map()) ASSERT_TRUE(store_->RegroupStep(500).ok());
-  store_.reset();  // the map is on disk, and nobody has it yet
+  store_.reset();  // The new map is on disk but has not been installed.
   store_ = Open("a");
   EXPECT_EQ(store_->map().size(), 1u);
   EXPECT_TRUE(store_->group_changes().empty());
@@ -264,14 +264,14 @@ TEST_F(RegroupingTest, TheFirstGroupIsNotMerged) {
   ChangeSome(100);
   HoldNow();
   LogMerge(GroupId(1));
-  LogMerge(GroupId(7));  // there is no such group
+  LogMerge(GroupId(7));  // This group does not exist.
   DrainAll();
   FinishRegrouping();
   EXPECT_EQ(store_->map().size(), 1u);
   ExpectAll(*NewView());
 }
 
-/// A new group forgets a dropped prefix as soon as it has removed what was copied of it.
+/// A new group forgets a dropped prefix as soon as it has removed the rows copied so far.
 TEST_F(RegroupingTest, RowsOfADroppedTableAreNotCopied) {
   std::vector<Mutation> rows;
   std::vector<std::string> keys;
@@ -294,7 +294,7 @@ TEST_F(RegroupingTest, RowsOfADroppedTableAreNotCopied) {
   EXPECT_EQ(Scan(*view, true).size(), 1u);
 }
 
-/// Of a dropped table, and of deleted rows.
+/// Covers both the pages of a dropped table and those of deleted rows.
 TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
   constexpr size_t kKeptAhead = 4 << 20;
   const auto fill = [&](const std::string& table) {
@@ -326,7 +326,7 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
     ASSERT_TRUE(reader.ok());
     DrainAll();
     for (int i = 0; i < 5; ++i) EXPECT_FALSE(Step(1000));
-    EXPECT_TRUE(store_->has_spare());  // it sees what was there
+    EXPECT_TRUE(store_->has_spare());  // The reader still sees the deleted rows.
   }
   Tidy();
   EXPECT_LT(allocated(), one_table + kKeptAhead);
@@ -336,7 +336,7 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
   EXPECT_TRUE(store_->Verify().ok());
 }
 
-/// What was freed after the space began to be worth it, too.
+/// Pages that are freed after the space first became worth releasing are released too.
 TEST_F(RegroupingTest, PagesFreedByManyDrainsAreAllGivenBack) {
   constexpr int kRows = 8'000, kDrains = 8;
   const auto key = [](int i) { return fmt::format("gone/{:04}", i); };
@@ -356,7 +356,7 @@ TEST_F(RegroupingTest, PagesFreedByManyDrainsAreAllGivenBack) {
   store_ = Open("a");
   Log(Lsn(++lsn_), {{MutationKind::kPut, key(0), "v"}});
   DrainAll();
-  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);  // the holes stay
+  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);  // The holes remain.
 }
 
 TEST_F(RegroupingTest, CutsHaveAsManyRowsBetweenThem) {
@@ -371,7 +371,8 @@ TEST_F(RegroupingTest, CutsHaveAsManyRowsBetweenThem) {
 
 TEST_F(RegroupingTest, CutsOfAGroupOfManyPagesAreFoundFromItsBranches) {
   constexpr uint64_t kRows = 60'000;
-  for (uint64_t i = 0; i < kRows; ++i) {  // in no order, so that pages are not equally full
+  // Insert out of order, so that pages are not equally full.
+  for (uint64_t i = 0; i < kRows; ++i) {
     const std::string key = fmt::format("key-{:05}", i * 7919 % kRows);
     Log(Lsn(++lsn_), {{MutationKind::kPut, key, "of some bytes"}});
     if (i % 20'000 == 0) DrainAll();

@@ -18,14 +18,14 @@ uint64_t HashRow(uint64_t before, std::string_view key, std::string_view value, 
 
 struct Walk {
   RangeDigest digest;
-  bool whole = false;  // it got to the end it names
+  bool whole = false;  // True if the walk reached `digest.end`.
 };
 
 Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view end, size_t bytes) {
   Walk walk;
   walk.digest.end = end;
   size_t seen = 0;
-  std::string bucket;  // of the long key before
+  std::string bucket;  // The bucket of the previous key, if that was a long key.
   const RowVisitor visit = [&](std::string_view key, std::string_view value,
                                Lsn lsn) -> StatusOr<bool> {
     const std::string_view stem = IsLongKey(key) ? key.substr(0, kMaxPlainKeyBytes) : "";

@@ -1,8 +1,8 @@
-// Comparing the rows of copies that stand at one LSN, range by range.
+// Compares the rows of several copies at the same LSN, one key range at a time.
 //
-// Ends of ranges lie between stored keys, never within the bucket of long keys (version_key.h), so
-// that each copy can replace what is between two of them. An end is the first key behind it, ""
-// stands behind the last one.
+// A range ends between stored keys and never inside a bucket of long keys (see version_key.h), so
+// that a copy can replace exactly the rows of a range. Ends are exclusive, and an empty end means
+// no upper bound.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +17,24 @@ namespace sixfold::storage {
 
 class BaseExport;
 
-/// The last end at or before `key`.
+/// Returns the last valid range end at or before `key`.
 std::string RangeEnd(std::string_view key);
 
+/// The digest of one copy's rows in a key range.
 struct RangeDigest {
   std::string end;
-  uint64_t hash = 0;  // XXH3 over key, LSN and value of each live row
-  Status damage;      // what could not be read: the hash says nothing then
+  uint64_t hash = 0;  // XXH3 over the key, LSN and value of each live row.
+  Status damage;      // The first read error, if any. The hash is then meaningless.
 };
 
-/// What each of the copies holds from `begin` on, before `end`, all up to where the first of them
-/// has given `bytes`. Not OK where none can be walked that far.
+/// Returns one digest for each copy, all for the same range. The range starts at `begin`, and ends
+/// at `end` or as soon as any copy has yielded about `bytes` of rows. Returns an error if no copy
+/// can be read that far.
 StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const> copies,
                                                std::string_view begin, std::string_view end,
                                                size_t bytes);
-/// The hash of the rows of such a chunk.
+/// Returns the hash of the rows in a chunk from BaseExport::ChunkOf(), which is comparable with
+/// RangeDigest::hash. Returns DataLoss if the chunk is corrupt.
 StatusOr<uint64_t> HashOfChunk(std::string_view chunk);
 
 }  // namespace sixfold::storage

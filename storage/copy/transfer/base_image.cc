@@ -22,7 +22,8 @@ namespace {
 
 constexpr uint64_t kImagePageBytes = 4096;
 constexpr uint64_t kMetaPages = 2;
-constexpr uint64_t kGapPages = 16;  // fewer free pages go along: a run more would cost more
+// Shorter gaps of free pages are sent too, which is cheaper than starting another run.
+constexpr uint64_t kGapPages = 16;
 constexpr size_t kPiecesOnTheirWay = 16;
 constexpr size_t kCopyingThreads = 2;
 constexpr size_t kCopiedAtOnceBytes = 2 << 20;
@@ -34,7 +35,7 @@ Status ReadPages(const LmdbEnv& env, uint64_t first, uint64_t pages, char* to) {
     const ssize_t got = ::pread(env.file(), to + at, bytes - at, from);
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return ErrnoStatus(errno, "read " + env.directory());
-    if (got == 0) std::memset(to + at, 0, bytes - at);  // LMDB has not written its last pages yet
+    if (got == 0) std::memset(to + at, 0, bytes - at);  // LMDB has not written its last pages yet.
     at = got == 0 ? bytes : at + static_cast<size_t>(got);
   }
   return OkStatus();
@@ -53,7 +54,7 @@ StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
   return image;
 }
 
-/// First the map, with the changes that are still to be done.
+/// The first piece holds the group map and the pending splits and merges.
 StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
   piece_.Clear();
   if (!std::exchange(map_given_, true)) {
@@ -80,7 +81,7 @@ StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
   if (page_ >= pages_) {
     EndGroup();
   } else {
-    // Whoever asks next is not to wait for this disk.
+    // Prefetch the next piece, so that the next request does not wait for the disk.
     (void)::posix_fadvise(base_->txn(group_).env().file(),
                           static_cast<off_t>(page_ * kImagePageBytes), static_cast<off_t>(bytes),
                           POSIX_FADV_WILLNEED);
@@ -117,7 +118,7 @@ void BaseImage::EndGroup() {
   page_ = 0;
 }
 
-/// The next pages that are in use.
+/// Returns the next run of pages that are in use.
 BaseImage::Run BaseImage::NextRun(uint64_t pages_max) {
   if (page_ == 0) {
     page_ = kMetaPages;
@@ -161,21 +162,22 @@ StatusOr<std::unique_ptr<BaseImport>> BaseImport::Begin(const BaseOptions& optio
 }
 
 Status BaseImport::Add(std::string_view piece) {
-  if (piece.size() < sizeof(uint64_t)) return Corrupt("image: piece of {} bytes", piece.size());
+  if (piece.size() < sizeof(uint64_t))
+    return Corrupt("base store image: piece is too short ({} bytes)", piece.size());
   const std::string_view body = piece.substr(0, piece.size() - sizeof(uint64_t));
   if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
-    return Corrupt("image: a piece's checksum does not fit");
+    return Corrupt("base store image: checksum mismatch in a piece");
   ByteReader reader(body);
   if (map_.size() == 0) return TakeMap(reader);
   RETURN_IF_ERROR(GoToGroup(GroupId(reader.Fixed<uint64_t>())));
   return WriteRuns(reader);
 }
 
-/// By some threads: while one waits for the disk the next one reads.
+/// Copies pages on several threads, so that one can read while another waits for the disk.
 struct BaseImport::Copying {
   BaseImage& image;
   const int file;
-  size_t bytes ABSL_GUARDED_BY(mutex);  // still to be copied
+  size_t bytes ABSL_GUARDED_BY(mutex);  // The bytes that remain to be copied.
   Mutex mutex = {};
   Status status ABSL_GUARDED_BY(mutex) = {};
 
@@ -220,14 +222,14 @@ Status BaseImport::GoToGroup(GroupId id) {
     RETURN_IF_ERROR(BeginGroup(id));
   }
   if (begun_ == 0 || id != map_.group(begun_ - 1).id)
-    return Corrupt("image: group {} does not come next", id);
+    return Corrupt("base store image: group {} is out of order", id);
   return OkStatus();
 }
 
 Status BaseImport::TakeMap(ByteReader& reader) {
   const std::string_view map = reader.LengthPrefixed();
   const std::string_view changes = reader.LengthPrefixed();
-  if (!reader.ok()) return Corrupt("image: its map is damaged");
+  if (!reader.ok()) return Corrupt("base store image: the group map is corrupt");
   ASSIGN_OR_RETURN(const auto group_changes, DecodeGroupChanges(changes));
   ASSIGN_OR_RETURN(const GroupMap decoded, GroupMap::Decode(map));
   return TakeMap(decoded, group_changes);
@@ -243,7 +245,7 @@ Status BaseImport::BeginGroup(GroupId id) {
   if (::mkdir(directory.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + directory);
   constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
   if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
-  // Not every file system knows O_DIRECT.
+  // Not every file system supports O_DIRECT.
   if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0600));
   if (!file_.valid()) return ErrnoStatus(errno, "create " + path);
   on_their_way_.clear();
@@ -259,7 +261,7 @@ Status BaseImport::WriteRuns(ByteReader& reader) {
     const uint64_t pages = reader.Fixed<uint32_t>();
     const std::string_view bytes = reader.Bytes(pages * kImagePageBytes);
     if (!reader.ok() || first > pages_max || pages > pages_max - first)
-      return Corrupt("image: a piece is damaged");
+      return Corrupt("base store image: a piece is corrupt");
     const uint64_t at = first * kImagePageBytes;
     RETURN_IF_ERROR(WithContext(WriteFully(file_.get(), at, bytes), directory_));
     if (written.empty()) written.from = at;
@@ -268,8 +270,9 @@ Status BaseImport::WriteRuns(ByteReader& reader) {
   return SendToDisk(written);
 }
 
-/// As many pieces are on their way there as keep it busy, and no more: whoever else writes to it
-/// finds no endless queue, and in the end little is left to wait for.
+/// Starts to write a range back to disk. The number of pieces in flight is enough to keep the disk
+/// busy, but bounded, so that other writers do not wait in a long queue and the final sync is
+/// short.
 Status BaseImport::SendToDisk(const Range& written) {
   const auto sync = [&](const Range& range, unsigned how) {
     const auto from = static_cast<off_t>(range.from);
@@ -285,27 +288,29 @@ Status BaseImport::SendToDisk(const Range& written) {
   return sync(oldest, SYNC_FILE_RANGE_WAIT_BEFORE);
 }
 
-/// What is damaged where it came from must not come into a second copy. Read while the last pages
-/// are still on their way to the disk.
+/// Verifies and syncs the group, so that corruption in the source does not spread to a second copy.
+/// Verification runs while the last pages are still being written back.
 Status BaseImport::FinishGroup() {
   const GroupId id = map_.group(begun_ - 1).id;
   const std::string directory = GroupDirectory(directory_, id);
   ASSIGN_OR_RETURN(const auto group,
                    BaseGroup::Open(directory, id, options_.volume, options_.map_bytes));
   if (group->applied() != lsn_)
-    return Corrupt("image: group {} is at {}, not at {}", id, group->applied(), lsn_);
+    return Corrupt("base store image: group {} is at LSN {}, expected LSN {}", id, group->applied(),
+                   lsn_);
   if (!copies_) RETURN_IF_ERROR(group->Verify());
   if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + directory);
   file_.Reset();
   RETURN_IF_ERROR(SyncDirectory(directory));
-  return group->RaiseFloor(lsn_);  // its history is that of other snapshots
+  return group->RaiseFloor(lsn_);  // Its history was retained for the snapshots of the source.
 }
 
 StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
   if (begun_ == 0 || begun_ < map_.size())
-    return Corrupt("image: it ends after {} of {} groups", begun_, map_.size());
+    return Corrupt("base store image: incomplete, ends after {} of {} groups", begun_, map_.size());
   RETURN_IF_ERROR(FinishGroup());
-  RETURN_IF_ERROR(map_.Store(directory_));  // makes the names of the groups durable, too
+  // This also makes the names of the group directories durable.
+  RETURN_IF_ERROR(map_.Store(directory_));
   if (::rename(directory_.c_str(), options_.directory.c_str()) != 0)
     return ErrnoStatus(errno, "rename " + directory_);
   RETURN_IF_ERROR(SyncDirectory(std::filesystem::path(directory_).parent_path().string()));

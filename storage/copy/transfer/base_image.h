@@ -1,8 +1,9 @@
-// A base on its way to another copy, as the pages of its groups' files (docs/formats/base.md,
-// "Image"): no row has to go through LMDB.
+// Transfers a base store to another copy as an image: the raw pages of its groups' files
+// (docs/internals/formats/base.md, "Image"). No row has to be inserted through LMDB.
 //
-// What is being written is nobody's base before it is whole, checked and durable: it lies beside
-// the place of the base, and a crash leaves a directory that is removed some time.
+// An import is written to a separate directory, and becomes the base store only when it is
+// complete, verified and durable. A crash leaves that directory behind, and BaseStore removes it
+// later.
 #pragma once
 
 #include <deque>
@@ -24,22 +25,24 @@ class ByteReader;
 
 namespace sixfold::storage {
 
-/// Reads a base out as of one LSN, while drains go on. Holds read transactions: keep it no longer
-/// than the transfer takes. One thread at a time.
+/// Reads the image of a base store at one LSN while checkpoints continue. It holds read
+/// transactions, so it should be destroyed as soon as the transfer ends. One thread at a time.
 class BaseImage {
  public:
-  /// Unavailable while a drain is under way.
+  /// Takes an image of `base`. Returns Unavailable if a checkpoint is in progress.
   static StatusOr<std::unique_ptr<BaseImage>> Of(const BaseStore& base);
   Lsn lsn() const { return base_->lsn(); }
   const BaseExport& base() const { return *base_; }
-  /// About `bytes` of it, good until the next call; "" at the end.
+  /// Returns the next piece of the image, of about `bytes`, or an empty view at the end. The view
+  /// is valid until the next call.
   StatusOr<std::string_view> NextPiece(size_t bytes);
 
-  // The same for whoever copies it on this host.
-  /// Whose pages come next; none: that was all.
+  // The next two functions replace NextPiece() for a transfer within this host.
+
+  /// Returns the group whose pages come next, or nullopt at the end of the image.
   std::optional<GroupId> group() const;
-  /// The next ones that lie side by side in the group's file, about `bytes` at most, and their
-  /// offset there; none at its end.
+  /// Reads the next run of adjacent pages, of at most about `bytes`, into `*to`. Returns its byte
+  /// offset in the group's file. Leaves `*to` empty at the end of the group.
   StatusOr<uint64_t> NextPages(size_t bytes, AlignedBuffer* to);
 
  private:
@@ -55,27 +58,30 @@ class BaseImage {
   std::string_view Sealed();
 
   std::unique_ptr<BaseExport> base_;
-  std::vector<std::string> metas_;  // of each group: its first pages
+  std::vector<std::string> metas_;  // The two LMDB meta pages of each group.
   bool map_given_ = false;
   size_t group_ = 0;
-  uint64_t page_ = 0;  // of group_, the next one
+  uint64_t page_ = 0;  // The next page of `group_`.
   uint64_t pages_ = 0;
   std::vector<bool> free_;
   AlignedBuffer piece_;
 };
 
-/// Builds a base out of such pieces, or pages.
+/// Builds a base store from an image.
 class BaseImport {
  public:
-  /// Wipes what is in the directory.
+  /// Starts to import an image taken at `lsn`. Deletes the existing base store in
+  /// `options.directory`.
   static StatusOr<std::unique_ptr<BaseImport>> Begin(const BaseOptions& options, Lsn lsn);
-  /// DataLoss where the piece, or the group that it completes, is not sound.
+  /// Writes the next piece from BaseImage::NextPiece(). Returns DataLoss if the piece is corrupt,
+  /// or if it starts a new group and the previous group fails verification.
   Status Add(std::string_view piece);
-  /// About `bytes` from a base on this host; false: there was no more. They go past the system's
-  /// cache, and nobody reads them again: that the image is sound says BaseExport::Check(). A job
-  /// of `worker`.
+  /// Copies about `bytes` from an image on this host. Returns false if nothing was left. The pages
+  /// bypass the page cache and are not read back, so the caller must verify the source with
+  /// BaseExport::Check(). Must run as a job of `worker`.
   StatusOr<bool> Copy(BaseImage& image, size_t bytes, BackgroundWorker& worker);
-  /// The base in its place, at the image's LSN, durable.
+  /// Makes the import durable, renames it into place and opens it. Returns DataLoss if the image is
+  /// incomplete or corrupt.
   StatusOr<std::unique_ptr<BaseStore>> Finish();
 
  private:
@@ -95,13 +101,13 @@ class BaseImport {
   Status FinishGroup();
 
   BaseOptions options_;
-  std::string directory_;  // where it is until it is whole
+  std::string directory_;  // The import directory, which is used until Finish().
   Lsn lsn_;
   GroupMap map_;
-  size_t begun_ = 0;     // so many of its groups; the last one's pages are coming
-  bool copies_ = false;  // from a base on this host
+  size_t begun_ = 0;     // The number of groups started. The last one is being written.
+  bool copies_ = false;  // True if the source is on this host.
   UniqueFd file_;
-  std::deque<Range> on_their_way_;  // to the disk
+  std::deque<Range> on_their_way_;  // The ranges that are being written back to disk.
 };
 
 }  // namespace sixfold::storage

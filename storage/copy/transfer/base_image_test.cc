@@ -1,4 +1,4 @@
-// A base copied as the pages of its files.
+// Tests copying a base store as the pages of its files.
 #include "storage/copy/transfer/base_image.h"
 
 #include <filesystem>
@@ -16,7 +16,7 @@ constexpr size_t kPieceBytes = 20'000;
 
 class BaseImageTest : public BaseStoreTest {
  protected:
-  /// Puts and deletes rows, short ones and long ones, in many drains that free pages.
+  /// Puts and deletes short and long rows, in many checkpoints that free pages.
   void ChangeMuch(BaseStore& store) {
     for (int drain = 0; drain < 10; ++drain) {
       for (int i = 0; i < 100; ++i) {
@@ -43,7 +43,7 @@ TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndTakesTheSameDrains) {
   ASSERT_TRUE(rebuilt.ok()) << rebuilt.status();
   BaseStore& copy = **rebuilt;
   EXPECT_EQ(copy.applied_lsn(), Lsn(lsn_));
-  EXPECT_EQ(copy.floor(), Lsn(lsn_));  // it kept nothing for snapshots held here
+  EXPECT_EQ(copy.floor(), Lsn(lsn_));  // It has retained nothing for this AZ's snapshots.
   EXPECT_EQ(*copy.RangeHash(Lsn(lsn_)), *store_->RangeHash(Lsn(lsn_)));
   EXPECT_FALSE(Exists(BaseStore::ImportDirectory(copy.directory())));
 
@@ -55,7 +55,7 @@ TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndTakesTheSameDrains) {
   EXPECT_EQ(*copy.RangeHash(Lsn(lsn_)), *store_->RangeHash(Lsn(lsn_)));
 }
 
-/// Everything on the calling thread.
+/// Runs all jobs on the calling thread.
 class CallingThread final : public BackgroundWorker {
  public:
   void Run(std::function<void()> job, std::function<void()> done) override {

@@ -31,8 +31,10 @@ void ApplyMonitor::NoteAttempt(const StatusOr<bool>& more) {
   }
   next_log_ns_ = now_ns + kApplyErrorLogIntervalNs;
   const uint64_t unlogged = std::exchange(unlogged_errors_, 0);
-  log::Error("apply: {}{}", ToString(error_),
-             unlogged == 0 ? "" : fmt::format(" ({} more since the last message)", unlogged));
+  log::Error(
+      "cannot apply durable log: {}; readers in this AZ fall behind until a retry succeeds{}",
+      ToString(error_),
+      unlogged == 0 ? "" : fmt::format(" ({} more since the last message)", unlogged));
 }
 
 uint64_t ApplyMonitor::Update(Lsn applied, bool held_back) {

@@ -1,4 +1,4 @@
-// Tracks how well an AZ applies durable batches to its recent layer (docs/health.md).
+// Tracks how well an AZ applies durable batches to its recent layer (docs/concepts/health.md).
 //
 // The lag is the age of the oldest durable batch that is not applied yet. If there is none, it is
 // the time that the writer's last message took to become readable. A stall is lag without
@@ -16,12 +16,13 @@
 
 namespace sixfold::storage {
 
+/// Describes how far the recent layer is behind the durable log.
 struct ApplyStatus {
-  uint64_t lag_ms = 0;      // age of the oldest unapplied durable batch; 0 if there is none
-  uint64_t stalled_ms = 0;  // the part of the lag that has passed without any progress
-  uint64_t backpressure_ms =
-      0;              // duration for which a full recent layer has delayed acknowledgements
-  std::string error;  // error of the last attempt; empty if it succeeded
+  uint64_t lag_ms = 0;      // The age of the oldest unapplied durable batch, or 0 if there is none.
+  uint64_t stalled_ms = 0;  // The part of the lag that has passed without any progress.
+  /// The time for which a full recent layer has been delaying acknowledgements.
+  uint64_t backpressure_ms = 0;
+  std::string error;  // The error of the last attempt, or empty if it succeeded.
 };
 
 class ApplyMonitor {
@@ -32,7 +33,8 @@ class ApplyMonitor {
   void NoteWriter(Lsn vdl, uint64_t sent_ns);
   /// Records the result of RecentFeeder::Advance. Logs an error at most once in ten seconds.
   void NoteAttempt(const StatusOr<bool>& more);
-  /// Records the state of the recent layer and returns the lag in microseconds.
+  /// Records the applied LSN of the recent layer, and whether the layer is applying backpressure.
+  /// Returns the lag in microseconds.
   uint64_t Update(Lsn applied, bool held_back);
 
   ApplyStatus status() const;
@@ -42,7 +44,8 @@ class ApplyMonitor {
   LagTracker lag_;
   Lsn applied_;
   uint64_t progress_ns_ = 0;
-  uint64_t unmeasured_sent_ns_ = 0;  // of the last message; 0 once latency_ns_ is measured
+  /// The send time of the last message, or 0 once latency_ns_ has been measured.
+  uint64_t unmeasured_sent_ns_ = 0;
   uint64_t latency_ns_ = 0;
   std::optional<uint64_t> held_back_since_ns_;
   Status error_;

@@ -8,7 +8,8 @@ namespace sixfold::storage {
 
 namespace {
 
-/// A volume's first batch lies above LSN 0, where an empty base is.
+/// Returns true if the copy is serving and its log reaches back to `position`. An empty base store
+/// is at LSN 0, which lies below the first batch of a volume.
 bool LogMeets(const FeedSource& source, Lsn position) {
   return source.serves && source.log_start <= std::max(position, kFirstLogLsn);
 }

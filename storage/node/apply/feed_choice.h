@@ -1,9 +1,10 @@
-// Which copy of an AZ feeds its recent layer, and from which base the layer starts over when none
-// can. Pure.
+// Chooses which copy of an AZ feeds the recent layer, and from which base store the layer restarts
+// when no copy can feed it. These functions are pure.
 //
-// Rule: the layer covers everything above the applied LSN of the base it is read with. So it is fed
-// only from a log that starts at or below where it stands; where no log does and a base is further
-// (it was rebuilt from a peer), the layer starts over from that base. It never goes back.
+// The recent layer must cover every change above the applied LSN of the base store with which it is
+// read. It is therefore fed only from a log that starts at or below the layer's position. If no log
+// does, and a base store is further ahead because it was rebuilt from a peer, the layer restarts
+// from that base store. The layer never moves backward.
 #pragma once
 
 #include <optional>
@@ -13,24 +14,26 @@
 
 namespace sixfold::storage {
 
-/// What the choice needs to know of one copy.
+/// Describes the positions of one copy.
 struct FeedSource {
-  bool serves = false;  // healthy, with a base, not being rebuilt
-  Lsn log_start;        // its log can be read from here …
-  Lsn applicable;       // … and may be applied up to here
-  Lsn base_applied;     // its base holds all up to here
+  bool serves = false;  // The copy is healthy, has a base store, and is not being rebuilt.
+  Lsn log_start;        // The lowest LSN that its log still holds.
+  Lsn applicable;       // The LSN up to which its log may be applied.
+  Lsn base_applied;     // The LSN up to which its base store is checkpointed.
 };
 
-/// The copy to go on with from `position`: of those whose logs have no hole there, the one that
-/// reaches furthest. Nothing: no copy leads on.
+/// Returns the index of the copy whose log continues from `position` without a gap and reaches
+/// furthest. Returns nullopt if no log continues from there.
 std::optional<size_t> ChooseFeed(std::span<const FeedSource> sources, Lsn position);
 
-/// Where a fresh layer starts: the lowest base from which a log leads up to the highest one, so
-/// that as many copies as possible drain from it. Nothing: no copy serves.
+/// Returns the LSN at which a new recent layer starts, or nullopt if no copy is serving. It is the
+/// LSN of the lowest base store from which a log leads up to the highest one, so that as many
+/// copies as possible can be checkpointed from the layer.
 std::optional<Lsn> ChooseSeat(std::span<const FeedSource> sources);
 
-/// Returns where to start rebuilding a layer that readers still use, and that covers (covered_from,
-/// applied]: the lowest base store that it can be read with. Nothing: there is none.
+/// Returns the LSN from which to replay the log into a layer that readers still use, and that
+/// covers (covered_from, applied]. It is the LSN of the lowest base store with which the layer can
+/// be read. Returns nullopt if there is no such base store.
 std::optional<Lsn> ChooseReplay(std::span<const FeedSource> sources, Lsn covered_from, Lsn applied);
 
 }  // namespace sixfold::storage

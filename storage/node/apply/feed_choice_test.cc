@@ -21,7 +21,7 @@ TEST(FeedChoice, TheCopyThatReachesFurthestFeeds) {
 }
 
 TEST(FeedChoice, NeverOverAHole) {
-  // Copy 1 was rebuilt: its log starts above where the layer stands.
+  // Copy 1 was rebuilt, so its log starts above the position of the layer.
   const std::vector<FeedSource> copies = {Copy(4096, 9'000, 5'000), Copy(20'000, 30'000, 20'000)};
   EXPECT_EQ(ChooseFeed(copies, Lsn(8'000)), 0u);
   EXPECT_EQ(ChooseFeed(copies, Lsn(9'000)), std::nullopt);
@@ -47,7 +47,7 @@ TEST(FeedChoice, AFreshLayerServesBothCopiesWhereALogLeadsUp) {
 }
 
 TEST(FeedChoice, CopiesRebuiltAtDifferentLsnsSeatAtTheHigher) {
-  // No log leads from 20000 to 26000: at the lower one the layer would stand still.
+  // No log leads from 20000 to 26000, so a layer that started at the lower LSN would stall.
   const std::vector<FeedSource> copies = {Copy(20'000, 20'000, 20'000),
                                           Copy(26'000, 31'000, 26'000)};
   EXPECT_EQ(ChooseFeed(copies, Lsn(8'000)), std::nullopt);

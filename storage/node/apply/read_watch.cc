@@ -15,7 +15,8 @@ namespace sixfold::storage {
 
 namespace {
 
-/// 'R', 'S', 'T' (stopped), … as /proc/<pid>/stat has it; 0 where there is no such process.
+/// Returns the state letter from /proc/<pid>/stat, such as 'R', 'S' or 'T' (stopped). Returns 0 if
+/// there is no such process.
 char ProcessState(int pid) {
   char path[64], text[512];
   std::snprintf(path, sizeof(path), "/proc/%d/stat", pid);
@@ -39,7 +40,7 @@ void ReadWatch::Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs) {
 
 void ReadWatch::LookAt(LmdbEnv& env, uint64_t now_ms) {
   for (const LmdbReader& reader : env.Readers()) {
-    // Its own reads (a peer's rebuild, a comparison) end with the connection they are for.
+    // The daemon's own reads, for a peer's rebuild or comparison, end with the peer's connection.
     if (reader.pid == ::getpid() || reader.txn_id >= env.last_txn_id()) continue;
     const Key key{env.directory(), reader};
     const auto known = since_ms_.find(key);
@@ -55,20 +56,22 @@ bool ReadWatch::TooLong(int pid, uint64_t held_ms, std::string* why) const {
   const char state = ProcessState(pid);
   const bool stopped = state == 'T' || state == 't';
   if (!stopped && held_ms < held_max_ms_) return false;
-  *why = fmt::format("for {} s{}", held_ms / 1000, stopped ? ", stopped" : "");
+  *why = fmt::format("for {} s{}", held_ms / 1000, stopped ? " and is stopped" : "");
   return true;
 }
 
 void ReadWatch::End(LmdbEnv& env, const LmdbReader& reader, const std::string& why) {
   const UniqueFd process(static_cast<int>(::syscall(SYS_pidfd_open, reader.pid, 0)));
-  // From here on the descriptor names the process. Its number may have been given anew just before:
-  // then the slot was a dead one's, and goes.
+  // The descriptor identifies the process from here on. The pid may have been reused just before.
+  // In that case the slot belongs to a dead process, and is cleared now.
   env.ClearDeadReaders();
   const std::vector<LmdbReader> readers = env.Readers();
   const bool still = std::find(readers.begin(), readers.end(), reader) != readers.end();
   if (!process.valid() || !still) return;
-  log::Warning("process {} holds a read of {} {}: killed, what was freed since cannot be used",
-               reader.pid, env.directory(), why);
+  log::Warning(
+      "process {} holds a read transaction on {} {}; killing it, because the transaction prevents "
+      "the reuse of freed space (see read_hold_max_s)",
+      reader.pid, env.directory(), why);
   (void)::syscall(SYS_pidfd_send_signal, process.get(), SIGKILL, nullptr, 0);
 }
 

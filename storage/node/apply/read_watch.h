@@ -1,10 +1,12 @@
-// Ends processes that hold an LMDB read transaction of this AZ too long: pages freed since cannot
-// be used again, and the recent layer in memory would grow without end.
+// Kills processes that hold an LMDB read transaction of this AZ for too long. Such a transaction
+// prevents the reuse of all pages that were freed after it began, so the recent layer would grow in
+// memory without limit.
 //
-// A transaction counts from the moment it is no longer the newest. A process that is stopped
-// (SIGSTOP, a debugger) is given kStoppedMaxMs, any other the limit. It is killed through its pidfd
-// after a second look; its slots are freed once it is dead. The slot of a living process is never
-// taken away: it may read from the pages at any moment. Home thread only.
+// The age of a transaction counts from the moment at which it is no longer the newest. The limit is
+// `held_max_ms`, and at most kStoppedMaxMs for a process that is stopped (by SIGSTOP or a
+// debugger). The process is killed through its pidfd, after a second check that it still holds the
+// transaction. Its reader slots are freed only once it is dead, because a live process could read
+// the pages at any time. Home thread only.
 #pragma once
 
 #include <cstdint>
@@ -24,19 +26,22 @@ class ReadWatch {
 
   ReadWatch(const Clock& clock, uint64_t held_max_ms) : clock_(clock), held_max_ms_(held_max_ms) {}
 
-  /// Every second or so, with the environments that others read.
+  /// Checks the readers of `envs`, which are the environments that other processes read. Call it
+  /// about once a second.
   void Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs);
 
  private:
-  using Key = std::tuple<std::string, LmdbReader>;  // directory
+  /// The directory of an environment, and one of its readers.
+  using Key = std::tuple<std::string, LmdbReader>;
   void LookAt(LmdbEnv& env, uint64_t now_ms);
   bool TooLong(int pid, uint64_t held_ms, std::string* why) const;
   void End(LmdbEnv& env, const LmdbReader& reader, const std::string& why);
 
   const Clock& clock_;
   uint64_t held_max_ms_;
+  /// The time at which each transaction was first seen to be old.
   std::map<Key, uint64_t> since_ms_;
-  std::map<Key, uint64_t> still_;  // of the look under way
+  std::map<Key, uint64_t> still_;  // The transactions that the current check has seen.
 };
 
 }  // namespace sixfold::storage

@@ -47,7 +47,7 @@ void RecentFeeder::Remember(const SharedBatch& batch) {
   if (!fresh_.empty() && batch.header.first_lsn <= fresh_.back().header.first_lsn) {
     if (fresh_.back().header.checksum == batch.header.checksum) return;
     SIM_MARK("a remembered batch is overtaken");
-    fresh_.clear();  // sent anew, or cut: the log has what counts
+    fresh_.clear();  // The batches were resent or truncated. The log is authoritative.
   }
   fresh_.push_back(batch);
   if (batch.header.end_lsn - fresh_.front().header.first_lsn > kFreshBytesLimit) fresh_.pop_front();
@@ -70,12 +70,12 @@ Status RecentFeeder::Gather(CopyHost& copy, Lsn limit) {
   const std::deque<BatchEntry>& index = copy.log().index();
   auto entry = std::lower_bound(index.begin(), index.end(), position_,
                                 [](const BatchEntry& e, Lsn lsn) { return e.first < lsn; });
-  // Never over a hole: what lies between would be missing for every reader of this AZ.
+  // Skipping a gap would hide its changes from every reader in this AZ.
   if (entry != index.end()) CHECK_LE(entry->prev_end, std::max(position_, kFirstLogLsn));
   size_t bytes = 0;
   for (; entry != index.end() && entry->end <= limit && bytes < kApplyRoundBytes; ++entry) {
     while (!fresh_.empty() && fresh_.front().header.first_lsn < entry->first) fresh_.pop_front();
-    // The index says what counts: a remembered batch may have been cut by a new epoch.
+    // The index is authoritative, because a new epoch may have truncated a cached batch.
     if (fresh_.empty() || fresh_.front().header.checksum != entry->checksum) {
       return in_use_.empty() ? GatherFromLog(copy, entry->first, limit) : OkStatus();
     }
@@ -117,8 +117,8 @@ Status RecentFeeder::Take(const BatchView& batch, Lsn end) {
   return OkStatus();
 }
 
-/// What fails is applied again by the next call: nothing of it may be missing when a later LSN is
-/// published.
+/// Applies the next slice of the round. A slice that fails is retried by the next call, because
+/// none of it may be missing when a later LSN is published.
 Status RecentFeeder::ApplySlice() {
   records_.clear();
   const size_t first = next_ready_;

@@ -1,8 +1,13 @@
-// Feeds an AZ's recent layer with durable batches, in log order, whichever of the AZ's copies has
-// them. Batches that just came in are taken from memory; older ones (after a restart) from the log.
+// Feeds an AZ's recent layer with durable batches in log order, from whichever copy of the AZ has
+// them. Batches that have just arrived come from memory. Older ones, as after a restart, are read
+// from the log.
 //
-// Remembers what the recent layer cannot hold and a drain needs: dropped prefixes, splits
-// and merges of groups, and how far back open parts of large transactions reach. Home thread only.
+// The work is done in rounds. A round gathers some batches, applies their records in bounded
+// slices, and publishes the new LSN with the last slice.
+//
+// The feeder also records what a checkpoint needs but the recent layer cannot hold: dropped
+// prefixes, splits and merges of protection groups, and the start of the oldest open large
+// transaction. Home thread only.
 #pragma once
 
 #include <deque>
@@ -26,42 +31,45 @@ class RecentFeeder {
   explicit RecentFeeder(std::unique_ptr<RecentLayer> recent)
       : recent_(std::move(recent)), position_(recent_->applied()) {}
 
-  /// A batch a copy accepted; kept until applied.
+  /// Caches a batch that a copy has accepted, so that it can be applied without reading the log.
   void Remember(const SharedBatch& batch);
-  /// Applies what `copy` may apply, a bounded slice of it, so that the loop is not held up; true
-  /// when there is more to do now. Its log has no hole at position() (CHECKed). Null: finishes the
-  /// round under way.
+  /// Applies one bounded slice of the durable log of `copy`, so that the event loop is not held up.
+  /// Returns true if there is more to do at once. After an error, the next call retries the slice.
+  ///
+  /// The log of `copy` must have no gap at position(). `copy` may be null only if in_round() is
+  /// true.
   StatusOr<bool> Advance(CopyHost* copy);
-  /// A round is under way: it needs no copy any more.
+  /// Returns true if a round has been gathered but not fully applied. Finishing it needs no copy.
   bool amid_round() const { return !ready_.empty(); }
-  /// Starts over from the base in `base_directory`, which holds all up to `base_applied`.
+  /// Empties the layer and restarts it from the base store in `base_directory`, which is
+  /// checkpointed up to `base_applied`. If that fails, the layer is marked as corrupt.
   Status Reset(Lsn base_applied, std::string_view base_directory);
 
   RecentLayer& recent() { return *recent_; }
-  /// Where the next batch to look at starts.
+  /// Returns the LSN at which the next batch to gather starts.
   Lsn position() const { return position_; }
-  /// Up to here bases may take what was applied. Not past the beginning of a large transaction that
-  /// is still open, or complete and not published: who restarts from a base, or is rebuilt from it,
-  /// needs all its parts.
+  /// Returns the highest LSN to which base stores may be checkpointed. It never passes the start of
+  /// a large transaction that is still open, or complete but not published, because a daemon that
+  /// restarts or rebuilds from the base store needs all parts of the transaction.
   Lsn drainable() const {
     const Lsn open = amid_round() ? std::min(open_before_round_, assembler_.oldest_open_part())
                                   : assembler_.oldest_open_part();
     return std::min({position_, recent_->applied(), open});
   }
-  /// The layer is full, and a drain will make room. Where there is nothing to drain it is full of
-  /// one transaction amid its slices, which only its end lets go.
+  /// Returns true if the layer is full and a checkpoint can make room. If there is nothing to
+  /// checkpoint, a single transaction has filled the layer, and it must be applied to its end.
   bool MustWait() const { return recent_->full() && drainable() > recent_->covered_from(); }
-  /// Log at or above it is needed for a restart, whatever the bases hold.
+  /// Returns the lowest LSN of the log that a restart needs, regardless of the base stores.
   Lsn log_needed_from() const { return drainable(); }
-  /// Returns the lowest LSN that a base must have to be checkpointed from the recent layer. Above
-  /// it the layer has every row, and Dropped() and GroupChanges() are complete. A base that is
-  /// further behind needs its own log.
+  /// Returns the lowest LSN that a base store must have to be checkpointed from the recent layer.
+  /// Above it the layer has every row, and Dropped() and GroupChanges() are complete. A base store
+  /// that is further behind needs its own log.
   Lsn complete_from() const { return std::max(recent_->covered_from(), changes_from_); }
-  /// Prefixes dropped in (from, to].
+  /// Returns the key prefixes that were dropped in (from, to].
   std::vector<DroppedPrefix> Dropped(Lsn from, Lsn to) const;
-  /// Splits and merges of groups logged in (from, to].
+  /// Returns the splits and merges of protection groups that were logged in (from, to].
   std::vector<GroupChange> GroupChanges(Lsn from, Lsn to) const;
-  /// Bases have what was dropped, split and merged up to `lsn`.
+  /// Forgets the drops, splits and merges up to `lsn`, which the base stores now contain.
   void ForgetDrained(Lsn lsn);
 
  private:
@@ -73,18 +81,21 @@ class RecentFeeder {
   std::unique_ptr<RecentLayer> recent_;
   RecordAssembler assembler_;
   Lsn position_;
-  uint64_t fingerprint_ = 0;  // of the batch that ends at position_
+  uint64_t fingerprint_ = 0;  // Identifies the batch that ends at position_.
+  /// The batches that CacheBatch() has received.
   std::deque<SharedBatch> fresh_;
   Lsn changes_from_;  // The next two lists are complete above this LSN.
   std::vector<DroppedPrefix> dropped_;
   std::vector<GroupChange> group_changes_;
-  // The round under way: taken from the log, applied in slices, published with the last.
+  // The state of the current round.
   std::vector<RecordAssembler::Ready> ready_;
   size_t next_ready_ = 0;
-  Lsn open_before_round_ = kMaxLsn;  // the oldest open part, as it was when the round began
-  std::vector<std::string> kept_;    // what the views of ready_ point into
-  std::vector<SharedBatch> in_use_;  // …
-  std::string from_log_;             // …
+  /// The start of the oldest open transaction when the round began.
+  Lsn open_before_round_ = kMaxLsn;
+  // The views in ready_ point into these three buffers.
+  std::vector<std::string> kept_;
+  std::vector<SharedBatch> in_use_;
+  std::string from_log_;
   std::vector<DurableRecord> records_;
 };
 

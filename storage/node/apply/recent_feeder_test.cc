@@ -1,5 +1,5 @@
-// A large transaction on its way from the log into the recent layer: how far bases may be drained
-// meanwhile, and what a layer does that one transaction fills.
+// Tests how a large transaction moves from the log into the recent layer: how far base stores may
+// be checkpointed meanwhile, and what happens when one transaction fills the layer.
 #include "storage/node/apply/recent_feeder.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ namespace {
 
 class RecentFeederTest : public FedLayerTest {};
 
-/// Who restarts from a base needs all the parts of what that base has not got.
+/// A restart from a base store needs all parts of every transaction that the base store lacks.
 TEST_F(RecentFeederTest, NothingIsDrainedPastTheBeginningOfWhatIsNotPublished) {
   Append(1);
   const Lsn opened = Append(2, kPart, 0);
@@ -36,7 +36,7 @@ TEST_F(RecentFeederTest, NothingIsDrainedPastTheBeginningOfWhatIsNotPublished) {
   EXPECT_EQ(feeder_->drainable(), end());
 }
 
-/// For a moment there is no base to look a sequence up in: its record is not passed over.
+/// A record must not be skipped while there is briefly no base store to read its counter from.
 TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
   bool base_is_there = false;
   feeder_->recent().set_base_lookup([&](std::string_view, std::string* value) -> StatusOr<bool> {
@@ -78,14 +78,14 @@ TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
   AppendParts(2, 0, 8);
   for (int i = 0; i < 100 && feeder_->recent().applied() < end(); ++i) {
     const bool waits = feeder_->MustWait();
-    if (waits) {  // as after a drain
+    if (waits) {  // Trim the layer as a checkpoint would.
       ASSERT_TRUE(feeder_->recent().Trim(feeder_->drainable()).ok());
     }
     Advance();
   }
   EXPECT_EQ(feeder_->recent().applied(), end());
   EXPECT_TRUE(feeder_->recent().full());
-  // Now a drain can make room: what comes next waits for it.
+  // A checkpoint can make room now, so the next batch waits for it.
   EXPECT_TRUE(feeder_->MustWait());
   Append(3);
   EXPECT_FALSE(Advance());

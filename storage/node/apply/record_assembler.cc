@@ -10,7 +10,7 @@ Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
     if (!parked_.empty()) SIM_MARK("an opening annuls open parts");
     parked_.clear();
   }
-  // Where whoever reads again must begin so as to miss no part of what the batch ends or begins.
+  // A replay must start here to get all parts of the transactions that this batch ends or begins.
   Lsn begin = batch.header().first_lsn;
   return batch.ForEachRecord([&](const RecordView& record) -> Status {
     if (record.kind() == RecordKind::kGroupSplit) {
@@ -46,7 +46,8 @@ Status RecordAssembler::FinishLarge(const RecordView& last, std::vector<Ready>* 
                                     std::vector<std::string>* kept) {
   auto node = parked_.extract(last.header().txn);
   if (node.empty() || node.mapped().parts.size() != last.header().part) {
-    return Corrupt("large transaction {} at {} lacks parts", last.header().txn, last.lsn());
+    return Corrupt("large transaction {} at LSN {} is missing some of its parts", last.header().txn,
+                   last.lsn());
   }
   bool first = true;
   for (std::string& part : node.mapped().parts) {

@@ -1,6 +1,6 @@
-// Turns durable batches, in log order, into records ready to apply: parts of a large transaction
-// are parked until the last one, then all come out with its LSN; an epoch opening annuls parked
-// ones.
+// Turns durable batches, in log order, into records that are ready to apply. The parts of a large
+// transaction are held until its last part arrives. Then all of them are released with the LSN of
+// the last part. A batch that opens an epoch discards the parts that are being held.
 #pragma once
 
 #include <map>
@@ -14,27 +14,31 @@ namespace sixfold::storage {
 
 class RecordAssembler {
  public:
+  /// Holds a record and the LSN at which it takes effect.
   struct Ready {
     Lsn lsn;
     RecordView record;
-    bool first_of_large = false;  // of a large transaction: its parts follow each other
+    /// The first part of a large transaction. Its parts are consecutive.
+    bool first_of_large = false;
     bool last_of_large = false;
   };
 
-  /// Appends what became ready to *out. Views point into the batch, and for parts into strings
-  /// handed to *kept, which must live as long.
+  /// Adds the next batch, and appends the records that have become ready to *out. They point into
+  /// the batch or, for parts, into strings that are appended to *buffers. Both must outlive them.
+  /// Returns DataLoss if a record is malformed or a large transaction lacks parts.
   Status Add(const BatchView& batch, std::vector<Ready>* out, std::vector<std::string>* kept);
-  /// Splits and merges of groups among what was added since the last call.
+  /// Returns the splits and merges of protection groups that were added since the last call.
   std::vector<GroupChange> TakeGroupChanges() { return std::exchange(group_changes_, {}); }
-  /// Where the log must be read from to have all parts of what is open, and of what ended where it
-  /// began.
+  /// Returns the LSN from which the log must be read again to get all parts of the open
+  /// transactions, and of transactions that ended in a batch in which an open one began. Returns
+  /// kMaxLsn if none is open.
   Lsn oldest_open_part() const;
   bool has_open_parts() const { return !parked_.empty(); }
 
  private:
   struct Parked {
-    // Of the batch with the first part, or of an earlier one: where a transaction began that ended
-    // in that batch.
+    // The LSN of the batch with the first part. If another large transaction ended earlier in that
+    // batch, this is that transaction's position instead.
     Lsn position;
     std::vector<std::string> parts;
   };

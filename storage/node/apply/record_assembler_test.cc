@@ -7,7 +7,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// Batches of one log.
+/// Builds consecutive batches of one log.
 class Batches {
  public:
   BatchView Add(std::string record, Epoch epoch = Epoch(1), bool opens = false) {
@@ -68,7 +68,8 @@ TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
   EXPECT_EQ(a.assembler.oldest_open_part(), kMaxLsn);
 }
 
-/// A base drained up to where the second begins, amid the first, could never be read on from.
+/// A checkpoint at the start of the second transaction would lie inside the first one, and the log
+/// could not be replayed from there.
 TEST(RecordAssembler, OneThatBeginsWhereAnotherEndsIsOpenFromTheOthersBeginning) {
   Batches log;
   Assembled a;
@@ -85,7 +86,7 @@ TEST(RecordAssembler, OneThatBeginsWhereAnotherEndsIsOpenFromTheOthersBeginning)
   EXPECT_EQ(again.assembler.oldest_open_part(), log.last_first());
 }
 
-/// Their rest is nowhere: the writer that had it is fenced, and the id may come again.
+/// The remaining parts will never arrive, because their writer is fenced. The id may be reused.
 TEST(RecordAssembler, AnEpochOpeningAnnulsOpenParts) {
   Batches log;
   Assembled a;

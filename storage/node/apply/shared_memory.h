@@ -1,12 +1,13 @@
-// A storage daemon's ownership of its AZ's shared memory: it finds what the previous daemon left,
-// decides whether that may be used, and otherwise starts in a new directory.
+// Manages a storage daemon's ownership of its AZ's shared memory. It finds what the previous daemon
+// left, decides whether that may be used, and otherwise starts in a new directory.
 //
-// Row versions are always rebuilt from the log. What can be inherited is the progress page and the
-// snapshot table, so that readers are not interrupted by a restart. That requires all of these:
-//  1. The directory is private, and no other daemon has it locked.
-//  2. The page is intact, names this volume, and nobody has reported corruption.
-//  3. A copy's log has the very batch at which the page stands: same epoch, LSN and checksum.
-//  4. A base store is within the range that the page covers, and none is beyond it.
+// Row versions are always rebuilt from the log. The progress page and the snapshot table can be
+// inherited, so that a restart does not interrupt readers. That requires all of the following:
+// 1. The directory is private, and no other daemon has locked it.
+// 2. The page is intact and names this volume, and no process has reported corruption.
+// 3. A copy's log has the exact batch that the page names, with the same epoch, LSN and checksum.
+// 4. A base store is within the range that the page covers, and none is beyond it.
+//
 // Home thread only.
 #pragma once
 
@@ -24,9 +25,9 @@
 namespace sixfold::storage {
 
 struct SharedMemoryOptions {
-  uint64_t recent_bytes = 512 << 20;  // the layer is smaller if shared memory is
-  uint64_t local_azs = 1;             // that share this host's memory and data directory
-  uint64_t memory_share_bytes = 0;    // 0: derived from the size of /dev/shm
+  uint64_t recent_bytes = 512 << 20;  // The size of the recent layer, if there is enough space.
+  uint64_t local_azs = 1;  // The number of AZs that share this host's memory and data directory.
+  uint64_t memory_share_bytes = 0;  // If 0, it is derived from the size of /dev/shm.
 };
 
 class SharedMemory {
@@ -36,7 +37,7 @@ class SharedMemory {
   SharedMemory(SharedMemoryDirectories directories, const SharedMemoryOptions& options,
                const Uuid& volume);
 
-  /// Returns how many checkpoints in a row the previous daemons have died in.
+  /// Returns the number of consecutive checkpoints during which previous daemons have crashed.
   uint64_t unfinished_checkpoints() const { return unfinished_checkpoints_; }
 
   /// Opens the AZ's recent layer, positioned at a base store of `sources`, which describe `slots`.

@@ -1,4 +1,5 @@
-// What keeps copies from draining, to be said once and not at each drain.
+// Tracks the checkpoint errors of each copy, so that an error is logged once rather than at every
+// attempt.
 #pragma once
 
 #include <map>
@@ -12,8 +13,9 @@ namespace sixfold::storage {
 
 class DrainTroubles {
  public:
-  /// What a person should hear of a drain of `copy`, at `directory`, that ended like this: a
-  /// trouble that is new or of another kind than before, or its end. "": nothing new.
+  /// Records the result of a checkpoint of `copy`, which is stored in `directory`. Returns a
+  /// message to log if an error is new, has changed its status code, or has ended. Otherwise
+  /// returns "".
   std::string News(CopyId copy, std::string_view directory, const Status& status);
 
  private:

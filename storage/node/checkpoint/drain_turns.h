@@ -1,9 +1,10 @@
-// When a daemon drains. A drain makes its disks slow for the log too; the daemons of one host drain
-// at different times, so that a write quorum of the copies is always undisturbed.
+// Decides when a daemon's periodic checkpoints are due. A checkpoint slows the log on the same
+// disks. The daemons of a host therefore checkpoint at different times, so that a write quorum of
+// copies is always undisturbed.
 //
-// Turns begin where (time + phase) is a multiple of the interval, whenever the process started and
-// whatever was drained between them: so the daemons stay apart. Their clock is the host's
-// monotonic one.
+// An interval begins whenever (time + phase) is a multiple of its length, on the host's monotonic
+// clock. This depends neither on when the process started nor on unscheduled checkpoints, so the
+// daemons stay staggered.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,8 @@ struct DrainTurns {
   uint64_t interval_ms;
   uint64_t phase_ms;
 
-  /// A turn began since the last drain, and that one is not just over.
+  /// Returns true if a new interval has begun since the checkpoint at `last_ms`, and at least half
+  /// an interval has passed since then.
   bool IsDue(uint64_t now_ms, uint64_t last_ms) const {
     return Number(now_ms) != Number(last_ms) && now_ms - last_ms >= interval_ms / 2;
   }

@@ -22,7 +22,7 @@ TEST(DrainTurnsTest, DaemonsTakeTurns) {
 
 TEST(DrainTurnsTest, ADrainBetweenTurnsDoesNotMoveThem) {
   const DrainTurns turns{.interval_ms = 100, .phase_ms = 0};
-  EXPECT_FALSE(turns.IsDue(205, 190));  // just over
+  EXPECT_FALSE(turns.IsDue(205, 190));  // The last checkpoint is too recent.
   EXPECT_TRUE(turns.IsDue(240, 190));
   EXPECT_FALSE(turns.IsDue(299, 240));
   EXPECT_TRUE(turns.IsDue(300, 240));

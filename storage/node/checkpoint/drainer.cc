@@ -10,16 +10,18 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr size_t kTrimEntriesAtOnce = 2'000;  // then commits get their turn
+constexpr size_t kTrimEntriesAtOnce = 2'000;  // Commits are handled between such steps.
 constexpr size_t kLogPieceBytes = 16 << 20;
-constexpr size_t kFullDiskPieceBytes = 2 << 20;  // of log that a copy on a full disk takes at once
+constexpr size_t kFullDiskPieceBytes = 2 << 20;  // The log in one checkpoint on a full disk.
 constexpr uint64_t kLowSpaceIntervalMs = 1'000;
 constexpr uint64_t kFullDiskRetryMs = 500;
-constexpr size_t kBytesATurn = 32 << 20;    // that are copied or removed between drains
-constexpr size_t kMinBytesATurn = 1 << 20;  // as many it counts for, whatever came of it
-constexpr uint64_t kCopiedAndRemoved = 2;   // times what a drain brings
+constexpr size_t kBytesATurn = 32 << 20;  // The bytes that one maintenance step copies or removes.
+constexpr size_t kMinBytesATurn = 1 << 20;  // The least that a step is charged to the budget.
+// The maintenance budget, as a multiple of the last checkpoint's size.
+constexpr uint64_t kCopiedAndRemoved = 2;
 
-/// Nothing in these batches can be drained yet: they hold a beginning of a large transaction only.
+/// Returns true if nothing in these batches can be checkpointed yet, because they hold only the
+/// beginning of a large transaction.
 bool OpenPartsOnly(std::string_view batches) {
   RecordAssembler assembler;
   std::vector<RecordAssembler::Ready> ready;
@@ -34,7 +36,7 @@ bool OpenPartsOnly(std::string_view batches) {
   return assembler.oldest_open_part() <= first;
 }
 
-/// A turn of a base's splits and merges. How many bytes were copied and removed.
+/// Runs one step of the splits and merges of a base store. Returns the bytes copied and removed.
 StatusOr<size_t> TakeRegroupTurn(BaseStore& base) {
   size_t bytes = 0;
   do {
@@ -93,8 +95,9 @@ void Drainer::DrainSoon() {
   forced_ms_.push_back(now_ms + options_.age_min_ms);
 }
 
-/// Returns the LSN above which the recent layer must keep its versions. A base that lags because of
-/// a full disk does not count, or it would stop its sibling too. The served base never lags.
+/// Returns the LSN above which the recent layer must retain its versions. A base store that lags
+/// because of a full disk does not count, or it would stop its sibling too. The served base store
+/// never lags.
 Lsn Drainer::NeededInRecent() const {
   Lsn lowest = kMaxLsn;
   for (const auto& slot : slots_) {
@@ -119,7 +122,7 @@ bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
 }
 
 void Drainer::DrainForPeer() {
-  constexpr uint64_t kMinBetweenMs = 2'000;  // it asks again and again
+  constexpr uint64_t kMinBetweenMs = 2'000;  // The peer repeats its request.
   if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kMinBetweenMs) DrainSoon();
 }
 
@@ -128,8 +131,8 @@ void Drainer::NoteApplied(uint64_t now_ms) {
   if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
 }
 
-/// Removes the requests of DrainSoon() that a checkpoint up to `target` satisfies, and returns
-/// whether there were any.
+/// Removes the requests of ForceCheckpoint() that a checkpoint up to `target` satisfies, and
+/// returns true if there were any.
 bool Drainer::TakeForcedRequests(uint64_t now_ms, Lsn target) {
   const bool covers_all = target >= feeder_.drainable();
   return std::erase_if(forced_ms_, [&](uint64_t at_ms) { return covers_all || at_ms <= now_ms; }) >
@@ -159,14 +162,16 @@ void Drainer::Tick(Lsn pin) {
   if (!TakeOthersTurn(due)) others_bytes_ = 0;
 }
 
-/// One of those that may go on for long. False: nobody has anything to do.
+/// Starts one step of maintenance, alternating between its two kinds. Returns false if there is
+/// nothing to do.
 bool Drainer::TakeOthersTurn(bool drain_waits) {
   trimmed_last_ = !trimmed_last_;
   return trimmed_last_ ? TrimBases() || RegroupSome(drain_waits)
                        : RegroupSome(drain_waits) || TrimBases();
 }
 
-/// True where drains have to wait for a comparison.
+/// Returns true if checkpoints are held for a comparison. Starts the checkpoint to the agreed LSN
+/// once `target` has reached it.
 bool Drainer::Meets(Lsn target) {
   if (feeder_.recent().full()) meeting_ = Lsn();
   if (meeting_ == Lsn()) return false;
@@ -175,13 +180,14 @@ bool Drainer::Meets(Lsn target) {
   return true;
 }
 
-/// Removes what dropped tables and old snapshots left, so much at each tick. False: nothing.
+/// Starts a step that removes rows of dropped tables and versions that no snapshot needs. Returns
+/// false if there is nothing to remove.
 bool Drainer::TrimBases() {
   for (const auto& slot : slots_) {
     if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
     if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
     const DrainFloors floors = Floors(slot->base->applied_lsn());
-    if (!slot->base->HasUntrimmed(floors)) continue;  // a snapshot still sees it
+    if (!slot->base->HasUntrimmed(floors)) continue;  // A snapshot still needs the rows.
     auto status = std::make_shared<Status>();
     RunAlone([base = slot->base.get(), floors, status,
               worker = worker_.get()] { *status = base->TrimMore(floors, *worker); },
@@ -194,7 +200,7 @@ bool Drainer::TrimBases() {
   return false;
 }
 
-/// Gets on with splits and merges of groups. False: none can.
+/// Starts a step of the pending splits and merges. Returns false if none can make progress.
 bool Drainer::RegroupSome(bool drain_waits) {
   struct Turn {
     CopySlot* slot;
@@ -207,7 +213,7 @@ bool Drainer::RegroupSome(bool drain_waits) {
     regroups |= slot->base->may_regroup();
     if (slot->base->may_regroup() || slot->base->has_spare()) turns->push_back({slot.get()});
   }
-  if (!regroups) others_bytes_ = 0;  // space is given back where nobody has to wait for it
+  if (!regroups) others_bytes_ = 0;  // Freeing space must not delay a checkpoint.
   if (turns->empty()) return false;
   RunAlone(
       [turns, drain_waits, worker = worker_.get()] {
@@ -228,11 +234,12 @@ bool Drainer::RegroupSome(bool drain_waits) {
 }
 
 void Drainer::RegroupTurnDone(CopySlot& slot, const StatusOr<size_t>& bytes) {
-  if (!slot.serves()) return;  // taken out meanwhile
+  if (!slot.serves()) return;  // The copy went offline during the step.
   Report(slot, bytes.status());
   if (!slot.base->has_new_map()) return;
   Report(slot, slot.base->InstallMap());
-  log::Info("copy {}: its base has {} groups now", slot.id(), slot.base->map().size());
+  log::Info("copy {}: finished a split or merge; its base store now has {} protection groups",
+            slot.id(), slot.base->map().size());
   if (on_regrouped_) on_regrouped_(slot);
 }
 
@@ -244,7 +251,7 @@ void Drainer::NoteMoment(uint64_t now_ms, Lsn applied) {
   moments_.push_back({clock_.WallMicros(), applied});
 }
 
-/// What was applied long enough ago.
+/// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
 Lsn Drainer::OldEnough(uint64_t now_ms) {
   while (samples_.size() > 1 && samples_[1].at_ms + options_.age_min_ms <= now_ms)
     samples_.pop_front();
@@ -258,15 +265,16 @@ bool Drainer::ShouldDrain(uint64_t now_ms, Lsn target) const {
          feeder_.recent().full() || IsDueForSpace(now_ms, target);
 }
 
-/// What one copy drains this time.
+/// Holds one copy's share of a checkpoint.
 struct Drainer::Work {
   CopySlot* slot = nullptr;
   Lsn to;
   std::vector<DroppedPrefix> dropped;
   std::vector<GroupChange> group_changes;
-  std::string log;  // batches, where the recent layer does not reach back to the base
+  // The batches to apply, if the recent layer does not reach back to the base store.
+  std::string log;
   Status status;
-  bool disk_failed = false;  // of this copy's own
+  bool disk_failed = false;  // The error was caused by this copy's disk or base store.
   size_t rows_lost = 0;
 
   Status Run(RecentLayer& recent, const DrainFloors& floors, BackgroundWorker& worker);
@@ -283,7 +291,7 @@ StatusOr<std::unique_ptr<Stretch>> Drainer::Work::FromLog(std::vector<std::strin
     RETURN_IF_ERROR(assembler.Add(batch, &ready, kept));
     to = batch.header().end_lsn;
   }
-  // A large transaction whose end is not in this piece stays for the next.
+  // A large transaction that does not end in these batches is left for the next checkpoint.
   to = std::min(to, assembler.oldest_open_part());
   for (const RecordAssembler::Ready& each : ready) {
     if (each.lsn <= to) RETURN_IF_ERROR(stretch->Add(each.lsn, each.record));
@@ -303,7 +311,7 @@ Status Drainer::Work::Run(RecentLayer& recent, const DrainFloors& floors,
   for (const GroupChange& change : group_changes) (*stretch)->AddGroupChange(change);
   const auto drained = slot->base->Drain(**stretch, to, floors, &worker);
   if (drained.ok()) rows_lost = drained->rows_lost;
-  // A full disk is tried again; a failing one is not.
+  // After a full disk the checkpoint is retried. Other errors take the copy offline.
   disk_failed = !drained.ok() && drained.status().code() != StatusCode::kResourceExhausted &&
                 !recent.corrupt();
   return drained.status();
@@ -314,7 +322,7 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
   work.slot = &slot;
   work.to = target;
   const Lsn from = slot.host->base_applied();
-  // On a full disk small steps let the log be recycled, which pays for the next step.
+  // On a full disk, small steps let the log be recycled, which frees space for the next step.
   const bool in_steps =
       slot.space.full() && slot.host->log().start() <= std::max(from, kFirstLogLsn) &&
       std::min(target, slot.host->state().applicable()) > from + kFullDiskPieceBytes;
@@ -323,8 +331,8 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
     work.group_changes = feeder_.GroupChanges(from, target);
     return work;
   }
-  // A rebuilt copy: from its own log until it meets the recent layer.
-  SIM_MARK("a base is drained from the log");
+  // A copy that is behind, as after a rebuild, uses its own log until it reaches the recent layer.
+  SIM_MARK("a base store is checkpointed from the log");
   const Lsn limit = std::min(target, slot.host->state().applicable());
   for (size_t bytes = in_steps ? kFullDiskPieceBytes : kLogPieceBytes;
        work.log.empty() || OpenPartsOnly(work.log); bytes *= 2) {
@@ -333,12 +341,13 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
     RETURN_IF_ERROR(slot.host->log().Read(std::max(from, kFirstLogLsn), limit, bytes, &work.log));
     if (work.log.size() == before) break;
   }
-  if (work.log.empty()) return Status(StatusCode::kOutOfRange, "no log to drain yet");
+  if (work.log.empty()) return Status(StatusCode::kOutOfRange, "there is no log to checkpoint yet");
   return work;
 }
 
-/// Snapshots beyond the age limit are not kept any more: their next read fails, and whose they are
-/// is said once.
+/// Publishes `target`, and returns the snapshots and restore points whose versions must be
+/// retained. Snapshots beyond the age limit are left out, so their next read fails. Each is logged
+/// once.
 DrainFloors Drainer::Floors(Lsn target) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   const uint64_t oldest_ns = options_.snapshot_age_max_ms * 1'000'000;
@@ -346,7 +355,9 @@ DrainFloors Drainer::Floors(Lsn target) {
     if (now_ns < live.since_ns + oldest_ns) continue;
     if (!too_old_.emplace(live.pid, live.owner.value(), live.lsn).second) continue;
     log::Warning(
-        "connection {} of process {} holds a snapshot of LSN {} for {} s: too old, given up",
+        "connection {} of process {} holds a snapshot of LSN {} that is {} s old, which exceeds "
+        "snapshot_age_max_s; its row versions are no longer retained, and its reads will fail with "
+        "\"snapshot too old\"",
         live.owner, live.pid, live.lsn, (now_ns - live.since_ns) / 1'000'000'000);
   }
   DrainFloors floors = PrepareDrain(feeder_.recent(), target, now_ns, oldest_ns);
@@ -391,7 +402,7 @@ void Drainer::Start(Lsn target) {
           NoteLostRows(*w.slot, w.rows_lost);
           if (w.disk_failed) {
             w.slot->base_suspect = true;
-            w.slot->host->Fail(WithContext(w.status, "drain"));
+            w.slot->host->Fail(WithContext(w.status, "checkpoint failed"));
           } else {
             Report(*w.slot, w.status);
           }
@@ -405,7 +416,8 @@ void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
   if (rows == 0) return;
   slot.corruptions_found += rows;
   slot.corruptions_repaired += rows;
-  log::Warning("copy {}: {} damaged rows were replaced by newer ones", slot.id(), rows);
+  log::Warning("copy {}: a checkpoint found {} corrupt rows and replaced them with newer versions",
+               slot.id(), rows);
 }
 
 void Drainer::Report(CopySlot& slot, const Status& status) {
@@ -413,7 +425,7 @@ void Drainer::Report(CopySlot& slot, const Status& status) {
     slot.space.write_failed = true;
     slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
   }
-  slot.waits_for = status.ok() ? "" : fmt::format("drain: {}", MessageOf(status));
+  slot.waits_for = status.ok() ? "" : fmt::format("checkpoint failed: {}", MessageOf(status));
   const std::string news = troubles_.News(slot.id(), slot.directory, status);
   if (news.empty()) return;
   log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, news);
@@ -439,7 +451,8 @@ void Drainer::RecycleLogs() {
   }
 }
 
-/// Not beside a drain, which reads the layer in many transactions and must find all in each.
+/// Removes some checkpointed versions from the recent layer. This must not overlap a checkpoint,
+/// which reads the layer in many transactions and must find the same rows in each.
 void Drainer::TrimSome() {
   if (draining_ || drained() == kMaxLsn) return;
   const Lsn up_to =
@@ -447,7 +460,7 @@ void Drainer::TrimSome() {
   if (up_to <= trimmed_) return;
   auto done = feeder_.recent().TrimStep(up_to, kTrimEntriesAtOnce);
   if (!done.ok()) {
-    log::Error("recent layer: {}", ToString(done.status()));
+    log::Error("cannot trim the recent layer: {}; retrying", ToString(done.status()));
   } else if (*done) {
     trimmed_ = up_to;
   } else if (!trim_posted_) {

@@ -1,16 +1,19 @@
-// Moves durable log from the recent layer into the bases of an AZ's copies, seldom and in bulk, on
-// a thread of its own; then trims the recent layer and recycles the log.
+// Runs the checkpoints of an AZ. A checkpoint moves durable changes from the recent layer into the
+// base stores of the AZ's copies, in bulk and on a background thread (the checkpoint thread).
+// Afterwards the recent layer is trimmed and the log is recycled.
 //
-// A drain starts every interval_ms or so many bytes of log, whichever is first, and takes
-// what is at least a second old, so that statements shorter than that need no registered snapshot.
-// Before it the target is published and the registered snapshots are read (snapshot_table.h). Both
-// bases are drained at once, and several groups of each: they wait for syncs most of the time.
+// A checkpoint starts every `interval_ms` or after `bytes` of log, whichever comes first. It
+// includes only changes that are at least `age_min_ms` old, so that shorter statements need not
+// register a snapshot. Before it starts, its target LSN is published and the registered snapshots
+// are read (snapshot_table.h). Both base stores, and several protection groups of each, are written
+// in parallel, because they spend most of their time waiting for syncs.
 //
-// Between two drains there is room for splits and merges of groups, and for removing what dropped
-// tables left. Of a volume that is written without a pause so much can be copied as drains bring,
-// and removed where it was: a drain that is due waits for it, and once the recent layer is full so
-// does the writer.
-// The home thread owns everything but the LMDB write transactions of the bases.
+// Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
+// dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
+// then remove as much data as continuous writing adds. A checkpoint that is due waits until the
+// budget is spent. Once the recent layer is full, the writer waits too.
+//
+// The home thread owns everything except the LMDB write transactions of the base stores.
 #pragma once
 
 #include <atomic>
@@ -31,49 +34,60 @@
 namespace sixfold::storage {
 
 struct DrainOptions {
-  uint64_t interval_ms = 300'000;  // the longer, the more changes share a page
-  uint64_t phase_ms = 0;           // drain_turns.h
-  uint64_t bytes = 512 << 20;      // of log: then earlier
+  uint64_t interval_ms = 300'000;  // With a longer interval, more changes share a page write.
+  uint64_t phase_ms = 0;           // The offset of this daemon's CheckpointSchedule.
+  uint64_t bytes = 512 << 20;      // This much log starts a checkpoint early.
+  /// Younger changes are left for a later checkpoint.
   uint64_t age_min_ms = 1'000;
-  uint64_t history_seconds = 0;  // the history window (copy/moments.h); 0: none
+  /// The length of the history window of restore points; 0 disables it.
+  uint64_t history_seconds = 0;
+  /// Older snapshots are no longer retained.
   uint64_t snapshot_age_max_ms = 86'400'000;
-  uint64_t keep_log_bytes = 256 << 20;  // Kept behind the slowest member (log_retention.h).
+  /// Log retained before the slowest member's position (log_retention.h).
+  uint64_t keep_log_bytes = 256 << 20;
 };
 
 class Drainer {
  public:
+  /// The references must outlive this object. `worker` provides the checkpoint thread.
   Drainer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
           RecentFeeder& feeder, const std::vector<std::unique_ptr<CopySlot>>& slots,
           const DrainOptions& options);
   ~Drainer();
 
-  /// Every 100 ms or so.
-  /// `pin`: log from here on is still needed by peers.
+  /// Starts a checkpoint or maintenance if any is due. The log from `pin` on is not recycled,
+  /// because peers or the archive still need it. Call it at least every 100 ms.
   void Tick(Lsn pin);
-  /// Runs a job beside the home thread, in turn with drains, then `done` at home.
+  /// Queues `job` on the checkpoint thread, and then calls `done` on the home thread.
   void RunInBackground(std::function<void()> job, std::function<void()> done);
-  /// … with nothing else begun before `done` has returned. Not while busy().
+  /// Runs a job as RunInBackground() does, but starts no checkpoint or maintenance until `done` has
+  /// returned. Requires that busy() is false.
   void RunAlone(std::function<void()> job, std::function<void()> done);
-  /// Calls RunAlone() at the first tick at which nothing else is under way.
+  /// Calls RunExclusive() at a later tick, when nothing else is running.
   void RunAloneWhenIdle(std::function<void()> job, std::function<void()> done);
-  /// Told when groups of a slot's base were split or merged: who reads it must open it anew.
+  /// Sets a callback for when groups of a base store have been split or merged. Readers of that
+  /// base store must then reopen it.
   void set_on_regrouped(std::function<void(const CopySlot&)> on_regrouped) {
     on_regrouped_ = std::move(on_regrouped);
   }
+  /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
   /// old, because younger transactions have not registered their snapshots yet.
   void DrainSoon();
-  /// The same because a peer begins to copy a base, unless one has just been drained: what the base
-  /// lacks the copy may lack for good, and else it waits for the next turn.
+  /// Forces a checkpoint because a base store is about to be copied, unless one is pending or began
+  /// in the last two seconds. The receiving copy may be unable to use an old image, and would
+  /// otherwise wait for the next scheduled checkpoint.
   void DrainForPeer();
-  /// Drains to exactly there as soon as it may, then nowhere until another call, so that bases of
-  /// two AZs meet. 0: as ever. So it is, too, once the recent layer is full.
+  /// Checkpoints to exactly `lsn` as soon as possible, and then suspends checkpoints, so that the
+  /// base stores of two AZs can be compared at the same LSN. Normal operation resumes when this is
+  /// called with LSN 0, or when the recent layer is full.
   void MeetAt(Lsn lsn) { meeting_ = lsn; }
-  /// Lowest LSN all serving bases hold.
+  /// Returns the lowest applied LSN of the serving base stores, or kMaxLsn if no copy is serving.
   Lsn drained() const;
 
  private:
+  /// Records how far the log could be checkpointed at some time.
   struct Sample {
     uint64_t at_ms;
     Lsn applied;
@@ -106,18 +120,23 @@ class Drainer {
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   DrainOptions options_;
   std::deque<Sample> samples_;
-  std::vector<Moment> moments_;  // that some base may not have listed yet
+  std::vector<Moment> moments_;  // Restore points that a base store may not have stored yet.
   uint64_t next_moment_ms_ = 0;
   uint64_t last_drain_ms_ = 0;
   bool busy_ = false;
-  std::deque<std::function<void()>> when_idle_;  // one for each request that is waiting
-  bool ran_waiting_job_ = false;                 // in the last turn
-  std::vector<uint64_t> forced_ms_;  // When the first and the last request of DrainSoon() are due.
-  uint64_t others_bytes_ = 0;        // that others may copy or remove before the next drain
+  std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().
+  bool ran_waiting_job_ = false;                 // The last idle tick ran one of them.
+  /// When the first and the last request of ForceCheckpoint() are due.
+  std::vector<uint64_t> forced_ms_;
+  /// The bytes that maintenance may copy or remove before the next checkpoint.
+  uint64_t others_bytes_ = 0;
+  /// Alternates the two kinds of maintenance.
   bool trimmed_last_ = false;
-  bool draining_ = false;  // what busy_ is about
+  bool draining_ = false;  // The running job is a checkpoint.
+  /// The LSN that HoldAt() has set, or 0.
   Lsn meeting_;
-  std::set<std::tuple<int, uint64_t, Lsn>> too_old_;  // snapshots named: process, connection, LSN
+  /// The expired snapshots that have been logged, as (process, connection, LSN).
+  std::set<std::tuple<int, uint64_t, Lsn>> too_old_;
   DrainTroubles troubles_;
   Lsn trimmed_;
   bool trim_posted_ = false;

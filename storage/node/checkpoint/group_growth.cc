@@ -11,13 +11,13 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kLookAtGroupsMs = 1'000;
-constexpr uint64_t kEmptyBytes = 8192;  // what LMDB takes for a few entries
+constexpr uint64_t kEmptyBytes = 8192;  // The space that LMDB uses for a few entries.
 constexpr uint64_t kMaxParts = Regroup::kMaxChanges + 1;
 
 }  // namespace
 
-/// A nearly empty one goes whatever the one before it has, for that one hardly grows. Others where
-/// both together are a small group still.
+/// An almost empty group is merged regardless of its predecessor's size, which hardly grows as a
+/// result. Other groups are merged only if the result is still small.
 std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t limit_bytes) {
   std::vector<size_t> merged;
   uint64_t before = bytes[0];
@@ -42,7 +42,9 @@ void GroupGrowth::Tick(const CopySlot* served, uint64_t now_ms) {
 
 void GroupGrowth::Look(const BaseStore& base) {
   const auto bytes = base.BytesOfGroups();
-  if (!bytes.ok()) return log::Warning("look at the groups: {}", ToString(bytes.status()));
+  if (!bytes.ok())
+    return log::Warning("cannot measure the protection groups: {}; splits and merges are postponed",
+                        ToString(bytes.status()));
   if (std::ranges::any_of(*bytes, [this](uint64_t each) { return each > limit_bytes_; }))
     return FindCutsOf(base, *bytes);
   std::vector<Regroup::Change> merges;
@@ -66,9 +68,13 @@ void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>&
       [outgrown = std::move(outgrown), changes] {
         for (const auto& [group, parts] : outgrown) {
           const auto cuts = FindCuts(group, parts);
-          if (!cuts.ok()) log::Warning("look where to cut a group: {}", ToString(cuts.status()));
+          if (!cuts.ok())
+            log::Warning(
+                "cannot find the keys at which to split a protection group: {}; the split is "
+                "postponed",
+                ToString(cuts.status()));
           if (!cuts.ok()) continue;
-          // From the last one on: each row is copied once.
+          // Split at the last key first, so that each row is copied only once.
           for (auto cut = cuts->rbegin(); cut != cuts->rend(); ++cut)
             changes->push_back({group.id(), *cut});
         }
@@ -76,7 +82,7 @@ void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>&
       [this, known = base.applied_lsn(), changes] { AskFor(known, std::move(*changes)); });
 }
 
-/// Those too many are found again.
+/// Changes that do not fit into one request are found again by a later check.
 void GroupGrowth::AskFor(Lsn known, std::vector<Regroup::Change> changes) {
   if (changes.empty()) return;
   if (changes.size() > Regroup::kMaxChanges) changes.resize(Regroup::kMaxChanges);

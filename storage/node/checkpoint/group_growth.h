@@ -1,7 +1,10 @@
-// Watches the groups of the base that this AZ serves. Those that have outgrown their limit are to
-// be cut into parts of half of it; those that have next to nothing left are to go into the one
-// before them, so that their files go away. The writer is asked to log it. All copies do it then,
-// wherever they stand; a second daemon that asks for the same is too late (Regroup::known).
+// Watches the sizes of the protection groups in the base store that this AZ serves. A group that
+// has outgrown the limit is split into parts of half the limit. A group that is almost empty is
+// merged into its predecessor, so that its files can be removed.
+//
+// The daemon only asks the writer to log these changes. Every copy carries them out when its
+// checkpoint reaches the log record. If a second daemon requests the same change, the writer
+// ignores it, because the request names an LSN from before the change.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +16,20 @@
 
 namespace sixfold::storage {
 
-/// Those that are to be merged into the one before them, by their places, given the bytes of all
-/// groups. What a split leaves is far from it.
+/// Returns the indexes of the groups to merge into their predecessors, given the size in bytes of
+/// every group. The thresholds are far below the size of the groups that a split produces.
 std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t limit_bytes);
 
 class GroupGrowth {
  public:
   using Ask = std::function<void(const Regroup&)>;
 
-  /// `limit_bytes`: of a group.
+  /// `limit_bytes` is the size above which a group is split. `request` sends a request to the
+  /// writer.
   GroupGrowth(Drainer& drainer, uint64_t limit_bytes, Ask ask)
       : drainer_(drainer), limit_bytes_(limit_bytes), ask_(std::move(ask)) {}
 
-  /// Now and then, with the slot whose base is served; null: none is.
+  /// Checks the groups of `served`, at most once a second. `served` is null if no copy is served.
   void Tick(const CopySlot* served, uint64_t now_ms);
 
  private:

@@ -11,7 +11,8 @@ namespace {
 std::string SuperblockPath(const std::string& directory) { return directory + "/superblock"; }
 std::string LogDirectory(const std::string& directory) { return directory + "/log"; }
 
-/// What may wait for a copy's disk: twice what the writer sends ahead of the durable LSN.
+/// The most log that may wait for a copy's disk. It is twice what the writer sends ahead of the
+/// VDL.
 constexpr size_t kUnwrittenBytesMax = 2 * kMaxAheadBytes;
 
 /// Advances `newest` to the newest membership in the batch. Returns an error if the batch or one of
@@ -87,7 +88,8 @@ void CopyHost::OnPromise(Epoch epoch, const Uuid& writer, ReportDone done) {
   if (!health_.ok()) return done(Report());
   if (verdict == CopyState::PromiseVerdict::kRefused) {
     CopyReport report = Report();
-    report.promised = std::max(report.promised, epoch);  // The rival's may not be on disk yet.
+    // A rival's promise may not be on disk yet.
+    report.promised = std::max(report.promised, epoch);
     return done(std::move(report));
   }
   if (verdict == CopyState::PromiseVerdict::kHeld) {
@@ -99,7 +101,8 @@ void CopyHost::OnPromise(Epoch epoch, const Uuid& writer, ReportDone done) {
   PersistPromises();
 }
 
-/// Writes under way are of the older epoch: the reply's tail must count them.
+/// Writes the pending promises, once no log write is in progress. Such writes belong to the older
+/// epoch, and the tail in the reply must include them.
 void CopyHost::PersistPromises() {
   if (asked_.empty() || (state_->writes_under_way() && health_.ok())) return;
   std::vector<AskedPromise> asked;
@@ -149,8 +152,9 @@ CopyState::AppendVerdict CopyHost::OnPeerBatch(const SharedBatch& batch, Lsn vdl
   return verdict;
 }
 
-/// A disk that is full or stands still must not fill the memory: what comes meanwhile is fetched
-/// from peers later. A writer of an older epoch hears that it is one all the same.
+/// Returns true if too much log is waiting for the disk. A full or stalled disk must not exhaust
+/// the memory, so further batches are dropped and fetched from peers later. A writer of an older
+/// epoch is still told that it is fenced.
 bool CopyHost::IsChoked(Epoch sender) const {
   return sender >= state_->promised() && log_->unwritten_bytes() >= kUnwrittenBytesMax;
 }
@@ -159,8 +163,8 @@ void CopyHost::Write(const SharedBatch& batch, CopyState::AppendVerdict verdict)
   using Verdict = CopyState::AppendVerdict;
   if (verdict == Verdict::kDiverged) {
     log::Error(
-        "copy {}: batch at {} of epoch {} contradicts its log, which ends at {} and is durable up "
-        "to {}",
+        "copy {}: refused the batch at LSN {} of epoch {}, because it conflicts with the copy's "
+        "log, which ends at LSN {} and is durable up to LSN {}",
         state_->copy(), batch.header.first_lsn, batch.header.epoch, state_->tail().end,
         state_->vdl());
   }
@@ -230,7 +234,7 @@ bool CopyHost::MendSuperblock(std::function<void()> mended) {
   return true;
 }
 
-/// Only what is known to be durable is recorded, because no later epoch truncates that.
+/// Only a durable LSN is recorded, because no later epoch truncates the log below it.
 void CopyHost::RecordLogExtent() {
   // Without its newest segment, the copy would seem to end here.
   const Lsn apparent_end = std::max(log_->newest_segment_start(), base_applied_);
@@ -276,8 +280,7 @@ void CopyHost::Fail(const Status& status) {
   if (!health_.ok()) return;
   SIM_MARK("a copy fails");
   health_ = status;
-  log::Error("copy {} at {} takes no part any more: {}", state_->copy(), directory_,
-             ToString(status));
+  log::Error("copy {} at {} was taken offline: {}", state_->copy(), directory_, ToString(status));
   PersistPromises();
   changed_();
 }

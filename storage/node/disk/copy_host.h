@@ -1,11 +1,12 @@
-// One copy of the volume on its disk: drives CopyState with its superblock and log.
+// Manages one copy of the volume on its disk, by connecting CopyState to the superblock and the
+// log.
 //
-// Everything CopyState decides is carried out here: a promise reaches the superblock before its
-// reply, a membership record reaches it before the batch that brought it is acknowledged, and what
-// was written is told back to the state. `changed` is called whenever acknowledged() or
-// applicable() may have moved. Home thread only.
+// CopyState makes the decisions, and this class carries them out. A promise is written to the
+// superblock before it is answered. A membership record is written to the superblock before the
+// batch that contains it is acknowledged. Completed writes are reported back to CopyState. Home
+// thread only.
 //
-// Directory: superblock, log/, base/ (storage/copy).
+// The directory of a copy contains `superblock`, `log/` and `base/` (see storage/copy).
 #pragma once
 
 #include <functional>
@@ -21,8 +22,8 @@
 
 namespace sixfold::storage {
 
-/// A batch as it came in, padded for the disk; shared by both copies of the AZ and the recent
-/// layer.
+/// Holds a batch as it was received, padded to the block size. Both copies of the AZ and the recent
+/// layer share it.
 struct SharedBatch {
   BatchHeader header;
   std::shared_ptr<const AlignedBuffer> padded;
@@ -30,20 +31,23 @@ struct SharedBatch {
 
 class CopyHost {
  public:
+  /// Names the volume, cluster and AZ to which a copy belongs.
   struct Identity {
     Uuid volume;
     std::string cluster_id;
     std::string az;
   };
 
-  /// Makes a new copy in the (empty) directory.
+  /// Creates a new copy in `directory`, which must be empty or absent, by writing its superblock.
   static Status Format(Disk& disk, const std::string& directory, const Identity& identity,
                        CopyId copy, CopyStanding standing, const Membership& membership);
-  /// Returns whether the directory has a superblock.
+  /// Returns true if the directory has a superblock.
   static StatusOr<bool> Exists(Disk& disk, const std::string& directory);
-  /// What the superblock says, without touching anything.
+  /// Reads the superblock in `directory` without changing any file.
   static StatusOr<Superblock> Peek(Disk& disk, const std::string& directory);
-  /// `base_applied`: the log below it is not needed. Nothing: there is no base.
+  /// Opens the superblock and recovers the log. `base_applied` is the LSN of the base store, below
+  /// which the log is not needed, or nullopt if there is no base store. `changed` is called
+  /// whenever the acknowledged or applicable LSN may have advanced, and when the copy fails.
   static StatusOr<std::unique_ptr<CopyHost>> Open(Disk& disk, const std::string& directory,
                                                   const SegmentLogOptions& options,
                                                   std::optional<Lsn> base_applied,
@@ -51,15 +55,22 @@ class CopyHost {
   ~CopyHost() { *alive_ = false; }
 
   using ReportDone = std::function<void(CopyReport)>;
+  /// Handles a candidate's request to promise `epoch`. Calls `done` at once if the request is
+  /// refused or already granted, and otherwise when the promise is on disk.
   void OnPromise(Epoch epoch, const Uuid& writer, ReportDone done);
-  /// Submits the write where the verdict is one; the caller flushes the disk.
+  /// Handles a batch from the writer of epoch `sender`, and returns the verdict. If the batch is
+  /// accepted, its write is submitted. The caller must flush the disk.
   CopyState::AppendVerdict OnAppend(Epoch sender, const SharedBatch& batch);
+  /// Handles a batch from another copy, which knows the log to be durable up to `vdl`. The caller
+  /// must flush the disk.
   CopyState::AppendVerdict OnPeerBatch(const SharedBatch& batch, Lsn vdl);
+  /// Records the VDL that the writer of `epoch` has announced.
   void OnVdl(Epoch epoch, Lsn vdl);
-  /// Frees log below `lsn`, but none that is not on this copy's disk yet: the base may be ahead of
-  /// a slow log, and a write whose file goes is never told to be done.
+  /// Recycles the log below `lsn`, except for log that is not on this copy's disk yet. The base
+  /// store may be ahead of a slow log, and a write to a recycled file would never complete.
   void RecycleBefore(Lsn lsn);
-  /// Writes the superblock again where its disk has lost it. False: it has not.
+  /// Rewrites the superblock if the one on disk is corrupt, and calls `repaired` if the write
+  /// succeeds. Returns false if the superblock on disk is intact.
   bool MendSuperblock(std::function<void()> mended);
   /// Adopts a membership record that does not come from the log, and calls `done` once it is in the
   /// superblock. The record must be newer than the copy's, and no superblock write may be under
@@ -74,7 +85,7 @@ class CopyHost {
   /// Returns true while the log ends below the extent that the superblock records, because files
   /// or parts of them were lost. The copy then keeps a new epoch from opening below that extent.
   bool log_is_incomplete() const { return state_->durable() < superblock().log_extent; }
-  /// After the base was replaced by a peer's image that holds all up to `applied`.
+  /// Restarts the log at `applied`, after the base store has been replaced by an image of that LSN.
   void OnRebuilt(Lsn applied);
 
   CopyState& state() { return *state_; }
@@ -82,18 +93,19 @@ class CopyHost {
   SegmentLog& log() { return *log_; }
   const Superblock& superblock() const { return superblock_->current(); }
   const std::string& directory() const { return directory_; }
+  /// Returns the positions and membership that the copy reports to writers and peers.
   CopyReport Report() const;
   void set_place(uint8_t place) { place_ = place; }
   void set_base_applied(Lsn applied) { base_applied_ = applied; }
   Lsn base_applied() const { return base_applied_; }
-  /// Takes it out: its disk failed or is gone. Said once.
+  /// Marks the copy as failed with `status`, and logs that. Only the first call has an effect.
   void Fail(const Status& status);
-  /// Nothing it was asked to write is under way, or nothing comes of it any more.
+  /// Returns true if no write is in progress or still to be done, so that the files can be closed.
   bool idle() const {
     return asked_.empty() && superblock_writes_ == 0 && log_->writes_under_way() == 0 &&
            (!state_->writes_under_way() || !health_.ok());
   }
-  /// Not OK once its disk failed: it takes no part any more.
+  /// Returns OK, or the error with which the copy failed. A failed copy accepts no more writes.
   const Status& health() const { return health_; }
 
  private:
@@ -117,11 +129,11 @@ class CopyHost {
   std::unique_ptr<SuperblockFile> superblock_;
   std::unique_ptr<SegmentLog> log_;
   std::unique_ptr<CopyState> state_;
-  std::vector<AskedPromise> asked_;  // waiting for writes under way to finish
-  size_t membership_writes_ = 0;     // to the superblock, under way
-  size_t superblock_writes_ = 0;     // … of any kind
-  std::vector<std::pair<Lsn, Epoch>>
-      held_back_;  // written, but not to be acknowledged before those
+  std::vector<AskedPromise> asked_;  // Promises that wait for log writes to finish.
+  size_t membership_writes_ = 0;     // Superblock writes in progress that change the membership.
+  size_t superblock_writes_ = 0;     // Superblock writes in progress of any kind.
+  /// Batches that are written, but are not acknowledged until the membership writes have finished.
+  std::vector<std::pair<Lsn, Epoch>> held_back_;
   Lsn base_applied_;
   uint8_t place_ = 0;
   Status health_;

@@ -1,4 +1,4 @@
-// What reaches the disk before what is said: promises, membership records, batches.
+// Tests that promises, membership records and batches are on disk before they are acknowledged.
 #include "storage/node/disk/copy_host.h"
 
 #include <gtest/gtest.h>
@@ -15,14 +15,14 @@ namespace {
 
 const Uuid kRival = *Uuid::Parse("bbbbbbbb-0000-4000-8000-000000000001");
 
-/// Writes to files whose path holds `held` wait for Release().
+/// Delays writes to files whose path contains `held` until Release() is called.
 class HeldDisk final : public ForwardingDisk {
  public:
   explicit HeldDisk(EventLoop& loop) : ForwardingDisk(disk_), loop_(loop), disk_(loop) {}
 
   std::string held;
-  Status fails;    // what held writes end with
-  Status no_room;  // what making a file ends with
+  Status fails;    // The result of the delayed writes.
+  Status no_room;  // The result of creating a file.
   size_t waiting() const { return waiting_.size(); }
   void Release() {
     held.clear();
@@ -97,7 +97,7 @@ class CopyHostTest : public testing::Test {
   }
   void TearDown() override {
     host_.reset();
-    disk_.reset();  // its thread may be making a file
+    disk_.reset();  // Its thread may still be creating a file.
   }
 
   /// Runs the loop until the condition holds.
@@ -109,7 +109,7 @@ class CopyHostTest : public testing::Test {
     }
     return condition();
   }
-  /// What is going to happen has happened: all that is not held is done.
+  /// Runs the loop long enough for every write that is not held to finish.
   void Settle() {
     for (int i = 0; i < 50; ++i) {
       const auto wake = loop_.After(1000, [this] { loop_.Stop(); });
@@ -196,7 +196,7 @@ TEST_F(CopyHostTest, APromiseThatDidNotReachTheDiskIsNone) {
   EXPECT_FALSE(host_->health().ok());
 }
 
-/// Its reply says how far the log goes: writes of the older epoch must be part of that.
+/// The reply reports the end of the log, which must include the writes of the older epoch.
 TEST_F(CopyHostTest, APromiseWaitsForWritesUnderWay) {
   Promise(1);
   disk_->held = "/log/";
@@ -266,11 +266,12 @@ TEST_F(CopyHostTest, AMembershipRecordFromAPeerDoesNotUndoAPromiseThatIsBeingWri
   EXPECT_EQ(*Membership::Decode(found->membership), changed);
 }
 
-/// The sibling's log may have fed the base beyond what a slow disk has of its own.
+/// The base store may have been fed from the sibling's log, and so be ahead of a slow disk's own
+/// log.
 TEST_F(CopyHostTest, LogThatIsBeingWrittenIsNotRecycled) {
   Promise(1);
   disk_->held = "/log/";
-  for (int i = 0; i < 20; ++i)  // more than one file takes
+  for (int i = 0; i < 20; ++i)  // This is more than one segment holds.
     ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
   ASSERT_TRUE(Until([&] { return host_->log().writes_waiting() == 0; }));
   const Lsn end = host_->state().tail().end;
@@ -281,11 +282,11 @@ TEST_F(CopyHostTest, LogThatIsBeingWrittenIsNotRecycled) {
   EXPECT_GT(host_->log().start(), kFirstLogLsn);
 }
 
-/// A full disk is no failure: what comes waits for room, and the copy is well.
+/// A full disk is not a failure. Batches wait for space, and the copy stays healthy.
 TEST_F(CopyHostTest, ACopyWithoutRoomWaitsForIt) {
   Promise(1);
   disk_->no_room = ResourceExhausted("no space left on device");
-  for (int i = 0; i < 60; ++i)  // more than the files at hand take
+  for (int i = 0; i < 60; ++i)  // This is more than the preallocated segments hold.
     ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
   Settle();
   const Lsn end = host_->state().tail().end;
@@ -293,14 +294,14 @@ TEST_F(CopyHostTest, ACopyWithoutRoomWaitsForIt) {
   EXPECT_TRUE(host_->health().ok());
   EXPECT_GT(host_->log().writes_waiting(), 0u);
   disk_->no_room = OkStatus();
-  host_->log().Retry();  // as at every tick
+  host_->log().Retry();  // The daemon does this at every tick.
   EXPECT_TRUE(Until([&] {
     disk_->Flush();
     return host_->state().acknowledged() == end;
   }));
 }
 
-/// Nor does it fill the memory: what is too much is fetched from peers later.
+/// A full disk must not exhaust the memory. Excess batches are fetched from peers later.
 TEST_F(CopyHostTest, WhatWaitsForRoomIsBounded) {
   Promise(1);
   disk_->no_room = ResourceExhausted("no space left on device");
@@ -324,7 +325,7 @@ TEST_F(CopyHostTest, WhatWaitsForRoomIsBounded) {
   EXPECT_EQ(Append(1, record), CopyState::AppendVerdict::kAppend);
 }
 
-/// A disk that makes no file for another reason than want of room does not get well by waiting.
+/// Waiting does not help if a file cannot be created for a reason other than lack of space.
 TEST_F(CopyHostTest, ACopyThatCanMakeNoFileFails) {
   Promise(1);
   disk_->no_room = Status(StatusCode::kPermissionDenied, "read-only file system");
@@ -350,7 +351,8 @@ TEST_F(CopyHostTest, AFailedWriteTakesTheCopyOut) {
   EXPECT_EQ(Append(1, Row()), CopyState::AppendVerdict::kUnpromised);
 }
 
-/// Opened anew too early, its log would be read while an old write is still on its way into it.
+/// If the copy were reopened too early, its log would be read while an old write is still in
+/// flight.
 TEST_F(CopyHostTest, AFailedCopyIsNotIdleWhileItsDiskStillWrites) {
   Promise(1);
   disk_->held = "/log/";

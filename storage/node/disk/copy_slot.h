@@ -1,4 +1,5 @@
-// A place of an AZ where a copy lives: its directory, and the copy with its base once there is one.
+// Defines CopySlot, one of the two places in an AZ that hold a copy. A slot has a directory and,
+// while a copy is open there, the copy's log and base store. Home thread only.
 #pragma once
 
 #include <memory>
@@ -9,7 +10,7 @@
 
 namespace sixfold::storage {
 
-/// The space on a copy's disk, as DiskSpaceMonitor last judged it.
+/// Describes the free space on a copy's disk, as DiskSpaceMonitor last measured it.
 struct CopySpace {
   enum class Level {
     kAmple,
@@ -17,11 +18,11 @@ struct CopySpace {
     kFull,  // The copy has room only for commits that free space.
   };
   Level level = Level::kAmple;
-  /// A write to the base has failed for lack of space since the monitor last looked.
+  /// A write to the base store has failed for lack of space since the last measurement.
   bool write_failed = false;
   /// Checkpoints and rebuilds are not tried again before this time of the monotonic clock.
   uint64_t retry_at_ms = 0;
-  /// The recent layer is trimmed without regard to this base, which catches up from the log.
+  /// The recent layer is trimmed without regard to this base store, which catches up from the log.
   bool lagging = false;
 
   bool low() const { return level != Level::kAmple; }
@@ -29,31 +30,35 @@ struct CopySpace {
 };
 
 struct CopySlot {
-  uint32_t number = 0;  // 0 or 1 in its AZ
+  uint32_t number = 0;  // The index in its AZ, 0 or 1.
   std::string directory;
-  std::unique_ptr<DirectoryLock> lock;     // held while any file of the copy is open
-  std::unique_ptr<CopyHost> host;          // null while an empty disk waits for its rebuild
-  std::unique_ptr<BaseStore> base;         // while it is being rebuilt: the drain thread's
-  AckState answer = AckState::kFollowing;  // to the last append
+  std::unique_ptr<DirectoryLock> lock;  // Held while any file of the copy is open.
+  std::unique_ptr<CopyHost> host;       // Null if the copy is closed or has not been created yet.
+  std::unique_ptr<BaseStore> base;      // During a rebuild, the checkpoint thread owns this.
+  AckState answer = AckState::kFollowing;  // The answer to the last append.
+  /// The base store is being replaced, or waits for that.
   bool rebuilding = false;
-  bool out = false;             // detached or failed, or on the way there (CopySwitch) …
-  CopyId out_id;                // … with this id
-  Status trouble;               // why it is out; OK: an operator took it out
-  bool base_suspect = false;    // its base failed: looked through before it is used again
-  std::string waits_for;        // what keeps it from draining; "": nothing
-  Lsn log_suspect;              // a batch from here on could not be read; 0: none
-  std::string deleted_segment;  // a file of its open log that was deleted; "": none
+  bool out = false;  // The copy is detached, failed or leaving (see CopySwitch).
+  CopyId out_id;     // The id of the copy while it is offline.
+  Status trouble;    // The reason why it is offline. OK means that an operator detached it.
+  bool base_suspect = false;    // The base store failed, and is verified before its next use.
+  std::string waits_for;        // The reason why a checkpoint or rebuild is blocked, or empty.
+  Lsn log_suspect;              // A batch at or after this LSN was unreadable; 0 if none was.
+  std::string deleted_segment;  // A segment of the open log that was deleted; empty if none was.
   // The position of the slowest member for which this copy retains log (LogRetention).
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
-  // Batches, headers, and ranges or single rows, since the daemon started:
+  // These count batches, headers, ranges of rows and single rows since the daemon started.
   uint64_t corruptions_found = 0;
   uint64_t corruptions_repaired = 0;
 
+  /// Returns the id of the copy, or CopyId() if it is not known.
   CopyId id() const { return out ? out_id : host != nullptr ? host->state().copy() : CopyId(); }
+  /// Returns true if the copy is offline and its files are closed.
   bool detached() const { return out && host == nullptr; }
-  /// Batches and promises are for it.
+  /// Returns true if the copy is open and receives batches and promise requests.
   bool takes_part() const { return host != nullptr && !out; }
+  /// Returns true if the copy is online and healthy, and has a usable base store.
   bool serves() const {
     return !rebuilding && !out && host != nullptr && base != nullptr && host->health().ok();
   }

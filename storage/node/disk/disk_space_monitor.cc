@@ -9,19 +9,19 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kMeasureEveryMs = 100;
-constexpr uint64_t kFullAfterFailureMs = 1'000;  // longer than the pause between two attempts
+constexpr uint64_t kFullAfterFailureMs = 1'000;  // This exceeds the delay between two attempts.
 constexpr uint64_t kMinReserveBytes = 4 << 20;
 constexpr uint64_t kLastReserveStepBytes = 1 << 20;
-constexpr uint64_t kMarginBytes = 2 << 20;  // of free space for each copy, never given to commits
+constexpr uint64_t kMarginBytes = 2 << 20;  // The free space per copy that commits may never use.
 // A copy becomes full below the first amount of room, and stays full below the second.
 constexpr uint64_t kFullBelowBytes = 256 << 10;
 constexpr uint64_t kFullUntilBytes = 1 << 20;
-constexpr uint64_t kUnlimitedFromBytes = uint64_t{4} << 30;  // more than any transaction
+constexpr uint64_t kUnlimitedFromBytes = uint64_t{4} << 30;  // This exceeds any transaction.
 
 uint64_t SaturatingMinus(uint64_t a, uint64_t b) { return a - std::min(a, b); }
 
-/// Returns the bytes of log that the base has yet to take. LSNs alone would overstate them,
-/// because every epoch skips a range.
+/// Returns the bytes of log that have not been checkpointed yet. A difference of LSNs would
+/// overstate them, because every epoch skips a range.
 uint64_t CheckpointBacklogBytes(CopyHost& host) {
   const std::deque<BatchEntry>& index = host.log().index();
   auto entry = std::ranges::upper_bound(index, host.base_applied(), {}, &BatchEntry::end);
@@ -113,7 +113,7 @@ void DiskSpaceMonitor::SetLevel(CopySlot& slot, CopySpace::Level level) {
   }
 }
 
-/// Readers were moved to the sibling by an earlier tick, so none still starts a read on this base.
+/// Readers were moved to the sibling by an earlier tick, so none starts a read on this base store.
 void DiskSpaceMonitor::UpdateLagging(CopySlot& slot, const CopySlot* served) {
   const bool sibling_is_served = served != nullptr && served != &slot && served->serves();
   const bool behind = sibling_is_served && slot.serves() &&

@@ -1,16 +1,16 @@
-// Watches the free space on the disks of an AZ's copies, and keeps a reserve on each.
+// Watches the free space on the disks of an AZ's copies, and maintains a reserve on each.
 //
 // The *room* of a copy is the amount of further log that it can take. It is what remains of the
 // free space after the reserve and the pending checkpoint, divided among the copies that share the
-// file system, and halved because every byte goes to the log and then to the base. The writer
+// file system, and halved because every byte goes to the log and then to the base store. The writer
 // admits a commit only if a write quorum has room for it (client/space_budget.h).
 //
 // The *reserve* is the file `reserve` in the copy's directory. It is a real file, because other
 // programs can fill the disk too. Half of it is released each time that a write of the copy fails
-// for lack of space. That pays for opening an epoch, for a DROP TABLE, and for the checkpoints that
-// return the table's space. The copy has no room until the reserve is whole again.
+// for lack of space. That provides the space for opening an epoch, for a DROP TABLE, and for the
+// checkpoints that free the table's space. The copy has no room until the reserve is restored.
 //
-// The result is in CopySlot::space. Home thread only.
+// The result is stored in CopySlot::space. Home thread only.
 #pragma once
 
 #include <array>
@@ -29,21 +29,21 @@ class DiskSpaceMonitor {
   DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr<CopySlot>>& slots,
                    uint64_t segment_bytes, std::array<uint32_t, 2> copies_on_file_system);
 
-  /// Measures the disks if that is due, and returns whether it did. `served` is the copy whose base
-  /// the readers use, or null.
+  /// Measures the disks if that is due, and returns true if it did. `served` is the copy whose base
+  /// store the readers use, or null.
   bool Tick(uint64_t now_ms, const CopySlot* served);
   /// Returns true if the disk of `served` is full and its sibling is the better copy to read.
   bool ShouldServeSibling(const CopySlot& served) const;
-  /// Returns the room of the copies as last measured. One that is out of service has no limit.
+  /// Returns the room of the copies as last measured. An offline copy has no limit.
   SpaceReport Report() const;
 
  private:
   struct Account {
-    uint64_t copies = 1;  // that share the file system
+    uint64_t copies = 1;  // The number of copies that share the file system.
     bool reserve_known = false;
     uint64_t reserve_bytes = 0;
     uint64_t room_bytes = SpaceReport::kUnlimited;
-    uint64_t last_failure_ms = 0;  // of a write, for lack of space; 0: none
+    uint64_t last_failure_ms = 0;  // When a write last failed for lack of space; 0 if none has.
   };
 
   Status Measure(CopySlot& slot, Account& account, uint64_t now_ms);
@@ -54,7 +54,7 @@ class DiskSpaceMonitor {
   Disk& disk_;
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   const uint64_t segment_bytes_;
-  std::array<Account, 2> accounts_;  // by slot
+  std::array<Account, 2> accounts_;  // Indexed by slot.
   uint64_t next_ms_ = 0;
 };
 

@@ -1,7 +1,7 @@
-// A Disk over another one that can be told to be bad for a while: what ALTER SYSTEM SIMULATE … DISK
-// FAILURE and DISK CONGESTION do. Writes to files of a directory with a fault are held back, until
-// the fault is over or for a random while; then they go to the disk as they came. Reads and files
-// that are made go through. Without a fault a write takes one more call. Home thread.
+// Wraps a Disk to simulate temporary faults, for ALTER SYSTEM SIMULATE DISK FAILURE and DISK
+// CONGESTION. Writes to files in a faulty directory are delayed, either until the fault ends or for
+// a random time, and are then passed on unchanged. Reads and file creation are not affected.
+// Without a fault, a write costs one extra call. Home thread only.
 #pragma once
 
 #include <cstdint>
@@ -21,17 +21,19 @@ class FaultDisk final : public ForwardingDisk {
  public:
   struct Fault {
     std::string directory;
-    bool blocks = false;  // each write waits for the end …
-    uint64_t min_us = 0;  // … or for a while between these
+    bool blocks = false;  // If true, each write waits until the fault ends.
+    uint64_t min_us = 0;  // Otherwise it waits for a random time between min_us and max_us.
     uint64_t max_us = 0;
-    uint64_t until_us = 0;  // of the monotonic clock
+    uint64_t until_us = 0;  // The end of the fault, on the monotonic clock.
   };
 
   FaultDisk(Disk& disk, TaskLoop& loop, const Clock& clock, Random& random);
   ~FaultDisk() override;
 
-  /// In place of what its directory has; one that is over already ends it.
+  /// Starts `fault`, replacing any fault of the same directory. A fault whose end is in the past
+  /// only ends the previous one.
   void Inject(const Fault& fault);
+  /// Returns the number of writes that are currently delayed.
   size_t held_writes() const;
 
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
@@ -43,7 +45,7 @@ class FaultDisk final : public ForwardingDisk {
   struct HeldWrite;
 
   uint64_t NowUs() const { return clock_.MonotonicNanos() / 1000; }
-  /// How long a write to this file is to be held back.
+  /// Returns the time for which a write to the file at `path` must be delayed.
   uint64_t DelayUs(const std::string& path, uint64_t now_us);
   static bool IsIn(const Fault& fault, const std::string& path) {
     return path.starts_with(fault.directory + "/");

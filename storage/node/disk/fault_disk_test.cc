@@ -1,4 +1,4 @@
-// What a simulated fault of a disk does to writes, and to which.
+// Tests which writes a simulated disk fault affects, and how.
 #include "storage/node/disk/fault_disk.h"
 
 #include <gtest/gtest.h>

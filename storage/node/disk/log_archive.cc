@@ -7,8 +7,8 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr size_t kArchiveFileBytesMax = 64 << 20;  // it is made in memory
-constexpr uint64_t kArchiveAgainMs = 1'000;        // times the failures in a row …
+constexpr size_t kArchiveFileBytesMax = 64 << 20;  // A file is assembled in memory.
+constexpr uint64_t kArchiveAgainMs = 1'000;        // The retry delay for each consecutive failure.
 constexpr uint64_t kArchiveAgainMsMax = 30'000;
 
 }  // namespace
@@ -33,7 +33,8 @@ Lsn LogArchive::LogPin(Lsn vdl) const {
   return std::max(archived(), vdl - std::min(vdl.value(), backlog_bytes_max_));
 }
 
-/// The copy whose log leaves the smallest gap; of two alike, by turns after each failure.
+/// Returns the copy whose log leaves the smallest gap in the archive, or null if there is nothing
+/// to archive. If both are equal, they alternate after each failure.
 CopySlot* LogArchive::Source() const {
   const auto goes_on_at = [this](const CopySlot& slot) {
     return std::max(slot.host->log().start(), archived());
@@ -61,7 +62,7 @@ void LogArchive::FindEnd() {
 }
 
 void LogArchive::ArchiveNext(CopySlot& slot) {
-  // The file is let go of at home, whose thread it belongs to.
+  // The piece refers to a file of the home thread, so it must be released on that thread.
   auto piece = std::make_shared<LogPiece>(
       slot.host->log().PieceAt(archived(), slot.host->state().applicable(), kArchiveFileBytesMax));
   if (piece->batches.empty()) return;
@@ -81,18 +82,22 @@ void LogArchive::OnArchived(const LogPiece& piece) {
   const Lsn from = piece.batches.front().prev_end;
   if (archived() != Lsn() && from > archived()) {
     SIM_MARK("an archive has a gap");
-    log::Warning("archive {}: it lacks the log from {} to {}; those of other AZs may have it",
-                 directory_, archived(), from);
+    log::Warning(
+        "archive {}: the log from LSN {} to LSN {} is missing, because this AZ no longer has it; "
+        "the archives of other AZs may have it",
+        directory_, archived(), from);
   }
   archived_ = piece.batches.back().end;
 }
 
 void LogArchive::Finished(const Status& status) {
   busy_ = false;
-  if (status.ok() && failures_ > 0) log::Info("archive {}: it goes on", directory_);
+  if (status.ok() && failures_ > 0) log::Info("archive {}: archiving has resumed", directory_);
   if (!status.ok() && failures_ == 0) {
-    log::Error("archive {}: {}; up to {} MiB of log are kept until that is put right", directory_,
-               ToString(status), backlog_bytes_max_ >> 20);
+    log::Error(
+        "archive {}: archiving failed: {}; up to {} MiB of log are retained until the problem is "
+        "fixed",
+        directory_, ToString(status), backlog_bytes_max_ >> 20);
   }
   failures_ = status.ok() ? 0 : failures_ + 1;
 }

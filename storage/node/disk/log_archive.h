@@ -1,14 +1,15 @@
-// Copies the sealed segments of an AZ's log to a directory (log/archive_file.h) before they are
-// recycled.
+// Copies the sealed segments of an AZ's log to an archive directory (log/archive_file.h) before
+// they are recycled.
 //
 // Invariants:
-//  1. Only what is known durable is archived, in order, each batch once. The directory's newest
-//  file
-//     says where to go on after a restart.
-//  2. What is not archived is not recycled, up to backlog_bytes_max: an archive that fails must not
-//     fill the copies' disks. Log that this AZ lost so, or never had, is a gap between two files'
-//     names, and is logged.
-// Commits never wait for it. Home thread; files are read and written by a worker of its own.
+// 1. Only log that is known to be durable is archived, in order, and each batch once. After a
+//    restart, archiving resumes at the end of the newest file in the directory.
+// 2. Log is not recycled before it is archived, unless the backlog exceeds `backlog_bytes_max`. A
+//    failing archive must not fill the disks of the copies. Log that this AZ has lost in that way,
+//    or never had, shows as a gap between the names of two files, and a warning is logged.
+//
+// Commits never wait for the archive. The class runs on the home thread, and has its own worker
+// that reads and writes the files.
 #pragma once
 
 #include <memory>
@@ -22,23 +23,24 @@
 namespace sixfold::storage {
 
 struct ArchiveOptions {
-  std::string directory;  // each volume and AZ has one of its own in it; "": there is no archive
+  /// It has a subdirectory for each volume and AZ. If it is empty, nothing is archived.
+  std::string directory;
   uint64_t backlog_bytes_max = 8ull << 30;
 };
 
 class LogArchive {
  public:
-  /// `name`: of this AZ's directory.
+  /// `name` is the name of this AZ's subdirectory. `slots` must outlive the archive.
   LogArchive(const ArchiveOptions& options, std::string_view name,
              const std::vector<std::unique_ptr<CopySlot>>& slots,
              std::unique_ptr<BackgroundWorker> worker);
   ~LogArchive() { *alive_ = false; }
 
-  /// Every 50 ms or so.
+  /// Starts archiving the next piece of log, if there is one. Call it about every 50 ms.
   void Tick(uint64_t now_ms);
-  /// Of a log that is durable up to `vdl`, what lies from here on is still to be kept.
+  /// Returns the LSN from which the log must be retained for the archive, given the current VDL.
   Lsn LogPin(Lsn vdl) const;
-  /// Where the newest file ends; 0: there is none, or that is not known yet.
+  /// Returns the LSN at which the newest file ends, or 0 if there is none or it is not known yet.
   Lsn archived() const { return archived_.value_or(Lsn()); }
 
  private:
@@ -53,7 +55,7 @@ class LogArchive {
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   std::optional<Lsn> archived_;
   bool busy_ = false;
-  uint64_t failures_ = 0;  // in a row
+  uint64_t failures_ = 0;  // The number of consecutive failures.
   uint64_t begun_ms_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::unique_ptr<BackgroundWorker> worker_;

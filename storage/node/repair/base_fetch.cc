@@ -41,8 +41,8 @@ bool BaseFetch::Tick() {
   return BaseRebuild::Tick();
 }
 
-/// A whole group is being checked, which takes a while, and the peer keeps the log that follows the
-/// image only for those who ask for something. Nobody waits for the answer.
+/// Sends an empty fetch, whose reply is ignored. Verifying a whole group takes a long time, and the
+/// peer retains the log after the image only while it receives requests.
 void BaseFetch::KeepLog(uint64_t now_ns) {
   if (!peer_.greeted) return;
   asked_ns_ = now_ns;

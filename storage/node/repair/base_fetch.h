@@ -1,9 +1,10 @@
-// Copies a peer's base to where a copy has none, or one that is of no use (docs/formats/base.md,
-// "Image").
+// Rebuilds the missing or unusable base store of a copy from a peer's image
+// (docs/internals/formats/base.md, "Image").
 //
-// Parts are asked for ahead of the one being written, so that the peer, the network and the disk
-// are busy at once. Beside commits there is one small part at a time, and a rest after it. Home
-// thread; parts are written on the drain thread.
+// While there are no commits, several parts are requested ahead of the one being written, so that
+// the peer, the network and the disk work in parallel. While there are commits, one small part is
+// fetched at a time, with a pause after each. The class runs on the home thread, and writes the
+// parts on the checkpoint thread.
 #pragma once
 
 #include <deque>
@@ -14,6 +15,7 @@ namespace sixfold::storage {
 
 class BaseFetch final : public BaseRebuild {
  public:
+  /// Starts fetching from `peer`, which must be connected.
   BaseFetch(const Context& context, PeerLinks& links, CopySlot& slot, Peer& peer, Built built);
 
   const Peer* peer() const override { return &peer_; }
@@ -35,14 +37,14 @@ class BaseFetch final : public BaseRebuild {
   Peer& peer_;
   const uint64_t tag_;
   uint64_t session_ = 0;
-  uint64_t asked_ns_ = 0;  // the last time
+  uint64_t asked_ns_ = 0;  // The time of the last request.
   size_t unanswered_ = 0;
-  std::deque<FetchBaseReply> parts_;  // to be written
+  std::deque<FetchBaseReply> parts_;  // The parts that wait to be written.
   bool all_came_ = false;
   bool beside_commits_ = false;
   bool resting_ = false;
   bool writing_ = false;
-  // While writing_, the drain thread's:
+  // While writing_ is true, the checkpoint thread owns these.
   std::unique_ptr<BaseImport> import_;
   Status written_;
 };

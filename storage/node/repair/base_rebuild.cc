@@ -34,12 +34,14 @@ void BaseRebuild::End(const Status& status) {
   if (absl::IsResourceExhausted(status)) {
     constexpr uint64_t kRetryMs = 10'000;
     slot_.space.retry_at_ms = seams_.clock.MonotonicMillis() + kRetryMs;
-    slot_.waits_for = fmt::format("cannot be rebuilt: {}", MessageOf(status));
+    slot_.waits_for = fmt::format("cannot rebuild the base store: {}", MessageOf(status));
   }
-  // What is damaged there is mended there, and another one is asked.
+  // Corruption in the source is only a warning. The source repairs it, and another one is tried.
   const bool damaged = status.code() == StatusCode::kDataLoss;
-  log::Write(damaged ? log::Level::kWarning : log::Level::kError,
-             fmt::format("rebuild of {} from {}: {}", slot_.directory, from_, ToString(status)));
+  log::Write(
+      damaged ? log::Level::kWarning : log::Level::kError,
+      fmt::format("cannot rebuild the base store of {} from {}: {}; the rebuild will be retried",
+                  slot_.directory, from_, ToString(status)));
 }
 
 std::unique_ptr<BackgroundWorker> BaseRebuild::MakeWorker() const {
@@ -59,8 +61,8 @@ void BaseRebuild::BeginPiece() {
   way_.OnBegin(piece_us_, serving_.heard_vdl());
 }
 
-/// A disk that took a piece into its memory makes the next commits wait until it has written that:
-/// for about as long again.
+/// A disk that has buffered the writes of a step delays commits until it has written them, which
+/// takes about as long again as the step.
 void BaseRebuild::Rest(std::function<void()> go_on) {
   const uint64_t took_us = NowUs() - piece_us_;
   settled_ = seams_.loop.After(

@@ -1,5 +1,5 @@
-// A base on its way to a copy that has none, or one that is of no use: from a peer (BaseFetch), or
-// from the AZ's other copy (SiblingBase). Home thread.
+// Defines the base class of the rebuilds that replace a missing or unusable base store. BaseFetch
+// copies it from a peer, and SiblingBase from the other copy of the AZ. Home thread only.
 #pragma once
 
 #include <functional>
@@ -27,37 +27,44 @@ class BaseRebuild {
     ServingState& serving;
   };
   using Peer = PeerLinks::Peer;
-  /// Told once, when the slot has its base: of the LSN that it has.
+  /// Receives the LSN of the new base store. It is called once, when the slot has that base store.
   using Built = std::function<void(Lsn image)>;
 
-  /// Not while writing(), unless the drain thread has ended.
+  /// The rebuild must not be destroyed while writing() is true, unless its background threads have
+  /// ended.
   virtual ~BaseRebuild() { *alive_ = false; }
 
-  /// Some of it is being written, beside the home thread.
+  /// Returns true while a background job of the rebuild is running.
   virtual bool writing() const = 0;
-  /// Every 50 ms or so. False: it is done, or nothing comes of it, and it is to be destroyed.
+  /// Returns false once the rebuild has succeeded or failed, and should be destroyed. Call it about
+  /// every 50 ms.
   virtual bool Tick() { return writing() || !ended_; }
-  /// What it has all up to; 0: nobody said yet.
+  /// Returns the LSN of the image that is being copied, or 0 if it is not known yet.
   Lsn image() const { return image_; }
-  /// Whom it comes from; null: the AZ's other copy.
+  /// Returns the peer that supplies the image, or null if the other copy of the AZ does.
   virtual const Peer* peer() const { return nullptr; }
-  /// False: it is no answer to this.
+  /// Handles a peer's reply. Returns false if it does not belong to this rebuild.
   virtual bool OnAnswer(const Peer&, uint64_t /*tag*/, std::string_view /*body*/) { return false; }
+  /// Handles the loss of the connection to a peer.
   virtual void OnGone(const Peer&) {}
 
  protected:
-  /// `from`: for the log.
+  /// `from` names the source in log messages.
   BaseRebuild(const Context& context, CopySlot& slot, std::string from, Built built);
-  /// What this copy once acknowledged must be in the image: its log is about to be thrown away.
+  /// Returns true if an image of this LSN contains everything that the copy has acknowledged. That
+  /// is required, because the copy's log is about to be discarded.
   bool IsOfUse(Lsn image) const;
-  /// The slot has its base now, or never gets it from here.
+  /// Ends the rebuild. If `status` is OK the slot has its new base store. Otherwise the error is
+  /// logged.
   void End(const Status& status);
+  /// Creates a background worker with the lowest priority.
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
-  /// Since the last call.
+  /// Returns true if the VDL has advanced since the last call.
   bool HeardCommits();
-  /// A piece of work begins …
+  /// Records the start of a step of the rebuild.
   void BeginPiece();
-  /// … and is done: leaves the disk to commits for a while (GiveWay).
+  /// Ends the step, leaves the disk to commits for a while (see RebuildThrottle), and then calls
+  /// `resume`.
   void Rest(std::function<void()> go_on);
 
   const NodeSeams& seams_;
@@ -75,7 +82,7 @@ class BaseRebuild {
 
   Lsn heard_vdl_;
   GiveWay way_;
-  uint64_t piece_us_ = 0;  // when it began
+  uint64_t piece_us_ = 0;  // The time at which the current step began.
   TaskLoop::Timer settled_;
   TaskLoop::Timer rest_;
 };

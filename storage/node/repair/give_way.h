@@ -1,10 +1,10 @@
-// How long a rebuild leaves the disk to commits after each piece of its work: so long that they
-// keep most of their pace, and no longer.
+// Decides how long a rebuild pauses after each step, so that commits keep most of their throughput.
 //
-// What the pieces cost is seen by the log. What of it becomes durable beside them, and right after,
-// when the disk still has them to do, is held against what does while they rest. Where the copy has
-// a disk of its own it costs little, and the rebuild rests less. It always goes on: if commits
-// stood still beside a piece, the rest would be kRestsMost times as long as that took.
+// The throttle compares the log throughput during a step with the throughput during the pause after
+// it, and sets the pause so that commits lose about 8%. The time right after a step counts as part
+// of it, because the disk is still writing. If the copy has a disk to itself, the steps cost little
+// and the pauses are short. The rebuild always makes progress: even if commits stall during a step,
+// the pause is at most kMaxPauseFactor times as long as the step.
 #pragma once
 
 #include <algorithm>
@@ -16,29 +16,31 @@ namespace sixfold::storage {
 
 class GiveWay {
  public:
-  static constexpr double kLossMost = 0.08;  // of the commits' pace
-  static constexpr double kHeldUp = 2;  // so many times as long as a piece takes commits meet it
-  static constexpr double kRestsLeast = 5;  // a lone commit should seldom do so
+  static constexpr double kLossMost = 0.08;  // The share of commit throughput that may be lost.
+  static constexpr double kHeldUp = 2;  // A step affects commits for this multiple of its duration.
+  static constexpr double kRestsLeast = 5;  // This keeps a single commit from often meeting a step.
   static constexpr double kRestsMost = 12;
 
-  /// A piece begins, and all up to `durable` is.
+  /// Records that a step begins, and the LSN that is durable at that time.
   void OnBegin(uint64_t now_us, Lsn durable) { last_ = {now_us, durable}; }
-  /// It was done, and kHeldUp times as long as it took are over.
+  /// Records that kInterferenceFactor times the duration of the step has passed since it began.
   void OnWorked(uint64_t now_us, Lsn durable) { Count(&beside_, now_us, durable); }
-  /// The rest after it ends.
+  /// Records the end of the pause after a step.
   void OnRested(uint64_t now_us, Lsn durable) {
     Count(&resting_, now_us, durable);
     if (resting_.us < kRememberedUs) return;
     for (Seen* seen : {&beside_, &resting_}) *seen = {seen->us / 2, seen->bytes / 2};
   }
-  /// After a piece that took so long.
+  /// Returns the pause after a step that took `took_us`.
   uint64_t RestUs(uint64_t took_us) const {
     return static_cast<uint64_t>(Rests() * static_cast<double>(took_us));
   }
 
  private:
+  /// The measurements are halved after this much pause time.
   static constexpr uint64_t kRememberedUs = 4'000'000;
 
+  /// Accumulates elapsed time and the bytes of log that became durable in it.
   struct Seen {
     uint64_t us = 0;
     uint64_t bytes = 0;

@@ -5,7 +5,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// Pieces that take 10 ms, with log of so many bytes a ms beside them and while they rest.
+/// Simulates steps of 10 ms, with given log rates in bytes per ms during the steps and the pauses.
 class GiveWayTest : public testing::Test {
  protected:
   double RestsAfter(int pieces, uint64_t beside, uint64_t resting) {

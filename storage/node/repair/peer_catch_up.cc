@@ -12,11 +12,11 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kAnswerTimeoutMs = 10'000;
-// Then a base is asked for, though one peer might have the log.
+// After this long a base store is requested, even if some peer might still have the log.
 constexpr uint64_t kHopeForLogMs = 5'000;
-constexpr int kPatienceTicks = 2;  // the writer brings most of it by itself
-// Of log that is taken in at a tick. Commits wait for what is written at once, but more than comes
-// meanwhile it must be.
+constexpr int kPatienceTicks = 2;  // The writer usually closes a gap by itself.
+// These limit the log that a copy takes from its sibling in one tick. Commits wait for a large
+// write, but a step must exceed the log that arrives in the meantime.
 constexpr size_t kStepBytes = 4 << 20;
 constexpr size_t kStepBesideCommitsBytes = 1 << 20;
 constexpr size_t kStepsAhead = 3;
@@ -25,22 +25,23 @@ constexpr uint64_t kCheckpointStartMs = 200;  // A checkpoint that is due starts
 
 }  // namespace
 
-/// What a slot is waiting for.
+/// Holds the catch-up state of one slot.
 struct PeerCatchUp::Need {
   CopySlot* slot = nullptr;
-  Lsn seen;  // acknowledged() at the last tick
+  Lsn seen;  // The acknowledged LSN at the last tick.
   int ticks_stuck = 0;
-  uint64_t tag = 0;  // of the request under way; 0: none
+  uint64_t tag = 0;  // The tag of the outstanding request, or 0.
   Peer* asked = nullptr;
   uint64_t asked_at_ms = 0;
   size_t next_peer = 0;
-  size_t recycled = 0;             // answers in a row that the log it lacks is gone there
-  uint64_t recycled_since_ms = 0;  // the first such answer since it got any, or lacked none
+  size_t recycled = 0;  // The number of consecutive replies that the missing log was recycled.
+  // The time of the first such reply since the copy last made progress.
+  uint64_t recycled_since_ms = 0;
   bool wants_base = false;
-  std::unique_ptr<BaseRebuild> base;  // under way
+  std::unique_ptr<BaseRebuild> base;  // The running rebuild, or null.
   size_t bases_begun = 0;
   uint64_t checkpoint_wait_until_ms = 0;  // For the sibling's checkpoint; 0 if none was requested.
-  Lsn log_from = kMaxLsn;  // its base is its sibling's, whose log it needs from here on
+  Lsn log_from = kMaxLsn;  // After a rebuild from the sibling, its log is needed from here on.
 };
 
 PeerCatchUp::PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
@@ -62,7 +63,7 @@ PeerCatchUp::PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, Cop
 PeerCatchUp::~PeerCatchUp() = default;
 
 bool PeerCatchUp::Leave(CopySlot& slot) {
-  // The sibling's, which reads its files.
+  // A rebuild of the other copy may be reading this copy's files.
   Need &need = *needs_[slot.number], &other = *needs_[1 - slot.number];
   const bool is_read = other.base != nullptr && other.base->peer() == nullptr;
   if (need.base != nullptr && need.base->writing()) return false;
@@ -107,7 +108,8 @@ void PeerCatchUp::Tick() {
   }
 }
 
-/// The log that comes meanwhile has its files ready when the base is.
+/// Advances a running rebuild. Preallocates log segments for the log that arrives meanwhile, so
+/// that they are ready when the base store is.
 void PeerCatchUp::TendBase(Need& need) {
   const Lsn image = need.base->image();
   if (image != Lsn() && heard_vdl_ > image && !need.slot->out)
@@ -120,6 +122,7 @@ size_t PeerCatchUp::StepBytes() const {
   return std::clamp<size_t>(kStepsAhead * came_bytes_, kStepBesideCommitsBytes, kStepBytes);
 }
 
+/// Counts the ticks for which the copy has been missing log without making progress.
 void PeerCatchUp::Look(CopySlot& slot) {
   Need& need = *needs_[slot.number];
   if (!slot.takes_part() || need.wants_base || !slot.host->health().ok()) {
@@ -157,9 +160,10 @@ bool PeerCatchUp::OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::stri
   return false;
 }
 
-/// The other copy of this AZ is the nearest peer.
+/// Copies missing log from the other copy of this AZ, which is the nearest source. Returns false if
+/// that copy cannot supply it.
 bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
-  if (slot.host->state().writes_under_way()) return true;  // of the last step
+  if (slot.host->state().writes_under_way()) return true;  // The last step is still being written.
   const Lsn from = slot.host->state().applicable();
   for (const auto& other : copies_.slots()) {
     if (other.get() == &slot || !other->serves()) continue;
@@ -168,7 +172,8 @@ bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
     std::string batches;
     const Status status = other->host->log().Read(from, vdl, StepBytes(), &batches);
     if (!status.ok()) {
-      log::Warning("read of the sibling's log: {}", ToString(status));
+      log::Warning("copy {}: cannot read its log for the other copy of the AZ: {}", other->id(),
+                   ToString(status));
       other->log_suspect = from;
       continue;
     }
@@ -204,20 +209,21 @@ void PeerCatchUp::OnLog(CopySlot& slot, Need& need, const FetchReply& reply) {
   need.recycled = need.recycled_since_ms = 0;
   const Lsn before = slot.host->state().tail().end;
   TakeBatches(slot, reply.batches, reply.vdl);
-  // The next piece at once, while this one is being written.
+  // Request the next piece at once, while this one is being written.
   if (slot.host->state().tail().end > before) need.ticks_stuck = kPatienceTicks;
 }
 
-/// Another one may have kept it, for this copy even: whoever gave it a base. Or nobody: those that
-/// have not recycled it can be as far behind as this copy is, and then never say more than that.
+/// Handles a reply that the missing log was recycled. Another peer may still have it, such as the
+/// one that supplied the base store. The wait is limited, because the peers that have not recycled
+/// it may be as far behind as this copy, and then never give a definite answer.
 void PeerCatchUp::NoteRecycled(CopySlot& slot, Need& need, Lsn log_start) {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (need.recycled_since_ms == 0) need.recycled_since_ms = now_ms;
   if (++need.recycled < links_.greeted() && now_ms < need.recycled_since_ms + kHopeForLogMs) return;
   need.recycled = need.recycled_since_ms = 0;
   log::Info(
-      "copy {}: peers recycled the log it lacks (they start at {}, it ends at {}); rebuilding "
-      "from a base",
+      "copy {}: its peers have recycled the log that it needs (their log starts at LSN {}, its "
+      "own ends at LSN {}); rebuilding its base store from the other copies",
       slot.host->state().copy(), log_start, slot.host->state().applicable());
   SIM_MARK("peers recycled the log that is missing");
   need.wants_base = true;
@@ -226,7 +232,9 @@ void PeerCatchUp::NoteRecycled(CopySlot& slot, Need& need, Lsn log_start) {
 void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl) {
   while (!batches.empty()) {
     auto view = BatchView::Parse(batches);
-    if (!view.ok()) return log::Warning("log from a peer: {}", ToString(view.status()));
+    if (!view.ok())
+      return log::Warning("copy {}: discarded invalid log from another copy: {}", slot.id(),
+                          ToString(view.status()));
     batches.remove_prefix(view->bytes().size());
     auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
     padded->Append(view->bytes());
@@ -238,7 +246,8 @@ void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl)
   copies_.MarkChanged();
 }
 
-/// An empty disk becomes a copy with an id of its own that counts in no quorum.
+/// Formats an empty directory as a copy with a new id. It counts toward no quorum until it has been
+/// rebuilt and admitted.
 void PeerCatchUp::Adopt(CopySlot& slot) {
   for (const auto& peer : links_.peers()) {
     if (!peer->greeted || peer->hello.copies.empty()) continue;
@@ -260,9 +269,9 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
     slot.waits_for.clear();
     slot.base.reset();
     slot.rebuilding = true;
-    log::Warning("no copy at {}: copy {} is being rebuilt there", slot.directory, id);
-    // The writer asks for promises when it connects.
-    sessions_.CloseWriters(Unavailable("a copy joined"));
+    log::Warning("{} holds no copy; rebuilding it there as copy {}", slot.directory, id);
+    // Make the writer reconnect, so that it requests a promise from the new copy.
+    sessions_.CloseWriters(Unavailable("a copy came online, so the writer must reconnect"));
     return;
   }
 }
@@ -272,18 +281,19 @@ void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
   if (slot.host == nullptr || !serving_.started()) {
     if (slot.host != nullptr) {
       const Status started = serving_.Start();
-      if (!started.ok()) log::Error("start: {}", ToString(started));
+      if (!started.ok()) log::Error("cannot serve the volume: {}", ToString(started));
     }
     return;
   }
   if (!slot.rebuilding) {
-    // Its base is about to be thrown away; nobody may read it or drain into it.
+    // The base store is about to be discarded, so no reader or checkpoint may use it.
     if (serving_.drainer().busy()) return;
     slot.rebuilding = true;
     serving_.ChooseServedCopy();
   }
   need.log_from = kMaxLsn;
-  // By turns: what is damaged there, or older than what this copy had, a peer may have.
+  // Alternate between the sibling and the peers. The sibling's base store may be corrupt, or older
+  // than what this copy has acknowledged.
   const CopySlot& sibling = copies_.sibling(slot);
   if (need.bases_begun % 2 == 0 && sibling.serves()) {
     if (serving_.drainer().busy() || DrainsFirst(sibling, need)) return;
@@ -298,7 +308,8 @@ void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
       [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
 }
 
-/// What the sibling's base lacks would go to this copy's log, and from there into its base.
+/// Returns true while the rebuild should wait for a checkpoint of the sibling. Whatever the
+/// sibling's base store lacks would be written twice here, to the log and then to the base store.
 bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
   const CopyHost& host = *sibling.host;
   const bool lacks_much = host.state().applicable() > host.base_applied() + kLogBytesWorthADrain;
@@ -323,7 +334,7 @@ bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need) 
   return true;
 }
 
-/// Else the next drain would recycle it.
+/// Without this pin, the next checkpoint would recycle the log.
 Lsn PeerCatchUp::LogPin() const {
   Lsn pin = kMaxLsn;
   for (const auto& need : needs_) pin = std::min(pin, need->log_from);
@@ -331,16 +342,17 @@ Lsn PeerCatchUp::LogPin() const {
 }
 
 void PeerCatchUp::FinishBase(CopySlot& slot, Need& need, Lsn image) {
-  log::Info("copy {}: base rebuilt up to {}", slot.host->state().copy(), image);
+  log::Info("copy {}: base store rebuilt up to LSN {}; catching up from the log",
+            slot.host->state().copy(), image);
   slot.host->OnRebuilt(image);
   slot.rebuilding = false;
   slot.waits_for.clear();
-  slot.answer = AckState::kGap;  // whatever its writer sent meanwhile passed it by
+  slot.answer = AckState::kGap;  // It has missed the batches that were sent during the rebuild.
   need.wants_base = false;
   need.ticks_stuck = kPatienceTicks;
   need.recycled = 0;
   need.bases_begun = 0;
-  // It keeps the log from its image on, for a while; others may have recycled some of that.
+  // Ask the source first. It retains the log after its image, which others may have recycled.
   for (size_t i = 0; i < links_.peers().size(); ++i) {
     if (links_.peers()[i].get() == need.base->peer()) need.next_peer = i;
   }

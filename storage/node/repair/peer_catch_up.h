@@ -1,9 +1,10 @@
-// Brings this AZ's copies what they lack from the daemons of the other AZs (or from the sibling
-// copy): log that is durable already, and a whole base for a copy that came with an empty disk or
-// whose log no longer meets anybody's.
+// Fetches what this AZ's copies are missing, from the other copy of the AZ or from the daemons of
+// other AZs. That is usually durable log. It is a whole base store if the copy has an empty disk,
+// or if no other copy still has the log that it needs.
 //
-// A copy lacks log when it heard of a VDL above what it holds and the writer does not bring it.
-// That is one request at a time a copy; a base is BaseFetch's. Home thread.
+// A copy is missing log if it knows of a VDL above its own position and the writer is not sending
+// the difference. Each copy has at most one request for log outstanding. Base stores are copied by
+// BaseFetch and SiblingBase. Home thread only.
 #pragma once
 
 #include <memory>
@@ -27,21 +28,22 @@ class PeerCatchUp final : public PeerLinks::User {
               ServingState& serving, SessionSet& sessions, PeerLinks& links);
   ~PeerCatchUp() override;
 
-  /// Lets go of a copy that is taken out; false: a part of a base is being written, ask again.
+  /// Cancels the work for a copy that goes offline. Returns false if a rebuild is still using its
+  /// files; call it again later in that case.
   bool Leave(CopySlot& slot);
-  /// A copy came back, or an empty directory where one is to be built.
+  /// Registers a copy that has come online, or an empty directory in which one must be built.
   void Enter(CopySlot& slot);
 
-  /// Its base is of no use: a peer's takes its place, while the copy goes on being there. False:
-  /// that is under way already.
+  /// Schedules the replacement of an unusable base store, while the copy stays online. Returns
+  /// false if that is already scheduled or running.
   bool Rebuild(CopySlot& slot);
 
-  /// Every 50 ms or so.
+  /// Checks what the copies are missing, and requests it. Call it about every 50 ms.
   void Tick();
-  /// What copies built from a sibling still need of its log.
+  /// Returns the lowest LSN of the log that a copy built from its sibling still needs, or kMaxLsn.
   Lsn LogPin() const;
 
-  // PeerLinks::User
+  // These implement PeerLinks::Client.
   bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
   void OnGone(PeerLinks::Peer& peer) override;
@@ -70,9 +72,9 @@ class PeerCatchUp final : public PeerLinks::User {
   ServingState& serving_;
   SessionSet& sessions_;
   PeerLinks& links_;
-  std::vector<std::unique_ptr<Need>> needs_;  // by slot
-  Lsn heard_vdl_;                             // at the last tick
-  uint64_t came_bytes_ = 0;                   // of log, since the one before
+  std::vector<std::unique_ptr<Need>> needs_;  // Indexed by slot.
+  Lsn heard_vdl_;                             // The VDL at the last tick.
+  uint64_t came_bytes_ = 0;                   // The bytes of log between the last two ticks.
 };
 
 }  // namespace sixfold::storage

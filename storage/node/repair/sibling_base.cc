@@ -8,8 +8,8 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kCopiedBytes = 64 << 20;
-constexpr size_t kCopiedBesideCommitsBytes = 1 << 20;  // then a rest
-// Of keys and values, which fill the better part of the pages.
+constexpr size_t kCopiedBesideCommitsBytes = 1 << 20;  // A pause follows each such step.
+// These count the bytes of keys and values, which fill most but not all of each page.
 constexpr size_t kCheckedBytes = 64 << 20;
 constexpr size_t kCheckedBesideCommitsBytes = 3 << 18;
 
@@ -21,7 +21,8 @@ std::unique_ptr<SiblingBase> SiblingBase::Begin(const Context& context, CopySlot
   auto rows = sibling.base->Export();
   if (!pages.ok() || !rows.ok()) {
     const Status& why = pages.ok() ? rows.status() : pages.status();
-    log::Warning("read the base of copy {}: {}", sibling.id(), ToString(why));
+    log::Warning("cannot read the base store of copy {} as the source of a rebuild: {}",
+                 sibling.id(), ToString(why));
     return nullptr;
   }
   std::unique_ptr<SiblingBase> rebuild(new SiblingBase(context, slot, sibling, std::move(built),
@@ -91,7 +92,7 @@ void SiblingBase::CheckSome() {
         if (checked_) return FinishOnceDone();
         if (alone) beside_commits_ = HeardCommits();
         if (!beside_commits_) return CheckSome();
-        if (!copied_) return;  // it goes on when the next part was copied
+        if (!copied_) return;  // Verification continues after the next part has been copied.
         Rest([this] {
           if (!ended_) CheckSome();
         });

@@ -1,9 +1,9 @@
-// Copies the base of an AZ's other copy to where a copy has none, or one that is of no use: nothing
-// crosses the network, and no other AZ is held up.
+// Rebuilds the missing or unusable base store of a copy from the other copy of the AZ. This uses no
+// network and puts no load on other AZs.
 //
-// Its pages are copied by one thread, while a second one reads through what they hold. Beside
-// commits both take small parts and rest after each, and the second one stays behind the first:
-// what that has read is in memory, and need not be read from the disk again. Drains go on.
+// One thread copies the pages, while a second one verifies the rows that they hold. While there are
+// commits, both take small steps with pauses between them. The verifying thread then follows the
+// copying one, so that it finds the pages in memory. Checkpoints continue during the rebuild.
 #pragma once
 
 #include "core/base/runtime/background_worker.h"
@@ -14,7 +14,8 @@ namespace sixfold::storage {
 
 class SiblingBase final : public BaseRebuild {
  public:
-  /// Null: the sibling has no base that is of use now. Not while drains are under way.
+  /// Starts the rebuild. Returns null if the sibling's base store is unreadable or too old. Must
+  /// not be called during a checkpoint.
   static std::unique_ptr<SiblingBase> Begin(const Context& context, CopySlot& slot,
                                             const CopySlot& sibling, Built built);
 
@@ -23,7 +24,7 @@ class SiblingBase final : public BaseRebuild {
  private:
   struct Source {
     std::unique_ptr<BaseImage> pages;
-    std::unique_ptr<BaseExport> rows;  // of the same LSN
+    std::unique_ptr<BaseExport> rows;  // A snapshot at the same LSN as `pages`.
   };
 
   SiblingBase(const Context& context, CopySlot& slot, const CopySlot& sibling, Built built,
@@ -31,21 +32,22 @@ class SiblingBase final : public BaseRebuild {
   void CopySome();
   void CheckSome();
   StatusOr<bool> CheckMore(size_t bytes);
-  /// `then`, at home, is told what the job says: is there more of it?
+  /// Runs `job` on `worker`, and passes its result to `then` on the home thread. The result is true
+  /// if there is more to do. An error ends the rebuild instead.
   void Run(BackgroundWorker& worker, std::function<StatusOr<bool>()> job,
            std::function<void(bool more)> then);
   void FinishOnceDone();
 
   Source source_;
-  bool beside_commits_ = true;  // nobody knows yet
+  bool beside_commits_ = true;  // Commits are assumed until the first step has shown otherwise.
   bool copied_ = false;
   bool checked_ = false;
   bool checking_ = false;
-  int jobs_ = 0;                        // under way
-  std::unique_ptr<BaseImport> import_;  // the copier's
-  size_t group_ = 0;                    // the checker's …
-  std::unique_ptr<GroupCheck> check_;   // … of that one
-  std::unique_ptr<BaseStore> base_;     // at last
+  int jobs_ = 0;                        // The number of running background jobs.
+  std::unique_ptr<BaseImport> import_;  // Owned by the copying thread.
+  size_t group_ = 0;                    // The index of the group that is being verified.
+  std::unique_ptr<GroupCheck> check_;   // The progress within that group.
+  std::unique_ptr<BaseStore> base_;     // The finished base store.
   std::unique_ptr<BackgroundWorker> copier_;
   std::unique_ptr<BackgroundWorker> checker_;
 };

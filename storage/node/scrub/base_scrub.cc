@@ -13,10 +13,12 @@ namespace {
 
 constexpr uint64_t kStageLimitMs = 3'000;
 constexpr uint64_t kBetweenSessionsMs = 200;
-constexpr uint64_t kAheadMs = 300;  // our bases are past the peer's: until it drains, too
+// The extra delay if our base stores are ahead, so that the peer can checkpoint too.
+constexpr uint64_t kAheadMs = 300;
 
 std::string NameOfRange(std::string_view begin) {
-  return begin.empty() ? "rows from the first on" : fmt::format("rows from {} on", ToHex(begin));
+  return begin.empty() ? "rows from the first key on"
+                       : fmt::format("rows from key {} on", ToHex(begin));
 }
 
 }  // namespace
@@ -55,7 +57,8 @@ void BaseScrub::Begin() {
   Ask(CopyId());
 }
 
-/// For hashes of the next range, or for the rows of this one.
+/// Requests the hashes of the next range or, if `rows_of` names a copy, that copy's rows of the
+/// current range.
 void BaseScrub::Ask(CopyId rows_of) {
   stage_ = rows_of == CopyId() ? Stage::kAsking : Stage::kFetching;
   until_ms_ = clock_.MonotonicMillis() + kStageLimitMs;
@@ -87,7 +90,7 @@ bool BaseScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::
 void BaseScrub::OnGone(PeerLinks::Peer& peer) {
   if (&peer != peer_) return;
   if (stage_ == Stage::kReading || stage_ == Stage::kMending) {
-    peer_ = nullptr;  // its job goes on, and ends the session
+    peer_ = nullptr;  // The running job ends the session when it finishes.
   } else {
     End();
   }
@@ -101,7 +104,8 @@ void BaseScrub::OnHashes(CompareReply reply) {
   TryMeeting();
 }
 
-/// Our bases may be behind, and are drained to there; those that are past it are not compared.
+/// Starts reading once our base stores have been checkpointed to the peer's LSN. Those that are
+/// already beyond it are not compared.
 void BaseScrub::TryMeeting() {
   own_.clear();
   for (const auto& slot : copies_.slots()) {
@@ -140,7 +144,7 @@ void BaseScrub::Read() {
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
-        // What follows may want the drain thread for itself, and this job is not over yet.
+        // The next step may need to run an exclusive job, and this one has not ended yet.
         loop_.Post([this, status, alive] {
           if (*alive) status->ok() && peer_ != nullptr ? Judge() : End();
         });
@@ -165,14 +169,16 @@ void BaseScrub::Judge() {
     undecided_ = 0;
     return Wrong(*right).empty() ? GoOn() : Fetch(*right);
   }
-  if (++undecided_ < links_.peers().size()) return End();  // on with another one
-  log::Error("{} differ between copies at {}, and it is undecided which are right",
-             NameOfRange(position_), theirs_.at);
+  if (++undecided_ < links_.peers().size()) return End();  // Try another peer.
+  log::Error(
+      "scrub: {} differ between copies at LSN {}, and no majority shows which are correct; they "
+      "were not repaired",
+      NameOfRange(position_), theirs_.at);
   undecided_ = 0;
   GoOn();
 }
 
-/// The rows that are right: of the sibling, or of the peer.
+/// Gets the rows that have the given hash from the sibling or from the peer, and starts the repair.
 void BaseScrub::Fetch(uint64_t right) {
   for (const Own& own : own_) {
     if (own.slot->serves() && own.digest.damage.ok() && own.digest.hash == right)
@@ -186,14 +192,15 @@ void BaseScrub::Fetch(uint64_t right) {
   End();
 }
 
+/// Holds the repair of one range, which runs on the checkpoint thread.
 struct BaseScrub::Mending {
   std::string begin, end;
   uint64_t right;
-  std::string rows;  // "": the sibling's
+  std::string rows;  // If this is empty, the rows are read from `from`.
   BaseStore* from = nullptr;
   struct Patient {
     CopySlot* slot;
-    Status damage;  // what was wrong
+    Status damage;  // The read error, or OK if the rows only differed.
     Status mended;
   };
   std::vector<Patient> patients;
@@ -207,7 +214,8 @@ struct BaseScrub::Mending {
       if (chunk.ok()) rows = std::move(*chunk);
     }
     const auto hash = HashOfChunk(rows);
-    if (source.ok() && (!hash.ok() || *hash != right)) source = Unavailable("other rows came");
+    if (source.ok() && (!hash.ok() || *hash != right))
+      source = Unavailable("the replacement rows do not have the expected hash");
     for (Patient& patient : patients)
       patient.mended = source.ok() ? MendOne(*patient.slot->base) : source;
   }
@@ -217,12 +225,13 @@ struct BaseScrub::Mending {
     const BaseExport* const copy = now.get();
     ASSIGN_OR_RETURN(const auto digests, DigestRange({&copy, 1}, begin, end, SIZE_MAX));
     RETURN_IF_ERROR(digests[0].damage);
-    return digests[0].hash == right ? OkStatus() : Corrupt("rows are not as they were written");
+    return digests[0].hash == right ? OkStatus()
+                                    : Corrupt("the repaired rows read back with a different hash");
   }
 };
 
 void BaseScrub::Mend(std::string rows, uint64_t right) {
-  if (serving_.drainer().busy()) return End();  // next time
+  if (serving_.drainer().busy()) return End();  // A later session finds the range again.
   auto mending = std::make_shared<Mending>();
   mending->begin = position_;
   mending->end = theirs_.end;
@@ -230,7 +239,7 @@ void BaseScrub::Mend(std::string rows, uint64_t right) {
   mending->rows = std::move(rows);
   for (const Own* own : Wrong(right)) {
     if (own->slot->base->applied_lsn() != theirs_.at) return End();
-    // Its old versions are given up.
+    // The repair discards the old row versions that readers may need.
     serving_.MoveReadersOff(*own->slot);
     mending->patients.push_back({own->slot, own->digest.damage, {}});
   }
@@ -252,25 +261,27 @@ void BaseScrub::OnMended(const Mending& mending) {
     CopySlot& slot = *patient.slot;
     const std::string what = fmt::format(
         "copy {}: {} {}", slot.id(), NameOfRange(mending.begin),
-        patient.damage.ok() ? "were not those of the other copies"
-                            : fmt::format("had damage ({})", MessageOf(patient.damage)));
+        patient.damage.ok() ? "differed from those of the other copies"
+                            : fmt::format("were corrupt ({})", MessageOf(patient.damage)));
     if (patient.mended.ok()) {
-      SIM_MARK("damaged rows are mended");
+      SIM_MARK("corrupt rows are repaired");
       ++slot.corruptions_found;
       ++slot.corruptions_repaired;
-      log::Warning("{}; they were replaced", what);
+      log::Warning("{}; they were repaired from another copy", what);
     } else if (patient.mended.code() == StatusCode::kDataLoss) {
       ++slot.corruptions_found;
-      log::Error("{}; its base is rebuilt from peers: {}", what, ToString(patient.mended));
+      log::Error("{}, and the repair failed: {}; rebuilding its base store from the other copies",
+                 what, ToString(patient.mended));
       catch_up_.Rebuild(slot);
     } else {
-      log::Warning("{}; they could not be replaced yet: {}", what, ToString(patient.mended));
+      log::Warning("{}, and the repair failed: {}; the next scrub pass tries again", what,
+                   ToString(patient.mended));
     }
   }
   peer_ != nullptr ? GoOn() : End();
 }
 
-/// Behind this range.
+/// Moves on to the next range, or ends the session or the pass.
 void BaseScrub::GoOn() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   position_ = theirs_.end;

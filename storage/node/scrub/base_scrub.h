@@ -1,15 +1,18 @@
-// Compares the rows of this AZ's copies with those of another AZ, range by range, and replaces
-// those of a copy that cannot read them, or is alone with what it holds, by what most copies have.
+// Scrubs the base stores of this AZ, by comparing their rows with those of another AZ, range by
+// range. If a copy cannot read a range or disagrees with the majority, its rows are replaced by
+// those of the majority.
 //
-//   resting --question to a peer--> asking --hashes, as of its bases' LSN--> meeting
-//   meeting --our bases are drained to that very LSN--> reading --equal--> resting
-//   reading --one of ours is wrong--> (fetching rows of the peer) --> mending --> resting
+//   idle --request to a peer--> requesting --hashes at the peer's LSN--> aligning
+//   aligning --own base stores checkpointed to that LSN--> reading --all equal--> idle
+//   reading --an own copy is wrong--> (fetching the peer's rows) --> repairing --> idle
 //
-// Some ranges make a session: its peer keeps its bases as they were, drains here wait. It is short,
-// and over when the recent layer is full. Copies heal what is theirs; the peer looks after its own.
-// Where as many say this as that, nothing is changed: another peer is asked, then it is said.
-// A copy with damage beyond its rows takes a whole base from a peer. Home thread only; reading and
-// mending are done on the drain thread.
+// A session covers several ranges. During a session the peer holds snapshots of its base stores,
+// and checkpoints in this AZ wait. A session is therefore short, and it ends if the recent layer
+// fills up. Each daemon repairs only its own copies.
+//
+// If there is no majority, nothing is changed and another peer is asked. If no peer resolves the
+// tie, an error is logged. A base store with corruption beyond its rows is rebuilt. The class runs
+// on the home thread, and reads and repairs rows on the checkpoint thread.
 #pragma once
 
 #include <memory>
@@ -35,19 +38,19 @@ class BaseScrub final : public PeerLinks::User {
             ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up);
   ~BaseScrub() override { *alive_ = false; }
 
-  /// Every 50 ms or so.
+  /// Advances the scrub. Call it about every 50 ms.
   void Tick();
-  /// How often all rows were compared.
+  /// Returns the number of completed passes over all rows.
   uint64_t passes() const { return passes_; }
 
-  // PeerLinks::User
+  // These implement PeerLinks::Client.
   bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
   void OnGone(PeerLinks::Peer& peer) override;
 
  private:
   enum class Stage { kResting, kAsking, kMeeting, kReading, kFetching, kMending };
-  /// One of ours that stands where the peer's do.
+  /// Holds a copy of this AZ whose base store is at the peer's LSN, and its digest of the range.
   struct Own {
     CopySlot* slot = nullptr;
     RangeDigest digest;
@@ -75,18 +78,18 @@ class BaseScrub final : public PeerLinks::User {
   PeerLinks& links_;
   PeerCatchUp& catch_up_;
   Stage stage_ = Stage::kResting;
-  uint64_t next_ms_;       // of resting: until then
-  uint64_t until_ms_ = 0;  // of any other stage
-  std::string position_;   // the rows in front of it were compared in this pass
-  size_t undecided_ = 0;   // peers asked in vain about the range there
+  uint64_t next_ms_;       // The end of the idle stage.
+  uint64_t until_ms_ = 0;  // The deadline of the other stages.
+  std::string position_;   // The rows before this key have been compared in this pass.
+  size_t undecided_ = 0;   // The number of peers that have not resolved a tie in this range.
   uint64_t passes_ = 0;
   size_t turn_ = 0;
-  // Of the session:
+  // The state of the current session.
   PeerLinks::Peer* peer_ = nullptr;
   uint64_t session_ = 0;
   uint64_t begun_ms_ = 0;
   uint64_t tag_ = 0;
-  uint64_t right_ = 0;  // while rows are fetched: their hash
+  uint64_t right_ = 0;  // The expected hash of the rows that are being fetched.
   CompareReply theirs_;
   std::vector<Own> own_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

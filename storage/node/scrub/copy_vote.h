@@ -1,4 +1,4 @@
-// Which rows are right where copies differ. Pure.
+// Decides by majority vote which rows are correct when copies differ. The function is pure.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,12 @@
 namespace sixfold::storage {
 
 struct CopyVote {
-  bool sound = false;  // all its rows could be read
+  bool sound = false;  // True if the copy could read all rows of the range.
   uint64_t hash = 0;
 };
 
-/// The hash that more of the sound copies have than any other one. Nothing: that is undecided.
+/// Returns the hash that more readable copies have than any other. Returns nullopt if there is a
+/// tie or no copy is readable.
 inline std::optional<uint64_t> MostAgreed(std::span<const CopyVote> votes) {
   std::map<uint64_t, size_t> counts;
   for (const CopyVote& vote : votes) counts[vote.hash] += vote.sound;

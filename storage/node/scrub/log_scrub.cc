@@ -60,11 +60,11 @@ bool LogScrub::Begin(CopySlot& slot, Place& place, uint64_t now_ms) {
 }
 
 void LogScrub::CheckSuperblock(CopySlot& slot) {
-  // Counted once it is durable: who reads the count may take the disk's word for it.
+  // The repair is counted only once it is durable, so that the count never overstates the disk.
   if (!slot.host->MendSuperblock([&slot] { ++slot.corruptions_repaired; })) return;
-  SIM_MARK("a damaged superblock is written again");
+  SIM_MARK("a corrupt superblock is rewritten");
   ++slot.corruptions_found;
-  log::Warning("copy {}: its superblock was damaged on the disk, and is written again", slot.id());
+  log::Warning("copy {}: its superblock is corrupt on disk; rewriting it from memory", slot.id());
 }
 
 void LogScrub::ReadNext(CopySlot& slot, Place& place, uint64_t now_ms) {
@@ -80,7 +80,7 @@ void LogScrub::ReadNext(CopySlot& slot, Place& place, uint64_t now_ms) {
   place.next_ms = now_ms + options_.PauseMs(place.next - piece->batches.front().first);
   place.reading = true;
   auto damage = std::make_shared<LogDamage>();
-  // The file is let go of at home, whose thread it belongs to.
+  // The piece refers to a file of the home thread, so it must be released on that thread.
   serving_.drainer().RunInBackground([raw = piece.get(), damage] { *damage = FindDamage(*raw); },
                                      [this, &slot, &place, piece, damage, alive = alive_] {
                                        if (!*alive) return;
@@ -92,16 +92,17 @@ void LogScrub::ReadNext(CopySlot& slot, Place& place, uint64_t now_ms) {
 void LogScrub::OnRead(CopySlot& slot, Place& place, const LogPiece& piece,
                       const LogDamage& damage) {
   for (const BatchEntry& entry : damage.batches) {
-    if (!slot.host->log().Holds(entry)) continue;  // cut or recycled meanwhile
+    if (!slot.host->log().Holds(entry)) continue;  // It was truncated or recycled meanwhile.
     ++slot.corruptions_found;
     place.damaged.push_back(entry);
   }
   place.peers_asked = 0;
   if (!damage.header || !slot.host->log().Holds(piece.batches.front())) return;
-  SIM_MARK("a damaged segment header is written again");
+  SIM_MARK("a corrupt segment header is rewritten");
   ++slot.corruptions_found;
-  log::Warning("copy {}: the header of the segment at {} was damaged, and is written again",
-               slot.id(), piece.segment_start);
+  log::Warning(
+      "copy {}: the header of the log segment at LSN {} is corrupt; rewriting it from memory",
+      slot.id(), piece.segment_start);
   slot.host->log().MendHeader(piece.segment_start, [&slot, host = slot.host.get()](Status written) {
     if (!written.ok()) return host->Fail(written);
     ++slot.corruptions_repaired;
@@ -123,18 +124,21 @@ void LogScrub::MendNext(CopySlot& slot, Place& place, uint64_t now_ms) {
   Fetch fetch;
   fetch.tag = place.tag;
   fetch.from = place.damaged.front().first;
-  fetch.max_bytes = 1;  // that one
+  fetch.max_bytes = 1;  // This fetches a single batch.
   PeerLinks::Ask(*peer, MessageType::kFetch, fetch);
 }
 
-/// Where it is still to be applied or drained, a whole base takes its place.
+/// Abandons the repair of a batch. If the batch still has to be applied or checkpointed, the base
+/// store is rebuilt instead.
 void LogScrub::GiveUp(CopySlot& slot, Place& place) {
   const BatchEntry entry = place.damaged.front();
   const Lsn drained = slot.host->base_applied();
   const bool needed = serving_.feeder().position() < entry.end ||
                       (drained < entry.end && drained < serving_.feeder().complete_from());
-  log::Warning("copy {}: the batch at {} is damaged, and nobody who answers has it any more{}",
-               slot.id(), entry.first, needed ? "; its base is rebuilt from peers" : "");
+  log::Warning("copy {}: log batch at LSN {} is corrupt and no reachable peer has a copy; {}",
+               slot.id(), entry.first,
+               needed ? "rebuilding its base store from the other copies"
+                      : "the batch has already been applied");
   place.damaged.pop_front();
   place.peers_asked = 0;
   if (needed) catch_up_.Rebuild(slot);
@@ -151,7 +155,8 @@ bool LogScrub::MendFromSibling(CopySlot& slot, Place& place) {
   return false;
 }
 
-/// False where these are not the batch that is wanted.
+/// Rewrites the first corrupt batch from `batches`. Returns false if they do not begin with that
+/// batch. `from` names their source in the log message.
 bool LogScrub::Mend(CopySlot& slot, Place& place, std::string_view batches, std::string_view from) {
   const BatchEntry entry = place.damaged.front();
   const auto view = BatchView::Parse(batches);
@@ -161,10 +166,9 @@ bool LogScrub::Mend(CopySlot& slot, Place& place, std::string_view batches, std:
   auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
   padded->Append(view->bytes());
   padded->PadToBlock();
-  SIM_MARK("a damaged batch is mended");
-  log::Warning(
-      "copy {}: the batch at {} was damaged on the disk, and is written again as {} has it",
-      slot.id(), entry.first, from);
+  SIM_MARK("a corrupt batch is repaired");
+  log::Warning("copy {}: log batch at LSN {} is corrupt; repairing it from {}", slot.id(),
+               entry.first, from);
   place.damaged.pop_front();
   place.peers_asked = 0;
   slot.host->log().MendBatch(std::move(padded), entry,
@@ -183,7 +187,7 @@ bool LogScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::s
     const auto reply = FetchReply::Decode(body);
     if (!reply.ok() || !slot->serves() || place.damaged.empty()) return true;
     if (slot->host->log().Holds(place.damaged.front()))
-      (void)Mend(*slot, place, reply->batches, "az " + peer.hello.az);
+      (void)Mend(*slot, place, reply->batches, "AZ " + peer.hello.az);
     return true;
   }
   return false;

@@ -1,10 +1,11 @@
-// Reads the logs of this AZ's copies again, a piece at a time, and mends what their disks lost of
-// what is durable: a batch is written anew as the sibling or a peer has it, the header of a segment
-// and the superblock as this process knows them.
+// Scrubs the logs of this AZ's copies. It rereads the durable log piece by piece, and repairs what
+// the disks have corrupted. A batch is rewritten from the sibling or a peer. A segment header or
+// superblock is rewritten from this process's memory.
 //
-// So damage is found while others still have what is missing, and not when a restart needs it. What
-// nobody has any more is needed by nobody but a copy that is behind; that one takes a base.
-// Reading is done on the drain thread, the rest on the home thread.
+// Scrubbing finds corruption while other copies still have the data, rather than when a restart
+// needs it. A batch that no copy has any more is needed only by a copy that is behind, whose base
+// store is then rebuilt. The log is read on the checkpoint thread. Everything else runs on the home
+// thread.
 #pragma once
 
 #include <array>
@@ -28,28 +29,30 @@ class LogScrub final : public PeerLinks::User {
            ServingState& serving, PeerLinks& links, PeerCatchUp& catch_up);
   ~LogScrub() override { *alive_ = false; }
 
-  /// Every 50 ms or so.
+  /// Advances the scrub, and checks logs that were reported as unreadable. Call it about every 50
+  /// ms.
   void Tick();
-  /// How often both logs were read through.
+  /// Returns the number of completed passes over both logs.
   uint64_t passes() const { return std::min(places_[0].passes, places_[1].passes); }
 
-  // PeerLinks::User
+  // These implement PeerLinks::Client.
   bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
   void OnGone(PeerLinks::Peer& peer) override;
 
  private:
-  /// Where the reading of a slot's log is.
+  /// Holds the progress of the scrub in one slot's log.
   struct Place {
     bool passing = false;
     bool reading = false;
     Lsn next;
-    Lsn end;  // what came since the pass began is for the next one
+    Lsn end;  // Log that was written after the pass began is left for the next pass.
     uint64_t next_ms = 0;
     uint64_t passes = 0;
+    /// The batches that wait for repair.
     std::deque<BatchEntry> damaged;
-    // For the first of them:
-    uint64_t tag = 0;  // of the question under way
+    // The request for the first of those batches.
+    uint64_t tag = 0;  // The tag of the outstanding request, or 0.
     PeerLinks::Peer* asked = nullptr;
     uint64_t asked_ms = 0;
     size_t peers_asked = 0;
@@ -70,7 +73,7 @@ class LogScrub final : public PeerLinks::User {
   ServingState& serving_;
   PeerLinks& links_;
   PeerCatchUp& catch_up_;
-  std::array<Place, 2> places_;  // by slot
+  std::array<Place, 2> places_;  // Indexed by slot.
   size_t turn_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -1,5 +1,5 @@
-// This AZ's bases as they were at one LSN, for a peer that compares its own with them. Holds read
-// transactions.
+// Holds snapshots of this AZ's base stores at one LSN, for a peer that compares its own base stores
+// with them. The snapshots are LMDB read transactions, so the object should be short-lived.
 #pragma once
 
 #include <memory>
@@ -12,11 +12,13 @@ namespace sixfold::storage {
 
 class ComparedBases {
  public:
-  /// Those that serve and are furthest. Null: there are none, or a drain is under way.
+  /// Takes snapshots of the serving base stores that have the highest LSN. Returns null if there
+  /// are none, or if a checkpoint is running.
   static std::shared_ptr<ComparedBases> Of(const std::vector<std::unique_ptr<CopySlot>>& slots);
 
   Lsn at() const { return at_; }
-  /// Blocks; one call at a time.
+  /// Fills `reply` with each copy's hash of the requested range, or with the rows of the copy that
+  /// the request names. Blocks on disk reads. Calls must not overlap.
   void Answer(const Compare& question, CompareReply* reply) const;
 
  private:

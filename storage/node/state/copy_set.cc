@@ -22,7 +22,7 @@ Status CopySet::Open(const FoundMounts& found) {
     if (slot->trouble.ok()) slot->trouble = OpenOrFormat(*slot);
     if (!slot->trouble.ok()) {
       if (options_.create || IsMisconfigured(slot->trouble)) return slot->trouble;
-      log::Error("copy {} at {} takes no part any more: {}", found.copies[n].id, slot->directory,
+      log::Error("copy {} at {} was taken offline: {}", found.copies[n].id, slot->directory,
                  ToString(slot->trouble));
       slot->Close();
       slot->out = true;
@@ -65,8 +65,9 @@ Status CopySet::OpenCopy(CopySlot& slot) {
   slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
   if (!base.ok() && !slot.rebuilding) return base.status();
   if (!base.ok()) {
-    slot.waits_for = fmt::format("its base store is rebuilt from the other copies: {}",
-                                 MessageOf(base.status()));
+    slot.waits_for =
+        fmt::format("its base store is corrupt and is being rebuilt from the other copies: {}",
+                    MessageOf(base.status()));
     log::Warning("copy at {}: {}", slot.directory, slot.waits_for);
   }
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
@@ -74,17 +75,19 @@ Status CopySet::OpenCopy(CopySlot& slot) {
   if (applied != Lsn()) needed_from = applied;
   ASSIGN_OR_RETURN(slot.host, CopyHost::Open(disk_, slot.directory, options_.log, needed_from,
                                              [this] { MarkChanged(); }));
-  // A log that went on from a base that is gone (a rebuild was cut short as it began).
+  // The log continues from a base store that no longer exists, because a rebuild was interrupted.
   slot.rebuilding |= !needed_from.has_value() && slot.host->log().start() > kFirstLogLsn;
   if (slot.rebuilding) SIM_MARK("half a base is found");
   slot.host->set_place(static_cast<uint8_t>(2 * options_.az_index + slot.number));
   if (base.ok() && !slot.rebuilding) slot.base = std::move(*base);
   if (slot.host->state().standing() == CopyStanding::kRebuilding && applied == Lsn())
     slot.rebuilding = true;
-  log::Info("copy {} at {}: log {}-{}, durable up to {} for sure, base up to {}{}",
-            slot.host->state().copy(), slot.directory, slot.host->log().start(),
-            slot.host->state().tail().end, slot.host->state().vdl(), applied,
-            slot.host->state().uncertain() ? ", something damaged behind its end" : "");
+  log::Info(
+      "opened copy {} at {}: log from LSN {} to {}, known to be durable up to {}, base store at "
+      "{}{}",
+      slot.host->state().copy(), slot.directory, slot.host->log().start(),
+      slot.host->state().tail().end, slot.host->state().vdl(), applied,
+      slot.host->state().uncertain() ? "; the log has corrupt data after its end" : "");
   if (slot.host->log_is_incomplete())
     log::Warning("copy {} at {}: {}", slot.host->state().copy(), slot.directory,
                  DescribeIncompleteLog(*slot.host));
@@ -94,12 +97,15 @@ Status CopySet::OpenCopy(CopySlot& slot) {
 void CopySet::VerifyBaseStores() {
   for (const auto& slot : slots_) {
     if (slot->base == nullptr) continue;
-    log::Warning("copy {} at {}: the daemon died amid drains, its base is read through", slot->id(),
-                 slot->directory);
+    log::Warning(
+        "copy {} at {}: the daemon crashed during consecutive checkpoints; verifying the base "
+        "store",
+        slot->id(), slot->directory);
     const Status sound = slot->base->Verify();
     if (sound.ok()) continue;
-    log::Error("copy {} at {}: its base is rebuilt from peers: {}", slot->id(), slot->directory,
-               ToString(sound));
+    log::Error(
+        "copy {} at {}: verification failed: {}; rebuilding its base store from the other copies",
+        slot->id(), slot->directory, ToString(sound));
     slot->base.reset();
     slot->rebuilding = true;
   }

@@ -15,7 +15,7 @@ Status CheckNotAnotherClusters(Disk& disk, const std::string& mount,
     if (name == own) return OkStatus();
     if (!name.starts_with("sixfold-")) continue;
     for (const char* copy : {"copy-0", "copy-1"}) {
-      // What cannot be examined may well be another cluster's.
+      // A directory that cannot be examined is assumed to belong to another cluster.
       if (CopyHost::Exists(disk, fmt::format("{}/{}/{}", mount, name, copy)).value_or(true))
         other = name;
     }
@@ -31,12 +31,14 @@ Status CheckBelongsHere(const Superblock& superblock, const NodeOptions& options
                         const std::string& directory) {
   if (superblock.cluster_id != options.cluster_id) {
     return FailedPrecondition(
-        "{} holds a copy of cluster {}, not of {}; correct the mount in the YAML or move it away",
+        "{} holds a copy of cluster {}, not of {}; correct the mount in the configuration file, or "
+        "move the directory away",
         directory, superblock.cluster_id, options.cluster_id);
   }
   if (superblock.az != options.az) {
-    return FailedPrecondition("{} holds a copy of AZ {}, not of {}; correct the mounts in the YAML",
-                              directory, superblock.az, options.az);
+    return FailedPrecondition(
+        "{} holds a copy of AZ {}, not of {}; correct the mounts in the configuration file",
+        directory, superblock.az, options.az);
   }
   return OkStatus();
 }
@@ -51,7 +53,8 @@ std::string ClusterDirectoryOf(const std::string& directory) {
   return directory.substr(0, directory.rfind('/'));
 }
 
-/// A copy gets its superblock before any other part, so these cannot exist without one.
+/// Returns NotFound if the directory has a log or a base store. A copy gets its superblock first,
+/// so these cannot exist unless the superblock was lost.
 Status CheckHasNoData(Disk& disk, const std::string& directory) {
   for (const char* part : {"log", "base"}) {
     ASSIGN_OR_RETURN(const bool exists, disk.Exists(fmt::format("{}/{}", directory, part)));
@@ -93,7 +96,7 @@ Status AcceptEmptyDisk(Disk& disk, const std::string& directory) {
 
 bool IsAbsentOrCorrupt(const Status& trouble) {
   return absl::IsNotFound(trouble) || absl::IsUnavailable(trouble) || absl::IsDataLoss(trouble) ||
-         absl::IsOutOfRange(trouble);  // a truncated file
+         absl::IsOutOfRange(trouble);  // The file is truncated.
 }
 
 bool IsMisconfigured(const Status& status) {
@@ -120,8 +123,8 @@ std::string SubstituteDirectory(const NodeOptions& options, size_t number) {
   return fmt::format("{}-in-place-of-{}", options.copy_directories[1 - number], number);
 }
 
-/// A substitute that was admitted to the membership took the place of whoever lies in the copy's
-/// own directory. One that was still being built when that came back is of no use.
+/// A substitute that has been admitted to the membership supersedes the copy in the configured
+/// directory. A substitute that was still being built when the original came back is ignored.
 std::string DirectoryOfCopy(Disk& disk, const NodeOptions& options, size_t number) {
   std::string own = options.copy_directories[number];
   const std::string other = SubstituteDirectory(options, number);
@@ -151,8 +154,9 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
     const Uuid& volume = (*superblock)->volume;
     if (!found.volume.IsNil() && volume != found.volume) {
       return FailedPrecondition(
-          "{} holds volume {}, but {} is expected{}; move the wrong one away, it is rebuilt from "
-          "peers",
+          "{} holds volume {}, but {} is expected{}; move the wrong directory away, and its copy "
+          "is "
+          "rebuilt from the other copies",
           directory, volume.ToString(), found.volume.ToString(),
           where.empty() ? "" : " as in " + where);
     }
@@ -162,7 +166,8 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
   for (const FoundCopy& copy : found.copies) {
     if (!copy.trouble.ok() && (options.create || usable == 0)) return copy.trouble;
   }
-  if (found.volume.IsNil() && options.create) return InvalidArgument("--create needs --volume-id");
+  if (found.volume.IsNil() && options.create)
+    return InvalidArgument("--create requires --volume-id");
   return found;
 }
 

@@ -1,12 +1,13 @@
-// What must hold of an AZ's mounts before anything on them is touched, and what lies there.
+// Checks the mounts of an AZ before any file on them is changed, and finds the copies that they
+// hold.
 //
-// Two kinds of trouble: a disk that cannot be used, which takes out the copies on it, and a mount
-// that is not this AZ's (another cluster's, another volume's, a network file system), which is a
-// mistake of the configuration and stops the daemon.
+// There are two kinds of error. A disk that cannot be used takes its copies offline. A mount that
+// does not belong to this AZ is a configuration error, which stops the daemon. Examples are a mount
+// of another cluster or volume, and a network file system.
 //
 // A mount without the cluster's directory `sixfold-<cluster>` may be the mount point of a disk that
-// is not mounted. No copy is built there until an operator says that the disk was replaced, which
-// creates that directory.
+// is not mounted. No copy is built there until an operator confirms that the disk was replaced,
+// which creates that directory.
 #pragma once
 
 #include <optional>
@@ -20,17 +21,18 @@
 namespace sixfold::storage {
 
 struct FoundCopy {
-  CopyId id;       // none: an empty directory, or its superblock cannot be read
-  Status trouble;  // not OK: its disk cannot be used as it is
+  CopyId id;       // CopyId() if the directory is empty or its superblock is unreadable.
+  Status trouble;  // The reason why the disk cannot be used, or OK.
 };
 
 struct FoundMounts {
-  Uuid volume;  // nil where no copy says it and none is given
+  Uuid volume;  // Nil if neither a copy nor the options name the volume.
   std::vector<FoundCopy> copies;
 };
 
-/// Returns the superblock of the copy in `directory`, or nothing if no copy has been there. Returns
-/// FailedPrecondition if the copy is not this AZ's, and NotFound if it has lost its superblock.
+/// Returns the superblock of the copy in `directory`, or nullopt if the directory holds no copy.
+/// Returns FailedPrecondition if the copy is not this AZ's, and NotFound if it has lost its
+/// superblock.
 StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& options,
                                              const std::string& directory);
 
@@ -44,19 +46,21 @@ bool HasEmptyMount(const CopySlot& slot);
 /// Creates the cluster's directory on the mount of `directory`, so that a copy may be built there.
 Status AcceptEmptyDisk(Disk& disk, const std::string& directory);
 
-/// Where a copy is built whose own disk stays away: beside the other one.
+/// Returns the directory, next to the AZ's other copy, in which a substitute for copy `number` is
+/// built if its disk stays offline.
 std::string SubstituteDirectory(const NodeOptions& options, size_t number);
-/// Where copy `number` is: its own directory, unless a substitute took its place.
+/// Returns the directory of copy `number`. That is the configured one, unless a substitute has
+/// taken its place.
 std::string DirectoryOfCopy(Disk& disk, const NodeOptions& options, size_t number);
 
-/// Not OK: the configuration is wrong, the disks of both copies fail, or any cannot be used and the
-/// copies are to be made (`create`).
+/// Checks all mounts, and returns what they hold. Returns an error if the configuration is wrong,
+/// if the disks of both copies fail, or if `create` is set and any disk cannot be used.
 StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options);
 
 /// Returns true if a mount or a file is absent or corrupt. A daemon whose copies are both in that
 /// state still starts, so that the other AZs can serve and its status can report the cause.
 bool IsAbsentOrCorrupt(const Status& trouble);
-/// Not a disk's trouble but somebody's mistake.
+/// Returns true if `status` describes a configuration error rather than a disk fault.
 bool IsMisconfigured(const Status& status);
 
 }  // namespace sixfold::storage

@@ -18,18 +18,19 @@ namespace sixfold::storage {
 struct NodeOptions {
   std::string cluster_id;
   std::string az;
-  uint32_t az_index = 0;  // in the YAML: founding copies are 2*index+1 and 2*index+2
+  /// The AZ's index in the configuration file. Its initial copies are 2*index+1 and 2*index+2.
+  uint32_t az_index = 0;
   std::string data_dir;
-  std::string address;                        // "unix:/…/storage-az-a.sock"
-  std::string tls_address;                    // for other hosts: "tls:host:port"; "" for none
-  std::string control_socket;                 // "" for none
-  std::vector<std::string> mounts;            // checked; copy n lies under mounts[n % size]
-  std::vector<std::string> copy_directories;  // of copies 0 and 1
+  std::string address;                        // For example "unix:/path/storage-az-a.sock".
+  std::string tls_address;                    // "tls:host:port" for other hosts, or empty.
+  std::string control_socket;                 // Empty if there is no control socket.
+  std::vector<std::string> mounts;            // Copy n is stored under mounts[n % size].
+  std::vector<std::string> copy_directories;  // The directories of copies 0 and 1.
   /// For each copy, the number of this host's copies on its file system, itself included.
   std::array<uint32_t, 2> copies_on_file_system = {1, 1};
-  std::vector<std::string> peers;  // addresses of the other AZs' daemons
-  bool create = false;             // format empty mounts as founding copies …
-  Uuid volume;                     // … of this volume; else nil: whatever the superblocks say
+  std::vector<std::string> peers;  // The addresses of the daemons of the other AZs.
+  bool create = false;             // Formats empty mounts as the initial copies of `volume`.
+  Uuid volume;                     // If this is nil, the superblocks determine the volume.
   bool allow_network_filesystem = false;
   bool records_log_extent = true;  // Only the simulator turns this off, for its older seeds.
   SegmentLogOptions log;
@@ -38,9 +39,11 @@ struct NodeOptions {
   ArchiveOptions archive;
   uint64_t retain_log_bytes = 4ull << 30;  // The limit of LogRetention; 0 disables it.
   SharedMemoryOptions shared_memory;
-  uint64_t group_bytes = 10ull << 30;     // a larger protection group is split
-  uint64_t read_hold_max_ms = 3'600'000;  // then the process that holds it is killed
-  uint64_t replace_after_ms = 0;          // a copy that is out so long is built anew; 0: never
+  uint64_t group_bytes = 10ull << 30;  // A larger protection group is split.
+  /// A process that holds a read transaction longer is killed.
+  uint64_t read_hold_max_ms = 3'600'000;
+  /// A copy that has been failed this long is replaced; 0 disables that.
+  uint64_t replace_after_ms = 0;
 };
 
 }  // namespace sixfold::storage

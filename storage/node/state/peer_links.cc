@@ -76,7 +76,8 @@ void PeerLinks::OnMessage(Peer& peer, uint16_t type, std::string_view body) {
   const bool answers = kind == MessageType::kFetchReply || kind == MessageType::kFetchBaseReply ||
                        kind == MessageType::kCompareReply;
   if (!answers || body.size() < sizeof(uint64_t))
-    return log::Warning("peer {}: unexpected message {}", peer.address, type);
+    return log::Warning("peer {} sent an unexpected message of type {}; ignoring it", peer.address,
+                        type);
   const auto tag = LoadFixed<uint64_t>(body.data());
   for (User* user : users_) {
     if (user->OnAnswer(peer, kind, tag, body)) return;
@@ -93,9 +94,9 @@ void PeerLinks::OnHello(Peer& peer, std::string_view body) {
     peer.greeted = true;
     return;
   }
-  log::Warning("peer {}: {}", peer.address,
+  log::Warning("cannot use peer {}: {}", peer.address,
                !reply.ok()            ? ToString(reply.status())
-               : reply->error.empty() ? "holds volume " + reply->volume.ToString()
+               : reply->error.empty() ? "it holds another volume, " + reply->volume.ToString()
                                       : reply->error);
 }
 

@@ -1,5 +1,6 @@
-// This daemon's connections to those of the other AZs, made when somebody wants something of them.
-// Whoever asks gives the question a tag, and gets the answer that has it. Home thread only.
+// Manages this daemon's connections to the daemons of the other AZs. Connections are opened on
+// demand. A client puts a unique tag in each request, and receives the reply that has the same tag.
+// Home thread only.
 #pragma once
 
 #include <functional>
@@ -19,37 +20,43 @@ class PeerLinks {
  public:
   struct Peer {
     std::string address;
-    std::unique_ptr<Connection> connection;  // null: there is none
-    bool greeted = false;                    // it can be asked
+    std::unique_ptr<Connection> connection;  // Null while disconnected.
+    bool greeted = false;                    // The handshake is complete, so requests may be sent.
     HelloReply hello;
     bool awaits_hello = false;
     bool connecting = false;
     uint64_t retry_at_ms = 0;
   };
+  /// Receives the replies to its requests.
   class User {
    public:
     virtual ~User() = default;
-    /// `body` is the whole answer. False: the tag is not one of this user's.
+    /// Handles a reply. `body` is the whole message. Returns false if the tag is not this client's.
     virtual bool OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::string_view body) = 0;
-    /// What it was asked is not answered any more.
+    /// Handles the loss of the connection to `peer`. Outstanding requests get no reply.
     virtual void OnGone(Peer& peer) = 0;
   };
 
-  /// `volume`: what peers must hold; nil: not known yet.
+  /// `volume` returns the volume that peers must hold, or nil if it is not known yet.
   PeerLinks(Network& network, const Clock& clock, Hello hello, std::function<Uuid()> volume,
             const std::vector<std::string>& addresses);
   ~PeerLinks() { *alive_ = false; }
 
+  /// Registers a client, which must stay alive as long as replies can arrive.
   void AddUser(User& user) { users_.push_back(&user); }
-  /// Connects where there is no connection; again and again while somebody wants one.
+  /// Connects to the peers that are disconnected, at most twice a second. Call it repeatedly while
+  /// connections are needed.
   void KeepConnected();
   /// Asks each connected peer for new reports of its copies, which replace Peer::hello.
   void RefreshReports();
   const std::vector<std::unique_ptr<Peer>>& peers() const { return peers_; }
+  /// Returns the number of peers that can receive requests.
   size_t greeted() const;
-  /// The next one that can be asked, in turn; null: none can.
+  /// Returns the next peer that can receive requests, in round-robin order, or null if there is
+  /// none. `turn` holds the caller's position in that order.
   Peer* Next(size_t* turn) const;
   uint64_t NewTag() { return ++last_tag_; }
+  /// Sends a request to `peer`, which must be connected.
   template <typename Message>
   static void Ask(Peer& peer, MessageType type, const Message& message) {
     peer.connection->Send(static_cast<uint16_t>(type), message.Encode());

@@ -1,4 +1,4 @@
-// How often and how fast the copies are looked through (log_scrub.h, base_scrub.h).
+// Defines how often and how fast the copies are scrubbed (log_scrub.h, base_scrub.h).
 #pragma once
 
 #include <cstddef>
@@ -7,13 +7,15 @@
 namespace sixfold::storage {
 
 struct ScrubOptions {
-  uint64_t interval_ms = 86'400'000;  // from the end of a pass to the next one; 0: none is made
-  uint64_t bytes_per_s = 16 << 20;    // of logs, and as much of rows
-  size_t range_bytes = 1 << 20;       // of rows, compared at once
-  uint64_t session_ms = 1'000;        // drains wait so long at most, then it is their turn
+  uint64_t interval_ms = 86'400'000;  // The time between two passes; 0 disables scrubbing.
+  uint64_t bytes_per_s = 16 << 20;    // The read rate, for each log and for the rows.
+  size_t range_bytes = 1 << 20;       // The bytes of rows that are compared in one request.
+  uint64_t session_ms = 1'000;        // The time for which a comparison may hold up checkpoints.
 
-  /// The first pass does not wait for as long: many a daemon does not live a day.
+  /// Returns the delay before the first pass. It is at most ten minutes, because many daemons are
+  /// restarted before a whole interval has passed.
   uint64_t FirstMs() const { return interval_ms < 600'000 ? interval_ms : 600'000; }
+  /// Returns the pause that keeps to the read rate after reading `bytes`.
   uint64_t PauseMs(size_t bytes) const { return bytes * 1'000 / (bytes_per_s + 1); }
 };
 

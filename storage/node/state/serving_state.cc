@@ -50,7 +50,8 @@ Status ServingState::Start() {
   DrainOptions drain = options_.drain;
   const size_t azs = options_.peers.size() + 1;
   drain.phase_ms = drain.interval_ms * options_.az_index / azs;
-  // Under a steady load bytes decide, and they are the same everywhere: apart by a sixth.
+  // Under steady load the byte threshold starts the checkpoints, and all AZs see the same bytes.
+  // Stagger the thresholds too, by a sixth for three AZs.
   drain.bytes -= drain.bytes * options_.az_index / (2 * azs);
   drainer_ = std::make_unique<Drainer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
                                        copies_.slots(), drain);
@@ -68,7 +69,7 @@ Status ServingState::Start() {
     if (slot->host != nullptr)
       RecordWriterProgress(slot->host->state().promised(), slot->host->state().applicable(), 0);
   }
-  feeder_->recent().progress().page().heard_ns.store(0);  // no writer was heard yet
+  feeder_->recent().progress().page().heard_ns.store(0);  // No writer has been heard from yet.
   ChooseServedCopy();
   AdvanceRecent();
   return OkStatus();
@@ -104,10 +105,11 @@ bool ServingState::VerifySharedMemory() {
 /// nothing newer can be applied. A scrub would never find the corruption, because the peers are
 /// ahead by then. A corrupt base store is therefore rebuilt at once.
 StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::string* value) {
-  if (served_ == nullptr || served_->base == nullptr) return Unavailable("no base is served");
+  if (served_ == nullptr || served_->base == nullptr)
+    return Unavailable("no copy in this AZ has a usable base store");
   const RecentLayer& recent = feeder_->recent();
-  // A base that is past the recent layer knows the counter's future, which a base that is drained
-  // from here would then have at too low an LSN.
+  // A base store that is ahead of the recent layer has a future value of the counter. A checkpoint
+  // from this layer would then store that value at too low an LSN.
   const auto fits = [&recent, key](const CopySlot& slot) {
     if (!slot.serves()) return false;
     const Lsn applied = slot.base->AppliedLsnOf(key);
@@ -126,7 +128,9 @@ StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::
   }
   for (const auto& slot : copies_.slots()) {
     if (slot.get() != asked || !callbacks_.rebuild_base_store(*slot)) continue;
-    log::Error("copy {}: its base is rebuilt from peers: {}", slot->id(), ToString(found.status()));
+    log::Error(
+        "copy {}: cannot read a counter: {}; rebuilding its base store from the other copies",
+        slot->id(), ToString(found.status()));
     ++slot->corruptions_found;
   }
   return found;
@@ -144,7 +148,7 @@ void ServingState::ChooseServedCopy() {
   if (served_ != nullptr && served_->serves()) return;
   served_ = nullptr;
   for (const auto& slot : copies_.slots()) {
-    // A base that starts where the recent layer no longer reaches would leave a hole.
+    // A base store that ends before the recent layer begins would leave a gap.
     if (!slot->serves() || slot->base->applied_lsn() < feeder_->recent().covered_from()) continue;
     if (!PrepareForSnapshots(*slot)) continue;
     served_ = slot.get();
@@ -180,7 +184,8 @@ bool ServingState::PrepareForSnapshots(CopySlot& slot) {
     return false;
   }
   if (!raised.ok()) {
-    log::Error("base of {}: {}", slot.directory, ToString(raised));
+    log::Error("cannot prepare the base store of {} for readers: {}", slot.directory,
+               ToString(raised));
     return false;
   }
   keeps.store(slot.id().value());
@@ -202,11 +207,13 @@ void ServingState::ResetRecentIfStranded() {
   if (!PrepareForSnapshots(*seated)) return;
   served_ = seated;
   SIM_MARK("the recent layer starts over from a rebuilt base");
-  log::Info("the recent layer goes on from the base rebuilt up to {}, it stood at {}", *seat,
-            feeder_->position());
+  log::Info(
+      "restarting the recent layer from the base store rebuilt up to LSN {}; the layer was at LSN "
+      "{}",
+      *seat, feeder_->position());
   PublishFloor();
   const Status status = feeder_->Reset(*seat, "");
-  if (!status.ok()) log::Error("recent layer: {}", ToString(status));
+  if (!status.ok()) log::Error("cannot reset the recent layer: {}", ToString(status));
   PublishServedCopy();
 }
 
@@ -218,7 +225,8 @@ void ServingState::RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns) 
   if (feeder_ == nullptr) return;
   ProgressPage& page = feeder_->recent().progress().page();
   page.epoch.store(epoch.value());
-  page.durable.store(std::max(page.durable.load(), heard_vdl_.value()));  // also after a restart
+  // It never decreases, even across a restart.
+  page.durable.store(std::max(page.durable.load(), heard_vdl_.value()));
   page.heard_ns.store(seams_.clock.MonotonicNanos());
 }
 

@@ -38,7 +38,7 @@ namespace sixfold::storage {
 
 class ServingState {
  public:
-  /// Requests that the layers above carry out.
+  /// Holds the requests that the layers above carry out.
   struct Callbacks {
     /// Requests a new base store for a copy. Returns false if no new rebuild was requested.
     std::function<bool(CopySlot&)> rebuild_base_store;
@@ -89,7 +89,7 @@ class ServingState {
   /// Publishes how many corruptions the copies have found and repaired. Needs Start().
   void PublishCorruptionCounts();
 
-  /// These two need Start().
+  /// Both feeder() and checkpointer() need Start().
   RecentFeeder& feeder() const {
     CHECK(feeder_ != nullptr);
     return *feeder_;
