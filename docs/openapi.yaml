@@ -3,52 +3,52 @@ info:
   title: Sixfold
   version: "1"
   description: |
-    The API of a cluster's sixfoldd: what `sixfoldctl` and the console are made of.
+    The HTTP API that sixfoldd serves for a cluster. `sixfoldctl` and the web console use it.
 
-    On the Unix socket `run/api.sock` in the cluster's `data_dir` everything is allowed to who may open it. At the
-    `console` address of the YAML a token is needed, which `sixfoldctl console` or `POST /v1/tokens` gives out.
-    `x-role` names the least role that an operation takes: a viewer sees, an operator also fails over, reboots and takes
-    copies out, an admin may do everything.
+    On the Unix socket `run/api.sock` in the cluster's `data_dir`, any user who can open the socket has full access.
+    At the `console` address, every request needs a token, which `sixfoldctl console` or `POST /v1/tokens` issues.
+    `x-role` is the minimum role that an operation requires. A viewer can read status and metrics. An operator can also
+    read logs, kill sessions, fail over, reboot instances and detach copies. An admin can do everything.
 
-    To ask twice for the same change is no error.
+    Configuration changes are idempotent: repeating a request is not an error.
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
 servers:
   - url: http://127.0.0.1:8306
-    description: The `console` address of the shipped YAML files; https where other machines reach it.
+    description: The `console` address in the example configuration files. Addresses other than loopback use HTTPS.
 security:
   - token: []
 tags:
-  - name: watch
-    description: How the cluster is.
-  - name: run
-    description: Who writes, and which processes run.
-  - name: change
+  - name: monitoring
+    description: Read the cluster's status, metrics and logs.
+  - name: operations
+    description: Manage failovers, reboots, sessions, tokens and copies.
+  - name: configuration
     description: |
-      What the YAML says. Each change is written into it, its comments kept, and applied; or refused (409) where it is kept by
-      hand (`api_writes_config: false`).
+      Change the configuration. Each change is written to the configuration file, preserving its comments, and applied.
+      If `api_writes_config` is false, requests that would edit the file fail with status 409.
 
 paths:
   /v1/status:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showStatus
-      summary: Endpoints, instances, copies, volume
+      summary: Show the endpoints, instances, copies and volume
       x-role: viewer
       responses:
         "200":
-          description: As of now.
+          description: The current status.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Status"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/health:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showHealth
-      summary: Is the cluster degraded, and would a commit succeed?
+      summary: Show whether the cluster is degraded and whether it is writable
       x-role: viewer
       responses:
         "200":
@@ -57,100 +57,104 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Health"}
         "503":
-          description: The state is `degraded`. Clients may be served all the same, see `writable`.
+          description: The state is `degraded`. The cluster may still accept writes; see `writable`.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Health"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /metrics:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showMetrics
-      summary: Figures for Prometheus
+      summary: Export metrics for Prometheus
       x-role: viewer
       responses:
         "200":
-          description: Prometheus' text format, version 0.0.4.
+          description: The metrics in the Prometheus text format, version 0.0.4.
           content:
             text/plain:
               schema: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/load:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showLoad
-      summary: Average active sessions of an instance, the heaviest first
+      summary: Show the load of an instance in average active sessions
       x-role: viewer
       parameters:
         - name: instance
           in: query
-          description: Its id; otherwise the writer.
+          description: "The instance id. Default: the writer."
           schema: {type: string}
         - name: by
           in: query
-          description: What the load is divided by.
+          description: The dimension by which to group the load.
           schema: {type: string, enum: [wait, statement, user, host, database], default: wait}
         - name: minutes
           in: query
-          description: How far it goes back.
+          description: The length of the period in minutes.
           schema: {type: integer, minimum: 1, maximum: 10080, default: 60}
         - name: to
           in: query
-          description: Where it ends, in seconds, UTC, since 1970; otherwise now. Seven days are kept.
+          description: "The end of the period as a Unix time. Default: now. The history covers seven days."
           schema: {type: integer, format: int64}
         - name: wait
           in: query
-          description: Only the load with this wait, as a series by wait is named. So do the next ones.
+          description: Counts only the load of this wait event. The value is a series name from `by=wait`.
           schema: {type: string}
         - name: statement
           in: query
+          description: Counts only the load of this statement. The value is a series name from `by=statement`.
           schema: {type: string}
         - name: user
           in: query
+          description: Counts only the load of this user.
           schema: {type: string}
         - name: host
           in: query
+          description: Counts only the load of this client host.
           schema: {type: string}
         - name: database
           in: query
+          description: Counts only the load of this database.
           schema: {type: string}
         - name: step_minutes
           in: query
-          description: Of one value; otherwise what gives 120 values at most.
+          description: "The number of minutes that each value covers. Default: `minutes` / 120, rounded down, and at least 1."
           schema: {type: integer, minimum: 1, maximum: 1440}
-        - name: most
+        - name: limit
           in: query
-          description: So many series.
+          description: The maximum number of series.
           schema: {type: integer, minimum: 1, maximum: 100, default: 10}
       responses:
         "200":
-          description: A value for each step.
+          description: The series, heaviest first, each with one value per step.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Load"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/os-metrics:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showOsMetrics
-      summary: Figures of this host, as Aurora's Enhanced Monitoring has them
-      description: Those of the last hour are there. Without `from` and `to` the newest alone is shown.
+      summary: Show this host's OS metrics in the format of Aurora's Enhanced Monitoring
+      description: Samples are retained for one hour. Without `from` and `to`, only the newest sample is returned.
       x-role: viewer
       parameters:
         - name: from
           in: query
-          description: Seconds, UTC, since 1970.
+          description: The start of the period as a Unix time, inclusive.
           schema: {type: integer, format: int64}
         - name: to
           in: query
-          description: Likewise; included.
+          description: The end of the period as a Unix time, inclusive.
           schema: {type: integer, format: int64}
       responses:
         "200":
-          description: The oldest first. None, where the YAML switched them off or the first are on their way.
+          description: The samples, oldest first. The list is empty if OS metrics are disabled or no sample is available yet.
           content:
             application/json:
               schema:
@@ -158,21 +162,21 @@ paths:
                 required: [ok, interval_s, metrics]
                 properties:
                   ok: {type: boolean}
-                  interval_s: {type: integer, description: "Between two of them; 0: off."}
+                  interval_s: {type: integer, description: "The sampling interval in seconds, or 0 if sampling is disabled."}
                   metrics:
                     type: array
                     items: {$ref: "#/components/schemas/OsMetrics"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/events:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showEvents
-      summary: What sixfoldd logged last
+      summary: List sixfoldd's recent events
       x-role: viewer
       responses:
         "200":
-          description: The oldest first.
+          description: The events, oldest first.
           content:
             application/json:
               schema:
@@ -186,20 +190,20 @@ paths:
                       type: object
                       required: [at_ms, level, text]
                       properties:
-                        at_ms: {type: integer, format: int64, description: "UTC, since 1970."}
+                        at_ms: {type: integer, format: int64, description: Unix time in milliseconds.}
                         level: {type: string, enum: [debug, info, warning, error]}
                         text: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/logs:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: listLogs
-      summary: The logs on the host that is asked
+      summary: List the log files on this host
       x-role: operator
       responses:
         "200":
-          description: By name.
+          description: The list is sorted by name.
           content:
             application/json:
               schema:
@@ -215,8 +219,8 @@ paths:
                       properties:
                         name: {type: string}
                         bytes: {type: integer, format: int64}
-                        written: {type: integer, format: int64, description: "Last: seconds, UTC, since 1970."}
-        default: {$ref: "#/components/responses/Refused"}
+                        written: {type: integer, format: int64, description: The Unix time of the last write.}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/logs/{name}:
     parameters:
@@ -225,45 +229,45 @@ paths:
         required: true
         schema: {type: string}
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: readLog
-      summary: A part of a log
-      description: For all of it begin with `from=0`, and go on behind what came until nothing comes.
+      summary: Read a part of a log file
+      description: To read the whole file, start with `from=0` and advance it by the size of each response until one is empty.
       x-role: operator
       parameters:
         - name: from
           in: query
-          description: The byte to begin with; otherwise the log's end is given.
+          description: The offset of the first byte. If it is omitted, the end of the file is returned.
           schema: {type: integer, format: int64, minimum: 0}
         - name: bytes
           in: query
-          description: At most so many.
+          description: The maximum number of bytes to return.
           schema: {type: integer, minimum: 1, maximum: 1048576, default: 1048576}
       responses:
         "200":
-          description: Its text.
+          description: The requested part of the file.
           content:
             text/plain:
               schema: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/openapi:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showOpenApi
-      summary: This description
+      summary: Get this API description
       x-role: viewer
       responses:
         "200":
-          description: OpenAPI 3.0.
+          description: The OpenAPI 3.0 document.
           content:
             application/yaml:
               schema: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/sessions:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: listSessions
       summary: List the sessions of an instance
       description: Needs no MySQL connection, so it works at `max_connections` and while all workers are busy.
@@ -304,7 +308,7 @@ paths:
                         state: {type: string}
                         transaction_s: {type: integer, nullable: true, description: Age of the open transaction in seconds.}
                         statement: {type: string, description: "The first 1 KiB, with passwords masked; empty if idle."}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/sessions/{session}/kill:
     parameters:
@@ -313,7 +317,7 @@ paths:
         required: true
         schema: {type: integer, format: int64}
     post:
-      tags: [run]
+      tags: [operations]
       operationId: killSession
       summary: End a session or its current statement
       x-role: operator
@@ -338,11 +342,11 @@ paths:
                   instance: {type: string}
                   session: {type: integer, format: int64}
                   query_only: {type: boolean}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/master_password:
     put:
-      tags: [run]
+      tags: [operations]
       operationId: resetMasterPassword
       summary: Set the master password and restore the master account
       description: Also unlocks the account, restores its privileges, and creates it if it was dropped.
@@ -372,7 +376,7 @@ paths:
                     description: The changes other than the password.
                     type: array
                     items: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/tokens/{id}:
     parameters:
@@ -381,17 +385,17 @@ paths:
         required: true
         schema: {type: string}
     delete:
-      tags: [run]
+      tags: [operations]
       operationId: revokeToken
       summary: Revoke one token
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Revoked"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/tokens:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: listTokens
       summary: List the valid tokens
       x-role: admin
@@ -413,20 +417,20 @@ paths:
                       properties:
                         id: {type: string}
                         role: {type: string, enum: [viewer, operator, admin]}
-                        until: {type: integer, format: int64, description: "Seconds, UTC, since 1970."}
-        default: {$ref: "#/components/responses/Refused"}
+                        until: {type: integer, format: int64, description: The Unix time at which the token expires.}
+        default: {$ref: "#/components/responses/Error"}
     delete:
-      tags: [run]
+      tags: [operations]
       operationId: revokeAllTokens
-      summary: Revoke all tokens, including that of this request
+      summary: Revoke all tokens, including the one used for this request
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Revoked"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
     post:
-      tags: [run]
+      tags: [operations]
       operationId: issueToken
-      summary: A token for this API
+      summary: Issue a token for this API
       x-role: admin
       requestBody:
         content:
@@ -448,14 +452,14 @@ paths:
                   ok: {type: boolean}
                   id: {type: string}
                   token: {type: string}
-                  until: {type: integer, format: int64, description: "Seconds, UTC, since 1970."}
-        default: {$ref: "#/components/responses/Refused"}
+                  until: {type: integer, format: int64, description: The Unix time at which the token expires.}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/failover:
     post:
-      tags: [run]
+      tags: [operations]
       operationId: failOver
-      summary: Make another instance the writer
+      summary: Promote a reader to be the writer
       x-role: operator
       requestBody:
         content:
@@ -463,11 +467,11 @@ paths:
             schema:
               type: object
               properties:
-                to: {type: string, description: "An instance's id; otherwise the best reader."}
-                drain_s: {$ref: "#/components/schemas/DrainSeconds"}
+                to: {type: string, description: "The id of the instance to promote. Default: the best reader."}
+                drain_timeout_s: {$ref: "#/components/schemas/DrainTimeoutSeconds"}
       responses:
         "200":
-          description: The new writer takes writes.
+          description: The new writer accepts writes.
           content:
             application/json:
               schema:
@@ -477,13 +481,13 @@ paths:
                   ok: {type: boolean}
                   writer: {type: string}
                   epoch: {type: integer, format: int64}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/apply:
     post:
-      tags: [change]
+      tags: [configuration]
       operationId: apply
-      summary: Make the cluster what the YAML says now
+      summary: Apply the configuration file to the running cluster
       x-role: admin
       requestBody:
         content:
@@ -491,17 +495,17 @@ paths:
             schema:
               type: object
               properties:
-                check: {type: boolean, default: false, description: Only tell what would change.}
-                yaml: {type: string, description: "With `check`: look at this text instead of the file."}
-                config: {type: string, description: The file that is meant; refused where sixfoldd was started with another.}
+                check: {type: boolean, default: false, description: Reports what would change without changing it.}
+                yaml: {type: string, description: "With `check`, validates this text instead of the file."}
+                config: {type: string, description: The expected path of the file. The request fails if sixfoldd uses another one.}
                 force: {$ref: "#/components/schemas/Force"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/instances:
     post:
-      tags: [change]
+      tags: [configuration]
       operationId: addInstance
       summary: Add a reader
       x-role: admin
@@ -515,16 +519,16 @@ paths:
                 - {type: object, required: [id, az]}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/instances/{id}:
     parameters:
       - $ref: "#/components/parameters/InstanceId"
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeInstance
       summary: Change an instance
-      description: Only the keys that are given change; `null` takes one out. The AZ and the port cannot change.
+      description: Only the given keys change, and `null` removes a key. The AZ and the port cannot change.
       x-role: admin
       requestBody:
         required: true
@@ -533,23 +537,23 @@ paths:
             schema: {$ref: "#/components/schemas/Instance"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
     delete:
-      tags: [change]
+      tags: [configuration]
       operationId: removeInstance
-      summary: Remove a reader; its clients are closed
+      summary: Remove a reader and close its connections
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/instances/{id}/reboot:
     parameters:
       - $ref: "#/components/parameters/InstanceId"
     post:
-      tags: [run]
+      tags: [operations]
       operationId: rebootInstance
-      summary: Start an instance anew; a writer hands over first
+      summary: Restart an instance; a writer fails over first
       x-role: operator
       requestBody:
         content:
@@ -557,10 +561,10 @@ paths:
             schema:
               type: object
               properties:
-                drain_s: {$ref: "#/components/schemas/DrainSeconds"}
+                drain_timeout_s: {$ref: "#/components/schemas/DrainTimeoutSeconds"}
       responses:
         "200":
-          description: It is ready again.
+          description: The instance has restarted and is ready.
           content:
             application/json:
               schema:
@@ -569,19 +573,19 @@ paths:
                 properties:
                   ok: {type: boolean}
                   instance: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/instances/{id}/parameters:
     parameters:
       - $ref: "#/components/parameters/InstanceId"
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showInstanceParameters
-      summary: System variables that can be set for an instance, as it has them
+      summary: List the configurable system variables of an instance with their current values
       x-role: viewer
       responses:
         "200":
-          description: By name.
+          description: The list is sorted by name.
           content:
             application/json:
               schema:
@@ -591,27 +595,27 @@ paths:
                   ok: {type: boolean}
                   parameters:
                     type: array
-                    items: {$ref: "#/components/schemas/ParameterInForce"}
-        default: {$ref: "#/components/responses/Refused"}
+                    items: {$ref: "#/components/schemas/InstanceParameter"}
+        default: {$ref: "#/components/responses/Error"}
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeInstanceParameters
-      summary: Set system variables of one instance; they beat those of the cluster
+      summary: Set system variables of one instance, overriding those of the cluster
       x-role: admin
-      requestBody: {$ref: "#/components/requestBodies/Names"}
+      requestBody: {$ref: "#/components/requestBodies/NamedValues"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/parameters:
     get:
-      tags: [watch]
+      tags: [monitoring]
       operationId: showParameters
-      summary: System variables that the YAML sets for all instances
+      summary: List the system variables that the configuration file sets for all instances
       x-role: viewer
       responses:
         "200":
-          description: Names and texts.
+          description: The names and values of the variables.
           content:
             application/json:
               schema:
@@ -619,36 +623,36 @@ paths:
                 required: [ok, parameters]
                 properties:
                   ok: {type: boolean}
-                  parameters: {$ref: "#/components/schemas/Texts"}
-        default: {$ref: "#/components/responses/Refused"}
+                  parameters: {$ref: "#/components/schemas/StringMap"}
+        default: {$ref: "#/components/responses/Error"}
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeParameters
       summary: Set system variables of all instances
       x-role: admin
-      requestBody: {$ref: "#/components/requestBodies/Names"}
+      requestBody: {$ref: "#/components/requestBodies/NamedValues"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/tags:
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeTags
       summary: Set tags of the cluster
-      description: Those of instances and endpoints are keys like any other, and are replaced as a whole.
+      description: To tag an instance or an endpoint, change its `tags` key, which replaces all its tags.
       x-role: admin
-      requestBody: {$ref: "#/components/requestBodies/Names"}
+      requestBody: {$ref: "#/components/requestBodies/NamedValues"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/auto_scaling:
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeAutoScaling
-      summary: Let readers come and go with the load
-      description: Only the keys that are given change; `null` takes one out.
+      summary: Enable the auto scaling of readers or change its policy
+      description: Only the given keys change, and `null` removes a key.
       x-role: admin
       requestBody:
         required: true
@@ -657,21 +661,21 @@ paths:
             schema: {$ref: "#/components/schemas/AutoScaling"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
     delete:
-      tags: [change]
-      operationId: endAutoScaling
-      summary: No auto scaling; the readers it made are removed
+      tags: [configuration]
+      operationId: disableAutoScaling
+      summary: Disable auto scaling and remove the readers that it added
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/maintenance_window:
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeMaintenanceWindow
-      summary: Set when instances may be started anew for what waits for it
+      summary: Set the weekly window for applying pending restarts
       x-role: admin
       requestBody:
         required: true
@@ -684,19 +688,19 @@ paths:
                 window: {$ref: "#/components/schemas/Window"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
     delete:
-      tags: [change]
-      operationId: endMaintenanceWindow
-      summary: No window; nothing is started anew by itself
+      tags: [configuration]
+      operationId: removeMaintenanceWindow
+      summary: Remove the maintenance window, so that pending restarts are not applied automatically
       x-role: admin
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/endpoints:
     post:
-      tags: [change]
+      tags: [configuration]
       operationId: addEndpoint
       summary: Add an endpoint
       x-role: admin
@@ -710,7 +714,7 @@ paths:
                 - {type: object, required: [name, type, listen]}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/endpoints/{name}:
     parameters:
@@ -719,10 +723,10 @@ paths:
         required: true
         schema: {type: string}
     put:
-      tags: [change]
+      tags: [configuration]
       operationId: changeEndpoint
-      summary: Change an endpoint; who is connected stays
-      description: Only the keys that are given change; `null` takes one out.
+      summary: Change an endpoint; existing connections stay open
+      description: Only the given keys change, and `null` removes a key.
       x-role: admin
       requestBody:
         required: true
@@ -734,11 +738,11 @@ paths:
                 - {type: object, properties: {force: {$ref: "#/components/schemas/Force"}}}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
     delete:
-      tags: [change]
+      tags: [configuration]
       operationId: removeEndpoint
-      summary: Remove an endpoint; who is connected stays
+      summary: Remove an endpoint; existing connections stay open
       x-role: admin
       parameters:
         - name: force
@@ -747,7 +751,7 @@ paths:
           schema: {$ref: "#/components/schemas/Force"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/storage/{az}:
     parameters:
@@ -756,10 +760,10 @@ paths:
         required: true
         schema: {type: string}
     post:
-      tags: [run]
-      operationId: askStorage
-      summary: One request to an AZ's storage daemon
-      description: What it may be, and its replies, are in docs/formats/control-api.md.
+      tags: [operations]
+      operationId: sendStorageCommand
+      summary: Send a command to an AZ's storage daemon
+      description: The commands and their replies are described in docs/internals/formats/control-api.md.
       x-role: operator
       requestBody:
         required: true
@@ -769,7 +773,7 @@ paths:
               type: object
               required: [cmd]
               properties:
-                cmd: {type: string, enum: [status, drain, hash, detach, attach, replace]}
+                cmd: {type: string, enum: [status, checkpoint, hash, detach, attach, replace]}
                 copy: {type: integer, description: "For detach and attach: the copy's id."}
                 force: {$ref: "#/components/schemas/Force"}
                 mount: {type: string, description: "For replace: the mount whose disk was replaced by an empty one."}
@@ -784,7 +788,7 @@ paths:
                 properties:
                   ok: {type: boolean}
                   error: {type: string}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
   /v1/storage/{az}/declare-lost:
     parameters:
@@ -793,11 +797,11 @@ paths:
         required: true
         schema: {type: string}
     post:
-      tags: [run]
+      tags: [operations]
       operationId: declareCopiesLost
       summary: Declare copies permanently lost
       description: >
-        Lets three surviving copies accept writes again (docs/disaster-recovery.md). Send the request to every AZ
+        Lets three surviving copies accept writes again (docs/how-to/disaster-recovery.md). Send the request to every AZ
         whose storage daemon runs. It is refused with 409 if a named copy is alive, if a missing copy is not named,
         if a write quorum exists, or if fewer than three copies survive. It can be repeated.
       x-role: admin
@@ -836,7 +840,7 @@ paths:
                       properties:
                         path: {type: string}
                         error: {type: string, description: Why the directory cannot be used yet.}
-        default: {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Error"}
 
 components:
   securitySchemes:
@@ -853,9 +857,9 @@ components:
       schema: {type: string}
 
   requestBodies:
-    Names:
+    NamedValues:
       required: true
-      description: Names and their new values. `null` takes one out; what is not named stays.
+      description: Names and their new values. `null` removes a name, and names that are omitted do not change.
       content:
         application/json:
           schema:
@@ -870,20 +874,20 @@ components:
 
   responses:
     Changed:
-      description: It is so, and stands in the YAML.
+      description: The change is in the configuration file and has been applied. With `check`, nothing was changed.
       content:
         application/json:
           schema:
             type: object
-            required: [ok, changes, later]
+            required: [ok, changes, pending]
             properties:
               ok: {type: boolean}
               changes:
-                description: In words, what is so at once.
+                description: Descriptions of the changes that took effect immediately.
                 type: array
                 items: {type: string}
-              later:
-                description: In words, what waits for the start of a process.
+              pending:
+                description: Descriptions of the changes that take effect when a process restarts.
                 type: array
                 items: {type: string}
               warnings:
@@ -899,11 +903,18 @@ components:
             required: [ok]
             properties:
               ok: {type: boolean}
-    Refused:
+    Error:
       description: |
-        Nothing was changed. 400: the request makes no sense, or a value cannot be. 401: no valid token. 403: the token's
-        role is not enough. 404: there is no such thing. 409: it cannot be done now. 429: too many invalid tokens. 500:
-        an internal error or a disk error. 503: a process does not answer, or a resource is exhausted.
+        The request failed, and nothing was changed.
+
+        - 400: The request is malformed, or a value is invalid.
+        - 401: The token is missing or invalid.
+        - 403: The token's role does not permit the operation.
+        - 404: The resource does not exist.
+        - 409: The state of the cluster does not allow the operation.
+        - 429: Too many invalid tokens came from this address.
+        - 500: An internal error or a disk error occurred.
+        - 503: A process is unreachable, or a resource is exhausted.
       content:
         application/json:
           schema:
@@ -911,51 +922,51 @@ components:
             required: [ok, error]
             properties:
               ok: {type: boolean}
-              error: {type: string, description: "What is wrong, and what to do."}
+              error: {type: string, description: "The cause of the error and, if there is one, the remedy."}
 
   schemas:
-    DrainSeconds:
+    DrainTimeoutSeconds:
       type: integer
       minimum: 0
       maximum: 600
       default: 5
-      description: What transactions, and clients that cannot go on elsewhere, get to end.
+      description: The number of seconds to wait for open transactions, and for sessions that cannot be moved, to finish.
     Force:
       type: boolean
       default: false
       description: Proceed even if that breaks the write quorum or removes the last cluster endpoint.
-    Texts:
+    StringMap:
       type: object
       additionalProperties: {type: string}
     Window:
       type: string
-      description: "Weekly, in UTC, 30 minutes or more: ddd:hh:mm-ddd:hh:mm."
+      description: "A weekly period of at least 30 minutes, in UTC, in the format ddd:hh:mm-ddd:hh:mm."
       example: sun:03:00-sun:04:00
 
     AutoScaling:
       type: object
       properties:
-        min: {type: integer, minimum: 1, maximum: 15, default: 1, nullable: true, description: "Readers in all, those of the YAML included."}
-        max: {type: integer, minimum: 1, maximum: 15}
+        min: {type: integer, minimum: 1, maximum: 15, default: 1, nullable: true, description: "The minimum number of readers, including configured ones."}
+        max: {type: integer, minimum: 1, maximum: 15, description: "The maximum number of readers, including configured ones."}
         metric: {type: string, enum: [cpu, connections]}
-        target: {type: integer, minimum: 1, description: "Of a reader, on average: percent of its processors, or connections."}
+        target: {type: integer, minimum: 1, description: "The target average per reader, in percent CPU or connections."}
         scale_out_cooldown_s: {type: integer, minimum: 0, maximum: 86400, default: 300, nullable: true}
         scale_in_cooldown_s: {type: integer, minimum: 0, maximum: 86400, default: 300, nullable: true}
-        class: {type: string, nullable: true, description: The size class of readers it makes.}
+        class: {type: string, nullable: true, description: The size class of the readers that auto scaling adds.}
 
     Health:
       type: object
       required: [ok, state, writable, reasons, missing, warnings]
       properties:
-        ok: {type: boolean, description: The state is `ok`.}
+        ok: {type: boolean, description: True if the state is `ok`.}
         state: {type: string, enum: [ok, degraded]}
-        writable: {type: boolean, description: A commit would succeed now.}
+        writable: {type: boolean, description: True if a commit would currently succeed.}
         reasons:
           description: Why the cluster is degraded, most serious first.
           type: array
           items: {type: string}
         missing:
-          description: The reasons that say that a process or an endpoint is not up.
+          description: The subset of `reasons` that reports a process or an endpoint that is not up.
           type: array
           items: {type: string}
         warnings:
@@ -966,51 +977,51 @@ components:
     Instance:
       type: object
       properties:
-        id: {type: string, description: Only where it is added.}
+        id: {type: string, description: Used only when adding.}
         az: {type: string}
-        tier: {type: integer, minimum: 0, maximum: 15, nullable: true, description: 0 is promoted first.}
-        port: {type: integer, description: "Of a cluster on several hosts: for their proxies."}
+        tier: {type: integer, minimum: 0, maximum: 15, nullable: true, description: The promotion tier; 0 is promoted first.}
+        port: {type: integer, description: "In a multi-host cluster, the port to which the proxies of other hosts connect."}
         class:
           type: string
           nullable: true
-          description: What it may use; from its next start. Without one the settings say it.
+          description: The size class, which limits CPU and memory from the next start. Without a class, `settings` applies.
           enum: [db.t.small, db.t.medium, db.t.large, db.r.large, db.r.xlarge, db.r.2xlarge, db.r.4xlarge, db.r.8xlarge, db.r.16xlarge, null]
-        parameters: {$ref: "#/components/schemas/Texts"}
-        tags: {$ref: "#/components/schemas/Texts"}
+        parameters: {$ref: "#/components/schemas/StringMap"}
+        tags: {$ref: "#/components/schemas/StringMap"}
 
     Endpoint:
       type: object
       properties:
-        name: {type: string, description: Only where it is added.}
+        name: {type: string, description: Used only when adding.}
         type: {type: string, enum: [cluster, reader, custom, instance]}
-        listen: {type: string, description: "`host:port` (port 0: any free one) or `unix:/path`."}
-        members: {type: array, nullable: true, items: {type: string}, description: "Type custom: these instances."}
-        exclude: {type: array, nullable: true, items: {type: string}, description: "Type custom: all but these."}
-        role: {type: string, nullable: true, enum: [reader, any, null], description: "Type custom: only who is a reader now, or any of them (default)."}
-        instance: {type: string, nullable: true, description: "Type instance: which one."}
+        listen: {type: string, description: "`host:port` (port 0 picks a free port) or `unix:/path`."}
+        members: {type: array, nullable: true, items: {type: string}, description: "For type custom: the instances to route to."}
+        exclude: {type: array, nullable: true, items: {type: string}, description: "For type custom: routes to all instances except these."}
+        role: {type: string, nullable: true, enum: [reader, any, null], description: "For type custom: `reader` excludes the current writer. Default: `any`."}
+        instance: {type: string, nullable: true, description: "For type instance: the instance to route to."}
         balancing: {type: string, nullable: true, enum: [least_connections, round_robin, weighted, null]}
         weights:
           type: object
           nullable: true
           additionalProperties: {type: integer, minimum: 0, maximum: 1000}
-        max_lag_ms: {type: integer, minimum: 1, nullable: true, description: Readers that are further behind are left out.}
-        handoff: {type: boolean, nullable: true, description: "false: relay even to instances of this host."}
-        tags: {$ref: "#/components/schemas/Texts"}
+        max_lag_ms: {type: integer, minimum: 1, nullable: true, description: Readers whose replica lag exceeds this are skipped.}
+        handoff: {type: boolean, nullable: true, description: "If false, the proxy relays connections even to instances on its own host."}
+        tags: {$ref: "#/components/schemas/StringMap"}
 
-    ParameterInForce:
+    InstanceParameter:
       type: object
       required: [name, value, source, dynamic, pending, allowed, has_effect]
       properties:
         name: {type: string}
-        value: {type: string, description: As SHOW GLOBAL VARIABLES prints it.}
+        value: {type: string, description: The value as SHOW GLOBAL VARIABLES prints it.}
         source:
           type: string
-          description: "Where it comes from: the YAML's parameters, SET PERSIST (persisted), or SET GLOBAL (global)."
+          description: "The origin of the value: the configuration file (cluster, instance), SET PERSIST (persisted) or SET GLOBAL (global)."
           enum: [default, cluster, instance, persisted, global]
-        dynamic: {type: boolean, description: "false: a new value waits for the next start."}
-        pending: {type: boolean, description: The YAML says something else; the next start will bring it.}
-        allowed: {type: string, description: "In words, what it may be."}
-        has_effect: {type: boolean, description: "false: the variable is accepted only for compatibility with MySQL."}
+        dynamic: {type: boolean, description: "If false, a new value takes effect only after a restart."}
+        pending: {type: boolean, description: True if a different configured value takes effect at the next start.}
+        allowed: {type: string, description: A description of the allowed values.}
+        has_effect: {type: boolean, description: "If false, the variable is accepted only for compatibility with MySQL."}
 
     Load:
       type: object
@@ -1019,7 +1030,7 @@ components:
         ok: {type: boolean}
         instance: {type: string}
         by: {type: string}
-        from: {type: integer, format: int64, description: "Seconds, UTC, since 1970."}
+        from: {type: integer, format: int64, description: The Unix time at which the first step starts.}
         step_s: {type: integer}
         series:
           type: array
@@ -1035,18 +1046,18 @@ components:
 
     OsMetrics:
       type: object
-      description: Rates and shares count from the document before. What was not there then comes with the next one.
+      description: Rates and percentages cover the interval since the previous sample. A new device or process appears from its second sample.
       properties:
         engine: {type: string}
-        instanceID: {type: string, description: The host.}
-        instanceResourceID: {type: string, description: The cluster.}
+        instanceID: {type: string, description: The host name.}
+        instanceResourceID: {type: string, description: The cluster id.}
         timestamp: {type: string, format: date-time}
         version: {type: number}
         uptime: {type: string, example: "10 days, 1:53:04"}
         numVCPUs: {type: integer}
         cpuUtilization:
           type: object
-          description: "Percent of all processors: guest, idle, irq, nice, steal, system, user, wait; total is all but idle."
+          description: "Percentages of all CPUs: guest, idle, irq, nice, steal, system, user and wait. `total` is everything except idle."
           additionalProperties: {type: number}
         loadAverageMinute:
           type: object
@@ -1057,16 +1068,16 @@ components:
         memory:
           type: object
           description: |
-            KiB: active, buffers, cached, dirty, free, hugePagesSize, inactive, mapped, pageTables, slab, total, writeback.
-            Pages: hugePagesFree, hugePagesRsvd, hugePagesSurp, hugePagesTotal.
+            In KiB: active, buffers, cached, dirty, free, hugePagesSize, inactive, mapped, pageTables, slab, total, writeback.
+            In pages: hugePagesFree, hugePagesRsvd, hugePagesSurp, hugePagesTotal.
           additionalProperties: {type: integer}
         swap:
           type: object
-          description: "KiB: cached, free, total; in and out since the document before."
+          description: "In KiB: cached, free and total, and the amounts swapped in and out since the previous sample."
           additionalProperties: {type: number}
         tasks:
           type: object
-          description: "Threads: blocked, running, total; sleeping are all others."
+          description: "Numbers of threads: blocked, running, total, and sleeping, which counts all others."
           additionalProperties: {type: integer}
         diskIO:
           type: array
@@ -1074,15 +1085,15 @@ components:
             type: object
             properties:
               device: {type: string}
-              avgQueueLen: {type: number, description: Requests under way.}
-              avgReqSz: {type: number, description: KiB.}
-              await: {type: number, description: "Milliseconds a request took, waiting included."}
+              avgQueueLen: {type: number, description: The average number of requests in progress.}
+              avgReqSz: {type: number, description: The average request size in KiB.}
+              await: {type: number, description: "The average time per request in milliseconds, including time in the queue."}
               readIOsPS: {type: number}
               readKb: {type: number}
               readKbPS: {type: number}
-              rrqmPS: {type: number, description: "Reads that were merged with others, a second."}
-              tps: {type: number, description: Requests a second.}
-              util: {type: number, description: Percent of the time with a request under way.}
+              rrqmPS: {type: number, description: Merged read requests per second.}
+              tps: {type: number, description: Requests per second.}
+              util: {type: number, description: The percentage of time with a request in progress.}
               writeIOsPS: {type: number}
               writeKb: {type: number}
               writeKbPS: {type: number}
@@ -1092,10 +1103,10 @@ components:
           items:
             type: object
             properties:
-              name: {type: string, description: "The AZ, or data_dir."}
-              mountPoint: {type: string, description: As in the YAML.}
-              total: {type: integer, description: KiB.}
-              used: {type: integer, description: KiB.}
+              name: {type: string, description: "The name of an AZ, `data_dir` or `shared_memory`."}
+              mountPoint: {type: string, description: The path as in the configuration file.}
+              total: {type: integer, description: The size in KiB.}
+              used: {type: integer, description: The used space in KiB.}
               usedPercent: {type: number}
               maxFiles: {type: integer}
               usedFiles: {type: integer}
@@ -1106,8 +1117,8 @@ components:
             type: object
             properties:
               interface: {type: string}
-              rx: {type: number, description: Bytes received a second.}
-              tx: {type: number, description: Bytes sent a second.}
+              rx: {type: number, description: Bytes received per second.}
+              tx: {type: number, description: Bytes sent per second.}
         processList:
           type: array
           items:
@@ -1117,10 +1128,10 @@ components:
               id: {type: integer}
               tgid: {type: integer}
               parentID: {type: integer}
-              cpuUsedPc: {type: number, description: "Percent; 100: one processor."}
-              memoryUsedPc: {type: number, description: Percent of the host's.}
-              rss: {type: integer, description: "KiB in memory, what it shares included."}
-              vss: {type: integer, description: KiB of addresses.}
+              cpuUsedPc: {type: number, description: "CPU usage in percent, where 100 is one CPU."}
+              memoryUsedPc: {type: number, description: Resident memory as a percentage of the host's memory.}
+              rss: {type: integer, description: "Resident memory in KiB, including shared memory."}
+              vss: {type: integer, description: Virtual memory in KiB.}
 
     Status:
       type: object
@@ -1128,10 +1139,10 @@ components:
       properties:
         cluster: {type: string}
         health: {$ref: "#/components/schemas/Health"}
-        pid: {type: integer, description: Of sixfoldd.}
-        tags: {$ref: "#/components/schemas/Texts"}
-        metrics: {type: string, description: "The address for Prometheus, where there is one."}
-        console: {type: string, description: "The console's address, where there is one."}
+        pid: {type: integer, description: The process id of sixfoldd.}
+        tags: {$ref: "#/components/schemas/StringMap"}
+        metrics: {type: string, description: "The address for Prometheus, if configured."}
+        console: {type: string, description: "The console's URL, if configured."}
         endpoints:
           type: array
           items:
@@ -1140,23 +1151,23 @@ components:
             properties:
               name: {type: string}
               type: {type: string, enum: [cluster, reader, custom, instance]}
-              role: {type: string, enum: [reader, any], description: Of type custom only.}
-              members: {type: array, items: {type: string}, description: "Of type custom: it leads to these …"}
-              exclude: {type: array, items: {type: string}, description: … or to all but these.}
+              role: {type: string, enum: [reader, any], description: Present only for type custom.}
+              members: {type: array, items: {type: string}, description: "For type custom: the instances to route to."}
+              exclude: {type: array, items: {type: string}, description: "For type custom: the instances to leave out."}
               address: {type: string}
               targets:
-                description: Instances that a new connection may go to now.
+                description: The instances that can currently receive new connections.
                 type: array
                 items: {type: string}
-              tags: {$ref: "#/components/schemas/Texts"}
+              tags: {$ref: "#/components/schemas/StringMap"}
         instances:
           type: array
           items: {$ref: "#/components/schemas/InstanceStatus"}
         auto_scaling:
-          description: Where there is any.
+          description: Present if auto scaling is enabled.
           allOf:
             - {$ref: "#/components/schemas/AutoScaling"}
-            - {type: object, required: [average], properties: {average: {type: number, description: What a reader has now.}}}
+            - {type: object, required: [average], properties: {average: {type: number, description: The current average per reader.}}}
         maintenance_window: {$ref: "#/components/schemas/Window"}
         copies:
           type: array
@@ -1179,29 +1190,29 @@ components:
             id: {type: string}
             epoch: {type: integer, format: int64}
             vdl: {type: integer, format: int64, description: The volume's durable LSN.}
-            bytes: {type: integer, format: int64, description: Of one copy.}
+            bytes: {type: integer, format: int64, description: The size of one copy.}
             groups: {type: integer}
         proxy: {$ref: "#/components/schemas/ProcessStatus"}
         class_limits:
           type: object
-          description: Does the kernel hold this host's instances to their size classes?
+          description: States which limits of the size classes the kernel enforces on this host.
           required: [memory, cpu, reason]
           properties:
             memory: {type: boolean}
             cpu: {type: boolean}
-            reason: {type: string, description: Why not both.}
+            reason: {type: string, description: Explains why a limit is not enforced.}
         hosts:
-          description: Of a cluster on several hosts.
+          description: Present in a multi-host cluster.
           type: array
           items:
             type: object
-            required: [name, address, state, self, decides]
+            required: [name, address, state, self, leader]
             properties:
               name: {type: string}
               address: {type: string}
-              state: {type: string, enum: [up, silent]}
-              self: {type: boolean}
-              decides: {type: boolean}
+              state: {type: string, enum: [up, unreachable]}
+              self: {type: boolean, description: True for the host that served the request.}
+              leader: {type: boolean, description: True for the host that coordinates failovers.}
 
     ProcessStatus:
       type: object
@@ -1219,7 +1230,7 @@ components:
         id: {type: string}
         role: {type: string, enum: [writer, reader]}
         az: {type: string}
-        host: {type: string, description: Of a cluster on several hosts.}
+        host: {type: string, description: Present in a multi-host cluster.}
         tier: {type: integer}
         pid: {type: integer}
         address: {type: string}
@@ -1228,13 +1239,13 @@ components:
         sessions: {type: integer}
         epoch: {type: integer, format: int64}
         restarts: {type: integer}
-        class: {type: string, description: As the YAML says; may be empty.}
+        class: {type: string, description: "The configured size class, or an empty string."}
         pending_reboot:
-          description: Static parameters, `class`, `az` and `settings`, that its next start will change.
+          description: "The changes that take effect at the next start: static parameters, `class`, `az` and `settings`."
           type: array
           items: {type: string}
-        scaled: {type: boolean, description: A reader that auto scaling made.}
-        tags: {$ref: "#/components/schemas/Texts"}
+        scaled: {type: boolean, description: True if auto scaling added this reader.}
+        tags: {$ref: "#/components/schemas/StringMap"}
         sessions_by_endpoint:
           type: object
           additionalProperties: {type: integer}
@@ -1247,7 +1258,7 @@ components:
         az: {type: string}
         path: {type: string}
         state: {type: string}
-        reason: {type: string, description: "Of a copy that is not well: why."}
+        reason: {type: string, description: Explains why the copy is not healthy; otherwise empty.}
         durable_lsn: {type: integer, format: int64}
         applied_lsn: {type: integer, format: int64}
         corruptions_found: {type: integer}

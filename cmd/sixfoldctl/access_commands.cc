@@ -17,7 +17,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kAccessTimeoutMs = 70'000;  // longer than sixfoldd waits for an instance
+constexpr uint64_t kAccessTimeoutMs = 70'000;  // Longer than sixfoldd waits for an instance.
 constexpr size_t kStatementColumnBytes = 100;
 
 /// Accepts instance ids and token ids, which then need no escaping in a URL.
@@ -26,7 +26,8 @@ std::string CheckIdentifier(const std::string& text) {
   return std::ranges::all_of(text, allowed) ? "" : "expected letters, digits, - and _";
 }
 
-/// Clients choose these texts, so control characters must not reach the terminal.
+/// Formats a value for the session table, truncating long strings. Clients choose these strings, so
+/// control characters are replaced before they reach the terminal.
 std::string SessionCell(const Json& value) {
   if (!value.is_string()) return value.is_null() ? "" : value.dump();
   const std::string text = value.get<std::string>();
@@ -42,7 +43,7 @@ std::string SessionCell(const Json& value) {
   return cell;
 }
 
-/// Joins the pages of the list. All of them come from the instance that sent the first one.
+/// Fetches all pages of the session list. They all come from the instance that sent the first one.
 StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance) {
   Json sessions = Json::array();
   for (bool more = true; more;) {
@@ -80,7 +81,8 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
   std::string body;
   try {
     body = Json{{"password", *password}}.dump();
-  } catch (const Json::type_error&) {  // its text would quote a byte of the password
+    // The exception's message would quote a byte of the password.
+  } catch (const Json::type_error&) {
     return Fail("the password is not valid UTF-8");
   }
   const auto answer = AskApi(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
@@ -151,7 +153,7 @@ int AccessCommands::Kill(const ClusterConfig& cluster, bool as_json) const {
 }
 
 int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) const {
-  if (!all_tokens_ && token_id_.empty()) return Fail("token revoke: give a token id or --all");
+  if (!all_tokens_ && token_id_.empty()) return Fail("token revoke: specify a token id or --all");
   const std::string path = all_tokens_ ? "/v1/tokens" : "/v1/tokens/" + token_id_;
   const auto answer = AskApi(cluster, "DELETE", path, "", kAccessTimeoutMs);
   if (!answer.ok()) return Fail(MessageOf(answer.status()));

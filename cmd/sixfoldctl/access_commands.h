@@ -14,6 +14,7 @@ class AccessCommands {
  public:
   explicit AccessCommands(CLI::App& app);
 
+  /// Returns true if the command line named one of these commands.
   bool parsed() const;
   /// Runs the command that was parsed and returns the exit status.
   int Run(const ClusterConfig& cluster, bool as_json) const;

@@ -20,10 +20,10 @@ std::string InWords(const Json& answer, bool check_only) {
   const auto add = [&text](std::string_view before, const Json& line) {
     text += fmt::format("{}{}{}", text.empty() ? "" : "\n", before, line.get<std::string>());
   };
-  for (const Json& line : answer.at("changes")) add(check_only ? "would be: " : "", line);
-  for (const Json& line : answer.at("later")) add("later: ", line);
+  for (const Json& line : answer.at("changes")) add(check_only ? "would apply: " : "", line);
+  for (const Json& line : answer.at("pending")) add("pending: ", line);
   for (const Json& line : answer.value("warnings", Json::array())) add("warning: ", line);
-  return text.empty() ? "nothing to change" : text;
+  return text.empty() ? "no changes" : text;
 }
 
 std::string Dumped(const Json& json) {
@@ -42,10 +42,12 @@ StatusOr<std::string> AskApi(const ClusterConfig& cluster, const std::string& me
         cluster.ApiSocket());
   if (!answer.ok())
     return Unavailable(
-        "sixfoldd of cluster {} does not answer: {}. Is it running? (sixfoldd --config FILE)",
+        "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "
+        "FILE`",
         cluster.id, MessageOf(answer.status()));
   const Json json = Json::parse(answer->body, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return Internal("sixfoldd answered \"{}\"", answer->body);
+  if (!json.is_object())
+    return Internal("sixfoldd sent a malformed response: \"{}\"", answer->body);
   if (answer->http_status != 200)
     return FailedPrecondition("{}", json.value("error", answer->body));
   return answer->body;
@@ -69,7 +71,9 @@ int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
 
 namespace {
 
-/// Here and not by the API: the YAML of a package is for root to change, which sixfoldd is not.
+/// Validates `text`, writes it to the configuration file and applies it. sixfoldctl writes the file
+/// itself because a packaged configuration file is writable only by root, and sixfoldd does not run
+/// as root.
 int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const std::string& text,
                     const ApplyOptions& options) {
   const auto considered = AskApi(
@@ -88,7 +92,7 @@ int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const st
   replaced.text = text;
   if (const Status restored = ReplaceConfig(replaced, before.text); !restored.ok())
     return Fail(MessageOf(restored));
-  return Fail(fmt::format("{} is as it was", before.path));
+  return Fail(fmt::format("restored the previous contents of {}", before.path));
 }
 
 }  // namespace

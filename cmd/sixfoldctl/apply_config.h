@@ -1,4 +1,4 @@
-// How commands ask sixfoldd, and change the YAML.
+// Functions with which commands call sixfoldd's API, and edit and apply the configuration file.
 #pragma once
 
 #include <functional>
@@ -9,30 +9,36 @@
 
 namespace sixfold::control {
 
-/// The answer of the API, a JSON object; an error says why there is none, or what was refused.
-/// `meanwhile` runs every second that it takes.
+/// Sends a request to sixfoldd and returns the response body, which is a JSON object. `on_wait`
+/// runs once a second while no data arrives.
+///
+/// Returns Unavailable if sixfoldd does not respond, FailedPrecondition if it rejects the request
+/// or its socket is not accessible, and Internal if the response is malformed.
 StatusOr<std::string> AskApi(const ClusterConfig& cluster, const std::string& method,
                              const std::string& path, const std::string& body, uint64_t limit_ms,
                              const std::function<void()>& meanwhile = {});
 
-/// What was typed, as a value of ConfigEdit.
+/// Converts a command-line argument to a value for ConfigEdit. Numbers are unchanged, and anything
+/// else is quoted.
 std::string YamlOf(const std::string& text);
 
 struct ApplyOptions {
   bool as_json = false;
-  bool check_only = false;  // only print what would change
-  bool force = false;       // allow the removal of the last cluster endpoint
+  bool check_only = false;  // Prints the changes without making them.
+  bool force = false;       // Allows the removal of the last cluster endpoint.
 };
 
-/// Makes the cluster what the YAML says now, or only tells what would change. The exit status.
+/// Applies the configuration file to the running cluster and prints the changes. Returns the exit
+/// status.
 int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
                 const ApplyOptions& options);
-/// Changes the YAML and applies it, once sixfoldd said that it would take it. The exit status.
+/// Edits the configuration file and applies it. The file is written only after sixfoldd has
+/// validated the new contents, and is restored if applying them fails. Returns the exit status.
 int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
                  const ConfigEdit& edit, bool as_json, bool force = false);
 
-/// Puts another YAML in the place of sixfoldd's and applies it; where that fails sixfoldd's is as
-/// it was.
+/// Replaces the contents of sixfoldd's configuration file with those of `file` and applies them.
+/// The previous contents are restored if that fails. Returns the exit status.
 int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, const std::string& file,
               const ApplyOptions& options);
 

@@ -12,64 +12,71 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kStatusLimitMs = 10'000;
-constexpr uint64_t kRebootLimitMs = 70'000;  // beside what clients get to leave
+constexpr uint64_t kRebootLimitMs = 70'000;  // In addition to the drain timeout.
 constexpr char kForceHelp[] = "Proceed even if no cluster endpoint would remain";
 
 struct Option {
   const char* list;
   const char* flag;
-  const char* key;  // of the YAML
+  const char* key;  // The key in the configuration file.
   const char* help;
   enum Kind { kText, kNames } kind = kText;
 };
 constexpr Option kOptions[] = {
-    {"instances", "--az", "az", "its AZ"},
-    {"instances", "--tier", "tier", "0 is promoted first, 15 last"},
-    {"instances", "--class", "class", "its size class, or none"},
-    {"endpoints", "--type", "type", "cluster, reader, custom or instance"},
-    {"endpoints", "--listen", "listen", "host:port (port 0: any free one) or unix:/path"},
-    {"endpoints", "--members", "members", "custom: these instances", Option::kNames},
-    {"endpoints", "--exclude", "exclude", "custom: all but these instances", Option::kNames},
+    {"instances", "--az", "az", "Place the instance in this AZ"},
+    {"instances", "--tier", "tier", "Set the promotion tier: 0 is promoted first, 15 last"},
+    {"instances", "--class", "class", "Set the size class, or remove it with `none`"},
+    {"endpoints", "--type", "type", "Set the type: cluster, reader, custom or instance"},
+    {"endpoints", "--listen", "listen",
+     "Listen on host:port (port 0 picks a free port) or unix:/path"},
+    {"endpoints", "--members", "members", "Route a custom endpoint to these instances",
+     Option::kNames},
+    {"endpoints", "--exclude", "exclude", "Route a custom endpoint to all instances except these",
+     Option::kNames},
     {"endpoints", "--role", "role",
-     "custom: reader leaves out whoever is the writer, any does not"},
-    {"endpoints", "--instance", "instance", "type instance: which one"},
-    {"endpoints", "--balancing", "balancing", "least_connections or round_robin"},
-    {"endpoints", "--max-lag-ms", "max_lag_ms", "leave out readers that are further behind"},
+     "Set the role of a custom endpoint: reader (excludes the current writer) or any"},
+    {"endpoints", "--instance", "instance", "Route an instance endpoint to this instance"},
+    {"endpoints", "--balancing", "balancing",
+     "Set the load balancing policy: least_connections or round_robin"},
+    {"endpoints", "--max-lag-ms", "max_lag_ms",
+     "Skip readers whose replica lag exceeds this many milliseconds"},
 };
 
 }  // namespace
 
 ChangeCommands::ChangeCommands(CLI::App& app) {
-  apply_ = app.add_subcommand("apply", "make the cluster what the YAML says now");
-  apply_->add_option("file", file_, "another YAML, to take the place of sixfoldd's first");
-  apply_->add_flag("--check", check_, "only tell what would change");
+  apply_ = app.add_subcommand("apply", "Apply the configuration file to the running cluster");
+  apply_->add_option("file", file_, "Replace sixfoldd's configuration file with this file first");
+  apply_->add_flag("--check", check_, "Show what would change without changing it");
   apply_->add_flag("--force", force_, kForceHelp);
   AddList(app, "instance", "instances");
   AddList(app, "endpoint", "endpoints");
-  reboot_ = app.add_subcommand("reboot", "start an instance anew; a writer hands over first");
-  reboot_->add_option("id", edit_.name, "which one");
-  reboot_->add_flag("--all", all_, "one after the other, the writer last");
-  reboot_->add_option("--drain", drain_s_, "seconds that transactions get to end")
-      ->capture_default_str()
+  reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
+  reboot_->add_option("id", edit_.name, "Instance id");
+  reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
+  reboot_
+      ->add_option("--drain-timeout", drain_s_,
+                   "Wait this many seconds for open transactions to finish (default: 5)")
       ->check(CLI::Range(0, 600));
 }
 
 void ChangeCommands::AddList(CLI::App& app, const std::string& command, const std::string& list) {
   CLI::App* const group =
-      app.add_subcommand(command, fmt::format("add, change or remove an {}", command));
+      app.add_subcommand(command, fmt::format("Add, change or remove an {}", command));
   group->require_subcommand(1);
   lists_.push_back(group);
   const std::tuple<const char*, ConfigEdit::Action, const char*> actions[] = {
-      {"add", ConfigEdit::Action::kAdd, "one more, written into the YAML and applied"},
-      {"change", ConfigEdit::Action::kChange, "what the options say; all else of it stays"},
-      {"remove", ConfigEdit::Action::kRemove, "taken out of the YAML and of service"}};
+      {"add", ConfigEdit::Action::kAdd, "Add an entry to the configuration file and apply it"},
+      {"change", ConfigEdit::Action::kChange, "Change the given options and keep the others"},
+      {"remove", ConfigEdit::Action::kRemove,
+       "Remove an entry from the configuration file and the cluster"}};
   for (const auto& [verb, action, help] : actions) {
     CLI::App* const sub = group->add_subcommand(verb, help);
     sub->callback([this, list, action = action] {
       edit_.list = list;
       edit_.action = action;
     });
-    sub->add_option("name", edit_.name, "which one")->required();
+    sub->add_option("name", edit_.name, fmt::format("Name of the {}", command))->required();
     if (list == "endpoints" && action != ConfigEdit::Action::kAdd)
       sub->add_flag("--force", force_, kForceHelp);
     if (action == ConfigEdit::Action::kRemove) continue;
@@ -105,7 +112,7 @@ int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config
   }
   for (const auto& [key, names] : names_)
     if (!names.empty()) edit_.values.emplace_back(key, Json(names).dump());
-  // One of the two is enough for a custom endpoint.
+  // A custom endpoint has either `members` or `exclude`, so setting one removes the other.
   if (edit_.action == ConfigEdit::Action::kChange &&
       names_["members"].empty() != names_["exclude"].empty())
     edit_.values.emplace_back(names_["members"].empty() ? "members" : "exclude", "");
@@ -113,7 +120,7 @@ int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
-  if (all_ != edit_.name.empty()) return Fail("reboot: name an instance, or say --all");
+  if (all_ != edit_.name.empty()) return Fail("reboot: specify either an instance id or --all");
   std::vector<std::string> ids = {edit_.name};
   if (all_) {
     const auto status = AskApi(cluster, "GET", "/v1/status", "", kStatusLimitMs);
@@ -126,8 +133,8 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
   Progress progress(cluster);
   for (const std::string& id : ids) {
     const auto answer = AskApi(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
-                               Json{{"drain_s", drain_s_}}.dump(), drain_s_ * 1000 + kRebootLimitMs,
-                               std::ref(progress));
+                               Json{{"drain_timeout_s", drain_s_}}.dump(),
+                               drain_s_ * 1000 + kRebootLimitMs, std::ref(progress));
     if (!answer.ok()) return Fail(MessageOf(answer.status()));
     if (!as_json) fmt::print("{} is ready\n", id);
   }

@@ -1,5 +1,5 @@
-// The commands that change a running cluster: `instance` and `endpoint` (one entry of the YAML,
-// then applied), `apply` (the YAML as it was edited), `reboot`.
+// The commands that change a running cluster. `instance` and `endpoint` edit one entry of the
+// configuration file and apply it, `apply` applies the whole file, and `reboot` restarts instances.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -16,11 +16,15 @@ class ChangeCommands {
  public:
   explicit ChangeCommands(CLI::App& app);
 
+  /// Returns true if the command line named one of these commands.
   bool parsed() const;
-  /// The exit status. `config_path` is the YAML sixfoldd was started with.
+  /// Runs the command that was parsed and returns the exit status. `config_path` is the
+  /// configuration file that sixfoldd was started with.
   int Run(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
 
  private:
+  /// Adds `command`, whose subcommands add, change and remove entries of the configuration's
+  /// `list`.
   void AddList(CLI::App& app, const std::string& command, const std::string& list);
   int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
   int Reboot(const ClusterConfig& cluster, bool as_json);
@@ -29,8 +33,9 @@ class ChangeCommands {
   CLI::App* reboot_;
   std::vector<CLI::App*> lists_;
   ConfigEdit edit_;
-  std::map<std::string, std::string> texts_;               // key of an entry: what was given
-  std::map<std::string, std::vector<std::string>> names_;  // … where it is a list
+  std::map<std::string, std::string> texts_;  // Scalar option values by configuration key.
+  /// List option values by configuration key.
+  std::map<std::string, std::vector<std::string>> names_;
   std::string file_;
   bool check_ = false;
   bool force_ = false;

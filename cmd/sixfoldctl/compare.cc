@@ -30,7 +30,7 @@ void AskAz(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDig
                         entry.value("error", "")});
 }
 
-/// Returns the highest LSN that an AZ has applied. AZs that do not answer are left out.
+/// Returns the highest LSN that an AZ has applied, ignoring unreachable AZs.
 uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
   uint64_t highest = 0;
   for (const AzConfig& az : cluster.azs) {
@@ -60,7 +60,7 @@ Comparison CompareCopies(const ClusterConfig& cluster, double timeout_s,
   const uint64_t wanted_lsn = HighestAppliedLsn(cluster);
   while (true) {
     for (const AzConfig& az : cluster.azs)
-      (void)StorageCall(cluster, az, R"({"cmd":"drain"})", kDrainTimeoutMs);
+      (void)StorageCall(cluster, az, R"({"cmd":"checkpoint"})", kDrainTimeoutMs);
     ::usleep(kAgainUs);
     digests->clear();
     for (const AzConfig& az : cluster.azs) AskAz(cluster, az, digests);

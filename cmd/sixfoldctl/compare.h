@@ -1,4 +1,4 @@
-// sixfoldctl compare: are all six copies equal at one LSN?
+// `sixfoldctl compare`: checks that all six copies have the same contents at one LSN.
 #pragma once
 
 #include <string>
@@ -8,23 +8,26 @@
 
 namespace sixfold::control {
 
+/// The hash of one copy's base store at `base_lsn`.
 struct CopyDigest {
   std::string az;
   uint64_t id = 0;
   uint64_t base_lsn = 0;
-  std::string hash;  // or error
+  std::string hash;  // Empty if `error` is set.
   std::string error;
 };
 
 enum class Comparison {
-  kEqual,      // six hashes at one LSN, all the same
-  kDifferent,  // six hashes at one LSN, not the same: a person must look
-  kNotNow,     // copies missing, or at different LSNs: ask again
+  kEqual,      // All copies are at one LSN and have the same hash.
+  kDifferent,  // All copies are at one LSN, but their hashes differ.
+  kNotNow,     // Copies are missing or at different LSNs. A retry may succeed.
 };
+/// Compares the digests. The result is inconclusive unless there are `expected_copies` hashes, all
+/// at the same LSN.
 Comparison Judge(const std::vector<CopyDigest>& digests, size_t expected_copies);
 
-/// Asks every AZ's daemon to drain and to hash its copies, until they can be compared or the time
-/// is over. `digests` has the last answers.
+/// Requests a checkpoint and the copies' hashes from every storage daemon, and repeats this until
+/// the result is conclusive or `timeout_s` seconds have passed. `digests` receives the last hashes.
 Comparison CompareCopies(const ClusterConfig& cluster, double timeout_s,
                          std::vector<CopyDigest>* digests);
 

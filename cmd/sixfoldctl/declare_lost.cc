@@ -26,16 +26,16 @@ struct DeclarationReplies {
   uint64_t membership_version = 0;
   std::vector<uint64_t> survivors;
   std::vector<uint64_t> uncertain;
-  std::vector<std::string> directories;  // in which new copies are built
-  std::vector<std::string> problems;     // of directories that cannot be used yet
+  std::vector<std::string> directories;  // The directories in which new copies are built.
+  std::vector<std::string> problems;     // Why other directories cannot be used yet.
 };
 
 struct RecoveryState {
   bool writable = false;
   uint64_t membership_version = 0;
   size_t members = 0;
-  bool changing = false;             // a copy is being admitted
-  std::set<std::string> rebuilding;  // directories of copies that are not members yet
+  bool changing = false;             // True while a copy is being admitted.
+  std::set<std::string> rebuilding;  // The directories of copies that are not members yet.
 };
 
 /// Returns the daemon's status, or a null value if it does not answer.
@@ -99,7 +99,7 @@ void PrintDeclarationPlan(const DeclarationReplies& plan) {
 
 RecoveryState PollRecovery(const ClusterConfig& cluster, const std::vector<AzConfig>& azs) {
   RecoveryState state;
-  std::pair<uint64_t, uint64_t> newest;  // epoch and version
+  std::pair<uint64_t, uint64_t> newest;  // The membership's epoch and version.
   for (const AzConfig& az : azs) {
     const nlohmann::json status = PollStorage(cluster, az);
     if (status.is_null()) continue;
@@ -133,7 +133,8 @@ std::string DescribeRecovery(const RecoveryState& state) {
   return text;
 }
 
-/// Prints each change until the volume is writable and no rebuild is running, or the timeout.
+/// Prints each change of state until the volume is writable and no rebuild is running, or until the
+/// timeout expires.
 RecoveryState FollowRecovery(const ClusterConfig& cluster, const std::vector<AzConfig>& azs,
                              const DeclarationReplies& declared, uint64_t timeout_s) {
   const SystemClock clock;
@@ -176,10 +177,12 @@ int ReportRecovery(const RecoveryState& state, uint64_t timeout_s, bool as_json)
 DeclareLostCommand::DeclareLostCommand(CLI::App& copy)
     : command_(copy.add_subcommand(
           "declare-lost", "Declare copies permanently lost, so that three survivors can write")) {
-  command_->add_option("id", copies_, "The ids of all missing copies; omit them to list them");
+  command_->add_option("id", copies_,
+                       "Ids of all missing copies; omit them to list the missing copies");
   command_->add_flag("--confirm", confirmed_, "Make the declaration instead of only checking it");
-  command_->add_option("--timeout", timeout_s_, "Seconds for which to follow the recovery")
-      ->capture_default_str()
+  command_
+      ->add_option("--timeout", timeout_s_,
+                   "Follow the recovery for this many seconds (default: 600)")
       ->check(CLI::Range(0, 30 * 86'400));
 }
 
@@ -187,7 +190,8 @@ int DeclareLostCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   std::vector<AzConfig> azs = cluster.azs;
   std::erase_if(azs, [&](const AzConfig& az) { return PollStorage(cluster, az).is_null(); });
   if (azs.empty())
-    return Fail("no storage daemon answers. Start sixfoldd on the hosts of the surviving copies");
+    return Fail(
+        "no storage daemon is reachable. Start sixfoldd on the hosts of the surviving copies");
 
   const auto plan = SendDeclaration(cluster, azs, copies_, /*confirm=*/false);
   if (!plan.ok()) return Fail(MessageOf(plan.status()));

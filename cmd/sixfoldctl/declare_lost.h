@@ -1,5 +1,5 @@
 // `sixfoldctl copy declare-lost`: lets three surviving copies accept writes again, and reports the
-// progress of the recovery (docs/disaster-recovery.md).
+// progress of the recovery (docs/how-to/disaster-recovery.md).
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -35,7 +35,7 @@ int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy,
   const SystemClock clock;
   const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
   while (true) {
-    // For a degraded cluster the message of the error is the body of the answer.
+    // If the cluster is degraded, the error message is the body of the response.
     const auto answer = AskApi(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
     std::string text = answer.ok() ? *answer : std::string(MessageOf(answer.status()));
     const auto health = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);

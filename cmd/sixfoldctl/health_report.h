@@ -1,4 +1,4 @@
-// The health of a cluster on the command line: the first lines of `status`, and `wait`.
+// Reports the health of a cluster for `sixfoldctl status` and `sixfoldctl wait`.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// sixfoldctl: the command line over sixfoldd's API.
+// sixfoldctl is the command-line client of sixfoldd's API.
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
@@ -8,15 +8,16 @@
 #include "cmd/sixfoldctl/compare.h"
 #include "cmd/sixfoldctl/declare_lost.h"
 #include "cmd/sixfoldctl/health_report.h"
+#include "cmd/sixfoldctl/maintenance_commands.h"
 #include "cmd/sixfoldctl/os_metrics.h"
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/parameters.h"
 #include "cmd/sixfoldctl/progress.h"
 #include "cmd/sixfoldctl/read_logs.h"
+#include "cmd/sixfoldctl/scaling_commands.h"
 #include "cmd/sixfoldctl/show_load.h"
 #include "cmd/sixfoldctl/switch_copy.h"
 #include "cmd/sixfoldctl/table.h"
-#include "cmd/sixfoldctl/upkeep.h"
 #include "cmd/sixfoldctl/usage.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/version.h"
@@ -65,7 +66,7 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
     if (endpoint.value("role", "") == "reader") endpoint["type"] = "custom (readers)";
   PrintList(
       endpoints,
-      {{"ENDPOINT", "name"}, {"TYPE", "type"}, {"ADDRESS", "address"}, {"LEADS TO", "targets"}});
+      {{"ENDPOINT", "name"}, {"TYPE", "type"}, {"ADDRESS", "address"}, {"TARGETS", "targets"}});
   Json instances = json.at("instances");
   for (Json& instance : instances)
     if (instance.value("scaled", false)) instance["role"] = "reader (auto scaling)";
@@ -80,15 +81,14 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
   std::string pending;
   for (const Json& instance : json.at("instances"))
     if (!instance.at("pending_reboot").empty())
-      pending += fmt::format("{0}: new at its next start (sixfoldctl reboot {0}): {1}\n",
+      pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
   for (const std::string& text : {ScalingText(*answer), WindowText(*answer)})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
-    PrintList(
-        json.at("hosts"),
-        {{"HOST", "name"}, {"ADDRESS", "address"}, {"STATE", "state"}, {"DECIDES", "decides"}});
+    PrintList(json.at("hosts"),
+              {{"HOST", "name"}, {"ADDRESS", "address"}, {"STATE", "state"}, {"LEADER", "leader"}});
   PrintList(json.at("copies"), {{"COPY", "id"},
                                 {"AZ", "az"},
                                 {"STATE", "state"},
@@ -103,7 +103,7 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
 }
 
 int Failover(const ClusterConfig& cluster, const std::string& to, uint64_t drain_s, bool as_json) {
-  Json body{{"drain_s", drain_s}};
+  Json body{{"drain_timeout_s", drain_s}};
   if (!to.empty()) body["to"] = to;
   const auto answer = AskApi(cluster, "POST", "/v1/failover", body.dump(),
                              drain_s * 1000 + kFailoverTimeoutMs, Progress(cluster));
@@ -134,21 +134,21 @@ int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
   if (comparison == Comparison::kEqual) return 0;
   return Fail(
       comparison == Comparison::kDifferent
-          ? "the copies DIFFER at one LSN"
-          : fmt::format(
-                "no six copies at one LSN within {} s; is the cluster writing or a copy away?",
-                timeout_s));
+          ? "the copies DIFFER at the same LSN"
+          : fmt::format("the six copies did not reach the same LSN within {} s. Pause writes and "
+                        "check that all copies are online",
+                        timeout_s));
 }
 
-/// A link that logs in.
+/// Issues a token and prints a link that logs in to the console with it.
 int Console(const ClusterConfig& cluster, const std::string& role, uint64_t hours, bool as_json) {
   const auto status = AskApi(cluster, "GET", "/v1/status", "", kCallTimeoutMs);
   if (!status.ok()) return Fail(MessageOf(status.status()));
   const std::string address = Json::parse(*status).value("console", "");
   if (address.empty())
     return Fail(
-        "this cluster has no console: give it an address in the YAML (console: "
-        "\"127.0.0.1:8306\") and start sixfoldd anew");
+        "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
+        "configuration file and restart sixfoldd");
   const auto answer = AskApi(cluster, "POST", "/v1/tokens",
                              Json{{"role", role}, {"hours", hours}}.dump(), kCallTimeoutMs);
   if (!answer.ok()) return Fail(MessageOf(answer.status()));
@@ -169,9 +169,9 @@ int Replace(const ClusterConfig& cluster, const std::string& az, const std::stri
             bool as_json) {
   const Status status = ReplaceDisk(cluster, az, mount);
   if (!status.ok()) return Fail(MessageOf(status));
-  return Done(
-      as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
-      fmt::format("a new copy is being built on {}; sixfoldctl status shows its progress", mount));
+  return Done(as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
+              fmt::format("a new copy is being built on {}; `sixfoldctl status` shows its progress",
+                          mount));
 }
 
 }  // namespace
@@ -180,62 +180,71 @@ int Replace(const ClusterConfig& cluster, const std::string& az, const std::stri
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   using namespace sixfold;
-  CLI::App app("Looks at and steers a Sixfold cluster");
+  CLI::App app("Monitor and manage a Sixfold cluster");
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path = kInstalledConfig, cluster_id, to;
   double timeout_s = 60;
   bool as_json = false;
   uint64_t copy_id = 0;
-  app.add_option("--config", config_path, "the YAML file sixfoldd was started with")
-      ->capture_default_str();
-  app.add_option("--cluster", cluster_id, "which cluster of it, where there are several");
-  app.add_flag("--json", as_json, "tell what came of it as one JSON object");
+  app.add_option("--config", config_path,
+                 fmt::format("Use this configuration file, the same as sixfoldd's (default: {})",
+                             config_path));
+  app.add_option("--cluster", cluster_id, "Select a cluster if the file defines several");
+  app.add_flag("--json", as_json, "Print the result as JSON");
   app.require_subcommand(1);
-  app.fallthrough();  // options from here may stand behind the command, too
+  app.fallthrough();  // Global options may also follow the subcommand.
   auto* const wait =
-      app.add_subcommand("wait", "Wait until everything is up and a commit would succeed");
+      app.add_subcommand("wait", "Wait until all processes are up and the cluster is writable");
   bool healthy = false;
   wait->add_flag("--healthy", healthy, "Also wait until the cluster is not degraded");
-  wait->add_option("--timeout", timeout_s, "seconds")->check(CLI::NonNegativeNumber);
-  auto* const status = app.add_subcommand("status", "health, endpoints, instances, copies, volume");
-  auto* const failover = app.add_subcommand("failover", "make another instance the writer");
-  failover->add_option("--to", to, "which one; otherwise the best reader");
+  wait->add_option("--timeout", timeout_s, "Fail after this many seconds (default: 60)")
+      ->check(CLI::NonNegativeNumber);
+  auto* const status =
+      app.add_subcommand("status", "Show the health, volume, endpoints, instances and copies");
+  auto* const failover = app.add_subcommand("failover", "Promote a reader to be the writer");
+  failover->add_option("--to", to, "Promote this instance (default: the best reader)");
   uint64_t drain_s = 5;
-  failover->add_option("--drain", drain_s, "seconds that transactions get to end")
-      ->capture_default_str()
+  failover
+      ->add_option("--drain-timeout", drain_s,
+                   "Wait this many seconds for open transactions to finish (default: 5)")
       ->check(CLI::Range(0, 600));
   auto* const compare =
-      app.add_subcommand("compare", "are all six copies equal? (drains and hashes them)");
-  compare->add_option("--timeout", timeout_s, "seconds")->check(CLI::NonNegativeNumber);
-  auto* const copy = app.add_subcommand("copy", "Detach or attach a copy, or declare copies lost");
+      app.add_subcommand("compare", "Checkpoint all six copies and check that they are identical");
+  compare->add_option("--timeout", timeout_s, "Fail after this many seconds (default: 60)")
+      ->check(CLI::NonNegativeNumber);
+  auto* const copy =
+      app.add_subcommand("copy", "Detach, attach or replace a copy, or declare copies lost");
   copy->require_subcommand(1);
   auto* const detach = copy->add_subcommand(
-      "detach", "out of service, its files closed: its disk may be unmounted or replaced");
+      "detach", "Take a copy offline so that its disk can be unmounted or replaced");
   bool force = false;
   detach->add_flag("--force", force, "Detach the copy even if that breaks the write quorum");
   auto* const attach = copy->add_subcommand(
-      "attach", "back in: it catches up, or is built anew where its directory is empty");
+      "attach", "Bring a copy back online; it catches up, or is rebuilt if its directory is empty");
   for (auto* const each : {detach, attach})
-    each->add_option("id", copy_id, "as `status` shows it")->required();
+    each->add_option("id", copy_id, "Copy id, as shown by `status`")->required();
   std::string replaced_az, replaced_mount;
   auto* const replace = copy->add_subcommand(
       "replace", "Build a new copy on a disk that was replaced by an empty one");
-  replace->add_option("az", replaced_az, "The AZ of the disk")->required();
-  replace->add_option("mount", replaced_mount, "The mount, as in the configuration")->required();
+  replace->add_option("az", replaced_az, "AZ of the disk")->required();
+  replace->add_option("mount", replaced_mount, "Mount point, as in the configuration file")
+      ->required();
   std::string role = "admin";
   uint64_t hours = 24;
-  auto* const console =
-      app.add_subcommand("console", "a link to the console's page; behind its # is a token");
-  console->add_option("--role", role, "viewer, operator or admin")->capture_default_str();
-  console->add_option("--hours", hours, "for how long it is good")->capture_default_str();
+  auto* const console = app.add_subcommand(
+      "console", "Print a login link for the web console; the API token follows the #");
+  console->add_option("--role", role,
+                      "Set the token's role: viewer, operator or admin (default: admin)");
+  console->add_option("--hours", hours, "Expire the token after this many hours (default: 24)");
   auto* const os_metrics =
-      app.add_subcommand("os-metrics", "this host's processors, memory, disks and network");
+      app.add_subcommand("os-metrics", "Show this host's CPU, memory, disk and network metrics");
   control::DeclareLostCommand declare_lost(*copy);
   control::ChangeCommands changes(app);
   control::ParameterCommands parameters(app);
   control::LogCommands logs(app);
   control::LoadCommand load(app);
-  control::UpkeepCommands upkeep(app);
+  control::ScalingCommands scaling(app);
+  control::MaintenanceCommands maintenance(app);
   control::AccessCommands access(app);
   app.failure_message(control::UsageError);
   try {
@@ -250,7 +259,8 @@ int main(int argc, char** argv) {
   if (!cluster.ok()) return control::Fail(MessageOf(cluster.status()));
   if (changes.parsed()) return changes.Run(*cluster, config->path, as_json);
   if (parameters.parsed()) return parameters.Run(*cluster, config->path, as_json);
-  if (upkeep.parsed()) return upkeep.Run(*cluster, config->path, as_json);
+  if (scaling.parsed()) return scaling.Run(*cluster, config->path, as_json);
+  if (maintenance.parsed()) return maintenance.Run(*cluster, config->path, as_json);
   if (access.parsed()) return access.Run(*cluster, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);

@@ -15,7 +15,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kOsMetricsLimitMs = 10'000;
 
-using Columns = std::vector<std::pair<std::string, const char*>>;  // a heading, and a key
+using Columns = std::vector<std::pair<std::string, const char*>>;  // Headings and JSON keys.
 
 void PrintEach(const Json& list, const Columns& columns) {
   std::vector<std::vector<std::string>> rows(1);
@@ -36,7 +36,7 @@ void PrintForPeople(const Json& document) {
   const Json& memory = document.at("memory");
   fmt::print("{} at {}, up {}\n", document.at("instanceID").get<std::string>(),
              document.at("timestamp").get<std::string>(), document.at("uptime").get<std::string>());
-  fmt::print("{} vCPUs {} % busy (user {}, system {}, waiting {}), load {} {} {}\n",
+  fmt::print("{} vCPUs {} % busy (user {}, system {}, I/O wait {}), load {} {} {}\n",
              document.at("numVCPUs").dump(), cpu.at("total").dump(), cpu.at("user").dump(),
              cpu.at("system").dump(), cpu.at("wait").dump(), load.at("one").dump(),
              load.at("five").dump(), load.at("fifteen").dump());
@@ -53,11 +53,10 @@ void PrintForPeople(const Json& document) {
                                     {"KIB/S", "readKbPS"},
                                     {"WRITES/S", "writeIOsPS"},
                                     {"KIB/S", "writeKbPS"},
-                                    {"MS EACH", "await"}});
-  PrintEach(document.at("fileSys"), {{"DIRECTORY OF", "name"},
-                                     {"USED %", "usedPercent"},
-                                     {"KIB", "total"},
-                                     {"PATH", "mountPoint"}});
+                                    {"AWAIT MS", "await"}});
+  PrintEach(
+      document.at("fileSys"),
+      {{"DIRECTORY", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
   PrintEach(document.at("network"),
             {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
 }
@@ -70,9 +69,10 @@ int ShowOsMetrics(const ClusterConfig& cluster, bool as_json) {
   const Json json = Json::parse(*answer);
   const uint64_t interval_s = json.at("interval_s").get<uint64_t>();
   if (interval_s == 0)
-    return Fail("none are taken: the YAML has settings.os_metrics_interval_s: 0");
+    return Fail("OS metrics are disabled because settings.os_metrics_interval_s is 0");
   if (json.at("metrics").empty())
-    return Fail(fmt::format("none yet: the first come {} s after sixfoldd's start", interval_s));
+    return Fail(fmt::format("no OS metrics yet: the first are available {} s after sixfoldd starts",
+                            interval_s));
   const Json& newest = json.at("metrics").back();
   if (as_json) return Done(as_json, newest, "");
   PrintForPeople(newest);

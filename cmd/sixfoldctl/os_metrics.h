@@ -1,11 +1,12 @@
-// `sixfoldctl os-metrics`: how busy the host is, as Aurora's Enhanced Monitoring tells it.
+// `sixfoldctl os-metrics`: shows operating system metrics, like Aurora's Enhanced Monitoring.
 #pragma once
 
 #include "core/config/cluster_config.h"
 
 namespace sixfold::control {
 
-/// The newest figures: for people, or the whole document. The exit status.
+/// Prints the newest metrics as a summary or, with `as_json`, as the whole document. Returns the
+/// exit status.
 int ShowOsMetrics(const ClusterConfig& cluster, bool as_json);
 
 }  // namespace sixfold::control

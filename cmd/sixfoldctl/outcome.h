@@ -1,5 +1,5 @@
-// How a command says what came of it: in words, or with --json in one object on standard output.
-// Why it did not work stands on standard error either way.
+// Prints the result of a command. A result goes to standard output, as text or, with --json, as one
+// JSON value. An error always goes to standard error as text.
 #pragma once
 
 #include <fmt/format.h>
@@ -9,19 +9,21 @@
 
 namespace sixfold::control {
 
-/// The exit status.
+/// Prints an error message and returns the exit status 1.
 inline int Fail(std::string_view text) {
   fmt::print(stderr, "sixfoldctl: {}\n", text);
   return 1;
 }
 
+/// Prints `json` with indentation.
 template <typename Json>
 void PrintJson(const Json& json) {
-  // Texts of the YAML may be no UTF-8.
+  // Strings from the configuration file may be invalid UTF-8.
   fmt::print("{}\n", json.dump(2, ' ', false, Json::error_handler_t::replace));
 }
 
-/// The exit status.
+/// Prints `json` if `as_json` is set, and otherwise `text` unless it is empty. Returns the exit
+/// status 0.
 template <typename Json>
 int Done(bool as_json, const Json& json, std::string_view text) {
   if (as_json) {

@@ -16,25 +16,32 @@ constexpr uint64_t kListLimitMs = 10'000;
 }  // namespace
 
 ParameterCommands::ParameterCommands(CLI::App& app)
-    : parameters_(app.add_subcommand("parameter", "system variables of all instances, or of one")),
-      tags_(app.add_subcommand("tag", "names and texts of your own for the cluster")),
-      list_(parameters_->add_subcommand("list",
-                                        "what the YAML sets; of an instance: what is in force")),
-      set_(parameters_->add_subcommand("set", "for good: written into the YAML and applied")),
-      set_tags_(tags_->add_subcommand("set", "written into the YAML")) {
+    : parameters_(app.add_subcommand("parameter",
+                                     "Manage the system variables of all instances or of one")),
+      tags_(app.add_subcommand("tag", "Manage cluster tags")),
+      list_(parameters_->add_subcommand(
+          "list", "List the configured parameters, or the values in effect on an instance")),
+      set_(parameters_->add_subcommand("set",
+                                       "Set parameters in the configuration file and apply them")),
+      set_tags_(tags_->add_subcommand("set", "Set tags in the configuration file")) {
   parameters_->require_subcommand(1);
   tags_->require_subcommand(1);
-  auto* const unset = parameters_->add_subcommand("unset", "take them out of the YAML");
-  auto* const unset_tags = tags_->add_subcommand("unset", "take them out of the YAML");
+  auto* const unset = parameters_->add_subcommand(
+      "unset", "Remove parameters from the configuration file and apply it");
+  auto* const unset_tags =
+      tags_->add_subcommand("unset", "Remove tags from the configuration file");
   for (auto* const each : {list_, set_, unset})
-    each->add_option("--instance", instance_, "of this one alone; it beats what is set for all");
-  list_->add_flag("--all", all_, "of an instance: those that have their defaults, too");
-  set_->add_option("variables", given_, "as in a my.cnf: long_query_time=0.5")
+    each->add_option("--instance", instance_,
+                     "Select one instance; its parameters override those of the cluster");
+  list_->add_flag("--all", all_, "Also list the instance's parameters that have default values");
+  set_->add_option("variables", given_, "Assignments as in my.cnf, such as long_query_time=0.5")
       ->required()
       ->type_name("NAME=VALUE");
-  set_tags_->add_option("tags", given_, "team=shop")->required()->type_name("NAME=TEXT");
+  set_tags_->add_option("tags", given_, "Assignments such as team=shop")
+      ->required()
+      ->type_name("NAME=TEXT");
   for (auto* const each : {unset, unset_tags})
-    each->add_option("names", given_, "which ones")->required()->type_name("NAME");
+    each->add_option("names", given_, "Names to remove")->required()->type_name("NAME");
 }
 
 int ParameterCommands::Run(const ClusterConfig& cluster, const std::string& config_path,
@@ -73,7 +80,7 @@ int ParameterCommands::List(const ClusterConfig& cluster, bool as_json) const {
       const std::string source = row.value("source", "");
       if (all_ || pending || source != "default")
         rows.push_back({row.value("name", ""), row.value("value", ""), source,
-                        pending ? "until its next start" : "",
+                        pending ? "restart required" : "",
                         row.value("has_effect", true) ? "" : "no effect"});
     }
   }

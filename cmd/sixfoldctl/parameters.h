@@ -1,5 +1,5 @@
-// `sixfoldctl parameter`: system variables that the YAML sets for all instances or for one; and
-// `tag`: names and texts that people give the cluster.
+// `sixfoldctl parameter` manages the system variables that the configuration file sets for all
+// instances or for one. `sixfoldctl tag` manages the cluster's user-defined tags.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -15,7 +15,8 @@ class ParameterCommands {
   explicit ParameterCommands(CLI::App& app);
 
   bool parsed() const { return parameters_->parsed() || tags_->parsed(); }
-  /// The exit status. `config_path` is the YAML sixfoldd was started with.
+  /// Runs the command that was parsed and returns the exit status. `config_path` is the
+  /// configuration file that sixfoldd was started with.
   int Run(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
 
  private:
@@ -26,8 +27,8 @@ class ParameterCommands {
   CLI::App* list_;
   CLI::App* set_;
   CLI::App* set_tags_;
-  std::string instance_;            // empty: all of them
-  std::vector<std::string> given_;  // NAME=VALUE, or NAME
+  std::string instance_;            // Empty for all instances.
+  std::vector<std::string> given_;  // NAME=VALUE for `set`, NAME for `unset`.
   bool all_ = false;
 };
 

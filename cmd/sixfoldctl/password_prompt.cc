@@ -14,7 +14,7 @@ StatusOr<std::string> ReadNewPassword(std::string_view user) {
     char entered[1024] = {};
     const std::string prompt = fmt::format("New password for {}: ", user);
     if (EVP_read_pw_string(entered, sizeof(entered) - 1, prompt.c_str(), /*verify=*/1) != 0)
-      return InvalidArgument("the password was not changed: it was not entered twice alike");
+      return InvalidArgument("the password was not changed: the two entries do not match");
     password = entered;
   } else {
     std::getline(std::cin, password);

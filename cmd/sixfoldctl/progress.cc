@@ -17,7 +17,7 @@ Progress::Progress(const ClusterConfig& cluster)
 
 void Progress::operator()() {
   const auto answer = AskApi(cluster_, "GET", "/v1/events", "", kAnswerLimitMs);
-  if (!answer.ok()) return;  // the command itself will say so
+  if (!answer.ok()) return;  // The command itself reports the failure.
   const auto seen = nlohmann::json::parse(*answer);
   for (const auto& event : seen.at("events")) {
     const int64_t at_ms = event.value("at_ms", int64_t{0});

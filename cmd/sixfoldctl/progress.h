@@ -1,4 +1,5 @@
-// What sixfoldd notes while a command waits for it, on standard error. To be called now and then.
+// Prints sixfoldd's new events to standard error while a command waits for a long operation.
+// `cluster` must outlive the object.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +12,12 @@ class Progress {
  public:
   explicit Progress(const ClusterConfig& cluster);
 
+  /// Prints the events that were logged since the previous call, or since construction.
   void operator()();
 
  private:
   const ClusterConfig& cluster_;
-  int64_t told_ms_;  // what is older was told, or happened before
+  int64_t told_ms_;  // Unix time up to which events were printed or are skipped.
 };
 
 }  // namespace sixfold::control

@@ -15,7 +15,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr uint64_t kReadLimitMs = 10'000;
-constexpr uint64_t kMaxBytes = 1 << 20;  // of one answer
+constexpr uint64_t kMaxBytes = 1 << 20;  // The limit for one response.
 
 std::string LocalTime(int64_t ms) {
   return absl::FormatTime("%Y-%m-%d %H:%M:%S", absl::FromUnixMillis(ms), absl::LocalTimeZone());
@@ -24,13 +24,12 @@ std::string LocalTime(int64_t ms) {
 }  // namespace
 
 LogCommands::LogCommands(CLI::App& app)
-    : logs_(app.add_subcommand("logs", "which logs there are on this host, or what one says")),
-      events_(app.add_subcommand("events", "what sixfoldd noted last")) {
-  logs_->add_option("name", name_, "the log to read");
-  logs_->add_option("--bytes", bytes_, "so much of its end")
-      ->capture_default_str()
+    : logs_(app.add_subcommand("logs", "List the log files on this host, or print one")),
+      events_(app.add_subcommand("events", "Show sixfoldd's recent events")) {
+  logs_->add_option("name", name_, "Name of the log file to print");
+  logs_->add_option("--bytes", bytes_, "Print this many bytes from the end (default: 16384)")
       ->check(CLI::Range(uint64_t{1}, kMaxBytes));
-  logs_->add_flag("--all", all_, "the whole log");
+  logs_->add_flag("--all", all_, "Print the whole log file");
 }
 
 int LogCommands::Run(const ClusterConfig& cluster, bool as_json) const {
@@ -51,7 +50,7 @@ int LogCommands::List(const ClusterConfig& cluster, bool as_json) const {
   if (!answer.ok()) return Fail(MessageOf(answer.status()));
   const Json seen = Json::parse(*answer);
   if (as_json) return Done(as_json, seen, "");
-  std::vector<std::vector<std::string>> rows = {{"LOG", "BYTES", "WRITTEN"}};
+  std::vector<std::vector<std::string>> rows = {{"LOG", "BYTES", "MODIFIED"}};
   for (const Json& log : seen.at("logs"))
     rows.push_back({log.value("name", ""), fmt::format("{}", log.value("bytes", uint64_t{0})),
                     LocalTime(log.value("written", int64_t{0}) * 1000)});
@@ -60,7 +59,7 @@ int LogCommands::List(const ClusterConfig& cluster, bool as_json) const {
 }
 
 int LogCommands::Read(const ClusterConfig& cluster, bool as_json) const {
-  std::string text;  // with --json: all of it
+  std::string text;  // Accumulates the output for --json.
   for (uint64_t from = 0;;) {
     const std::string part = all_ ? fmt::format("from={}", from) : fmt::format("bytes={}", bytes_);
     const auto answer =

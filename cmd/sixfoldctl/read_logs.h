@@ -1,4 +1,5 @@
-// `sixfoldctl logs` and `events`: what the processes wrote down, and what sixfoldd noted last.
+// `sixfoldctl logs` lists and prints the log files of this host. `sixfoldctl events` prints the
+// most recent lines of sixfoldd's log.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,7 +14,7 @@ class LogCommands {
   explicit LogCommands(CLI::App& app);
 
   bool parsed() const { return logs_->parsed() || events_->parsed(); }
-  /// The exit status.
+  /// Runs the command that was parsed and returns the exit status.
   int Run(const ClusterConfig& cluster, bool as_json) const;
 
  private:

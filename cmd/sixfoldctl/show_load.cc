@@ -18,7 +18,7 @@ constexpr uint64_t kLoadLimitMs = 10'000;
 constexpr uint64_t kMinutesKept = 7 * 1440;
 constexpr const char* kDimensions[] = {"wait", "statement", "user", "host", "database"};
 
-/// As a value in the query of an address.
+/// Percent-encodes a value for the query string of a URL.
 std::string Escaped(const std::string& text) {
   std::string escaped;
   for (const char c : text) {
@@ -31,30 +31,28 @@ std::string Escaped(const std::string& text) {
 }  // namespace
 
 LoadCommand::LoadCommand(CLI::App& app)
-    : load_(app.add_subcommand("load", "who or what keeps an instance busy")) {
-  load_->add_option("--by", by_, "wait, statement, user, host or database")
-      ->capture_default_str()
+    : load_(app.add_subcommand("load", "Show an instance's load in average active sessions")) {
+  load_
+      ->add_option("--by", by_,
+                   "Group by wait, statement, user, host or database (default: statement)")
       ->check(
           CLI::IsMember(std::vector<std::string>(std::begin(kDimensions), std::end(kDimensions))));
-  load_->add_option("--instance", instance_, "which one; otherwise the writer");
-  load_->add_option("--minutes", minutes_, "how long a time")
-      ->capture_default_str()
+  load_->add_option("--instance", instance_, "Instance id (default: the writer)");
+  load_->add_option("--minutes", minutes_, "Cover a period of this many minutes (default: 60)")
       ->check(CLI::Range(uint64_t{1}, kMinutesKept));
-  load_->add_option("--ago", ago_, "it ended so many minutes ago")
-      ->capture_default_str()
+  load_->add_option("--ago", ago_, "End the period this many minutes ago (default: 0)")
       ->check(CLI::Range(uint64_t{0}, kMinutesKept));
-  load_->add_option("--most", most_, "so many lines")
-      ->capture_default_str()
+  load_->add_option("--limit", most_, "Show at most this many rows (default: 10)")
       ->check(CLI::Range(uint64_t{1}, uint64_t{100}));
   for (size_t i = 0; i < only_.size(); ++i)
     load_->add_option(fmt::format("--{}", kDimensions[i]), only_[i],
-                      fmt::format("only the load of this {}, as --by {} shows it", kDimensions[i],
-                                  kDimensions[i]));
+                      fmt::format("Count only the load of this {}, as shown by `--by {}`",
+                                  kDimensions[i], kDimensions[i]));
 }
 
 int LoadCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   const int64_t end_s = SystemClock().WallMicros() / 1'000'000 - static_cast<int64_t>(ago_) * 60;
-  std::string path = fmt::format("/v1/load?by={}&minutes={}&step_minutes={}&most={}&to={}", by_,
+  std::string path = fmt::format("/v1/load?by={}&minutes={}&step_minutes={}&limit={}&to={}", by_,
                                  minutes_, std::min<uint64_t>(minutes_, 1440), most_, end_s);
   if (!instance_.empty()) path += "&instance=" + Escaped(instance_);
   for (size_t i = 0; i < only_.size(); ++i)
@@ -68,8 +66,7 @@ int LoadCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   std::vector<std::vector<std::string>> rows = {{"SESSIONS", heading}};
   for (const Json& one : json.at("series"))
     rows.push_back({fmt::format("{:.3f}", one.value("average", 0.0)), one.value("name", "")});
-  fmt::print("{}: sessions at work, on average over {} minutes\n", json.value("instance", ""),
-             minutes_);
+  fmt::print("{}: average active sessions over {} minutes\n", json.value("instance", ""), minutes_);
   PrintTable(rows);
   return 0;
 }

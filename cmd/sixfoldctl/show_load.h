@@ -1,4 +1,4 @@
-// `sixfoldctl load`: who or what keeps an instance busy, as Aurora's Performance Insights tells it.
+// `sixfoldctl load`: shows the database load of an instance, like Aurora's Performance Insights.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,12 +13,13 @@ class LoadCommand {
  public:
   explicit LoadCommand(CLI::App& app);
   bool parsed() const { return load_->parsed(); }
+  /// Prints the load and returns the exit status.
   int Run(const ClusterConfig& cluster, bool as_json) const;
 
  private:
   CLI::App* load_;
   std::string by_ = "statement", instance_;
-  std::array<std::string, 5> only_;  // by kDimensions; "": whatever it is
+  std::array<std::string, 5> only_;  // One per dimension; empty matches everything.
   uint64_t minutes_ = 60, ago_ = 0, most_ = 10;
 };
 

@@ -12,7 +12,8 @@ StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& 
   ASSIGN_OR_RETURN(
       const ApiAnswer answer,
       CallApi(cluster.ApiSocket(), {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
-  if (answer.http_status != 200) return Unavailable("storage of {}: {}", az.name, answer.body);
+  if (answer.http_status != 200)
+    return Unavailable("storage daemon of {}: {}", az.name, answer.body);
   return answer.body;
 }
 

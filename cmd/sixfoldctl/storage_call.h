@@ -1,5 +1,4 @@
-// One request to the storage daemon of an AZ: over its control socket, or of several hosts through
-// this one's sixfoldd.
+// Sends requests to storage daemons.
 #pragma once
 
 #include <string>
@@ -8,6 +7,8 @@
 
 namespace sixfold::control {
 
+/// Sends one JSON request to the storage daemon of `az` and returns its reply. The request goes to
+/// the daemon's control socket or, in a multi-host cluster, through the local sixfoldd.
 StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& az,
                                   const std::string& request, uint64_t timeout_ms);
 

@@ -16,7 +16,8 @@ StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfi
                                      const nlohmann::json& request, uint64_t timeout_ms) {
   ASSIGN_OR_RETURN(const std::string reply, StorageCall(cluster, az, request.dump(), timeout_ms));
   auto json = nlohmann::json::parse(reply, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return Internal("storage of {} answers {}", az.name, reply);
+  if (!json.is_object())
+    return Internal("the storage daemon of {} sent a malformed reply: {}", az.name, reply);
   return json;
 }
 
@@ -25,7 +26,7 @@ StatusOr<nlohmann::json> CallThroughApi(const ClusterConfig& cluster, const AzCo
   const auto reply =
       AskApi(cluster, "POST", "/v1/storage/" + az.name, request.dump(), kSwitchTimeoutMs);
   if (reply.status().code() == StatusCode::kUnavailable)
-    return Unavailable("{}. It checks the write quorum; --force detaches without that check",
+    return Unavailable("{}. sixfoldd checks the write quorum; --force detaches without that check",
                        MessageOf(reply.status()));
   if (!reply.ok()) return reply.status();
   return nlohmann::json::parse(*reply);
@@ -57,9 +58,7 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
   }
   return NotFound(
       "no copy {} in cluster {}{}", copy, cluster.id,
-      silent.empty()
-          ? ""
-          : "; it may be in one of the AZs whose storage daemon does not answer:" + silent);
+      silent.empty() ? "" : "; it may be in an AZ whose storage daemon is unreachable:" + silent);
 }
 
 Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount) {

@@ -1,5 +1,5 @@
-// `sixfoldctl copy detach|attach ID`: takes one copy out of service so that its disk can be
-// unmounted or replaced, and back in.
+// `sixfoldctl copy detach`, `attach` and `replace`: take a copy offline so that its disk can be
+// unmounted or replaced, and bring it back online.
 #pragma once
 
 #include "core/base/status.h"
@@ -7,12 +7,14 @@
 
 namespace sixfold::control {
 
-/// Asks the storage daemon that has the copy. Returns once its files are closed (or open again).
-/// Without `force`, a detach goes through sixfoldd, which refuses to break the write quorum.
+/// Detaches or attaches a copy, and returns once its files are closed or open again. Without
+/// `force`, a detach goes through sixfoldd, which refuses to break the write quorum. Returns
+/// NotFound if no reachable storage daemon has the copy.
 Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force);
 
-/// Tells the storage daemon of `az` that the disk at `mount` was replaced by an empty one, so that
-/// it builds a new copy there (`sixfoldctl copy replace`). Returns once the rebuild has begun.
+/// Notifies the storage daemon of `az` that the disk at `mount` was replaced by an empty one, so
+/// that it builds a new copy there. Returns once the rebuild has begun, or NotFound if the AZ does
+/// not exist.
 Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount);
 
 }  // namespace sixfold::control

@@ -1,4 +1,4 @@
-// Rows for people to read.
+// Prints text tables.
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace sixfold::control {
 
-/// The first row names the columns.
+/// Prints the rows in aligned columns, followed by an empty line. The first row holds the headings
+/// and must exist. No other row may be longer.
 void PrintTable(const std::vector<std::vector<std::string>>& rows);
 
 }  // namespace sixfold::control

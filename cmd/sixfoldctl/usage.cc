@@ -7,13 +7,13 @@
 namespace sixfold::control {
 namespace {
 
-/// A command that has some of its own was given none of them.
+/// Returns the message for a command whose required subcommand is missing or unknown.
 std::string WhichCommand(const CLI::App& command, const std::vector<std::string>& unknown) {
-  if (!unknown.empty()) return fmt::format("there is no command {}", unknown.front());
+  if (!unknown.empty()) return fmt::format("unknown command {}", unknown.front());
   std::vector<std::string> names;
   for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
     names.push_back(each->get_name());
-  return fmt::format("say which command: {}", fmt::join(names, ", "));
+  return fmt::format("specify a command: {}", fmt::join(names, ", "));
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ std::string UsageError(const CLI::App* app, const CLI::Error& error) {
   }
   const bool no_command =
       command->get_require_subcommand_min() > 0 && command->get_subcommands().empty();
-  return fmt::format("{}: {}\n`{} --help` tells more.\n", words,
+  return fmt::format("{}: {}\nRun `{} --help` for more information.\n", words,
                      no_command ? WhichCommand(*command, app->remaining(/*recurse=*/true))
                                 : std::string(error.what()),
                      words);

@@ -1,5 +1,4 @@
-// What is said of a command line that makes no sense: which command, what is wrong, where to read
-// on.
+// Formats the error message for an invalid command line.
 #pragma once
 
 #include <string>
@@ -11,6 +10,7 @@ class Error;
 
 namespace sixfold::control {
 
+/// Returns a message that names the subcommand, states the error and refers to --help.
 std::string UsageError(const CLI::App* app, const CLI::Error& error);
 
 }  // namespace sixfold::control

@@ -1,6 +1,8 @@
-// sixfoldd: reads the YAML, starts (or adopts) everything of its clusters, watches, decides
-// failover. In the foreground until SIGTERM or Ctrl-C, which stop everything in order; a second one
-// hurries. SIGHUP applies the YAML as it is now.
+// sixfoldd reads the configuration file, starts or adopts the processes of its clusters, monitors
+// them and performs failovers. It runs in the foreground.
+//
+// SIGTERM or SIGINT starts a graceful shutdown, and a second one kills all processes. SIGHUP
+// applies the configuration file.
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -27,7 +29,7 @@ namespace {
 
 constexpr uint64_t kWatchUs = 50'000;
 constexpr uint64_t kComplainEveryMs = 10'000;
-constexpr size_t kRecentLines = 200;  // shown as events
+constexpr size_t kRecentLines = 200;  // The number of log lines retained as events.
 
 class Daemon {
  public:
@@ -89,12 +91,14 @@ class Daemon {
       });
   }
 
-  /// The YAML as it is now.
+  /// Applies the configuration file to every cluster.
   void Apply() {
     if (stopping_) return;
     for (const Cluster& cluster : clusters_) cluster.control->ReloadConfig();
   }
 
+  // Follows the startup: prints each cluster's endpoints once it is up, logs what is still missing,
+  // and notifies the service manager when all clusters are up.
   void Watch() {
     if (stopping_) return;
     for (Cluster& cluster : clusters_) {
@@ -105,7 +109,7 @@ class Daemon {
       }
       const auto health = cluster.control->view().CheckHealth();
       if (health.missing.empty()) {
-        // Whoever reads a log or the journal is not meant to have the password.
+        // The password is printed only to a terminal, so that it stays out of logs and the journal.
         fmt::print("{}\n", FormatEndpointTable(cluster.control->view().Describe(),
                                                cluster.control->config(), config_.path,
                                                ::isatty(STDOUT_FILENO) != 0));
@@ -125,7 +129,7 @@ class Daemon {
     }
     if (!told_ready_ &&
         std::all_of(clusters_.begin(), clusters_.end(), std::mem_fn(&Cluster::announced)))
-      told_ready_ = service_manager_.Ready("every endpoint leads somewhere");
+      told_ready_ = service_manager_.Ready("all endpoints are available");
   }
 
   const Config config_;
@@ -174,16 +178,16 @@ int EndOfService() {
 
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
-  CLI::App app(
-      "Sixfold's supervisor: starts the clusters of the configuration and keeps them running");
+  CLI::App app("Start the Sixfold clusters of a configuration file and keep them running");
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path = sixfold::kInstalledConfig, host;
-  app.add_option("--config", config_path, "the YAML file")->capture_default_str();
-  app.add_option("--host", host, "which of several hosts this is; else the one of its host name");
+  app.add_option("--config", config_path,
+                 fmt::format("Use this configuration file (default: {})", config_path));
+  app.add_option("--host", host,
+                 "Run as this host of a multi-host cluster (default: the system's host name)");
   bool lift_limits = false;
-  app.add_flag(
-      "--lift-limits", lift_limits,
-      "for systemd, once sixfoldd has ended: only let the next one into its control group");
+  app.add_flag("--lift-limits", lift_limits,
+               "Reset the control group so that systemd can start sixfoldd again, then exit");
   CLI11_PARSE(app, argc, argv);
   if (lift_limits) return sixfold::control::EndOfService();
   return sixfold::control::Main(config_path, host);

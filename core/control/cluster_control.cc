@@ -119,7 +119,7 @@ Status ClusterControl::JoinCluster() {
   const auto handle = [this](const std::string& to, const std::string& request,
                              const Call::Done& answer) {
     // Requests can arrive early, because VolumeCreation::Decide() runs the event loop.
-    if (peer_requests_ == nullptr) return answer(Unavailable("sixfoldd is being started"));
+    if (peer_requests_ == nullptr) return answer(Unavailable("sixfoldd is starting"));
     peer_requests_->Handle(to, request, answer);
   };
   ASSIGN_OR_RETURN(peers_, PeerHosts::Open(loop_, clock_, config_, handle));
@@ -186,7 +186,8 @@ void ClusterControl::Poll() {
   for (const auto& instance : supervisor_->instances()) instance->Poll(now_ms);
   data_dir_->reserve().Poll(now_ms);
   supervisor_->ProbeProxy(now_ms);
-  reconfigurer_->SyncScaledReaders(now_ms);  // before the election publishes the members
+  // This must run before the election publishes the members.
+  reconfigurer_->SyncScaledReaders(now_ms);
   failover_->election().Tick();
   if (health_events_->Due(now_ms)) health_events_->Note(view_->CheckHealth(), now_ms);
   failover_->reboots().Poll(now_ms);
@@ -199,7 +200,7 @@ void ClusterControl::Poll() {
 void ClusterControl::ReloadConfig() {
   reconfigurer_->Apply(/*force=*/false, [this](const StatusOr<ChangeSummary>& summary) {
     if (!summary.ok())
-      log::Error("{}: not applied: {}", reconfigurer_->config_path(), MessageOf(summary.status()));
+      log::Error("cannot apply {}: {}", reconfigurer_->config_path(), MessageOf(summary.status()));
   });
 }
 

@@ -57,9 +57,9 @@ class TopologyPublisher;
 class VolumeCreation;
 
 struct ControlOptions {
-  std::string config_path;  // absolute path of the configuration file
-  std::string config_text;  // its contents when sixfoldd started
-  std::string program_dir;  // the directory that contains Sixfold's executables
+  std::string config_path;  // The absolute path of the configuration file.
+  std::string config_text;  // The file's contents when sixfoldd started.
+  std::string program_dir;  // The directory that contains Sixfold's executables.
   /// The control groups are shared by all clusters and must outlive them.
   const ControlGroups* groups = nullptr;
 };
@@ -87,7 +87,7 @@ class ClusterControl {
 
   Status Open(const ControlOptions& options);
   /// Continues with the configuration that was last applied, if processes that use it are still
-  /// running. Returns whether it did.
+  /// running. Returns true if it did.
   bool ResumeAppliedConfig(const RecordedProcesses& recorded);
   Status CheckStorageDirectories(const RecordedProcesses& recorded) const;
   Status OpenSockets(const RecordedProcesses& recorded);

@@ -81,7 +81,7 @@ TEST_F(ControlTest, AChildInheritsWhatItIsGivenAndNothingElse) {
   loop_.Run();
   EXPECT_EQ(end.exit_status, 7);
   EXPECT_THAT(LogText(), HasSubstr("givenvalue\n"));
-  EXPECT_THAT(LogText(), HasSubstr("\n5\n"));  // 0, 1, 2, 3 and ls's own
+  EXPECT_THAT(LogText(), HasSubstr("\n5\n"));  // Descriptors 0 to 3, and the one that ls opens.
 }
 
 TEST_F(ControlTest, AdoptsALivingProcessAndNotAnotherOfItsNumber) {
@@ -181,7 +181,7 @@ TEST_F(ControlTest, TheApiAnswersAtOnceAndLater) {
     EXPECT_EQ(CallApi(path, {"GET", "/later", ""}, 2000)->body, "later");
     EXPECT_EQ(CallApi(path, {"GET", "/never", ""}, 20).status().code(),
               StatusCode::kDeadlineExceeded);
-    // The client of /never is gone; its reply must touch nothing.
+    // The client of /never has disconnected, so the reply must have no effect.
     loop_.Post([&] { kept(200, "too late"); });
     loop_.Stop();
   });
@@ -246,7 +246,7 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
   EXPECT_EQ(noted, fmt::format("{} {}", kDataFormat, kVersion));
 
   const Status refused = write(fmt::format("{} 9.8.7\n", kDataFormat + 1));
-  EXPECT_THAT(std::string(MessageOf(refused)), HasSubstr("Install 9.8.7 or a newer one"));
+  EXPECT_THAT(std::string(MessageOf(refused)), HasSubstr("Install 9.8.7 or later"));
   EXPECT_TRUE(write(fmt::format("{} 0.0.1\n", kDataFormat)).ok());
   // A corrupt file may have named a newer format.
   EXPECT_FALSE(write("").ok());
@@ -271,7 +271,7 @@ TEST(StorageStatus, IsReadAndNonsenseIsAnError) {
   EXPECT_EQ(status->copies[0].durable_lsn, 5u);
   EXPECT_EQ(status->copies[0].reason, "gone");
   EXPECT_EQ(status->groups, 2u);
-  // One that went down before groups were merged has more of them.
+  // A daemon that stopped before a merge reports more groups, but its status is older.
   StorageStatus merged = *status;
   merged.groups = 1;
   merged.group_changes = 2;

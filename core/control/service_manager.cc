@@ -43,7 +43,7 @@ void ServiceManager::StillStarting(std::string_view status, uint64_t us) const {
   Tell(fmt::format("EXTEND_TIMEOUT_USEC={}\nSTATUS={}", us, status));
 }
 
-void ServiceManager::Stopping() const { Tell("STOPPING=1\nSTATUS=stopping in order"); }
+void ServiceManager::Stopping() const { Tell("STOPPING=1\nSTATUS=shutting down"); }
 
 void ServiceManager::Alive() const { Tell("WATCHDOG=1", 0); }
 
@@ -69,7 +69,7 @@ bool ServiceManager::Tell(std::string_view lines, uint64_t patience_ms) const {
     return true;
   const bool full = errno == EAGAIN;
   if (!full || patience_ms != 0)
-    log::Warning("cannot tell the service manager at {}: {}", socket_, std::strerror(errno));
+    log::Warning("cannot notify the service manager at {}: {}", socket_, std::strerror(errno));
   return !full;
 }
 

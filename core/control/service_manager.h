@@ -1,5 +1,6 @@
-// What a service manager such as systemd is told: sd_notify(3), datagrams of "NAME=value" lines to
-// the socket that NOTIFY_SOCKET names. Without that variable every call does nothing.
+// Sends state notifications to a service manager such as systemd, following sd_notify(3): datagrams
+// of "NAME=value" lines go to the socket that NOTIFY_SOCKET names. If that variable is not set, all
+// notifications do nothing.
 #pragma once
 
 #include <cstdint>
@@ -10,26 +11,30 @@ namespace sixfold::control {
 
 class ServiceManager {
  public:
-  /// Takes NOTIFY_SOCKET, WATCHDOG_USEC and WATCHDOG_PID out of the environment, so that no child
-  /// speaks for this process. Before other threads start.
+  /// Reads NOTIFY_SOCKET, WATCHDOG_USEC and WATCHDOG_PID, and removes them from the environment so
+  /// that no child process sends notifications. Must be called before other threads start.
   static ServiceManager FromEnvironment();
 
-  /// False: it has not read yet what it was told before; to be tried again, or the start counts as
-  /// failed one day.
+  /// Reports that startup is complete, without blocking. Returns false if the manager's queue is
+  /// full. The caller must then retry, or the start eventually times out.
   [[nodiscard]] bool Ready(std::string_view status) const;
-  /// Starting takes longer: not to be given up for another `us` microseconds.
+  /// Extends the startup timeout to `us` microseconds from now.
   void StillStarting(std::string_view status, uint64_t us) const;
+  /// Reports that shutdown has begun.
   void Stopping() const;
+  /// Resets the watchdog timer, without blocking.
   void Alive() const;
 
-  /// A service that is ready and not Alive() for so long is taken for hung; 0: nobody watches.
+  /// Returns the watchdog timeout in microseconds, or 0 if the watchdog is disabled. A ready
+  /// service that does not call PingWatchdog() for this long is considered hung.
   uint64_t watchdog_us() const { return watchdog_us_; }
 
  private:
-  /// Waits for a manager that reads nothing, but not for long. False: it still does not.
+  /// Sends one datagram. Returns false if the manager's queue is still full after `timeout_ms`.
+  /// Other errors are only logged.
   bool Tell(std::string_view lines, uint64_t patience_ms = 1'000) const;
 
-  std::string socket_;  // a path; '@' first: an abstract name
+  std::string socket_;  // A path, or an abstract name if it starts with '@'.
   uint64_t watchdog_us_ = 0;
 };
 

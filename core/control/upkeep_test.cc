@@ -1,4 +1,4 @@
-// The rules by which readers come and go, and by which instances are maintained.
+// Tests the auto scaling policy, the placement of scaled readers, and the order of maintenance.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -13,7 +13,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-/// A cluster whose readers share `load`, looked at once a second; what is wanted is done.
+/// Simulates a cluster whose readers share `load`. The policy is evaluated once a second, and its
+/// decisions take effect immediately.
 class ScalingPolicyTest : public testing::Test {
  protected:
   uint64_t Look(double load) {
@@ -25,7 +26,8 @@ class ScalingPolicyTest : public testing::Test {
     scaled_ = readers - own_;
     return readers;
   }
-  /// How many seconds until there are so many readers; 0: never within an hour.
+  /// Returns the number of seconds until there are `readers` readers, or 0 if that does not happen
+  /// within an hour.
   int SecondsUntil(uint64_t readers, double load) {
     for (int s = 1; s <= 3'600; ++s)
       if (Look(load) == readers) return s;
@@ -42,7 +44,7 @@ class ScalingPolicyTest : public testing::Test {
 };
 
 TEST_F(ScalingPolicyTest, LoadAboveTheTargetForTenSecondsBringsAllThatAreNeeded) {
-  EXPECT_EQ(SecondsUntil(4, 230), 11);  // 115 % each
+  EXPECT_EQ(SecondsUntil(4, 230), 11);  // 115% per reader.
   EXPECT_EQ(changes_, 1);
 }
 
@@ -65,10 +67,10 @@ TEST_F(ScalingPolicyTest, AShortCooldownShortensTheWaitToo) {
 
 TEST_F(ScalingPolicyTest, ReadersLeaveOneByOneWhenTheOthersHaveRoomForTheirLoad) {
   scaled_ = 2;
-  EXPECT_EQ(SecondsUntil(3, 150), 0);  // 50 % each of three is below the target, not clearly
+  EXPECT_EQ(SecondsUntil(3, 150), 0);  // 50% per reader is not far enough below the target.
   EXPECT_EQ(SecondsUntil(3, 140), 301);
   EXPECT_EQ(SecondsUntil(2, 90), 301);
-  EXPECT_EQ(SecondsUntil(1, 0), 0);  // the others are the user's
+  EXPECT_EQ(SecondsUntil(1, 0), 0);  // The remaining readers are configured by the user.
 }
 
 TEST_F(ScalingPolicyTest, AMomentOfLoadStartsTheWaitAnew) {
@@ -94,20 +96,20 @@ TEST_F(ScalingPolicyTest, NoLoadMakesReadersComeAndGo) {
 TEST_F(ScalingPolicyTest, MinAndMaxHoldAtOnce) {
   config_.min = 2;
   EXPECT_EQ(Look(0), 2u);
-  own_ = 1;  // the user removed one
+  own_ = 1;  // The user removed a reader.
   EXPECT_EQ(Look(0), 2u);
   EXPECT_EQ(scaled_, 1u);
   EXPECT_EQ(SecondsUntil(1, 0), 0);
   own_ = 4;
   config_.max = 4;
   EXPECT_EQ(Look(900), 4u);
-  own_ = 6;  // more than max: the user's stay
+  own_ = 6;  // Configured readers stay even above the maximum.
   EXPECT_EQ(Look(900), 6u);
 }
 
 TEST_F(ScalingPolicyTest, WhoIsStartingIsWaitedFor) {
   scaled_ = starting_ = 1;
-  EXPECT_EQ(SecondsUntil(4, 170), 0);  // 85 % each of two, until the third is there
+  EXPECT_EQ(SecondsUntil(4, 170), 0);  // 85% per reader until the third is ready.
   EXPECT_EQ(SecondsUntil(2, 0), 0);
   starting_ = 0;
   EXPECT_EQ(SecondsUntil(2, 0), 301);
@@ -176,9 +178,10 @@ TEST(ScaledReaders, StandInTheAppliedYamlAndAreKnownThere) {
   EXPECT_EQ(cluster.master_password, "0123");
   EXPECT_EQ(cluster.tags, own->clusters[0].tags);
   EXPECT_EQ(cluster.endpoints, own->clusters[0].endpoints);
-  EXPECT_THAT(with->text, Not(HasSubstr("!<")));  // as other readers of YAML know it, too
+  // Other YAML parsers may not accept explicit tags.
+  EXPECT_THAT(with->text, Not(HasSubstr("!<")));
   EXPECT_THAT(std::string(MessageOf(CheckOwnNames(cluster))),
-              HasSubstr("instance scaled-1 has a name that auto_scaling gives"));
+              HasSubstr("instance scaled-1 has a name that is reserved for auto_scaling"));
 
   EXPECT_EQ(WithScaledReaders(*with, "shop", {reader})->text, with->text);
   const auto without = WithScaledReaders(*with, "shop", {});

@@ -14,8 +14,9 @@ Status IgnoreNotFound(const Status& status) {
 
 Status CreateAndSecure(const std::string& directory, std::string_view key) {
   if (const Status created = CreatePrivateDirectories(directory); !created.ok())
-    return FailedPrecondition("{} {}: cannot be created: {}. Create it, or name another directory",
-                              key, directory, MessageOf(created));
+    return FailedPrecondition(
+        "{} {}: cannot be created: {}. Create it, or configure another directory", key, directory,
+        MessageOf(created));
   return WithContext(SecureDirectory(directory), key);
 }
 

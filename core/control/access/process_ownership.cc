@@ -26,7 +26,8 @@ constexpr unsigned kExitPollUs = 5'000;
 
 enum class Ownership { kOurs, kDirectoryReplaced, kDirectoryMoved, kForeign };
 
-/// Includes the creation time, where the file system has one, because inode numbers are reused.
+/// Returns a string that identifies the control state file by device and inode. It includes the
+/// creation time, where the file system has one, because inode numbers are reused.
 StatusOr<std::string> StateFileIdentity(const ClusterConfig& config) {
   const std::string path = config.ControlDir() + "/data.mdb";
   struct statx info {};
@@ -37,7 +38,8 @@ StatusOr<std::string> StateFileIdentity(const ClusterConfig& config) {
                      born.tv_sec, born.tv_nsec);
 }
 
-/// Returns an empty string if the process has no such argument or is exiting.
+/// Returns the value of the process's --config argument, or an empty string if the process has no
+/// such argument or is exiting.
 std::string ConfigArgumentOf(const ProcessIdentity& process) {
   std::ifstream arguments(fmt::format("/proc/{}/cmdline", process.pid));
   for (std::string argument; std::getline(arguments, argument, '\0');)
@@ -49,7 +51,8 @@ bool IsRunning(const ProcessIdentity& process) {
   return topology::ProcessAlive(process.pid, process.start_time);
 }
 
-/// `same_state` is empty if the state was written by a release that did not record its identity.
+/// Classifies a running process by the table in process_ownership.h. `same_state` is empty if the
+/// state was written by a release that did not record its identity.
 Ownership OwnershipOf(const ProcessIdentity& process, const ClusterConfig& config,
                       std::optional<bool> same_state) {
   const std::string theirs = ConfigArgumentOf(process);

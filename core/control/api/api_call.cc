@@ -15,8 +15,8 @@ namespace sixfold::control {
 StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request,
                             uint64_t timeout_ms, const std::function<void()>& meanwhile) {
   ASSIGN_OR_RETURN(const UniqueFd fd, topology::ConnectUnix(socket, SOCK_STREAM));
-  // HTTP/1.0: the answer ends with the connection, so there is nothing to parse but its status
-  // line.
+  // With HTTP/1.0 the response ends when the connection closes, so only the status line needs
+  // parsing.
   const std::string text = fmt::format(
       "{} {} HTTP/1.0\r\nHost: sixfold\r\nContent-Type: application/json\r\nContent-Length: "
       "{}\r\n\r\n{}",
@@ -30,7 +30,7 @@ StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request
   while (true) {
     const uint64_t now_ms = clock.MonotonicMillis();
     if (now_ms >= deadline_ms)
-      return DeadlineExceeded("{}: no answer within {} ms", socket, timeout_ms);
+      return DeadlineExceeded("{}: no response within {} ms", socket, timeout_ms);
     pollfd waiting{fd.get(), POLLIN, 0};
     const int ready =
         ::poll(&waiting, 1, static_cast<int>(std::min<uint64_t>(deadline_ms - now_ms, 1000)));
@@ -45,7 +45,7 @@ StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request
   const size_t body = answer.find("\r\n\r\n");
   if (std::sscanf(answer.c_str(), "HTTP/1.%*d %d", &parsed.http_status) != 1 ||
       body == std::string::npos)
-    return Unavailable("{}: closed without an answer", socket);
+    return Unavailable("{}: the connection closed without a response", socket);
   parsed.body = answer.substr(body + 4);
   return parsed;
 }

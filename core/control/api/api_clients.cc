@@ -15,24 +15,24 @@ namespace {
 
 constexpr size_t kMaxClients = 256;
 constexpr uint64_t kLookAfterClientsUs = 100'000;
-constexpr uint64_t kNextRequestMs = 30'000;  // on a connection that had an answer
+constexpr uint64_t kNextRequestMs = 30'000;  // The idle timeout after a response.
 constexpr uint64_t kReadAnswerMs = 600'000;
 constexpr uint64_t kNoLimit = UINT64_MAX;
 
-/// evhttp takes its callbacks out when it lets go of a connection.
+/// Returns true if evhttp has released the connection, which clears its callbacks.
 bool IsGone(bufferevent* client) {
   bufferevent_event_cb on_event = nullptr;
   bufferevent_getcb(client, nullptr, nullptr, &on_event, nullptr);
   return on_event == nullptr;
 }
 
-/// For the reference to it a connection that is gone would go on to read.
+/// Stops reading from a released connection, which our reference would otherwise keep active.
 void OnInput(evbuffer*, const evbuffer_cb_info*, void* argument) {
   auto* const client = static_cast<bufferevent*>(argument);
   if (IsGone(client)) bufferevent_disable(client, EV_READ);
 }
 
-/// evhttp meets the end of the stream in the loop's next turn.
+/// Shuts down the socket. evhttp sees the end of the stream in the loop's next iteration.
 void Close(std::pair<bufferevent* const, uint64_t>& client) {
   ::shutdown(bufferevent_getfd(client.first), SHUT_RDWR);
   client.second = kNoLimit;
@@ -60,7 +60,8 @@ void ApiClients::Add(bufferevent* client) {
   evbuffer_add_cb(bufferevent_get_input(client), OnInput, client);
   until_ms_[client] = clock_.MonotonicMillis() + settings_.http_request_timeout_ms;
   if (until_ms_.size() < kMaxClients) return;
-  // One a turn from now on: each finds the descriptor free that was closed for it.
+  // At the limit, accept one connection per loop iteration, so that the evicted client's descriptor
+  // is closed before the next one is needed.
   evconnlistener_disable(listener_);
   next_turn_ = loop_.After(0, [this] { LetIn(); });
 }

@@ -1,10 +1,14 @@
-// Who is connected to an ApiServer, in a bounded number of places. Whatever a client sends, and
-// however often, its request has to be complete in time (settings.http_request_timeout_ms), and so
-// has its reading of the answer. A newcomer who finds no place gets that of the client whose time
-// is over next. Who waits for an answer keeps his; where all do, newcomers wait to be let in.
+// ApiClients limits the number and the duration of an ApiServer's connections. A client must
+// complete its request within `settings.http_request_timeout_ms`, however often it sends data, and
+// has a deadline for reading the response as well.
 //
-// evhttp owns the connections and tells nobody of their end. So this has a reference to each, and
-// looks after them ten times a second. On the loop's thread.
+// At the connection limit, a new client evicts the one with the earliest deadline. A client whose
+// request is being processed is never evicted. If that applies to all of them, new clients wait in
+// the listen queue.
+//
+// evhttp owns the connections and does not report when they close. This class therefore holds a
+// reference to each one and checks them ten times a second. All methods run on the event loop's
+// thread.
 #pragma once
 
 #include <map>
@@ -23,23 +27,27 @@ namespace sixfold::control {
 
 class ApiClients {
  public:
-  /// The settings outlive it and may change; the listener is not touched by the destructor.
+  /// `settings` must outlive the object and may change. The destructor does not use `listener`.
   ApiClients(EventLoop& loop, evconnlistener* listener, const ClusterSettings& settings);
   ~ApiClients();
 
-  void Add(bufferevent* client);         // let in just now
-  void OnRequest(bufferevent* client);   // which is complete
-  void OnAnswer(bufferevent* client);    // which begins to go out
-  void OnAnswered(bufferevent* client);  // it is out: another request may come
+  /// Registers a connection that was just accepted.
+  void Add(bufferevent* client);
+  /// Suspends the client's deadline, because its request is complete.
+  void OnRequest(bufferevent* client);
+  /// Starts the deadline for reading the response.
+  void OnAnswer(bufferevent* client);
+  /// Starts the deadline for the next request, because the response has been sent.
+  void OnAnswered(bufferevent* client);
 
  private:
   using Limits = std::map<bufferevent*, uint64_t>;
 
   void SetLimit(bufferevent* client, uint64_t limit_ms);
   void ForgetGone();
-  /// Whose time is over next; the end where all wait for answers.
+  /// Returns the client with the earliest deadline, or the end iterator if no client has one.
   Limits::iterator Next();
-  /// Goes on letting clients in, if there is a place or one can be had.
+  /// Resumes accepting connections if there is room or a client can be evicted.
   void LetIn();
   void CloseLate();
 

@@ -18,7 +18,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr size_t kMaxBodyBytes = 1 << 20;
-constexpr size_t kMaxStrangersBodyBytes = 64 << 10;  // hundreds of them may wait in memory
+constexpr size_t kMaxStrangersBodyBytes = 64 << 10;  // Hundreds of them may be buffered.
 constexpr size_t kMaxHeaderBytes = 16 << 10;
 constexpr int kSilenceS = 30;
 constexpr std::string_view kBearer = "Bearer ";
@@ -47,10 +47,11 @@ std::string MethodName(evhttp_request* request) {
   }
 }
 
-/// A request that is not answered yet; null once its client left or it is answered.
+/// A request in progress. `request` is null once the response is sent or the client has
+/// disconnected.
 struct OpenRequest {
   evhttp_request* request = nullptr;
-  const char* type = nullptr;  // of the answer, when all is well
+  const char* type = nullptr;  // The content type of a successful response.
   ApiClients* clients = nullptr;
 };
 
@@ -80,7 +81,7 @@ void SendAnswer(OpenRequest* open, int http_status, const std::string& text) {
   evkeyvalq* const headers = evhttp_request_get_output_headers(request);
   evhttp_add_header(headers, "Content-Type",
                     http_status == HTTP_OK ? open->type : "application/json");
-  // A page of another site can neither show this one nor guess at what it answers.
+  // These headers prevent caching, content sniffing and framing by other sites.
   evhttp_add_header(headers, "Cache-Control", "no-store");
   evhttp_add_header(headers, "X-Content-Type-Options", "nosniff");
   evhttp_add_header(headers, "Content-Security-Policy",
@@ -123,7 +124,7 @@ int HttpStatusOf(const Status& status) {
     case StatusCode::kResourceExhausted:
     case StatusCode::kUnavailable:
       return 503;
-    default:  // includes kPermissionDenied, which is about sixfoldd's own access to a file
+    default:  // Includes kPermissionDenied, which is about sixfoldd's own access to a file.
       return 500;
   }
 }
@@ -136,7 +137,7 @@ struct ApiServer::State {
   std::set<std::shared_ptr<OpenRequest>> open;
 
   ~State() {
-    // First, so that late replies find nothing to answer.
+    // Detach the requests first, so that late replies do nothing.
     for (const auto& request : open) {
       if (request->request != nullptr)
         evhttp_connection_set_closecb(evhttp_request_get_connection(request->request), nullptr,
@@ -207,11 +208,11 @@ StatusOr<std::unique_ptr<ApiServer>> ApiServer::Open(EventLoop& loop,
   evhttp_bound_socket* const bound =
       state->http == nullptr ? nullptr
                              : evhttp_accept_socket_with_handle(state->http, socket.get());
-  if (bound == nullptr) return Internal("HTTP cannot be served");
+  if (bound == nullptr) return Internal("cannot start the HTTP server");
   int domain = AF_UNIX;
   socklen_t length = sizeof(domain);
   ::getsockopt(socket.get(), SOL_SOCKET, SO_DOMAIN, &domain, &length);
-  socket.Release();  // evhttp's now
+  socket.Release();  // evhttp owns the socket now.
   state->clients =
       std::make_unique<ApiClients>(loop, evhttp_bound_socket_get_listener(bound), settings);
   evhttp_set_bevcb(state->http, State::OnClient, state.get());

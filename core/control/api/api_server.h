@@ -1,8 +1,9 @@
-// The HTTP API: HTTP/1.1 with JSON bodies (docs/formats/control-api.md), on a Unix socket and,
-// where the YAML has an address for it, on TCP. Answers to paths that end in .html, .js or .css are
-// the console's files, figures for Prometheus are text.
+// ApiServer serves HTTP/1.1 with JSON bodies (docs/internals/formats/control-api.md) on a Unix
+// socket or a TCP socket. The request's path determines the content type: the console's files,
+// Prometheus metrics, logs and the OpenAPI description are not JSON.
 //
-// No client holds a connection for long, or keeps others out (api_clients.h).
+// No client can hold a connection for long or lock others out (api_clients.h). The server runs on
+// the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -24,33 +25,35 @@ struct ClusterSettings;
 namespace sixfold::control {
 
 struct ApiRequest {
-  std::string method;  // "GET", "POST"
-  std::string path;    // without the query
+  std::string method;  // "GET", "POST", "PUT", "DELETE" or "OTHER".
+  std::string path;    // The path without the query string.
   std::string body;
   std::map<std::string, std::string> query = {};
-  std::string token = {};    // of "Authorization: Bearer …"
-  std::string address = {};  // the client's, without a port
+  std::string token = {};    // The bearer token from the Authorization header.
+  std::string address = {};  // The client's address, without the port.
   ApiRole role = ApiRole::kAdmin;
 };
-// Answered by text, by YAML and by a log's text; all else by JSON.
+// Paths whose successful responses are not JSON.
 inline constexpr char kMetricsPath[] = "/metrics";
 inline constexpr char kOpenApiPath[] = "/v1/openapi";
-inline constexpr char kLogPath[] = "/v1/logs/";  // … and its name
+inline constexpr char kLogPath[] = "/v1/logs/";  // The name of the log file follows.
 
 /// Returns the HTTP status for a failed request: 4xx if the request or the cluster's state is the
 /// cause, 503 if a retry may succeed, and 500 for failures of the server itself.
 int HttpStatusOf(const Status& status);
 
-/// Call it once, on the loop's thread; later calls and those after the client left do nothing.
+/// Sends the response. It must run on the loop's thread. It does nothing if it has run before or if
+/// the client has disconnected.
 using ApiReply = std::function<void(int http_status, const std::string& body)>;
 using ApiHandler = std::function<void(const ApiRequest&, ApiReply)>;
 
 class ApiServer {
  public:
-  /// The settings live on, and may change.
+  /// Listens on the Unix socket `path`. `settings` must outlive the server and may change.
   static StatusOr<std::unique_ptr<ApiServer>> Open(EventLoop& loop, const ClusterSettings& settings,
                                                    const std::string& path, ApiHandler handler);
-  /// On a listening TCP socket; with TLS where there is a context, which lives on.
+  /// Serves a socket that is already listening, with TLS unless `tls` is null. `settings` and `tls`
+  /// must outlive the server.
   static StatusOr<std::unique_ptr<ApiServer>> Open(EventLoop& loop, const ClusterSettings& settings,
                                                    UniqueFd socket, ApiHandler handler,
                                                    ssl_ctx_st* tls = nullptr);
@@ -67,8 +70,9 @@ struct ApiAnswer {
   int http_status = 0;
   std::string body;
 };
-/// For sixfoldctl: one request on a fresh connection, blocking. `meanwhile` runs every second in
-/// which nothing comes.
+/// Sends one request on a new connection to the Unix socket `socket`, and blocks until the response
+/// is complete. `on_wait` runs once a second while no data arrives. Returns DeadlineExceeded after
+/// `timeout_ms`. An HTTP error status is a normal result.
 StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request,
                             uint64_t timeout_ms, const std::function<void()>& meanwhile = {});
 

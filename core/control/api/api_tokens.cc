@@ -22,7 +22,7 @@ constexpr size_t kTokenIdBytes = 8;
 constexpr size_t kMaxValidTokens = 10'000;
 constexpr uint64_t kGuessWindowMs = 10'000;
 constexpr uint32_t kMaxGuesses = 10;
-constexpr size_t kMaxGuessers = 10'000;  // bounds the memory of the counts
+constexpr size_t kMaxGuessers = 10'000;  // Bounds the memory used by the counts.
 
 StatusOr<std::string> SecureRandomBytes(size_t count) {
   std::string bytes(count, '\0');
@@ -34,7 +34,7 @@ StatusOr<std::string> SecureRandomBytes(size_t count) {
 }  // namespace
 
 std::string_view NameOf(ApiRole role) {
-  constexpr std::string_view kNames[] = {"nobody", "viewer", "operator", "admin"};
+  constexpr std::string_view kNames[] = {"none", "viewer", "operator", "admin"};
   return kNames[static_cast<size_t>(role)];
 }
 

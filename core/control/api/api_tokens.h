@@ -24,11 +24,14 @@ namespace sixfold::control {
 
 class ControlState;
 
-/// Each may do what those before it may.
+/// Each role includes the permissions of the roles before it.
 enum class ApiRole : uint8_t { kNobody, kViewer, kOperator, kAdmin };
+/// Returns the name of the role as the API spells it.
 std::string_view NameOf(ApiRole role);
+/// Parses "viewer", "operator" or "admin". Returns nothing for any other name.
 std::optional<ApiRole> ParseApiRole(std::string_view name);
 
+/// Issues, verifies and revokes tokens.
 class ApiTokens {
  public:
   struct Entry {
@@ -44,15 +47,17 @@ class ApiTokens {
   /// Creates the key at the first start. `state` must outlive the result.
   static StatusOr<std::unique_ptr<ApiTokens>> Open(ControlState& state);
 
-  /// Returns FailedPrecondition if 10,000 tokens are valid already.
+  /// Issues a token that expires at the Unix time `until_s`. Returns FailedPrecondition if 10,000
+  /// tokens are valid already.
   StatusOr<Issued> Issue(ApiRole role, int64_t until_s, int64_t now_s);
-  /// Returns the token's role, or kNobody if it is forged, expired or revoked. Compares the
-  /// signature in constant time.
+  /// Returns the token's role, or kUnauthenticated if it is forged, expired or revoked. Compares
+  /// the signature in constant time.
   ApiRole Check(std::string_view token, int64_t now_s) const;
   /// Returns the valid tokens, oldest first.
   std::vector<Entry> List(int64_t now_s) const;
-  /// Returns NotFound if no valid token has this id.
+  /// Revokes one token. Returns NotFound if no valid token has this id.
   Status Revoke(std::string_view id, int64_t now_s);
+  /// Revokes all tokens and replaces the signing key.
   Status RevokeAll();
 
  private:
@@ -71,11 +76,14 @@ class ApiTokens {
 /// of a reverse proxy, share one address.
 class GuessLimit {
  public:
+  /// Returns true if `address` has reached the limit in the current ten-second window, or if too
+  /// many addresses are being tracked.
   bool Exceeded(const std::string& address, uint64_t now_ms);
+  /// Records one invalid token from `address`.
   void Count(const std::string& address) { ++guesses_[address]; }
 
  private:
-  std::map<std::string, uint32_t> guesses_;  // since then
+  std::map<std::string, uint32_t> guesses_;  // Counts by address in the current window.
   uint64_t since_ms_ = 0;
 };
 

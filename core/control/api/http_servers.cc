@@ -43,18 +43,19 @@ StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& l
   return ApiServer::Open(loop_, config_.settings, std::move(socket), std::move(handler), tls);
 }
 
-/// Nothing else is answered there.
+/// Opens the metrics server, which serves no other path.
 Status HttpServers::ServeMetrics() {
   const auto serve = [this](const ApiRequest& request, const ApiReply& reply) {
     if (request.path == kMetricsPath) return api_(request, reply);
-    reply(404, R"({"error": "there is GET /metrics"})");
+    reply(404, R"({"error": "not found; this address serves only GET /metrics"})");
   };
   ASSIGN_OR_RETURN(metrics_,
                    ServeAt(config_.metrics, "metrics", serve, nullptr, &metrics_address_));
   return OkStatus();
 }
 
-/// What leaves the machine is encrypted, by the certificate that the instances show.
+/// Opens the console's server. Unless its address is local, it uses TLS with the same certificate
+/// as the instances.
 Status HttpServers::ServeConsole() {
   const bool tls = !IsLoopback(config_.console) && !config_.console.host.empty();
   if (tls) {
@@ -83,7 +84,9 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
     return refuse(429,
                   "too many invalid tokens from this address; `sixfoldctl console` issues one");
   if (!request.token.empty()) guesses_.Count(request.address);
-  refuse(401, "expected a valid token (Authorization: Bearer …): `sixfoldctl console` gives one");
+  refuse(401,
+         "expected a valid token in the header \"Authorization: Bearer <token>\"; `sixfoldctl "
+         "console` issues one");
 }
 
 }  // namespace sixfold::control

@@ -1,6 +1,9 @@
-// Where the API is served: on its Unix socket for whoever may open that, and, where the YAML has
-// addresses for them, metrics for Prometheus and the console on TCP. The console's page needs no
-// token; the API does there.
+// HttpServers owns a cluster's three HTTP servers:
+//
+// - The Unix socket serves the whole API to any user who can open it.
+// - The `metrics` address, if configured, serves only the Prometheus metrics.
+// - The `console` address, if configured, serves the console's files without authentication and the
+//   API to clients that have a token.
 #pragma once
 
 #include <memory>
@@ -19,21 +22,23 @@ namespace sixfold::control {
 
 class HttpServers {
  public:
-  /// `api` answers whoever has a role. All live longer.
+  /// Opens the servers and passes authenticated requests to `api`. The reference arguments must
+  /// outlive the result.
   static StatusOr<std::unique_ptr<HttpServers>> Open(EventLoop& loop, const Clock& clock,
                                                      const ClusterConfig& config,
                                                      ControlState& state, ApiHandler api);
   ~HttpServers();
 
   ApiTokens& tokens() { return *tokens_; }
-  /// Empty: there is none.
+  /// Returns the address of the metrics server, or an empty string if it is not configured.
   const std::string& metrics_address() const { return metrics_address_; }
-  const std::string& console_address() const { return console_address_; }  // with its scheme
+  /// Returns the console's URL, or an empty string if it is not configured.
+  const std::string& console_address() const { return console_address_; }
 
  private:
   HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config, ApiHandler api);
 
-  /// Null where `listen` is no address.
+  /// Opens a server and stores its actual address in `address`. Returns null if `listen` is empty.
   StatusOr<std::unique_ptr<ApiServer>> ServeAt(const ListenAddress& listen, const char* name,
                                                ApiHandler handler, ssl_ctx_st* tls,
                                                std::string* address);
@@ -49,7 +54,7 @@ class HttpServers {
   GuessLimit guesses_;
   std::string metrics_address_;
   std::string console_address_;
-  std::unique_ptr<protocol::KeyPair> console_keys_;  // where it is not for this machine alone
+  std::unique_ptr<protocol::KeyPair> console_keys_;  // Null unless the console uses TLS.
   std::unique_ptr<ApiServer> socket_;
   std::unique_ptr<ApiServer> metrics_;
   std::unique_ptr<ApiServer> console_;

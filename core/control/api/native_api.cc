@@ -56,7 +56,7 @@ struct Exchange {
   const Clock& clock;
   const ApiRequest& request;
   const ApiReply& reply;
-  std::string name;  // the path segment that matched the route's "*"
+  std::string name;  // The path segment that matched the route's "*".
   OrderedJson body;
 };
 
@@ -91,10 +91,10 @@ bool IsForced(const Exchange& call) {
   return call.body.value("force", QueryText(call, "force") == "true");
 }
 
-/// Returns `drain_s`. Anything but an unsigned integer is mapped to a value that is out of range,
-/// so that the service reports the valid range.
+/// Returns `drain_timeout_s`. Anything but an unsigned integer is mapped to a value that is out of
+/// range, so that the service reports the valid range.
 std::optional<uint64_t> DrainSeconds(const Exchange& call) {
-  const auto found = call.body.find("drain_s");
+  const auto found = call.body.find("drain_timeout_s");
   if (found == call.body.end()) return std::nullopt;
   return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
 }
@@ -107,7 +107,7 @@ StatusOr<ConfigValues> ScalarValues(const Exchange& call) {
   ConfigValues values;
   for (const auto& [key, value] : call.body.items()) {
     if (value.is_structured())
-      return InvalidArgument("{}: expected a text, a number, true, false or null", key);
+      return InvalidArgument("{}: expected a string, a number, true, false or null", key);
     values.emplace_back(key, ConfigValueOf(value));
   }
   return values;
@@ -125,7 +125,7 @@ ResultCallback<JsonDocument> DocumentReply(const Exchange& call) {
 ChangeCallback ChangeReply(const Exchange& call) {
   return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
     if (!summary.ok()) return SendError(reply, summary.status());
-    OrderedJson json{{"ok", true}, {"changes", summary->applied}, {"later", summary->pending}};
+    OrderedJson json{{"ok", true}, {"changes", summary->applied}, {"pending", summary->pending}};
     if (!summary->warnings.empty()) json["warnings"] = summary->warnings;
     reply(200, Serialize(json));
   };
@@ -161,7 +161,7 @@ void ShowLoad(Exchange& call) {
   request.minutes = QueryNumber(call, "minutes");
   request.step_minutes = QueryNumber(call, "step_minutes");
   request.to_s = QueryNumber(call, "to");
-  request.max_series = QueryNumber(call, "most");
+  request.max_series = QueryNumber(call, "limit");
   for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
   const auto load = call.service.GetLoad(request);
   if (!load.ok()) return SendError(call.reply, load.status());
@@ -223,8 +223,9 @@ void IssueToken(Exchange& call) {
   if (!role || hours < 1 || hours > kTokenHoursMax)
     return SendError(
         call.reply, 400,
-        fmt::format("expected \"role\": viewer, operator or admin, and \"hours\" up to {}",
-                    kTokenHoursMax));
+        fmt::format(
+            "\"role\" must be viewer, operator or admin, and \"hours\" must be from 1 to {}",
+            kTokenHoursMax));
   const int64_t until_s = NowSeconds(call) + hours * 3600;
   const auto issued = call.tokens.Issue(*role, until_s, NowSeconds(call));
   if (!issued.ok()) return SendError(call.reply, issued.status());
@@ -255,7 +256,7 @@ void RevokeTokens(Exchange& call) {
 void ListSessions(Exchange& call) {
   uint64_t after = 0;
   if (const auto text = QueryText(call, "after"); text && !absl::SimpleAtoi(*text, &after))
-    return SendError(call.reply, 400, "expected a session id as the value of after");
+    return SendError(call.reply, 400, "the parameter \"after\" must be a session id");
   call.service.ListSessions(QueryText(call, "instance").value_or(""), after, DocumentReply(call));
 }
 
@@ -271,7 +272,7 @@ void KillSession(Exchange& call) {
 void ResetMasterPassword(Exchange& call) {
   const OrderedJson& password = call.body["password"];
   if (!password.is_string())
-    return SendError(call.reply, 400, R"(expected {"password": "<text>"})");
+    return SendError(call.reply, 400, R"(expected {"password": "<string>"})");
   call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
 }
 
@@ -317,7 +318,7 @@ void ChangeResource(Exchange& call, const char* name_key, ResourceOperation oper
   if (call.request.method == "POST") {
     if (!call.body.contains(name_key) || !call.body[name_key].is_string())
       return SendError(call.reply, 400,
-                       fmt::format("expected \"{}\": \"<name>\" and what else it needs", name_key));
+                       fmt::format("the request body must contain the string \"{}\"", name_key));
     change.name = call.body[name_key].get<std::string>();
   }
   for (const auto& [key, value] : call.body.items())
@@ -396,7 +397,7 @@ void SendStorageCommand(Exchange& call) {
     return call.service.SendStorageCommand(call.name, Serialize(call.body), DocumentReply(call));
   const OrderedJson& copy = call.body["copy"];
   if (!copy.is_number_unsigned())
-    return SendError(call.reply, 400, R"(expected "copy": the id of a copy)");
+    return SendError(call.reply, 400, R"("copy" must be the numeric id of a copy)");
   call.service.DetachCopy(call.name, copy.get<uint64_t>(), DocumentReply(call));
 }
 
@@ -499,7 +500,7 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
       return SendError(reply, 400, error.what());
     }
   }
-  SendError(reply, 404, "there is " + known_routes);
+  SendError(reply, 404, "unknown method or path; the supported requests are " + known_routes);
 }
 
 }  // namespace sixfold::control

@@ -1,6 +1,7 @@
-// NativeApi is Sixfold's own HTTP API (docs/formats/control-api.md), a front end of ClusterService.
-// It routes a request, checks the caller's role, parses the arguments, calls the service and
-// renders the result as JSON. Its only operations of its own are those on its access tokens.
+// NativeApi is Sixfold's own HTTP API (docs/internals/formats/control-api.md), a front end of
+// ClusterService. It routes a request, checks the caller's role, parses the arguments, calls the
+// service and renders the result as JSON. Its only operations of its own are those on its access
+// tokens.
 //
 // All methods run on the event loop's thread.
 #pragma once

@@ -11,7 +11,7 @@
 namespace sixfold::control {
 namespace {
 
-/// "/v1/instances/{id}" as "/v1/instances/*".
+/// Converts "/v1/instances/{id}" to "/v1/instances/*".
 std::string WithStar(std::string path) {
   const size_t begin = path.find('{');
   return begin == path.npos ? path : path.replace(begin, path.find('}') - begin + 1, "*");
@@ -25,7 +25,7 @@ TEST(OpenApi, DescribesWhatIsServedAndNothingElse) {
   const YAML::Node document = YAML::Load(std::string(OpenApiText()));
   for (const auto& path : document["paths"])
     for (const auto& operation : path.second) {
-      if (!operation.second.IsMap()) continue;  // "parameters" of all operations
+      if (!operation.second.IsMap()) continue;  // Skips the path's shared "parameters".
       std::string method = operation.first.Scalar();
       for (char& c : method) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
       described.insert(fmt::format("{} {} for {}s", method, WithStar(path.first.Scalar()),

@@ -90,9 +90,9 @@ OrderedJson VolumeJson(const VolumeDescription& volume) {
 OrderedJson HostJson(const HostDescription& host) {
   return OrderedJson{{"name", host.name},
                      {"address", host.address},
-                     {"state", host.reachable ? "up" : "silent"},
+                     {"state", host.reachable ? "up" : "unreachable"},
                      {"self", host.self},
-                     {"decides", host.leader}};
+                     {"leader", host.leader}};
 }
 
 }  // namespace

@@ -1,39 +1,39 @@
-// The console: looks at the API every two seconds and shows it; what it changes, it asks about first.
-// Texts from the cluster only ever become text nodes.
+// The web console. It polls the API every two seconds and asks for confirmation before every change.
+// Strings from the cluster are inserted only as text nodes, never as HTML.
 
 const $ = (id) => document.getElementById(id);
-const kLookMs = 2000;
-const kLoadMs = 10000;
-const kHistoryLooks = 450; // a quarter of an hour
+const kRefreshMs = 2000;
+const kLoadRefreshMs = 10000;
+const kMaxSamples = 450; // 15 minutes
 const kPalette = ["#2f7d4f", "#c2571a", "#3567b5", "#8a4bb0", "#b08a1e", "#1f8a8a", "#b33a5e", "#6b7480"];
 
 let token = sessionStorage.getItem("token") ?? "";
 let status = null;
 let counters = { at: 0, byInstance: {} };
 let loadBy = "statement";
-let loadOnly = null; // {by, name}: whose load alone is shown
+let loadFilter = null; // {by, name}, or null to show all load
 let chart = null;
-const looks = []; // {time, instances: {id: {sessions, perSecond, ms}}} of each look
+const samples = []; // One {time, instances: {id: {sessions, perSecond, ms}}} per refresh
 const activityCharts = {};
 
-// ---- the API ----
+// ---- API requests ----
 
-class Refused extends Error {}
+class Unauthorized extends Error {}
 
 async function call(method, path, body) {
-  const answer = await fetch(path, {
+  const response = await fetch(path, {
     method,
     headers: { Authorization: `Bearer ${token}` },
     body: body === undefined ? undefined : JSON.stringify(body),
   });
-  const text = await answer.text();
-  if (answer.status === 401 || answer.status === 429) {
+  const text = await response.text();
+  if (response.status === 401 || response.status === 429) {
     showLogIn(JSON.parse(text).error);
-    throw new Refused();
+    throw new Unauthorized();
   }
-  if (path === "/metrics" && answer.ok) return text;
+  if (path === "/metrics" && response.ok) return text;
   const json = JSON.parse(text);
-  if (!answer.ok && json.missing === undefined) throw new Error(json.error ?? text);
+  if (!response.ok && json.missing === undefined) throw new Error(json.error ?? text);
   return json;
 }
 
@@ -54,30 +54,30 @@ $("log-in").addEventListener("submit", (event) => {
 });
 $("log-out").addEventListener("click", () => showLogIn());
 
-function logIn(given) {
-  token = given;
+function logIn(newToken) {
+  token = newToken;
   sessionStorage.setItem("token", token);
   $("log-in").hidden = true;
-  look().then(lookAtLoad).catch(ignoreRefusal);
+  refresh().then(refreshLoad).catch(showError);
 }
 
-function ignoreRefusal(error) {
-  if (!(error instanceof Refused)) $("health").textContent = error.message;
+function showError(error) {
+  if (!(error instanceof Unauthorized)) $("health").textContent = error.message;
 }
 
 // ---- building elements ----
 
 function element(name, attributes = {}, ...children) {
-  const made = document.createElement(name);
+  const node = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
-    if (key.startsWith("on")) made.addEventListener(key.slice(2), value);
-    else if (value !== false && value !== undefined) made.setAttribute(key, value);
+    if (key.startsWith("on")) node.addEventListener(key.slice(2), value);
+    else if (value !== false && value !== undefined) node.setAttribute(key, value);
   }
-  made.append(...children.filter((child) => child !== undefined));
-  return made;
+  node.append(...children.filter((child) => child !== undefined));
+  return node;
 }
 
-function facts(pairs) {
+function definitionList(pairs) {
   return element("dl", {}, ...pairs.flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, String(value))]));
 }
 
@@ -89,18 +89,18 @@ function table(columns, rows) {
   return element("div", { class: "scroll" }, element("table", {}, element("thead", {}, head), element("tbody", {}, ...body)));
 }
 
-/** A cell that stays on one line. */
-function short(...content) {
+/** Returns a table cell whose content does not wrap. */
+function nowrapCell(...content) {
   return element("td", { class: "short" }, ...content);
 }
 
-/** Replaces what is shown, unless it is the same: the keyboard's place and a screen reader's stay. */
-function show(place, ...content) {
+/** Replaces the content of `container` if it has changed, preserving keyboard focus and a screen reader's position. */
+function show(container, ...content) {
   const fresh = element("div", {}, ...content);
-  if (place.innerHTML === fresh.innerHTML) return;
-  const focused = place.contains(document.activeElement) ? document.activeElement.dataset.key : undefined;
-  place.replaceChildren(...fresh.childNodes);
-  if (focused) place.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus();
+  if (container.innerHTML === fresh.innerHTML) return;
+  const focused = container.contains(document.activeElement) ? document.activeElement.dataset.key : undefined;
+  container.replaceChildren(...fresh.childNodes);
+  if (focused) container.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus();
 }
 
 function bytes(count) {
@@ -110,9 +110,9 @@ function bytes(count) {
   return `${count.toFixed(unit === 0 ? 0 : 1)} ${units[unit]}`;
 }
 
-// ---- the cluster ----
+// ---- cluster status ----
 
-/** Statements a second and their time, by instance, from two looks at the counters. */
+/** Computes each instance's statement rate and average latency from the current and the previous counters. */
 function readCounters(metrics) {
   const sums = {};
   for (const line of metrics.split("\n")) {
@@ -122,19 +122,19 @@ function readCounters(metrics) {
     sum[found[1]] += Number(found[3]);
   }
   const now = performance.now() / 1000;
-  const passed = now - counters.at;
+  const elapsed = now - counters.at;
   for (const [id, sum] of Object.entries(sums)) {
     const before = counters.byInstance[id];
     if (!before || sum.statements < before.statements) continue;
     const count = sum.statements - before.statements;
-    sum.perSecond = count / passed;
+    sum.perSecond = count / elapsed;
     sum.ms = count === 0 ? 0 : ((sum.statement_seconds - before.statement_seconds) / count) * 1000;
   }
   counters = { at: now, byInstance: sums };
 }
 
 function instanceCard(instance) {
-  const figures = counters.byInstance[instance.id] ?? {};
+  const rates = counters.byInstance[instance.id] ?? {};
   const writer = instance.role === "writer";
   const buttons = [element("button", { class: "small", type: "button", "data-key": `reboot ${instance.id}`,
     onclick: () => reboot(instance) }, "Reboot…"),
@@ -145,12 +145,12 @@ function instanceCard(instance) {
       onclick: () => removeInstance(instance) }, "Remove…"));
   return element("div", { class: instance.state === "ready" ? "card" : "card bad" },
     element("strong", {}, instance.id), element("span", { class: `role ${instance.role}` }, instance.role),
-    facts([
+    definitionList([
       ["state", instance.state], ["sessions", instance.sessions],
-      ...(instance.scaled ? [["made by", "auto scaling"]] : []),
+      ...(instance.scaled ? [["created by", "auto scaling"]] : []),
       ...(writer ? [] : [["lag", `${instance.replica_lag_ms.toFixed(1)} ms`]]),
-      ["statements", figures.perSecond === undefined ? "…" : `${figures.perSecond.toFixed(0)}/s, ${figures.ms.toFixed(2)} ms each`],
-      ...(instance.pending_reboot.length ? [["new after a reboot", instance.pending_reboot.join(", ")]] : []),
+      ["statements", rates.perSecond === undefined ? "…" : `${rates.perSecond.toFixed(0)}/s, ${rates.ms.toFixed(2)} ms each`],
+      ...(instance.pending_reboot.length ? [["pending reboot", instance.pending_reboot.join(", ")]] : []),
     ]),
     element("div", { class: "actions" }, ...buttons));
 }
@@ -160,8 +160,8 @@ function copyCard(copy, durable) {
   const inService = copy.state === "ok" || copy.state === "behind";
   return element("div", { class: inService && !copy.reason ? "card" : "card bad", title: copy.path },
     element("strong", {}, `copy ${copy.id}`),
-    facts([["state", copy.state], ...(inService ? [["behind", bytes(behind)]] : []),
-      ...(copy.corruptions_found ? [["damage", `${copy.corruptions_repaired} of ${copy.corruptions_found} mended`]] : [])]),
+    definitionList([["state", copy.state], ...(inService ? [["lag", bytes(behind)]] : []),
+      ...(copy.corruptions_found ? [["corruptions", `${copy.corruptions_repaired} of ${copy.corruptions_found} repaired`]] : [])]),
     ...(copy.reason ? [element("p", { class: "bad-text" }, copy.reason)] : []));
 }
 
@@ -178,13 +178,13 @@ function showCluster() {
     `group${volume.groups === 1 ? "" : "s"}, epoch ${volume.epoch}` +
     (status.maintenance_window ? `. Maintenance window: ${status.maintenance_window}, UTC` : "");
   const found = status.copies.reduce((sum, copy) => sum + (copy.corruptions_found ?? 0), 0);
-  const mended = status.copies.reduce((sum, copy) => sum + (copy.corruptions_repaired ?? 0), 0);
-  $("healing").textContent = found === 0 ? "The copies are checked against each other; none has lost anything since its daemon started."
-    : `Disks have lost data in ${found} places since the daemons started; ${mended} of them are mended.`;
-  show($("endpoints"), table(["Endpoint", "Type", "Address", "Leads to", "Actions"], status.endpoints.map((endpoint) => [
-    short(endpoint.name), short(endpoint.role === "reader" ? "custom (readers)" : endpoint.type),
-    short(element("code", {}, endpoint.address)), endpoint.targets.join(", ") || "nowhere",
-    short(element("button", { class: "small", type: "button", "data-key": `change ${endpoint.name}`,
+  const repaired = status.copies.reduce((sum, copy) => sum + (copy.corruptions_repaired ?? 0), 0);
+  $("repairs").textContent = found === 0 ? "No corruption has been found since the storage daemons started."
+    : `Corruptions since the storage daemons started: ${found} found, ${repaired} repaired.`;
+  show($("endpoints"), table(["Endpoint", "Type", "Address", "Targets", "Actions"], status.endpoints.map((endpoint) => [
+    nowrapCell(endpoint.name), nowrapCell(endpoint.role === "reader" ? "custom (readers)" : endpoint.type),
+    nowrapCell(element("code", {}, endpoint.address)), endpoint.targets.join(", ") || "none",
+    nowrapCell(element("button", { class: "small", type: "button", "data-key": `change ${endpoint.name}`,
       onclick: () => changeEndpoint(endpoint) }, "Change…"), " ",
       element("button", { class: "small", type: "button", "data-key": `endpoint ${endpoint.name}`,
         onclick: () => removeEndpoint(endpoint) }, "Remove…"))])));
@@ -198,14 +198,14 @@ function showHealth(health) {
     ...health.warnings.map((warning) => element("li", {}, `Warning: ${warning}`)));
 }
 
-/** The newest figures of the host that serves this page. */
+/** Shows the newest OS metrics of the host that serves this page. */
 function showHost({ interval_s: interval, metrics: [newest] }) {
   if (!newest) {
-    $("host-summary").textContent = interval === 0 ? "Not looked at (os_metrics_interval_s: 0)." : "The first figures are on their way.";
+    $("host-summary").textContent = interval === 0 ? "OS metrics are disabled (os_metrics_interval_s: 0)." : "Waiting for the first sample.";
     return show($("host-processes"));
   }
   const { cpuUtilization: cpu, loadAverageMinute: load, memory } = newest;
-  const fullest = newest.fileSys.reduce((most, one) => (one.usedPercent > (most?.usedPercent ?? -1) ? one : most), undefined);
+  const fullest = newest.fileSys.reduce((max, one) => (one.usedPercent > (max?.usedPercent ?? -1) ? one : max), undefined);
   $("host-summary").textContent = `${newest.instanceID}: ${newest.numVCPUs} vCPUs ${cpu.total} % busy, load ${load.one}, ` +
     `${bytes(memory.total * 1024)} of memory, ${bytes((memory.free + memory.cached) * 1024)} of it free or cached` +
     (fullest ? `; ${fullest.mountPoint} is ${fullest.usedPercent} % full` : "");
@@ -215,7 +215,7 @@ function showHost({ interval_s: interval, metrics: [newest] }) {
 
 // ---- charts ----
 
-/** "22 Dec, 14:05" in seconds since 1970. */
+/** Formats a Unix time like "22 Dec, 14:05". */
 function dayAndTime(time) {
   return new Date(time * 1000).toLocaleString("en-GB", { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" });
 }
@@ -228,49 +228,48 @@ function axes() {
   return [{ ...axis, values: times, space: 90 }, axis];
 }
 
-function remember() {
+function recordSample() {
   const instances = Object.fromEntries(status.instances.map((instance) =>
     [instance.id, { ...counters.byInstance[instance.id], sessions: instance.sessions }]));
-  looks.push({ time: Date.now() / 1000, instances });
-  if (looks.length > kHistoryLooks) looks.shift();
+  samples.push({ time: Date.now() / 1000, instances });
+  if (samples.length > kMaxSamples) samples.shift();
 }
 
-/** A line for each instance. */
-function drawActivity(title, figure) {
+/** Draws the chart of one metric, with a line for each instance. */
+function drawActivity(title, metric) {
   const ids = status.instances.map((instance) => instance.id);
-  const data = [looks.map((look) => look.time),
-    ...ids.map((id) => looks.map((look) => look.instances[id]?.[figure] ?? null))];
-  const known = activityCharts[figure];
-  if (known?.ids === ids.join()) return known.plot.setData(data);
-  known?.plot.destroy();
-  const place = known?.place ?? element("div", { role: "img", "aria-label": `${title}, by instance` });
-  $("activity").append(place);
+  const data = [samples.map((sample) => sample.time),
+    ...ids.map((id) => samples.map((sample) => sample.instances[id]?.[metric] ?? null))];
+  const existing = activityCharts[metric];
+  if (existing?.ids === ids.join()) return existing.plot.setData(data);
+  existing?.plot.destroy();
+  const container = existing?.container ?? element("div", { role: "img", "aria-label": `${title}, by instance` });
+  $("activity").append(container);
   const plot = new uPlot({
-    title, width: place.clientWidth, height: 180, axes: axes(),
-    scales: { y: { range: (_, least, most) => [0, Math.max(1, most * 1.05)] } },
+    title, width: container.clientWidth, height: 180, axes: axes(),
+    scales: { y: { range: (_, min, max) => [0, Math.max(1, max * 1.05)] } },
     series: [{ label: "Time", value: (_, time) => (time === null ? "" : new Date(time * 1000).toLocaleTimeString("en-GB")) }, ...ids.map((id, i) => ({
       label: id, stroke: kPalette[i % kPalette.length], width: 2, points: { show: false },
-      value: (_, value) => (value === null ? "" : value.toFixed(figure === "ms" ? 2 : 0)) }))],
-  }, data, place);
-  activityCharts[figure] = { ids: ids.join(), place, plot };
+      value: (_, value) => (value === null ? "" : value.toFixed(metric === "ms" ? 2 : 0)) }))],
+  }, data, container);
+  activityCharts[metric] = { ids: ids.join(), container, plot };
 }
 
-
-async function look() {
-  const [seen, health, metrics, events, host] = await Promise.all([call("GET", "/v1/status"), call("GET", "/v1/health"),
+async function refresh() {
+  const [newStatus, health, metrics, events, host] = await Promise.all([call("GET", "/v1/status"), call("GET", "/v1/health"),
     call("GET", "/metrics"), call("GET", "/v1/events"), call("GET", "/v1/os-metrics")]);
-  status = seen;
+  status = newStatus;
   readCounters(metrics);
   document.querySelector("main").hidden = $("log-out").hidden = false;
   showCluster();
   showHealth(health);
   showHost(host);
-  remember();
+  recordSample();
   drawActivity("Sessions", "sessions");
-  drawActivity("Statements a second", "perSecond");
-  drawActivity("Milliseconds a statement", "ms");
-  show($("events"), table(["Time", "Level", "What happened"], events.events.slice(-30).reverse().map((event) =>
-    [short(new Date(event.at_ms).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" })), short(event.level), event.text])));
+  drawActivity("Statements per second", "perSecond");
+  drawActivity("Statement latency (ms)", "ms");
+  show($("events"), table(["Time", "Level", "Message"], events.events.slice(-30).reverse().map((event) =>
+    [nowrapCell(new Date(event.at_ms).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" })), nowrapCell(event.level), event.text])));
   const choice = $("load-instance");
   const ids = status.instances.map((instance) => instance.id);
   if (ids.join() !== [...choice.options].map((option) => option.value).join()) {
@@ -284,7 +283,7 @@ async function look() {
 function drawLoad(load) {
   const times = load.series[0]?.values.map((_, i) => load.from + i * load.step_s) ??
     [load.from, load.from + load.step_s];
-  // Stacked: each area reaches from zero to the sum so far, and the smaller ones are painted over the larger.
+  // To stack the series, each area extends from zero to the running sum, and smaller areas are painted over larger ones.
   let sum = times.map(() => 0);
   const areas = load.series.map((one, i) => {
     sum = sum.map((below, at) => below + one.values[at]);
@@ -293,37 +292,37 @@ function drawLoad(load) {
   chart?.destroy();
   chart = new uPlot({
     width: $("load-chart").clientWidth, height: 240, padding: [null, 24, null, null], axes: axes(),
-    scales: { y: { range: (_, least, most) => [0, Math.max(1, most * 1.05)] } },
+    scales: { y: { range: (_, min, max) => [0, Math.max(1, max * 1.05)] } },
     series: [{ label: "Time", value: (_, time) => (time === null ? "" : dayAndTime(time)) }, ...areas.map((area) => ({
       label: area.label, stroke: area.color, fill: area.color, points: { show: false },
       value: (_, __, ___, at) => (at === null ? "" : area.own[at].toFixed(2)) }))],
   }, [times, ...areas.map((area) => area.sums)], $("load-chart"));
 }
 
-async function lookAtLoad() {
+async function refreshLoad() {
   if (!token || !$("load-instance").value) return;
   const query = `instance=${encodeURIComponent($("load-instance").value)}&minutes=${$("load-minutes").value}` +
-    (loadOnly ? `&${loadOnly.by}=${encodeURIComponent(loadOnly.name)}` : "");
+    (loadFilter ? `&${loadFilter.by}=${encodeURIComponent(loadFilter.name)}` : "");
   const [byWait, top] = await Promise.all(
     [call("GET", `/v1/load?${query}&by=wait`), call("GET", `/v1/load?${query}&by=${loadBy}`)]);
   drawLoad(byWait);
-  const most = Math.max(...top.series.map((one) => one.average), 1e-9);
-  show($("load-top"), top.series.length === 0 ? element("p", { class: "hint" }, "Nobody was at work.") :
+  const highest = Math.max(...top.series.map((one) => one.average), 1e-9);
+  show($("load-top"), top.series.length === 0 ? element("p", { class: "hint" }, "No sessions were active in this period.") :
     table(["Sessions", "Share", document.querySelector("[role=tab][aria-selected=true]").textContent], top.series.map((one) =>
-      [Number(one.average.toFixed(3)), element("td", {}, element("meter", { max: most, value: one.average }, one.average.toFixed(3))),
+      [Number(one.average.toFixed(3)), element("td", {}, element("meter", { max: highest, value: one.average }, one.average.toFixed(3))),
         one.name === "" ? "(none)" : element("td", { class: "text" }, element("button",
-          { type: "button", class: "link", "data-key": one.name, onclick: () => lookAtLoadOf({ by: loadBy, name: one.name }) },
+          { type: "button", class: "link", "data-key": one.name, onclick: () => filterLoad({ by: loadBy, name: one.name }) },
           one.name))])));
 }
 
-/** Of one statement, user … alone; null: everybody's. */
-function lookAtLoadOf(only) {
-  loadOnly = only;
+/** Restricts the load to one statement, user, host, database or wait. Null removes the filter. */
+function filterLoad(only) {
+  loadFilter = only;
   $("load-only").hidden = only === null;
   $("load-only-name").textContent = only?.name ?? "";
-  lookAtLoad().catch(ignoreRefusal);
+  refreshLoad().catch(showError);
 }
-$("load-all").addEventListener("click", () => lookAtLoadOf(null));
+$("load-all").addEventListener("click", () => filterLoad(null));
 
 for (const tab of document.querySelectorAll("[role=tab]")) {
   tab.addEventListener("click", () => {
@@ -332,7 +331,7 @@ for (const tab of document.querySelectorAll("[role=tab]")) {
       other.tabIndex = other === tab ? 0 : -1;
     }
     loadBy = tab.dataset.by;
-    lookAtLoad().catch(ignoreRefusal);
+    refreshLoad().catch(showError);
   });
 }
 $("load-tabs").addEventListener("keydown", (event) => {
@@ -344,16 +343,19 @@ $("load-tabs").addEventListener("keydown", (event) => {
   next.click();
 });
 for (const choice of [$("load-instance"), $("load-minutes")])
-  choice.addEventListener("change", () => lookAtLoad().catch(ignoreRefusal));
+  choice.addEventListener("change", () => refreshLoad().catch(showError));
 addEventListener("resize", () => {
   chart?.setSize({ width: $("load-chart").clientWidth, height: 240 });
-  for (const { place, plot } of Object.values(activityCharts)) plot.setSize({ width: place.clientWidth, height: 180 });
+  for (const { container, plot } of Object.values(activityCharts)) plot.setSize({ width: container.clientWidth, height: 180 });
 });
 
 // ---- changes ----
 
-/** Asks, then does it; a refusal is shown where it was asked. `fields`: {name, label, checkbox or choices or placeholder, type, value, required}. */
-function ask({ title, text, ok, fields = [], act }) {
+/**
+ * Shows a confirmation dialog, and calls `act` with the field values if the user confirms. Errors appear in the dialog.
+ * Each of `fields` is {name, label, checkbox or choices or placeholder, type, value, required}.
+ */
+function showDialog({ title, text, ok, fields = [], act }) {
   const dialog = $("dialog");
   $("dialog-title").textContent = title;
   $("dialog-text").textContent = text;
@@ -371,9 +373,9 @@ function ask({ title, text, ok, fields = [], act }) {
     try {
       await act(values);
       dialog.close();
-      await look();
+      await refresh();
     } catch (error) {
-      if (error instanceof Refused) dialog.close();
+      if (error instanceof Unauthorized) dialog.close();
       dialog.querySelector(".problem").textContent = error.message;
     }
     $("dialog-ok").disabled = false;
@@ -382,11 +384,11 @@ function ask({ title, text, ok, fields = [], act }) {
 }
 
 function reboot(instance) {
-  const hands = instance.role === "writer" && status.instances.length > 1;
-  ask({
+  const failsOver = instance.role === "writer" && status.instances.length > 1;
+  showDialog({
     title: `Reboot ${instance.id}?`, ok: "Reboot",
-    text: (hands ? "It is the writer: a reader takes over first. " : "") +
-      "Open transactions get 5 seconds to end. Idle clients go on elsewhere; those with TLS have to connect again.",
+    text: (failsOver ? "This instance is the writer, so the cluster fails over to a reader first. " : "") +
+      "Open transactions have 5 seconds to finish. Idle sessions move to another instance; TLS clients must reconnect.",
     act: () => call("POST", `/v1/instances/${encodeURIComponent(instance.id)}/reboot`, {}),
   });
 }
@@ -398,8 +400,8 @@ async function showSessions(instance) {
   try {
     const { sessions, more } = await call("GET", `/v1/sessions?instance=${encodeURIComponent(instance)}`);
     show($("session-list"), table(["ID", "User", "Host", "Seconds", "State", "Statement", "Actions"], sessions.map((session) => [
-      session.id, short(session.user), short(session.host), session.time_s, session.state || session.command, session.statement,
-      short(element("button", { class: "small", type: "button", "data-key": `kill ${session.id}`,
+      session.id, nowrapCell(session.user), nowrapCell(session.host), session.time_s, session.state || session.command, session.statement,
+      nowrapCell(element("button", { class: "small", type: "button", "data-key": `kill ${session.id}`,
         onclick: () => killSession(instance, session) }, "Kill…"))])),
     hint(more ? "The list is truncated; sixfoldctl sessions shows all of it." : `As of ${new Date().toLocaleTimeString("en-GB")}.`));
   } catch (error) {
@@ -410,7 +412,7 @@ async function showSessions(instance) {
 }
 
 function killSession(instance, session) {
-  ask({
+  showDialog({
     title: `Kill session ${session.id} on ${instance}?`, ok: "Kill",
     text: "Killing the connection rolls back its open transaction.",
     fields: [{ name: "scope", label: "Scope", choices: ["connection", "statement"] }],
@@ -422,59 +424,59 @@ function killSession(instance, session) {
 }
 
 function removeInstance(instance) {
-  ask({
+  showDialog({
     title: `Remove ${instance.id}?`, ok: "Remove",
-    text: `Its ${instance.sessions} sessions are closed and it leaves the YAML. The data is not its own and stays.`,
+    text: `This closes its ${instance.sessions} sessions and removes it from the configuration file. The cluster's data is not affected.`,
     act: () => call("DELETE", `/v1/instances/${encodeURIComponent(instance.id)}`),
   });
 }
 
 function removeEndpoint(endpoint) {
   const last = endpoint.type === "cluster" && status.endpoints.filter(({ type }) => type === "cluster").length === 1;
-  ask({
+  showDialog({
     title: `Remove endpoint ${endpoint.name}?`, ok: "Remove",
-    text: `Nobody can connect to ${endpoint.address} any more. Who is connected stays.`,
+    text: `${endpoint.address} will no longer accept connections. Existing connections stay open.`,
     fields: last ? [{ name: "force", label: "Force: this is the last cluster endpoint, and no address will follow the writer", checkbox: true }] : [],
     act: ({ force }) => call("DELETE", `/v1/endpoints/${encodeURIComponent(endpoint.name)}`, { force: force !== undefined }),
   });
 }
 
-function namesIn(text) {
+function splitNames(text) {
   return text.split(/[\s,]+/).filter(Boolean);
 }
 
 function changeEndpoint(endpoint) {
   const custom = endpoint.type === "custom";
-  ask({
+  showDialog({
     title: `Change endpoint ${endpoint.name}`, ok: "Change",
-    text: "New clients go by it from then on. Who is connected stays where he is.",
+    text: "The change applies to new connections. Existing connections are not affected.",
     fields: [
       { name: "listen", label: "Address", value: endpoint.address, required: true },
       ...(custom ? [
         { name: "instances", label: "Instances", value: (endpoint.exclude ?? endpoint.members).join(", "), required: true },
-        { name: "which", label: "It leads to", choices: ["these", "all but these"], value: endpoint.exclude ? "all but these" : "these" },
-        { name: "role", label: "Role they must have", choices: ["any", "reader"], value: endpoint.role },
+        { name: "mode", label: "List mode", choices: ["include", "exclude"], value: endpoint.exclude ? "exclude" : "include" },
+        { name: "role", label: "Required role", choices: ["any", "reader"], value: endpoint.role },
       ] : []),
     ],
-    act: ({ listen, instances, which, role }) => {
+    act: ({ listen, instances, mode, role }) => {
       const changes = listen === endpoint.address ? {} : { listen };
-      const names = custom && namesIn(instances);
-      if (custom) Object.assign(changes, { role }, which === "these" ? { members: names, exclude: null } : { members: null, exclude: names });
+      const names = custom && splitNames(instances);
+      if (custom) Object.assign(changes, { role }, mode === "include" ? { members: names, exclude: null } : { members: null, exclude: names });
       return call("PUT", `/v1/endpoints/${encodeURIComponent(endpoint.name)}`, changes);
     },
   });
 }
 
 const actions = {
-  failover: () => ask({
+  failover: () => showDialog({
     title: "Fail over?", ok: "Fail over",
-    text: "The writer hands over to a reader. Open transactions get 5 seconds to end. Idle clients go on at the new writer; " +
-      "those with TLS have to connect again.",
+    text: "A reader is promoted to writer. Open transactions have 5 seconds to finish. Idle sessions move to the new writer; " +
+      "TLS clients must reconnect.",
     fields: [{ name: "to", label: "New writer", choices: ["the best reader",
       ...status.instances.filter((instance) => instance.role !== "writer").map((instance) => instance.id)] }],
     act: ({ to }) => call("POST", "/v1/failover", to === "the best reader" ? {} : { to }),
   }),
-  "reset-password": () => ask({
+  "reset-password": () => showDialog({
     title: "Reset the master password", ok: "Reset",
     text: "This also unlocks the master account, restores its privileges, and creates it if it was dropped.",
     fields: [{ name: "password", label: "New password", type: "password", required: true },
@@ -485,9 +487,9 @@ const actions = {
       $("dialog-fields").replaceChildren();
     },
   }),
-  "add-instance": () => ask({
+  "add-instance": () => showDialog({
     title: "Add a reader", ok: "Add",
-    text: "It reads the AZ's copies that are there, so it serves at once.",
+    text: "The reader uses the existing copies in its AZ, so no data needs to be copied.",
     fields: [
       { name: "id", label: "Name", required: true, placeholder: `db-${status.instances.length + 1}` },
       { name: "az", label: "AZ", choices: [...new Set(status.copies.map((copy) => copy.az))] },
@@ -495,18 +497,18 @@ const actions = {
     ],
     act: ({ id, az, tier }) => call("POST", "/v1/instances", { id, az, tier: Number(tier) }),
   }),
-  "add-endpoint": () => ask({
+  "add-endpoint": () => showDialog({
     title: "Add an endpoint", ok: "Add",
-    text: "An address for clients. A custom one leads to the instances you name.",
+    text: "An endpoint is an address that clients connect to. A custom endpoint routes to the instances that you list.",
     fields: [
       { name: "name", label: "Name", required: true },
       { name: "type", label: "Type", choices: ["reader", "cluster", "custom", "instance"] },
       { name: "listen", label: "Address", required: true, placeholder: "127.0.0.1:3310" },
       { name: "instances", label: "Instances (custom, instance)", placeholder: "db-2, db-3" },
-      { name: "role", label: "Role they must have (custom)", choices: ["any", "reader"] },
+      { name: "role", label: "Required role (custom)", choices: ["any", "reader"] },
     ],
     act: ({ instances = "", role, ...endpoint }) => {
-      const names = namesIn(instances);
+      const names = splitNames(instances);
       if (endpoint.type === "custom") Object.assign(endpoint, { members: names, role });
       if (endpoint.type === "instance") endpoint.instance = names[0] ?? "";
       return call("POST", "/v1/endpoints", endpoint);
@@ -516,14 +518,14 @@ const actions = {
 for (const button of document.querySelectorAll("[data-action]"))
   button.addEventListener("click", () => actions[button.dataset.action]());
 
-// ---- begin ----
+// ---- startup ----
 
-// A link of `sixfoldctl console` has the token behind its #, which no server ever sees.
+// A link from `sixfoldctl console` carries the token in its fragment, which browsers do not send to the server.
 if (location.hash.length > 1) {
   token = location.hash.slice(1);
   history.replaceState(null, "", location.pathname);
 }
 if (token) logIn(token);
 else showLogIn();
-setInterval(() => token && !document.hidden && look().catch(ignoreRefusal), kLookMs);
-setInterval(() => token && !document.hidden && lookAtLoad().catch(ignoreRefusal), kLoadMs);
+setInterval(() => token && !document.hidden && refresh().catch(showError), kRefreshMs);
+setInterval(() => token && !document.hidden && refreshLoad().catch(showError), kLoadRefreshMs);

@@ -1,4 +1,4 @@
-// The console's page and what it needs, from core/control/console: built into the program.
+// Provides the web console's files, which the build embeds in the program (embed.cmake).
 #pragma once
 
 #include <optional>
@@ -6,7 +6,8 @@
 
 namespace sixfold::control {
 
-/// "/" or "/console.js"; nothing for another path.
+/// Returns the contents of the file at a URL path such as "/" or "/console.js", or nothing if there
+/// is no such file.
 std::optional<std::string_view> ConsoleFile(std::string_view path);
 
 }  // namespace sixfold::control

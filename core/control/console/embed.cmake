@@ -1,7 +1,7 @@
-# Writes the page's files, and the API's description, into a source that core/control/console/console_files.h and
-# openapi_text.h describe. Run by CMake while it configures; who includes it sets `directory`, where they are, and
-# `target`, the source.
-set(text "// Made of core/control/console by embed.cmake.\n")
+# Generates the source file that embeds the console's files (console_files.h) and the OpenAPI description
+# (api/openapi_text.h). CMake includes this script at configure time. The caller sets `directory` to the console's
+# directory and `target` to the path of the generated file.
+set(text "// Generated from core/control/console by embed.cmake.\n")
 string(APPEND text "#include \"core/control/console/console_files.h\"\n\n#include <string>\n\n")
 string(APPEND text "#include \"core/control/api/openapi_text.h\"\n\nnamespace sixfold::control {\n\n")
 string(APPEND text "std::optional<std::string_view> ConsoleFile(std::string_view path) {\n")

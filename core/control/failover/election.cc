@@ -6,6 +6,7 @@
 #include "core/base/log.h"
 #include "core/control/failover/successor.h"
 #include "core/control/health/storage_health.h"
+#include "core/topology/control_socket.h"
 
 namespace sixfold::control {
 
@@ -15,7 +16,8 @@ using topology::MemberState;
 
 namespace {
 
-/// At the very start the instances come up one by one: wait this long for the best tier.
+/// When a cluster starts, its instances become ready one by one. The election waits this long for
+/// the instance with the best promotion tier.
 constexpr uint64_t kGatherMs = 2'000;
 constexpr uint64_t kRetryPromotionMs = 100;
 constexpr uint64_t kDemoteTimeoutMs = 5'000;
@@ -24,18 +26,16 @@ constexpr uint64_t kPutAgainMs = 500;
 /// The storage of a host is unreachable while its sixfoldd is. That sixfoldd must therefore report
 /// on the writer for this long before the writer counts as cut off from the log.
 constexpr uint64_t kConfirmCutOffMs = 1'000;
-/// What an instance answers while an earlier `promote` is at work.
-constexpr std::string_view kUnderWay = "under way";
 
-/// The reply's epoch, or why it is none.
+/// Returns the epoch in a reply to `promote`, or the reason why the promotion failed.
 StatusOr<Epoch> PromotedEpoch(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return reply.status();
   const Json json = Json::parse(*reply, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return Internal("answered \"{}\"", *reply);
+  if (!json.is_object()) return Internal("malformed reply to the promote request: \"{}\"", *reply);
   if (!json.value("ok", false))
     return FailedPrecondition("{}", json.value("error", "no reason given"));
   if (!json.contains("epoch") || !json["epoch"].is_number_unsigned())
-    return Internal("answered no epoch");
+    return Internal("the reply to the promote request contains no epoch");
   return Epoch(json["epoch"].get<uint64_t>());
 }
 
@@ -68,22 +68,21 @@ void Election::Begin() {
   if (store_.leads()) TakeOver();
 }
 
-/// From the record in force on, whoever decided it.
+/// Starts acting as the leader, from the stored record, which another host may have written.
 void Election::TakeOver() {
   leading_ = true;
   writer_could_read_ms_ = clock_.MonotonicMillis();
   published_ = topology_ = store_.record();
   topology_.cluster = config_.id;
   if (Find(topology_.writer) == nullptr) topology_.writer.clear();
-  // Of a former run: what still runs was adopted and counts as it stands, so that no client
-  // notices.
+  // Processes adopted from a previous sixfoldd keep their roles, so that clients notice nothing.
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& instance : instances_) {
     if (instance->ready())
-      lost_ms_ = now_ms;  // should the writer be missing, there is nothing to wait for
+      lost_ms_ = now_ms;  // If the writer is missing, promote without the startup wait.
   }
   Instance* const writer = Find(topology_.writer);
-  // Of another host's writer nothing may be known yet; its silence will tell.
+  // A writer on another host may not have been reported yet. Keep it until that host times out.
   const bool unheard = config_.several_hosts() && writer != nullptr && !writer->page() &&
                        (writer->running() || (writer->unknown() && WriterIsHeard()));
   if (unheard || (writer != nullptr && writer->ready() && writer->writer())) {
@@ -97,7 +96,7 @@ void Election::TakeOver() {
   Publish();
 }
 
-/// Another host decides, or nobody: what is under way is left to it.
+/// Stops acting as the leader. Any failover in progress is left to the next leader.
 void Election::LetGo() {
   leading_ = false;
   call_ = {};
@@ -106,7 +105,7 @@ void Election::LetGo() {
   asked_again_ = false;
   phase_ = Phase::kNone;
   topology_ = {};
-  Answer(Aborted("another host decides now"));
+  Answer(Aborted("this host is no longer the leader; try again"));
 }
 
 void Election::Stop() {
@@ -133,7 +132,7 @@ void Election::Tick() {
       CheckCandidate();
       break;
     case Phase::kDemoting:
-      break;  // its call ends: an answer, a closed connection or the limit
+      break;  // The demote request ends with a reply, a closed connection or a timeout.
   }
   RestartBroken();
   RefreshMembers();
@@ -145,39 +144,42 @@ void Election::CheckWriter() {
     writer_could_read_ms_ = clock_.MonotonicMillis();
   if (!writer->running() && writer->unknown() && WriterIsHeard()) return;
   if (!writer->running())
-    return LoseWriter(config_.IsLocal(writer->config()) ? "its process ended"
-                                                        : "it ended, or its host is silent");
+    return LoseWriter(config_.IsLocal(writer->config())
+                          ? "its process exited"
+                          : "its process exited or its host is unreachable");
   if (!config_.settings.supervise) return;
   if (writer->hung()) {
     if (config_.settings.kill_old_writer) writer->Kill();
-    return LoseWriter("it hangs");
+    return LoseWriter("it is hung");
   }
   if (!writer->page() || writer->seen_ms() <= writer_since_ms_) return;
   if (writer->fenced()) return LoseWriter("it was fenced");
-  if (!writer->writer()) return LoseWriter("it is no writer any more");
-  if (AdoptNewerWriter()) return;  // as after a promotion whose answer was given up
+  if (!writer->writer()) return LoseWriter("it no longer has the writer role");
+  if (AdoptNewerWriter()) return;  // For example, after a promotion whose reply was lost.
   HandOverIfCutOff(*writer);
 }
 
-/// The statements of such a writer wait for its own commits. It stays unless a reader can do
-/// better, which needs a write quorum to open the volume.
+/// Fails over if no AZ on the writer's host applies the log, because the writer's statements then
+/// wait indefinitely to see its own commits. The writer is kept unless a reader can read the log
+/// and there is a write quorum, which that reader needs to open the volume.
 void Election::HandOverIfCutOff(const Instance& writer) {
   if (writer.seen_ms() < writer_could_read_ms_ + kConfirmCutOffMs) return;
   if (planned_ || !storage_.HasWriteQuorum()) return;
   const auto successor = Choose(writer.id());
   if (!successor || !storage_.CanRead(Find(*successor)->config())) return;
-  log::Warning("writer {} hands over to {}: no AZ on its host applies the log", writer.id(),
-               *successor);
-  Failover(*successor, /*patience_ms=*/0, [](const Status& status) {
-    if (!status.ok()) log::Warning("the writer could not hand over: {}", MessageOf(status));
+  log::Warning("failing over from {} to {}: no AZ on the writer's host is applying the log",
+               writer.id(), *successor);
+  Failover(*successor, /*drain_timeout_ms=*/0, [](const Status& status) {
+    if (!status.ok())
+      log::Warning("failover to a host that applies the log failed: {}", MessageOf(status));
   });
 }
 
 std::string Election::WhyNoWriter() const {
   if (!leading_) {
     return store_.leader().empty()
-               ? "no host holds the lease in etcd, so none can promote a reader"
-               : fmt::format("host {} has not promoted a reader yet", store_.leader());
+               ? "no host holds the leader lease in etcd, so no reader can be promoted"
+               : fmt::format("the leader (host {}) has not promoted a reader yet", store_.leader());
   }
   if (!allowed_) return "the volume is being created";
   if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
@@ -186,14 +188,15 @@ std::string Election::WhyNoWriter() const {
   if (!storage_.HasWriteQuorum()) return "a promotion needs a write quorum";
   const auto candidate = std::ranges::find(instances_, candidate_, &Instance::id);
   if (candidate != instances_.end() && !storage_.CanRead((*candidate)->config()))
-    return fmt::format("the promotion of {} waits for an AZ on its host to apply the log",
+    return fmt::format("the promotion of {} is waiting for an AZ on its host to apply the log",
                        candidate_);
   if (!last_failure_.empty()) return last_failure_;
   return candidate_.empty() ? "instances are still starting"
                             : fmt::format("{} is being promoted", candidate_);
 }
 
-/// Do readers hear of the writer, by the volume? Then it is only its sixfoldd that is silent.
+/// Returns true if a reader's replica lag shows that the writer is still writing to the volume. In
+/// that case only the writer's sixfoldd is unreachable, not the writer itself.
 bool Election::WriterIsHeard() const {
   for (const Instance* const instance : instances_) {
     if (instance->id() == topology_.writer || !instance->ready()) continue;
@@ -205,7 +208,7 @@ bool Election::WriterIsHeard() const {
 }
 
 void Election::LoseWriter(std::string_view why) {
-  log::Warning("writer {} of epoch {} is lost: {}", topology_.writer, topology_.epoch.value(), why);
+  log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
   topology_.writer.clear();
   lost_ms_ = clock_.MonotonicMillis();
   phase_ = Phase::kNone;
@@ -219,7 +222,8 @@ bool Election::AdoptNewerWriter() {
     if (!instance->ready() || !instance->writer()) continue;
     const Epoch epoch(instance->page()->epoch);
     if (epoch <= topology_.epoch) continue;
-    log::Info("{} is the writer of epoch {} already", instance->id(), epoch.value());
+    log::Info("{} has already opened the volume as the writer (epoch {})", instance->id(),
+              epoch.value());
     SetWriter(instance->id(), epoch);
     return true;
   }
@@ -228,7 +232,7 @@ bool Election::AdoptNewerWriter() {
 
 void Election::CheckCandidate() {
   if (asked_again_ && AdoptNewerWriter()) return;
-  // Killed, its connection closes, and that ends the call.
+  // Killing a hung candidate closes its connection, which ends the promote request.
   Instance* const candidate = Find(candidate_);
   if (candidate->hung() && config_.settings.supervise && config_.settings.kill_old_writer)
     candidate->Kill();
@@ -244,7 +248,7 @@ bool Election::MayChooseNow() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (now_ms < not_before_ms_) return false;
   if (lost_ms_ != 0) return true;
-  // The start of the cluster: the lowest tier is wanted, so give it a moment to come up.
+  // The cluster is starting. Give the instance with the lowest tier some time to become ready.
   bool all = true, any = false;
   for (const auto& instance : instances_) {
     all &= instance->ready();
@@ -279,20 +283,22 @@ void Election::Promote(const std::string& id) {
 void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& reply) {
   const auto epoch = PromotedEpoch(reply);
   if (epoch.ok() && *epoch > topology_.epoch) return SetWriter(id, *epoch);
-  const Status why = epoch.ok() ? Internal("it answered epoch {}, not above {}", epoch->value(),
-                                           topology_.epoch.value())
-                                : epoch.status();
-  // Without a quorum of copies no candidate can open the volume, and a second one would only fight
-  // the first: the one at work goes on. A hung one is seen as such and killed.
+  const Status why =
+      epoch.ok() ? Internal("it reported epoch {}, which is not higher than the current epoch {}",
+                            epoch->value(), topology_.epoch.value())
+                 : epoch.status();
+  // Without a quorum of copies no candidate can open the volume, and a second candidate would only
+  // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
   if (why.code() == StatusCode::kDeadlineExceeded ||
-      MessageOf(why).find(kUnderWay) != std::string_view::npos)
+      MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos)
     return AskAgain(id, why);
   PromotionFailed(id, why);
 }
 
 void Election::AskAgain(const std::string& id, const Status& why) {
-  log::Warning("{} is still being promoted: {}", id, MessageOf(why));
-  if (planned_) Answer(Unavailable("{} is still being promoted: {}", id, MessageOf(why)));
+  log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
+  if (planned_)
+    Answer(Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
   asked_again_ = true;
   again_ = loop_.After(kAskAgainMs * 1000, [this, id] {
     if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
@@ -307,7 +313,7 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   phase_ = Phase::kNone;
   lost_ms_ = clock_.MonotonicMillis();
   not_before_ms_ = lost_ms_ + kRetryPromotionMs;
-  if (planned_ && id == planned_target_) Answer(WithContext(why, "promote " + id));
+  if (planned_ && id == planned_target_) Answer(WithContext(why, "cannot promote " + id));
 }
 
 void Election::SetWriter(const std::string& id, Epoch epoch) {
@@ -320,33 +326,37 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   failures_.clear();
   last_failure_.clear();
   phase_ = Phase::kSteady;
-  // The page may be older than the answer, and the endpoints must not wait for the next poll.
+  // The cached status page may predate the reply. Read it now, so that the endpoints do not have to
+  // wait for the next poll.
   writer_could_read_ms_ = writer_since_ms_ = clock_.MonotonicMillis();
   Find(id)->Poll(writer_since_ms_);
   RefreshMembers();
   Publish();
   if (lost_ms_ != 0)
-    log::Info("writer {} of epoch {}, {} ms after the last was lost", id, epoch.value(),
-              clock_.MonotonicMillis() - lost_ms_);
+    log::Info("{} is now the writer (epoch {}), {} ms after the previous writer was lost", id,
+              epoch.value(), clock_.MonotonicMillis() - lost_ms_);
   else
-    log::Info("writer {} of epoch {}", id, epoch.value());
+    log::Info("{} is now the writer (epoch {})", id, epoch.value());
   Answer(OkStatus());
 }
 
 void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply) {
-  if (!leading_ || !store_.leads()) return reply(Unavailable("this host does not decide"));
+  if (!leading_ || !store_.leads())
+    return reply(Unavailable("this host is not the leader; try again"));
   if (phase_ != Phase::kSteady || planned_)
-    return reply(Unavailable("another change of the writer is under way"));
+    return reply(Unavailable("another failover is in progress; try again when it has finished"));
   if (!to.empty() && Find(to) == nullptr) return reply(NotFound("there is no instance {}", to));
   if (to == topology_.writer) return reply(OkStatus());
   const auto target = to.empty() ? Choose(topology_.writer) : std::optional<std::string>(to);
-  if (!target) return reply(FailedPrecondition("no reader is ready to take over"));
+  if (!target)
+    return reply(FailedPrecondition("cannot fail over: no reader is ready to be promoted"));
   if (!Find(*target)->ready())
-    return reply(FailedPrecondition("instance {} is not ready", *target));
+    return reply(FailedPrecondition("cannot fail over: instance {} is not ready", *target));
   if (storage_.IsCutOff(Find(*target)->config()) &&
       !storage_.IsCutOff(Find(topology_.writer)->config()))
     return reply(FailedPrecondition(
-        "instance {} cannot take over: no AZ on its host applies the log", *target));
+        "instance {} cannot take over as the writer: no AZ on its host is applying the log",
+        *target));
   const std::string old_writer = topology_.writer;
   log::Info("planned failover from {} to {}", old_writer, *target);
   planned_ = std::move(reply);
@@ -359,7 +369,7 @@ void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply
 void Election::Demote(const std::string& old_writer) {
   const std::string target = planned_target_;
   if (Instance* const next = Find(target); next == nullptr || !next->ready())
-    return Answer(FailedPrecondition("instance {} is not ready any more", target));
+    return Answer(FailedPrecondition("failover canceled: instance {} is no longer ready", target));
   topology_.writer.clear();
   lost_ms_ = clock_.MonotonicMillis();
   phase_ = Phase::kDemoting;
@@ -376,8 +386,8 @@ void Election::OnDemoted(const std::string& old_writer, const std::string& targe
                          const StatusOr<std::string>& reply) {
   const Json json = reply.ok() ? Json::parse(*reply, nullptr, /*allow_exceptions=*/false) : Json();
   if (!json.is_object() || !json.value("ok", false)) {
-    log::Warning("{} did not step down ({}); its epoch ends when {} opens the volume", old_writer,
-                 reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);
+    log::Warning("cannot demote writer {} ({}); it will be fenced when {} opens the volume",
+                 old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);
     if (config_.settings.kill_old_writer) Find(old_writer)->Kill();
   }
   Promote(target);
@@ -388,8 +398,7 @@ void Election::RestartBroken() {
   for (const auto& instance : instances_) {
     if (instance->id() == writer || instance->id() == candidate_) continue;
     if (instance->fenced()) instance->Terminate();
-    // A hung reader serves nobody, and what it holds open keeps the copies from reusing their
-    // pages.
+    // A hung reader serves no clients, and its open snapshots keep the copies from reusing pages.
     if (instance->hung() && config_.settings.kill_old_writer && config_.settings.supervise)
       instance->Kill();
   }
@@ -404,10 +413,10 @@ void Election::RefreshMembers() {
     member.tier = instance->config().tier;
     member.state = instance->member_state();
     if (instance->id() == topology_.writer && instance->unknown()) member.state = MemberState::kUp;
-    // An instance that thinks it writes but is not the writer is nobody's target.
+    // An instance that acts as the writer without being the chosen one must not receive clients.
     if (instance->writer() && instance->id() != topology_.writer) member.state = MemberState::kDown;
     if (config_.several_hosts()) {
-      member.local = false;  // each host sees to its own
+      member.local = false;  // Each host marks its own instances as local.
       member.mysql_address = config_.RelayAddress(instance->config());
     } else {
       member.mysql_address = "unix:" + config_.MysqlSocket(instance->id());
@@ -428,7 +437,7 @@ void Election::Publish() {
                              : topology_.revision;
     published_ = topology_;
   } else if (store_.record() == published_ || now_ms - put_ms_ < kPutAgainMs) {
-    return;  // or it was not stored: it is tried again
+    return;  // Otherwise the record has not been stored, and is sent again.
   }
   put_ms_ = now_ms;
   store_.Put(published_);

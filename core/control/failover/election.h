@@ -1,19 +1,21 @@
-// Decides who the writer is, and keeps the topology record.
+// Election chooses the writer instance, fails over when the writer is lost, and maintains the
+// topology record. Only the sixfoldd that is the leader makes these decisions.
 //
-//   none -> promoting -> steady -> (death, hang, lost role) -> none
-//                          steady -> demoting -> promoting          (planned failover; before it,
-//                                                        transactions get time to end: still
-//                                                        steady)
+//   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
+//   steady -> demoting -> promoting -> steady   (planned failover)
 //
-// A writer whose host does not apply the log hands over by a planned failover.
+// A planned failover first drains the writer's connections; the phase remains steady meanwhile. If
+// no AZ on the writer's host applies the log, the election starts a planned failover itself.
 //
 // Invariants
-// 1. While there is no decided writer the published record names none (demote before promote).
-// 2. A writer is named only after it answered `promote` with an epoch above the record's, or was
-//    found to be the writer of such an epoch.
-// 3. Nothing here protects data: two instances that both think they write are told apart by the
-// epoch
-//    at the copies. This only has to be quick and to settle.
+// 1. While no writer is chosen, the published record names none. The old writer is removed from the
+//    record before a new one is promoted.
+// 2. The record names a writer only after that instance has replied to `promote` with an epoch
+//    higher than the record's, or has been found to be the writer of such an epoch.
+// 3. Data safety does not depend on this class. If two instances both act as the writer, the copies
+//    fence the one with the older epoch. The election only has to be fast and to converge.
+//
+// All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -41,28 +43,36 @@ class Election {
   Election(EventLoop& loop, const Clock& clock, const ClusterConfig& config, ClusterStore& store,
            const StorageHealth& storage, std::vector<Instance*> instances);
 
-  /// Takes the last published record as the starting point.
+  /// Polls the instances and, if this host is the leader, resumes from the last published record.
   void Begin();
-  /// The volume exists: promotions may start. Until then nobody is promoted.
+  /// Enables promotions. Call it once the volume exists; until then no instance is promoted.
   void AllowPromotion() { allowed_ = true; }
-  /// Looks at everything again; called after every event and at every poll.
+  /// Advances the state machine and restarts fenced or hung instances other than the writer. Call
+  /// it after every event and at every poll.
   void Tick();
-  /// A planned change of the writer; `to` empty: the best reader. Transactions open now get
-  /// `patience_ms` to end; everybody is served meanwhile. Answered once the new one writes.
+  /// Starts a planned failover to the instance `to`, or to the best reader if `to` is empty. Open
+  /// transactions get `drain_timeout_ms` to finish, and clients are served meanwhile.
+  ///
+  /// `reply` receives OK once there is a new writer, Unavailable if this host is not the leader or
+  /// another failover is in progress, NotFound if there is no such instance, and FailedPrecondition
+  /// if the target cannot take over.
   void Failover(const std::string& to, uint64_t patience_ms, Reply reply);
-  /// A reader is ready to take over.
+  /// Returns true if a reader is ready to be promoted.
   bool HasSuccessor() { return Choose(topology().writer).has_value(); }
-  /// Instances came or went. Only one that CanDoWithout() may go.
+  /// Replaces the list of instances. An instance may be left out only if CanRemove() allows it.
   void SetInstances(std::vector<Instance*> instances);
+  /// Returns true if the cluster has a writer and it is not the instance `id`.
   bool CanDoWithout(const std::string& id) const { return steady() && id != topology().writer; }
+  /// Stops the election for good. A pending planned failover receives Aborted.
   void Stop();
 
-  /// The record in force here: as decided, or as another host decided it.
+  /// Returns this election's record on the leader, and the stored record on any other host.
   const topology::Topology& topology() const { return leading_ ? topology_ : store_.record(); }
+  /// Returns true if the cluster has a writer.
   bool steady() const {
     return leading_ ? phase_ == Phase::kSteady : !store_.record().writer.empty();
   }
-  /// Explains why steady() is false.
+  /// Returns a message that explains why steady() is false.
   std::string WhyNoWriter() const;
 
  private:
@@ -76,9 +86,11 @@ class Election {
   bool WriterIsHeard() const;
   void CheckCandidate();
   void LoseWriter(std::string_view why);
-  /// A ready instance that opened the volume with a higher epoch than the record's is the writer.
+  /// Looks for a ready instance that has opened the volume for writing with a higher epoch than the
+  /// record's, and makes it the writer. Returns true if there was one.
   bool AdoptNewerWriter();
   void AdoptOrPromote();
+  /// Returns the best ready reader other than `except`, or nullopt if there is none.
   std::optional<std::string> Choose(const std::string& except);
   bool MayChooseNow();
   void Promote(const std::string& id);
@@ -89,6 +101,7 @@ class Election {
   void Demote(const std::string& old_writer);
   void OnDemoted(const std::string& old_writer, const std::string& target,
                  const StatusOr<std::string>& reply);
+  /// Restarts fenced and hung instances, except for the writer and the promotion candidate.
   void RestartBroken();
   void RefreshMembers();
   void Publish();
@@ -107,18 +120,19 @@ class Election {
   Phase phase_ = Phase::kNone;
   bool allowed_ = false;
   bool stopped_ = false;
-  std::string candidate_;                     // being promoted
-  bool asked_again_ = false;                  // its first answer did not come in time
-  std::map<std::string, uint32_t> failures_;  // promotions that failed since the last success
-  std::string last_failure_;                  // the most recent of them, in words
-  uint64_t lost_ms_ = 0;                      // when the writer was lost
-  uint64_t writer_since_ms_ = 0;              // when the writer became it; older views say nothing
-  uint64_t writer_could_read_ms_ = 0;  // when it was last not known to be cut off from the log
+  std::string candidate_;                     // The instance that is being promoted.
+  bool asked_again_ = false;                  // The `promote` request had to be sent again.
+  std::map<std::string, uint32_t> failures_;  // Failed promotions since the last success.
+  std::string last_failure_;                  // A description of the most recent failure.
+  uint64_t lost_ms_ = 0;          // When the writer was lost or a promotion last failed.
+  uint64_t writer_since_ms_ = 0;  // When the writer was chosen. Older status pages are ignored.
+  /// The last time that the writer was not known to be cut off from the log.
+  uint64_t writer_could_read_ms_ = 0;
   uint64_t first_ready_ms_ = 0;
-  uint64_t not_before_ms_ = 0;  // the next promotion, after a failed one
+  uint64_t not_before_ms_ = 0;  // The earliest time for the next promotion after a failed one.
   Call call_;
   EventLoop::Watch again_;
-  Reply planned_;  // of a planned failover
+  Reply planned_;  // Set while a planned failover is in progress.
   std::string planned_target_;
 };
 

@@ -12,7 +12,7 @@ using Json = nlohmann::json;
 namespace {
 
 constexpr uint64_t kForwardLimitMs = 60'000;
-constexpr uint64_t kRemoteRebootMs = 180'000;  // longer than the other host's own timeout
+constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's own timeout.
 
 StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return reply.status();
@@ -48,8 +48,9 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
   const std::string leader = store_.leader();
   if (store_.leads()) return FailoverLocally(target, drain_timeout_ms, done);
   if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
-    return done(Unavailable("no host decides now; try again"));
-  const Json request{{"cmd", "failover"}, {"to", target}, {"patience_ms", drain_timeout_ms}};
+    return done(
+        Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
+  const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
   peers_.CallHost(leader, request.dump(), drain_timeout_ms + kForwardLimitMs,
                   [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
 }
@@ -70,7 +71,7 @@ void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_m
   if (config_.IsLocal(instance->config())) return reboots_.Add(*instance, drain_timeout_ms, done);
   const nlohmann::ordered_json request{{"cmd", "reboot"},
                                        {"instance", id},
-                                       {"patience_ms", drain_timeout_ms},
+                                       {"drain_timeout_ms", drain_timeout_ms},
                                        {"turn", maintenance_turn}};
   peers_.CallHost(config_.HostOf(instance->config()), request.dump(),
                   drain_timeout_ms + kRemoteRebootMs,

@@ -17,11 +17,11 @@ class InstanceList;
 class PeerHosts;
 
 struct FailoverResult {
-  std::string writer;  // id of the new writer
-  uint64_t epoch = 0;  // with which it opened the volume
+  std::string writer;  // The id of the new writer.
+  uint64_t epoch = 0;  // The epoch with which it opened the volume.
 };
 
-/// Returns the reply to another host's failover request (docs/formats/host-links.md).
+/// Returns the reply to another host's failover request (docs/internals/formats/host-links.md).
 std::string EncodeFailoverReply(const FailoverResult& result);
 
 class FailoverCoordinator {

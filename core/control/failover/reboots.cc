@@ -28,13 +28,14 @@ void Reboots::Forget(const Instance& instance) {
 
 void Reboots::Begin(Reboot& reboot, uint64_t now_ms) {
   Instance& instance = *reboot.instance;
-  log::Info("{}: reboot; transactions get {} s to end", instance.id(), reboot.patience_ms / 1000);
+  log::Info("{}: rebooting; open transactions have {} s to finish", instance.id(),
+            reboot.patience_ms / 1000);
   reboot.old_pid = instance.pid();
   if (instance.id() == election_.topology().writer && election_.HasSuccessor()) {
     reboot.phase = Phase::kStarting;
     reboot.until_ms = now_ms + reboot.patience_ms + kStartLimitMs;
     reboot.hands_over = true;
-    // Answered at once where it is refused, and that ends this one.
+    // If the failover is refused, the callback runs immediately and destroys `reboot`.
     return failover_(reboot.patience_ms, [this, &instance](const StatusOr<std::string>& answer) {
       if (queue_.empty() || queue_.front().instance != &instance) return;
       queue_.front().hands_over = false;
@@ -59,17 +60,18 @@ void Reboots::Poll(uint64_t now_ms) {
       reboot.until_ms = now_ms + kStartLimitMs;
       return;
     case Phase::kStarting:
-      // Its next process may be ready before the new writer is: who asked may want to change the
-      // writer next.
+      // The new process may be ready before the new writer is. Wait for the failover too, because
+      // the caller may request another failover next.
       if (!reboot.hands_over && instance.pid() != 0 && instance.pid() != reboot.old_pid &&
           instance.ready())
         return Finish(OkStatus());
-      // A writer that handed over and stays, as a reader, is one like any other.
+      // If the former writer keeps running as a reader, restart it like any other reader.
       if (instance.ready() && !instance.writer() && election_.CanDoWithout(instance.id()))
         instance.Terminate();
       if (now_ms >= reboot.until_ms)
-        Finish(DeadlineExceeded("instance {} is not ready after {} s; its log says why",
-                                instance.id(), kStartLimitMs / 1000));
+        Finish(
+            DeadlineExceeded("instance {} did not become ready within {} s; see `sixfoldctl logs`",
+                             instance.id(), kStartLimitMs / 1000));
   }
 }
 

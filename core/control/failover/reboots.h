@@ -1,10 +1,14 @@
-// Instances started anew by request, one after the other: for a new version or new settings.
+// Reboots is the queue of requested restarts of this host's instances, for example to pick up a new
+// version or new settings. It restarts one instance at a time.
 //
-//   waiting -> draining (new clients are sent elsewhere, transactions may end) -> starting -> ready
-//   waiting -> starting, where it is the writer: it hands over, which ends its process
+//   waiting -> draining -> starting -> ready
+//   waiting -> starting -> ready               (the writer, if a reader can take over)
 //
-// A process that ends gives its idle clients back to the proxy: they go on at another instance, or
-// at the next process of this one (docs/operations.md).
+// While an instance drains its connections, new clients are sent elsewhere and open transactions
+// can finish. A writer fails over instead, which ends its process.
+//
+// An exiting process hands its idle clients back to the proxy. They continue on another instance,
+// or on the next process of the same instance. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -23,17 +27,19 @@ class Reboots {
  public:
   using Answer = std::function<void(const Status&)>;
 
-  /// Another instance becomes the writer, whichever host decides that.
+  /// Makes another instance the writer, by way of whichever host is the leader.
   using Failover = std::function<void(uint64_t patience_ms, const Call::Done& answer)>;
 
   Reboots(Election& election, Failover failover)
       : election_(election), failover_(std::move(failover)) {}
 
-  /// What could not go on elsewhere gets `patience_ms` to end. Answered when the new process is
-  /// ready.
+  /// Queues a restart of `instance`. Sessions that cannot move to another instance get
+  /// `drain_timeout_ms` to finish. `answer` receives OK when the new process is ready,
+  /// DeadlineExceeded if it does not become ready in time, or the error of a failed failover.
   void Add(Instance& instance, uint64_t patience_ms, Answer answer);
-  /// It is removed from the cluster.
+  /// Cancels all restarts of an instance that is being removed. Their callbacks receive Aborted.
   void Forget(const Instance& instance);
+  /// Advances the restart at the front of the queue.
   void Poll(uint64_t now_ms);
 
  private:
@@ -44,7 +50,7 @@ class Reboots {
     Answer answer;
     Phase phase = Phase::kWaiting;
     uint64_t old_pid = 0;
-    bool hands_over = false;  // a failover is under way
+    bool hands_over = false;  // A failover is in progress.
     uint64_t until_ms = 0;
     Call drain;
   };
@@ -54,7 +60,7 @@ class Reboots {
 
   Election& election_;
   const Failover failover_;
-  std::list<Reboot> queue_;  // the first one is under way
+  std::list<Reboot> queue_;  // The first entry is in progress.
 };
 
 }  // namespace sixfold::control

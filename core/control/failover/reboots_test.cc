@@ -1,5 +1,4 @@
-// Instances started anew by request. The instances are as the test says; who becomes the writer is
-// answered by hand.
+// Tests Reboots with fake instances. The tests complete each failover by hand.
 #include "core/control/failover/reboots.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +19,7 @@ class StatedInstance final : public Instance {
   explicit StatedInstance(const std::string& id) : Instance({id, "az-a", 0, 1}) {
     Start(InstanceRole::kReader);
   }
-  /// Its next process, ready at once.
+  /// Simulates a new process that is ready immediately.
   void Start(InstanceRole role) {
     ++pid_;
     page_.emplace();
@@ -37,7 +36,7 @@ class StatedInstance final : public Instance {
   uint64_t restarts() const override { return 0; }
   uint64_t seen_ms() const override { return 1; }
   Call Ask(std::string_view /*request*/, uint64_t /*timeout_ms*/, Call::Done /*done*/) override {
-    return {};  // answered before this returns is what no instance does; this one has nothing to do
+    return {};  // The fake has nothing to drain, so it returns a call that is already inactive.
   }
   void Kill() override { Start(InstanceRole::kReader); }
   void Terminate() override { Start(InstanceRole::kReader); }
@@ -57,7 +56,8 @@ class RebootsTest : public testing::Test {
     election_.Begin();
   }
   void Reboot(StatedInstance& instance) {
-    reboots_.Add(instance, /*patience_ms=*/0, [this](const Status& status) { ended_ = status; });
+    reboots_.Add(instance, /*drain_timeout_ms=*/0,
+                 [this](const Status& status) { ended_ = status; });
     reboots_.Poll(++now_ms_);
   }
 
@@ -88,7 +88,7 @@ TEST_F(RebootsTest, AReaderStartsAnew) {
 TEST_F(RebootsTest, AWriterIsRebootedOnceAnotherOneWrites) {
   Reboot(writer_);
   ASSERT_TRUE(failover_);
-  writer_.Start(InstanceRole::kReader);  // it handed over, and was quick to come back
+  writer_.Start(InstanceRole::kReader);  // The old writer restarts before the failover ends.
   reboots_.Poll(++now_ms_);
   EXPECT_FALSE(ended_);
   failover_(std::string("{}"));
@@ -101,7 +101,7 @@ TEST_F(RebootsTest, AWriterThatCannotHandOverStays) {
   const uint64_t old_pid = writer_.pid();
   Reboot(writer_);
   ASSERT_TRUE(failover_);
-  failover_(Unavailable("another change of the writer is under way"));
+  failover_(Unavailable("another failover is in progress"));
   ASSERT_TRUE(ended_);
   EXPECT_EQ(ended_->code(), StatusCode::kUnavailable);
   EXPECT_EQ(writer_.pid(), old_pid);

@@ -1,4 +1,5 @@
-// Who becomes the writer: pure, so that the rule can be tested by itself.
+// The rule for choosing the reader to promote in a failover. It is a pure function, so that it can
+// be tested in isolation.
 #pragma once
 
 #include <cstdint>
@@ -8,17 +9,21 @@
 
 namespace sixfold::control {
 
+/// Describes a reader that could be promoted.
 struct Candidate {
   std::string id;
   uint32_t tier = 0;
-  uint64_t behind_bytes = 0;  // of log its AZ has not made readable yet
+  uint64_t behind_bytes = 0;  // Durable log that its AZ has not made readable yet.
   uint64_t lag_us = 0;
-  uint32_t failures = 0;     // promotions of it that failed in this round
-  bool cannot_read = false;  // no AZ on its host applies the log
+  uint32_t failures = 0;     // Its failed promotions since the last successful one.
+  bool cannot_read = false;  // No AZ on its host applies the log.
 };
 
-/// Those that can read first; then the fewest failures; then those within a few MiB of the durable
-/// LSN; then the lowest tier, the least lag, the id. Nothing when there is no candidate.
+/// Returns the id of the best candidate, or nullopt if there is none. The criteria are, in order:
+/// 1. An AZ on its host applies the log.
+/// 2. It has the fewest failed promotions.
+/// 3. It is within 8 MiB of the durable LSN.
+/// 4. It has the lowest tier, then the lowest replica lag, then the lowest id.
 std::optional<std::string> ChooseSuccessor(const std::vector<Candidate>& candidates);
 
 }  // namespace sixfold::control

@@ -1,5 +1,5 @@
 // The health of a cluster, as `sixfoldctl status`, the API, the metrics and the events report it
-// (docs/health.md).
+// (docs/concepts/health.md).
 #pragma once
 
 #include <string>
@@ -13,15 +13,17 @@ enum class ReasonKind { kWriter, kQuorum, kApply, kStorage, kCopy, kInstance, kE
 inline constexpr std::string_view kReasonKindNames[] = {
     "writer", "quorum", "apply", "storage", "copy", "instance", "endpoint", "control"};
 
+/// Describes one problem that makes the cluster degraded.
 struct HealthReason {
   ReasonKind kind;
-  std::string subject;     // for example "copy 3 in az-b"; unique within the kind
-  std::string text;        // a full statement; it may contain durations, which change
-  std::string state = {};  // of the subject; each change of it is an event
+  std::string subject;     // For example "copy 3 in az-b". Unique within the kind.
+  std::string text;        // A full statement. It may contain durations, which change.
+  std::string state = {};  // The state of the subject. Each change is logged as an event.
 };
 
+/// Holds the result of one health check.
 struct Health {
-  /// A commit would succeed now. If this is false, there is at least one reason.
+  /// True if a commit would succeed now. If this is false, there is at least one reason.
   bool writable = false;
   std::vector<HealthReason> reasons;
   /// The texts of the reasons that say that a process or an endpoint is not up.
@@ -30,6 +32,7 @@ struct Health {
   std::vector<std::string> warnings;
 
   bool degraded() const { return !reasons.empty(); }
+  /// Adds a reason, keeping the list ordered by kind.
   void Add(HealthReason reason);
   /// Adds a reason that is listed in `missing` as well.
   void AddMissing(HealthReason reason);

@@ -19,7 +19,7 @@ class HealthEvents {
   HealthEvents(std::string cluster, uint64_t started_ms)
       : cluster_(std::move(cluster)), started_ms_(started_ms) {}
 
-  /// Returns whether it is time for the next periodic call of Note().
+  /// Returns true if it is time for the next periodic call of Record().
   bool Due(uint64_t now_ms) const { return now_ms >= noted_ms_ + kIntervalMs; }
   /// Logs the differences between `health` and what was logged before.
   void Note(const Health& health, uint64_t now_ms);

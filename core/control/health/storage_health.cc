@@ -61,7 +61,7 @@ std::string StorageHealth::CopyProblem(const Az& az, size_t slot) const {
 }
 
 std::string StorageHealth::ApplyProblem(const Az& az) const {
-  if (!az.reachable) return "its storage daemon does not answer";
+  if (!az.reachable) return "its storage daemon is unreachable";
   const StorageStatus& status = *az.status;
   if (!status.apply_error.empty() && status.apply_stalled_ms >= kApplyErrorGraceMs)
     return status.apply_error;
@@ -131,8 +131,9 @@ void StorageHealth::Report(Health* health) const {
 
 void StorageHealth::ReportAz(const std::string& name, const Az& az, Health* health) const {
   if (!az.reachable) {
-    health->AddMissing({ReasonKind::kStorage, "storage of " + name,
-                        fmt::format("storage of {} does not answer: {}", name, az.error)});
+    health->AddMissing(
+        {ReasonKind::kStorage, "the storage daemon of " + name,
+         fmt::format("the storage daemon of {} is unreachable: {}", name, az.error)});
   } else if (const std::string problem = ApplyProblem(az); !problem.empty()) {
     health->Add({ReasonKind::kApply, "AZ " + name,
                  fmt::format("AZ {} cannot apply the log: {}", name, problem)});

@@ -1,5 +1,5 @@
 // Judges the storage from the status of its daemons: which copies can acknowledge a commit, and
-// which AZs apply the log (docs/health.md).
+// which AZs apply the log (docs/concepts/health.md).
 //
 // A definite fault, such as a detached copy, counts at once. A delay counts only when it has
 // reached `quorum_loss_timeout_ms`, because a shorter one makes commits slower but does not fail
@@ -28,33 +28,35 @@ class StorageHealth {
   /// Records the result of one status request to the daemon of an AZ.
   void Observe(size_t az_index, const StatusOr<StorageStatus>& answer, uint64_t now_ms);
 
-  /// Returns whether copy `slot` of the AZ's last answer can acknowledge commits.
+  /// Returns true if copy `slot` in the AZ's latest status can acknowledge commits.
   bool CanAcknowledge(size_t az_index, size_t slot) const {
     return CopyProblem(azs_[az_index], slot).empty();
   }
+  /// Returns true if enough copies can acknowledge commits to form a write quorum.
   bool HasWriteQuorum() const;
-  /// Returns whether an AZ that the instance can read, that is, one on its host, applies the log.
+  /// Returns true if an AZ that the instance can read, that is, one on its host, applies the log.
   bool CanRead(const InstanceConfig& instance) const;
-  /// Returns whether none of those AZs applies the log, and a restart of a daemon does not explain
-  /// it.
+  /// Returns true if no AZ on the instance's host applies the log. A daemon that is unreachable or
+  /// serves no copy counts only after `quorum_loss_timeout_ms`, because it may just be restarting.
   bool IsCutOff(const InstanceConfig& instance) const;
   /// Adds the reasons and warnings that concern the storage.
   void Report(Health* health) const;
 
-  /// Returns FailedPrecondition if fewer than a write quorum could acknowledge commits without this
-  /// one. Otherwise the copy does not count for other calls until EndDetach().
+  /// Checks that a copy can be detached. Returns FailedPrecondition if fewer than a write quorum
+  /// could acknowledge commits without it. Otherwise later calls do not count the copy until
+  /// EndDetach().
   Status BeginDetach(size_t az_index, uint64_t copy_id);
   void EndDetach(size_t az_index, uint64_t copy_id) { detaching_.erase({az_index, copy_id}); }
 
  private:
-  using CopyKey = std::pair<size_t, uint64_t>;  // AZ index and copy id
+  using CopyKey = std::pair<size_t, uint64_t>;  // The AZ index and the copy id.
   struct Az {
-    std::optional<StorageStatus> status;  // the last answer
+    std::optional<StorageStatus> status;  // The latest status received.
     bool reachable = false;
-    std::string error = "it has not answered yet";  // why it is not reachable
+    std::string error = "no status received yet";  // Why it is unreachable.
     uint64_t observed_ms = 0;
     uint64_t answered_ms = 0;
-    std::optional<uint64_t> unreadable_since_ms;  // it is not reachable or serves no copy
+    std::optional<uint64_t> unreadable_since_ms;  // Set while it is unreachable or serves no copy.
     std::array<LagTracker, 2> copy_lag;
   };
 

@@ -136,7 +136,7 @@ TEST_F(StorageHealthTest, ThreeCopiesAreAQuorumOnlyAfterTheOthersWereDeclaredLos
   Observe();
   EXPECT_TRUE(health_.HasWriteQuorum());
   EXPECT_FALSE(health_.BeginDetach(0, 1).ok());
-  azs_[0].membership_version = 4;  // a fourth member was admitted
+  azs_[0].membership_version = 4;  // A fourth member was admitted.
   Observe();
   EXPECT_FALSE(health_.HasWriteQuorum());
 }
@@ -146,7 +146,7 @@ TEST_F(StorageHealthTest, ConcurrentDetachesCannotBreakTheQuorumTogether) {
   Observe();
   EXPECT_TRUE(health_.BeginDetach(1, 3).ok());
   EXPECT_EQ(health_.BeginDetach(2, 5).code(), StatusCode::kFailedPrecondition);
-  EXPECT_TRUE(health_.BeginDetach(0, 1).ok());  // it does not count anyway
+  EXPECT_TRUE(health_.BeginDetach(0, 1).ok());  // A failed copy does not count anyway.
   health_.EndDetach(1, 3);
   EXPECT_TRUE(health_.BeginDetach(2, 5).ok());
 }

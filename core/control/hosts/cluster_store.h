@@ -1,12 +1,12 @@
-// Where the sixfoldds of a cluster agree: which of them decides (leads), and the topology record in
-// force. On one machine there is nobody to agree with (LocalStore); several hosts agree by etcd
-// (EtcdStore).
+// ClusterStore is the interface through which the sixfoldd processes of a cluster agree on a leader
+// and on the current topology record. A single host needs no agreement and uses LocalStore. Several
+// hosts use EtcdStore.
 //
 // Invariants
-// 1. No two sixfoldds lead at one time: who leads stops to, by its own clock, before the agreement
-//    lets another one begin.
-// 2. A record is in force once it is stored; only who leads stores one, and never over one that it
-//    has not seen.
+// 1. At most one sixfoldd is the leader at any time. A leader stops acting, by its own clock,
+//    before the store allows another host to become the leader.
+// 2. A record takes effect once it is stored. Only the leader stores records, and it never
+//    overwrites a record that it has not read.
 #pragma once
 
 #include <functional>
@@ -19,23 +19,26 @@ namespace sixfold::control {
 
 class ClusterStore {
  public:
-  /// A newer record is in force.
+  /// Receives each new record when it takes effect.
   using InForce = std::function<void(const topology::Topology& record)>;
 
   virtual ~ClusterStore() = default;
+  /// Returns true if this sixfoldd is the leader.
   virtual bool leads() const = 0;
-  /// The host that leads, as far as is known; "" where none does, and on one machine.
+  /// Returns the name of the last known leader. Returns an empty string if there is none or the
+  /// cluster has a single host.
   virtual std::string leader() const = 0;
-  /// The record in force, as known here; of epoch 0 where there is none.
+  /// Returns the latest record known to this host. Its epoch is 0 if there is no record.
   virtual const topology::Topology& record() const = 0;
-  /// Puts a record in force, soon; only a later one supersedes it. Does nothing where this
-  /// sixfoldd does not lead (any more).
+  /// Stores a record, possibly asynchronously. A later call replaces a record that is still
+  /// pending. Does nothing if this sixfoldd is not the leader.
   virtual void Put(const topology::Topology& record) = 0;
-  /// Lets another one lead.
+  /// Gives up leadership for good, so that another host can take over.
   virtual void Resign() = 0;
 };
 
-/// The record lives with its callback, which keeps it in D/run/topology.
+/// Implements ClusterStore for a single host, which is always the leader. The record is held in
+/// memory; the callback is responsible for writing it to the topology file.
 class LocalStore final : public ClusterStore {
  public:
   LocalStore(topology::Topology last, InForce in_force)

@@ -13,7 +13,7 @@ namespace {
 
 constexpr uint64_t kEtcdLimitUs = 1'000'000;
 
-/// "host:port" or "[::1]:port".
+/// Splits "host:port" or "[::1]:port" into the host and the port.
 std::pair<std::string, uint16_t> SplitAddress(const std::string& address) {
   const size_t colon = address.rfind(':');
   std::string host = address.substr(0, colon);
@@ -46,7 +46,7 @@ void EtcdClient::Connect() {
   CHECK(connection_ != nullptr);
 }
 
-/// A request under way ends without an answer.
+/// Closes the connection and cancels a pending request without running its callback.
 void EtcdClient::Disconnect() {
   if (request_ != nullptr) evhttp_cancel_request(std::exchange(request_, nullptr));
   if (connection_ != nullptr) evhttp_connection_free(std::exchange(connection_, nullptr));
@@ -62,27 +62,28 @@ void EtcdClient::Post(const std::string& path, const std::string& json, Done don
   evhttp_add_header(headers, "Host", endpoints_[current_].c_str());
   evhttp_add_header(headers, "Content-Type", "application/json");
   evbuffer_add(evhttp_request_get_output_buffer(request_), json.data(), json.size());
-  // It may call OnAnswer before it returns; Finish() answers from the loop.
+  // evhttp may call OnResponse() before it returns, so Finish() defers the callback to the loop.
   if (evhttp_make_request(connection_, request_, EVHTTP_REQ_POST, path.c_str()) != 0) {
-    request_ = nullptr;  // freed with the failure
-    return Finish(Unavailable("connect"));
+    request_ = nullptr;  // evhttp has already freed it.
+    return Finish(Unavailable("cannot connect"));
   }
   limit_ = loop_.After(kEtcdLimitUs, [this] {
-    Finish(DeadlineExceeded("no answer within {} ms", kEtcdLimitUs / 1000));
+    Finish(DeadlineExceeded("no response within {} ms", kEtcdLimitUs / 1000));
   });
 }
 
 void EtcdClient::OnAnswer(evhttp_request* request, void* self) {
   auto* const client = static_cast<EtcdClient*>(self);
-  client->request_ = nullptr;  // evhttp frees it after this
+  client->request_ = nullptr;  // evhttp frees it after this callback.
   const int code = request == nullptr ? 0 : evhttp_request_get_response_code(request);
-  if (code == 0) return client->Finish(Unavailable("does not answer"));
+  if (code == 0) return client->Finish(Unavailable("connection failed"));
   std::string body = BodyOf(request);
-  if (code != 200) return client->Finish(Unavailable("answers {}: {}", code, body));
+  if (code != 200) return client->Finish(Unavailable("HTTP status {}: {}", code, body));
   client->Finish(std::move(body));
 }
 
-/// Answers from the loop: a connection may be freed there, and not inside its own callback.
+/// Runs the callback from the event loop, because an evhttp connection must not be freed inside its
+/// own callback.
 void EtcdClient::Finish(StatusOr<std::string> answer) {
   limit_.Cancel();
   finishing_ = loop_.After(0, [this, answer = std::move(answer)] {
@@ -102,7 +103,7 @@ std::string EncodeBase64(std::string_view bytes) {
 StatusOr<std::string> DecodeBase64(std::string_view text) {
   std::string bytes;
   if (!absl::Base64Unescape({text.data(), text.size()}, &bytes))
-    return InvalidArgument("no base64: \"{}\"", text);
+    return InvalidArgument("invalid base64: \"{}\"", text);
   return bytes;
 }
 

@@ -1,5 +1,5 @@
-// etcd's version 3 API over its JSON gateway: one request at a time, on the loop's thread. Of
-// several endpoints the next one is asked after one failed.
+// A client for etcd's version 3 API over its JSON gateway. It sends one request at a time and runs
+// on the event loop's thread. After a request fails, the next one goes to the next endpoint.
 #pragma once
 
 #include <functional>
@@ -20,12 +20,14 @@ class EtcdClient {
  public:
   using Done = std::function<void(StatusOr<std::string> json)>;
 
-  /// `endpoints` are "host:port".
+  /// Creates a client. `endpoints` must not be empty, and each has the form "host:port".
   EtcdClient(EventLoop& loop, std::vector<std::string> endpoints);
   ~EtcdClient();
 
   bool busy() const { return done_ != nullptr; }
-  /// POSTs to "/v3/…"; not while busy. `done` never runs before this returns.
+  /// Sends a POST request to `path`, which starts with "/v3/". Must not be called while busy().
+  /// `done` receives the response body, Unavailable, or DeadlineExceeded after one second. It never
+  /// runs before this function returns.
   void Post(const std::string& path, const std::string& json, Done done);
   const std::string& endpoint() const { return endpoints_[current_]; }
 
@@ -45,8 +47,9 @@ class EtcdClient {
   EventLoop::Watch finishing_;
 };
 
-/// etcd's JSON has keys and values in base64.
+/// Encodes bytes in base64, which etcd's JSON uses for keys and values.
 std::string EncodeBase64(std::string_view bytes);
+/// Decodes base64. Returns InvalidArgument if the text is malformed.
 StatusOr<std::string> DecodeBase64(std::string_view text);
 
 }  // namespace sixfold::control

@@ -14,7 +14,8 @@ namespace {
 constexpr uint64_t kTickUs = 50'000;
 constexpr uint64_t kReadEveryMs = 200;
 
-/// etcd's JSON leaves out what is empty or zero; integers are texts.
+/// Returns the string field `key`, or `otherwise` if it is missing. etcd's JSON omits empty and
+/// zero values, and encodes integers as strings.
 std::string TextOf(const Json& json, const char* key, const std::string& otherwise) {
   const auto found = json.find(key);
   return found != json.end() && found->is_string() ? found->get<std::string>() : otherwise;
@@ -29,7 +30,7 @@ Json Holds(const std::string& key, const std::string& value) {
   return CompareTo(key, "VALUE", "value", EncodeBase64(value));
 }
 
-/// A transaction that puts the key where all of `compare` holds.
+/// Returns a transaction that stores the key if all conditions in `compare` hold.
 std::string PutWhere(const Json& compare, const std::string& key, const std::string& value,
                      const std::string& lease = "") {
   Json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
@@ -47,7 +48,7 @@ EtcdStore::EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& c
       in_force_(std::move(in_force)),
       client_(loop, config.etcd.endpoints) {
   tick_ = loop_.Every(kTickUs, [this] {
-    if (holds_lead_ && !leads()) SetLeads(false, "its lease ran out");
+    if (holds_lead_ && !leads()) SetLeads(false, "its etcd lease expired");
     if (clock_.MonotonicMillis() - read_ms_ >= kReadEveryMs) read_due_ = true;
     Next();
   });
@@ -73,8 +74,8 @@ void EtcdStore::SetLeads(bool leads, std::string_view why) {
     wanted_readers_.reset();
   }
   log::Info("cluster {}: this host {}{}{}", config_.id,
-            leads ? "decides from now on" : "decides no more", leads || why.empty() ? "" : ": ",
-            leads ? "" : why);
+            leads ? "is now the leader" : "is no longer the leader",
+            leads || why.empty() ? "" : ": ", leads ? "" : why);
 }
 
 void EtcdStore::LoseLease(std::string_view why) {
@@ -84,7 +85,8 @@ void EtcdStore::LoseLease(std::string_view why) {
 
 void EtcdStore::NoteTrouble(const std::string& trouble) {
   if (trouble_.empty() && !trouble.empty()) log::Warning("cluster {}: {}", config_.id, trouble);
-  if (!trouble_.empty() && trouble.empty()) log::Info("cluster {}: etcd answers", config_.id);
+  if (!trouble_.empty() && trouble.empty())
+    log::Info("cluster {}: etcd is reachable again", config_.id);
   trouble_ = trouble;
 }
 
@@ -102,20 +104,20 @@ void EtcdStore::PutReaders(const std::string& readers) {
 
 void EtcdStore::Resign() {
   if (resigned_) return;
-  SetLeads(false, "it is being stopped");
+  SetLeads(false, "sixfoldd is shutting down");
   resigned_ = true;
   tick_.Cancel();
   if (!client_.busy()) Revoke();
 }
 
-/// Best effort: unanswered, the lease runs out by itself.
+/// Revokes the lease. If the request fails, the lease expires by itself.
 void EtcdStore::Revoke() {
   if (lease_.empty()) return;
   const std::string lease = std::exchange(lease_, "");
   client_.Post("/v3/lease/revoke", Json{{"ID", lease}}.dump(), [](const auto&) {});
 }
 
-/// What is due, in the order of what cannot wait.
+/// Sends the most urgent request that is due, unless one is in progress.
 void EtcdStore::Next() {
   if (client_.busy() || resigned_) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
@@ -140,14 +142,14 @@ void EtcdStore::Post(const std::string& path, const std::string& json, Handle ha
     try {
       (this->*handle)(*answer, asked_ms);
     } catch (const Json::exception& error) {
-      return GotNoAnswer(fmt::format("etcd answers nonsense: {}", error.what()));
+      return GotNoAnswer(fmt::format("etcd sent a malformed response: {}", error.what()));
     }
     NoteTrouble("");
     Next();
   });
 }
 
-/// What was asked for may have happened or not: the keys tell.
+/// Handles a failed request. It may or may not have taken effect, so the keys are read again.
 void EtcdStore::GotNoAnswer(const std::string& trouble) {
   storing_.reset();
   read_due_ = true;
@@ -171,7 +173,8 @@ void EtcdStore::KeepAlive() {
 
 void EtcdStore::OnKeptAlive(const std::string& json, uint64_t asked_ms) {
   const Json result = Json::parse(json).at("result");
-  if (TextOf(result, "TTL", "0") == "0") return LoseLease("etcd knows its lease no more");
+  if (TextOf(result, "TTL", "0") == "0")
+    return LoseLease("etcd reports that its lease has expired");
   kept_alive_ms_ = asked_ms;
   lease_until_ms_ = asked_ms + config_.etcd.lease_s * 900;
 }
@@ -180,7 +183,7 @@ void EtcdStore::ReadKeys() {
   read_due_ = false;
   read_ms_ = clock_.MonotonicMillis();
   std::string end = Key("");
-  ++end.back();  // the prefix's end: "/" is followed by "0"
+  ++end.back();  // The end of the prefix range: "0" follows "/" in ASCII.
   Post("/v3/kv/range",
        Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}.dump(),
        &EtcdStore::OnRead);
@@ -212,12 +215,14 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
       record_ = std::move(*parsed);
       in_force_(record_);
     } else if (revision != "0") {
-      log::Error("cluster {}: etcd: {}", config_.id, MessageOf(parsed.status()));
+      log::Error("cluster {}: ignoring an invalid topology record in etcd: {}", config_.id,
+                 MessageOf(parsed.status()));
     }
   }
   known_ = true;
-  // After the record, which who leads has to know.
-  SetLeads(!lease_.empty() && leader == LeaderValue(), leader.empty() ? "" : leader_ + " does");
+  // Leadership is updated last, because a leader must know the current record.
+  SetLeads(!lease_.empty() && leader == LeaderValue(),
+           leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
 }
 
 void EtcdStore::CreateKey(const std::string& name, const std::string& value,
@@ -228,7 +233,7 @@ void EtcdStore::CreateKey(const std::string& name, const std::string& value,
 
 void EtcdStore::ClaimLead() { CreateKey("leader", LeaderValue(), lease_); }
 
-/// Whoever's value it is: it is read now.
+/// Schedules a read of the keys, which shows whether this host's write succeeded.
 void EtcdStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
 
 void EtcdStore::StoreRecord() {
@@ -252,7 +257,7 @@ void EtcdStore::OnStored(const std::string& json, uint64_t) {
   if (!answer.value("succeeded", false)) {
     storing_.reset();
     read_due_ = true;
-    return SetLeads(false, "another host was faster");
+    return SetLeads(false, "the leader key or the topology record in etcd changed concurrently");
   }
   record_revision_ = answer.at("header").at("revision").get<std::string>();
   record_ = std::move(*std::exchange(storing_, std::nullopt));

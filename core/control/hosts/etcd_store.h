@@ -1,22 +1,25 @@
-// The agreement of several hosts in etcd (docs/formats/host-links.md):
+// EtcdStore implements ClusterStore for several hosts with these keys in etcd
+// (docs/internals/formats/host-links.md):
 //
-//   /sixfold/<cluster>/leader    "<host> <lease>", with that lease: who holds it leads
-//   /sixfold/<cluster>/topology  the record in force
-//   /sixfold/<cluster>/volume    the volume's id, chosen before anything is formatted
-//   /sixfold/<cluster>/created   "1" once all three AZs had their founding copies
-//   /sixfold/<cluster>/readers   those that auto scaling has made (scaled_readers.h)
+//   /sixfold/<cluster>/leader    "<host> <lease>" of the leader, attached to that lease
+//   /sixfold/<cluster>/topology  the current topology record
+//   /sixfold/<cluster>/volume    the volume's id, chosen before any copy is formatted
+//   /sixfold/<cluster>/created   "1" once all three AZs have created their initial copies
+//   /sixfold/<cluster>/readers   the readers created by auto scaling (scaled_readers.h)
 //
-// Every sixfoldd keeps a lease alive and reads the keys several times a second. Whoever finds no
-// leader creates that key, with its lease, if it is still absent (etcd decides); it leads once it
-// then read the keys again, so it knows the record that it takes over. It leads no longer than its
-// lease, counted by its own monotonic clock from before the last keep-alive was sent and a tenth
-// shorter: etcd's count begins later, so the key is still there when this host has stopped.
+// Every sixfoldd renews a lease and reads the keys several times a second. A host that finds no
+// leader creates the leader key with its lease, provided that the key is still absent. It becomes
+// the leader only after reading the keys again, so it knows the record that it takes over.
 //
-// A record is stored by a transaction that asks for both: the leader's key still names this lease,
-// and the record has not changed since it was read. For the readers the first is enough.
+// Leadership ends after 90% of the lease time, measured on the host's monotonic clock from before
+// it sent the last successful keep-alive. etcd starts counting later, so the key still exists when
+// the host stops acting as the leader.
 //
-// One call at a time, on the loop's thread. While etcd does not answer everything stays as it is;
-// only nobody leads after a while.
+// A record is stored by a transaction with two conditions: the leader key still names this lease,
+// and the record has not changed since it was read. Storing the readers needs only the first.
+//
+// The store sends one request at a time and runs on the event loop's thread. While etcd is
+// unreachable, the last values remain in effect, and there is no leader once the lease expires.
 #pragma once
 
 #include <functional>
@@ -41,23 +44,27 @@ class EtcdStore final : public ClusterStore {
   void Put(const topology::Topology& record) override;
   void Resign() override;
 
-  /// The keys were read at least once.
+  /// Returns true once the keys have been read at least once.
   bool known() const { return known_; }
   const std::string& volume_id() const { return volume_id_; }
+  /// Returns true if etcd records that the volume has been created.
   bool created() const { return created_; }
-  /// Sets the volume's id where there is none yet; volume_id() tells which one it became.
+  /// Stores the volume's id asynchronously, unless etcd already has one. volume_id() returns the id
+  /// that was chosen.
   void ProposeVolume(const std::string& id) { proposed_volume_ = id; }
+  /// Records in etcd, asynchronously, that the volume has been created.
   void NoteCreated() { note_created_ = true; }
-  /// "" before there were any.
+  /// Returns the encoded list of auto scaling readers, or an empty string if there are none.
   const std::string& readers() const { return readers_; }
-  /// Soon; as with Put(), only who leads stores them, and readers() tells what came of it.
+  /// Stores the list of readers asynchronously. Does nothing if this host is not the leader.
+  /// readers() shows the result.
   void PutReaders(const std::string& readers);
-  /// Somebody says that there is a newer record.
+  /// Reads the keys as soon as possible. Call it when another host announces a new record.
   void ReadSoon() {
     read_due_ = true;
     Next();
   }
-  /// Why etcd does not answer; "" when it does.
+  /// Returns the error of the last request to etcd, or an empty string if it succeeded.
   const std::string& trouble() const { return trouble_; }
 
  private:
@@ -94,17 +101,17 @@ class EtcdStore final : public ClusterStore {
   std::string trouble_;
   bool resigned_ = false;
 
-  std::string lease_;            // empty: none
-  uint64_t lease_until_ms_ = 0;  // by our clock
-  uint64_t kept_alive_ms_ = 0;   // when that was asked last
-  bool holds_lead_ = false;      // as read last
+  std::string lease_;            // Empty if there is no lease.
+  uint64_t lease_until_ms_ = 0;  // By this host's monotonic clock.
+  uint64_t kept_alive_ms_ = 0;   // When the last successful renewal was sent.
+  bool holds_lead_ = false;      // According to the last read of the keys.
   std::string leader_;
 
   bool known_ = false;
   bool read_due_ = true;
   uint64_t read_ms_ = 0;
   topology::Topology record_;
-  std::string record_revision_ = "0";  // etcd's, of the record's key; 0: it is absent
+  std::string record_revision_ = "0";  // The record key's etcd revision; "0" if it is absent.
   std::optional<topology::Topology> wanted_;
   std::optional<topology::Topology> storing_;
   std::string volume_id_;

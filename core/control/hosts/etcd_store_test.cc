@@ -1,5 +1,5 @@
-// The agreement of two hosts over an etcd that is as small as can be: keys, revisions, leases
-// without an end, and transactions that compare.
+// Tests EtcdStore with two hosts and a minimal fake etcd, which has keys, revisions, leases that
+// never expire, and conditional transactions.
 #include "core/control/hosts/etcd_store.h"
 
 #include <event2/buffer.h>
@@ -20,7 +20,7 @@ class SmallEtcd {
  public:
   explicit SmallEtcd(EventLoop& loop) : http_(evhttp_new(loop.base())) {
     evhttp_bound_socket* const bound =
-        evhttp_bind_socket_with_handle(http_, "127.0.0.1", 0);  // any port
+        evhttp_bind_socket_with_handle(http_, "127.0.0.1", 0);  // Any free port.
     sockaddr_in address{};
     socklen_t length = sizeof(address);
     getsockname(evhttp_bound_socket_get_fd(bound), reinterpret_cast<sockaddr*>(&address), &length);
@@ -88,7 +88,7 @@ class SmallEtcd {
   }
   Json Transaction(const Json& body) {
     for (const Json& compare : body["compare"]) {
-      if (!Holds(compare)) return Json::object();  // "succeeded" is left out where it is false
+      if (!Holds(compare)) return Json::object();  // etcd omits "succeeded" if it is false.
     }
     for (const Json& each : body["success"]) {
       const Json& put = each["request_put"];
@@ -217,13 +217,13 @@ TEST_F(EtcdStoreTest, NoRecordReplacesOneThatWasNotSeen) {
   EXPECT_EQ(a_.in_force.revision, 20u);
 }
 
-/// It was stored; only the answer could not be read.
+/// etcd stores the record, but its response cannot be parsed.
 TEST_F(EtcdStoreTest, AfterAnAnswerThatIsNonsenseTheKeysAreReadAgain) {
   EtcdStore& a = Start(a_);
   ASSERT_TRUE(Until([&] { return a.leads(); }));
   etcd_.mood = SmallEtcd::Mood::kSpeaksNonsense;
   a.Put(Record(7));
-  ASSERT_TRUE(Until([&] { return a.trouble().find("nonsense") != std::string::npos; }));
+  ASSERT_TRUE(Until([&] { return a.trouble().find("malformed") != std::string::npos; }));
   EXPECT_EQ(a_.in_force.revision, 0u);
   etcd_.mood = SmallEtcd::Mood::kAnswers;
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7; }));

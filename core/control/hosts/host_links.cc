@@ -23,11 +23,11 @@ struct HostLinks::Peer {
   HostConfig host;
   std::unique_ptr<Connection> connection;
   bool connecting = false;
-  bool told_down = false;  // logged that it is not reached
+  bool told_down = false;  // The host has been logged as unreachable.
   uint64_t retry_ms = 0;
-  uint64_t asked_ms = 0;  // the first question since it was last heard; 0: none
+  uint64_t asked_ms = 0;  // When the wait for the next reply began; 0 if there is none.
   Status why_down = Unavailable("not connected yet");
-  std::map<uint64_t, std::weak_ptr<Call::State>> asked;  // by tag
+  std::map<uint64_t, std::weak_ptr<Call::State>> asked;  // The pending requests, by tag.
 };
 
 HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
@@ -67,7 +67,7 @@ void HostLinks::KeepConnected(Peer& peer) {
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (peer.connection != nullptr) {
     if (peer.asked_ms != 0 && now_ms - peer.asked_ms > kSilentMs)
-      Drop(peer, DeadlineExceeded("silent for {} ms", now_ms - peer.asked_ms));
+      Drop(peer, DeadlineExceeded("no reply for {} ms", now_ms - peer.asked_ms));
     return;
   }
   if (peer.connecting || now_ms < peer.retry_ms) return;
@@ -82,7 +82,7 @@ void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> ma
   peer.connecting = false;
   if (!made.ok()) return Drop(peer, made.status());
   peer.connection = std::move(*made);
-  if (std::exchange(peer.told_down, false)) log::Info("host {} is reached again", peer.host.name);
+  if (std::exchange(peer.told_down, false)) log::Info("host {} is reachable again", peer.host.name);
   peer.connection->Start(
       [this, &peer](uint16_t type, std::string_view body) {
         if (type == kReply) OnReply(peer, body);
@@ -92,7 +92,7 @@ void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> ma
 
 void HostLinks::Drop(Peer& peer, const Status& why) {
   if (!std::exchange(peer.told_down, true))
-    log::Info("host {} is not reached: {}", peer.host.name, MessageOf(why));
+    log::Info("host {} is unreachable: {}", peer.host.name, MessageOf(why));
   peer.connection.reset();
   peer.why_down = why;
   peer.retry_ms = clock_.MonotonicMillis() + kReconnectMs;
@@ -126,7 +126,8 @@ Call HostLinks::Ask(const std::string& host, const std::string& to, std::string_
   peer.connection->Send(kQuestion, question.dump());
   state->limit = loop_.After(timeout_ms * 1000, [weak, host, to, timeout_ms] {
     if (const auto self = weak.lock())
-      self->Finish(DeadlineExceeded("{} of host {}: no answer within {} ms", to, host, timeout_ms));
+      self->Finish(
+          DeadlineExceeded("{} on host {} did not reply within {} ms", to, host, timeout_ms));
   });
   return Call(std::move(state));
 }
@@ -137,16 +138,16 @@ void HostLinks::OnReply(Peer& peer, std::string_view body) {
   const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object() || !json.contains("tag") || !json["tag"].is_number_unsigned()) return;
   const auto found = peer.asked.find(json["tag"].get<uint64_t>());
-  if (found == peer.asked.end()) return;  // nobody waits for it any more
+  if (found == peer.asked.end()) return;  // The caller has canceled the request.
   const auto state = found->second.lock();
   peer.asked.erase(found);
   if (!peer.asked.empty()) peer.asked_ms = clock_.MonotonicMillis();
   if (state == nullptr) return;
   if (json.contains("reply") && json["reply"].is_string())
     return state->Finish(json["reply"].get<std::string>());
-  const bool told = json.contains("error") && json["error"].is_string();
+  const bool has_error = json.contains("error") && json["error"].is_string();
   state->Finish(Unavailable("host {}: {}", peer.host.name,
-                            told ? json["error"].get<std::string>() : "answered nonsense"));
+                            has_error ? json["error"].get<std::string>() : "malformed reply"));
 }
 
 void HostLinks::Accept(std::unique_ptr<Connection> connection) {
@@ -165,7 +166,7 @@ void HostLinks::OnQuestion(uint64_t incoming, std::string_view body) {
   const auto is_text = [&](const char* key) { return json.contains(key) && json[key].is_string(); };
   if (!json.is_object() || !json.contains("tag") || !is_text("to") || !is_text("request") ||
       !is_text("cluster") || !json["tag"].is_number_unsigned()) {
-    incoming_.erase(incoming);  // not one of us
+    incoming_.erase(incoming);  // The peer does not speak this protocol.
     return;
   }
   const Answer answer = [this, alive = alive_, incoming,
@@ -173,16 +174,17 @@ void HostLinks::OnQuestion(uint64_t incoming, std::string_view body) {
     if (!*alive) return;
     const auto found = incoming_.find(incoming);
     if (found == incoming_.end()) return;
-    Json told{{"tag", tag}};
+    Json response{{"tag", tag}};
     if (reply.ok()) {
-      told["reply"] = *reply;
+      response["reply"] = *reply;
     } else {
-      told["error"] = std::string(MessageOf(reply.status()));
+      response["error"] = std::string(MessageOf(reply.status()));
     }
-    found->second->Send(kReply, told.dump(-1, ' ', false, Json::error_handler_t::replace));
+    found->second->Send(kReply, response.dump(-1, ' ', false, Json::error_handler_t::replace));
   };
   if (json["cluster"] != config_.id)
-    return answer(InvalidArgument("serves cluster {}, not this one", config_.id));
+    return answer(InvalidArgument("the request is for another cluster; this host serves cluster {}",
+                                  config_.id));
   handler_(json["to"].get<std::string>(), json["request"].get<std::string>(), answer);
 }
 

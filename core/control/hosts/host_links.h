@@ -1,9 +1,10 @@
-// What the sixfoldds of several hosts say to each other: questions with one answer each, over
-// mutual TLS (docs/formats/host-links.md). A question goes to a sixfoldd itself or through it to a
-// process of its host; the handler sees to that.
+// HostLinks carries requests and replies between the sixfoldd processes of different hosts, over
+// mutual TLS (docs/internals/formats/host-links.md). A request is addressed to a sixfoldd itself or
+// to another process on its host, to which the handler forwards it.
 //
-// One connection to each other host, kept up; one that is silent while something is asked is given
-// up and made anew. On the loop's thread.
+// Each host maintains one outgoing connection to every other host. A connection that delivers no
+// reply for two seconds after a request is closed and reopened. All methods run on the event loop's
+// thread.
 #pragma once
 
 #include <functional>
@@ -22,16 +23,20 @@ namespace sixfold::control {
 class HostLinks {
  public:
   using Answer = std::function<void(StatusOr<std::string> reply)>;
-  /// A question of another host: whom it is for ("sixfoldd", "db-2", "storage-az-b"), one line.
+  /// Handles a request from another host. `to` names the recipient, for example "sixfoldd", "db-2"
+  /// or "storage-az-b". `request` is a single line.
   using Handler =
       std::function<void(const std::string& to, const std::string& request, Answer answer)>;
 
-  /// Listens at this host's address.
+  /// Starts listening on this host's address and connecting to the other hosts. Returns an error if
+  /// the TLS identity cannot be loaded or the address cannot be bound.
   static StatusOr<std::unique_ptr<HostLinks>> Open(EventLoop& loop, const Clock& clock,
                                                    const ClusterConfig& config, Handler handler);
   ~HostLinks();
 
-  /// `done` never runs before this returns; Unavailable while there is no connection.
+  /// Sends a request to the recipient `to` on another host. `done` receives the reply, Unavailable
+  /// if there is no connection or the other host reports an error, or DeadlineExceeded. It never
+  /// runs before this function returns.
   Call Ask(const std::string& host, const std::string& to, std::string_view request,
            uint64_t timeout_ms, Call::Done done);
 
@@ -56,7 +61,7 @@ class HostLinks {
   std::unique_ptr<Listener> listener_;
   std::vector<std::unique_ptr<Peer>> peers_;
   std::map<uint64_t, std::unique_ptr<Connection>> incoming_;
-  uint64_t next_ = 1;  // tags and incoming connections
+  uint64_t next_ = 1;  // The next request tag or incoming connection id.
   EventLoop::Watch tick_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

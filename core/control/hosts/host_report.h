@@ -1,5 +1,5 @@
-// What a sixfoldd tells the others of its host: instances, storage daemons, proxy
-// (docs/formats/host-links.md).
+// The report in which a sixfoldd describes its host's instances, storage daemons and proxy to the
+// other hosts (docs/internals/formats/host-links.md).
 #pragma once
 
 #include <cstdint>
@@ -15,31 +15,36 @@
 
 namespace sixfold::control {
 
+/// Identifies a supervised process.
 struct ProcessReport {
-  uint64_t pid = 0;  // 0: none runs
+  uint64_t pid = 0;  // 0 if the process is not running.
   uint64_t start_time = 0;
   uint64_t restarts = 0;
 };
 
+/// Describes one instance. The fields correspond to the accessors of Instance.
 struct InstanceReport {
   ProcessReport process;
   bool hung = false;
   std::optional<topology::InstanceStatus> page;
   std::vector<std::string> pending_reboot;
-  std::optional<ProcessorTime> processor_time;  // where auto scaling goes by it
+  std::optional<ProcessorTime> processor_time;  // Set only if auto scaling uses the CPU metric.
   uint64_t without_quorum_ms = 0;
   bool super_read_only = false;
 };
 
+/// Describes all processes of one host.
 struct HostReport {
   std::string host;
-  bool leads = false;  // it decides, as it believes
+  bool leads = false;  // The host considers itself the leader.
   std::map<std::string, InstanceReport> instances;
-  std::map<std::string, ProcessReport> storage;  // by AZ
+  std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;
 };
 
+/// Returns the report as JSON.
 std::string EncodeHostReport(const HostReport& report);
+/// Parses the result of EncodeHostReport(). Returns InvalidArgument if it is malformed.
 StatusOr<HostReport> ParseHostReport(std::string_view text);
 
 }  // namespace sixfold::control

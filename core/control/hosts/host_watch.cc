@@ -29,7 +29,8 @@ void HostWatch::Ask(const std::string& name, Host& host) {
                            if (!reply.ok()) return;
                            auto report = ParseHostReport(*reply);
                            if (!report.ok())
-                             return log::Warning("host {}: {}", name, MessageOf(report.status()));
+                             return log::Warning("ignoring an invalid reply from host {}: {}", name,
+                                                 MessageOf(report.status()));
                            host.last = std::move(*report);
                            host.seen_ms = asked_ms;
                            host.heard_ms = clock_.MonotonicMillis();

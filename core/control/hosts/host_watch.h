@@ -1,5 +1,6 @@
-// What the sixfoldds of the other hosts said last of their hosts, asked ten times a second. A host
-// that has not answered for host_timeout_ms is silent: nothing is known of it any more.
+// HostWatch requests a report from every other host ten times a second and stores the latest one. A
+// host that has not replied for `host_timeout_ms` is unreachable, and its last report is no longer
+// used. All methods run on the event loop's thread.
 #pragma once
 
 #include <map>
@@ -18,19 +19,24 @@ class HostWatch {
  public:
   HostWatch(const Clock& clock, const ClusterConfig& config, HostLinks& links);
 
+  /// Sends the report requests that are due.
   void Poll();
-  /// Null once it is silent, or before its first answer.
+  /// Returns the host's latest report, or null if the host is unreachable or has not replied yet.
   const HostReport* report(const std::string& host) const;
-  /// It answered nothing for host_timeout_ms (counted from the start, at first).
+  /// Returns true if the host has not replied for `host_timeout_ms`. Before its first reply, the
+  /// time counts from the construction of this object.
   bool silent(const std::string& host) const;
-  /// When the last answer was asked for.
+  /// Returns the monotonic time at which the latest report was requested, or 0 if there is none.
   uint64_t seen_ms(const std::string& host) const { return hosts_.at(host).seen_ms; }
 
  private:
   struct Host {
     std::optional<HostReport> last;
+    /// When the last request was sent.
     uint64_t asked_ms = 0;
+    /// When the request that returned `last` was sent.
     uint64_t seen_ms = 0;
+    /// When `last` arrived.
     uint64_t heard_ms = 0;
     Call call;
   };

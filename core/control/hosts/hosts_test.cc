@@ -1,5 +1,5 @@
-// What sixfoldds of several hosts say to each other. Two "hosts" on one loop and two loopback
-// addresses.
+// Tests the communication between hosts. Two simulated hosts share one event loop and use different
+// loopback addresses.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -28,8 +28,8 @@ class HostsTest : public testing::Test {
       config.id = "demo";
       config.data_dir = directory_ / host;
       config.settings.host_timeout_ms = 400;
-      // Ports of this process's own, so that tests side by side do not meet.
-      // Below the ports that outgoing connections take.
+      // The port depends on the pid, so that concurrent tests do not collide. It is below the range
+      // of ephemeral ports.
       const auto port = static_cast<uint16_t>(20'000 + ::getpid() % 12'000);
       config.hosts = {{"host-a", "127.0.0.1", port}, {"host-b", "127.0.0.2", port}};
       config.this_host = host;
@@ -50,7 +50,7 @@ class HostsTest : public testing::Test {
     while (!condition() && clock_.MonotonicMillis() < end_ms) loop_.RunOnce();
     return condition();
   }
-  /// Asks over and over until it is answered: the connection may have to be made first.
+  /// Repeats a request until it succeeds, because the connection may not be established yet.
   std::string AskUntilAnswered(HostLinks& links, const std::string& host, const std::string& to,
                                const std::string& request) {
     std::string answer;
@@ -77,10 +77,10 @@ TEST_F(HostsTest, QuestionsAreAnsweredInAnyOrderAndNeverTwice) {
   std::map<std::string, HostLinks::Answer> open;
   const auto b = Open("host-b", [&](const std::string& to, const std::string& request,
                                     const HostLinks::Answer& answer) {
-    if (request == "now") return answer("told " + to);
+    if (request == "now") return answer("reply from " + to);
     open[request] = answer;
   });
-  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "told db-2");
+  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
   std::vector<std::string> answers;
   const auto note = [&](StatusOr<std::string> reply) {
     answers.push_back(reply.ok() ? *reply : std::string(MessageOf(reply.status())));
@@ -91,15 +91,16 @@ TEST_F(HostsTest, QuestionsAreAnsweredInAnyOrderAndNeverTwice) {
   Call late = a->Ask("host-b", "x", "4", 50, note);
   ASSERT_TRUE(Until([&] { return open.size() == 4; }));
   given_up = Call();
-  open["3"]("nobody waits");
+  open["3"]("canceled");
   open["2"]("two");
   open["1"](Unavailable("not one"));
   ASSERT_TRUE(Until([&] { return answers.size() == 3; }));
   open["4"]("too late");
   open["2"]("again");
-  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "told db-2");
-  EXPECT_THAT(answers, testing::UnorderedElementsAre("two", "host host-b: not one",
-                                                     "x of host host-b: no answer within 50 ms"));
+  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
+  EXPECT_THAT(answers,
+              testing::UnorderedElementsAre("two", "host host-b: not one",
+                                            "x on host host-b did not reply within 50 ms"));
 }
 
 TEST_F(HostsTest, AHostThatIsNotThereIsAnErrorAtOnce) {
@@ -138,7 +139,7 @@ TEST_F(HostsTest, AReportArrivesAsItWasAndSilenceIsSeen) {
   HostWatch watch(clock_, configs_["host-a"], *a);
   RemoteInstance remote(clock_, configs_["host-a"], configs_["host-a"].instances[1], watch, *a);
   remote.Poll(0);
-  EXPECT_TRUE(remote.running());  // nothing else is known yet
+  EXPECT_TRUE(remote.running());  // It counts as running until a report says otherwise.
   EXPECT_FALSE(remote.ready());
   ASSERT_TRUE(Until([&] {
     watch.Poll();

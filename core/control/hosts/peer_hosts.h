@@ -1,5 +1,6 @@
 // PeerHosts owns this sixfoldd's connections to the sixfoldds of the other hosts and their most
-// recent reports (docs/formats/host-links.md). It sends requests; PeerRequestHandler answers them.
+// recent reports (docs/internals/formats/host-links.md). It sends requests; PeerRequestHandler
+// answers them.
 //
 // A cluster on a single host has no peers. The object then opens nothing, and the methods that
 // name a host must not be called. All methods run on the event loop's thread.
@@ -54,8 +55,8 @@ class PeerHosts {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  std::unique_ptr<HostLinks> links_;  // null on a single host
-  std::unique_ptr<HostWatch> watch_;  // null on a single host
+  std::unique_ptr<HostLinks> links_;  // Null on a single host.
+  std::unique_ptr<HostWatch> watch_;  // Null on a single host.
   OpenCalls calls_;
 };
 

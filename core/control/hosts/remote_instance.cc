@@ -29,7 +29,9 @@ void RemoteInstance::Mirror() {
   if (!page_ || seen_ms() == mirrored_ms_) return;
   if (mirror_ == nullptr) {
     auto made = topology::InstanceStatusWriter::Create(page_path_, id(), "");
-    if (!made.ok()) return log::Error("instance {}: {}", id(), MessageOf(made.status()));
+    if (!made.ok())
+      return log::Error("cannot create the status page of remote instance {}: {}", id(),
+                        MessageOf(made.status()));
     mirror_ = std::move(*made);
     mirror_->page().pid.store(0);
   }

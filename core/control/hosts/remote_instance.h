@@ -1,7 +1,10 @@
-// An instance of another host, as that host's sixfoldd reports it. What it reports is put into a
-// status page on this host (process 0), where the proxy and the instances look for it. While that
-// host is silent the instance counts as ended: nothing can be asked of it. (A writer that readers
-// still hear of is given time: Election. Should one write on, its successor's epoch ends that.)
+// RemoteInstance represents an instance on another host, based on the reports of that host's
+// sixfoldd. It copies each report to a status page on this host, with pid 0, where the local proxy
+// and instances read it.
+//
+// While the other host is unreachable, the instance counts as not running. Election nevertheless
+// keeps such a writer as long as the readers see it writing. If a replaced writer keeps running,
+// the new writer's epoch fences it.
 #pragma once
 
 #include <string>
@@ -42,9 +45,10 @@ class RemoteInstance final : public Instance {
   const std::string page_path_;
   HostWatch& watch_;
   HostLinks& links_;
-  std::unique_ptr<topology::InstanceStatusWriter> mirror_;  // for this host's proxy and instances
+  /// The status page for this host's proxy and instances.
+  std::unique_ptr<topology::InstanceStatusWriter> mirror_;
   uint64_t mirrored_ms_ = 0;
-  bool running_ = true;  // until something else is known
+  bool running_ = true;  // Assumed until the first report or timeout.
   ProcessReport process_;
   std::optional<ProcessorTime> processor_time_;
 };

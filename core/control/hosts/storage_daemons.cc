@@ -16,7 +16,8 @@ constexpr uint64_t kStorageCallLimitMs = 60'000;
 /// Turns a storage daemon's refusal into an error, and logs a stored declaration as an event.
 StatusOr<std::string> CheckLossDeclaration(const std::string& az, const std::string& answer) {
   const OrderedJson json = OrderedJson::parse(answer, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return Internal("the storage daemon of {} answered {}", az, answer);
+  if (!json.is_object())
+    return Internal("the storage daemon of {} sent a malformed reply: {}", az, answer);
   if (json.contains("error")) return FailedPrecondition("{}", json.value("error", ""));
   if (json.value("stored", false)) {
     log::Warning("copies were declared lost in {}; the surviving copies are {}", az,

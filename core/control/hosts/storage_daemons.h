@@ -36,7 +36,7 @@ class StorageDaemons {
   void DeclareLost(size_t az_index, const std::vector<uint64_t>& copy_ids, bool confirm,
                    Call::Done done);
 
-  /// Returns the names of the AZs whose daemons do not answer.
+  /// Returns the names of the AZs whose storage daemons are unreachable.
   std::set<std::string> UnreachableAzs() const;
 
   StorageMonitor& monitor() { return monitor_; }

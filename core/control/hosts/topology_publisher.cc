@@ -58,7 +58,10 @@ void TopologyPublisher::WriteRecord() {
   const Status written = topology::WriteTopology(config_.TopologyFile(), record_);
   // Poll() tries again until it succeeds; only the first failure is logged.
   if (std::exchange(record_written_, written.ok()) && !written.ok())
-    log::Error("publish the topology record: {}", MessageOf(written));
+    log::Error(
+        "cannot write the topology file: {}; retrying, and this host uses the previous topology "
+        "until then",
+        MessageOf(written));
 }
 
 }  // namespace sixfold::control

@@ -44,8 +44,8 @@ class TopologyPublisher {
   PeerHosts& peers_;
   std::unique_ptr<ClusterStore> store_;
   EtcdStore* etcd_ = nullptr;
-  topology::Topology record_;   // as this host's processes see it
-  bool record_written_ = true;  // whether the file contains record_
+  topology::Topology record_;   // The record as this host's processes see it.
+  bool record_written_ = true;  // True if the file contains record_.
 };
 
 }  // namespace sixfold::control

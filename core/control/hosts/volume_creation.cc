@@ -42,9 +42,9 @@ Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
   while (!etcd.known() || etcd.volume_id().empty()) {
     if (clock.MonotonicMillis() - begin_ms > kEtcdFirstStartTimeoutMs)
       return Unavailable(
-          "cluster {}: the first start needs etcd, and it gave no answer in {} s: {}", config_.id,
-          kEtcdFirstStartTimeoutMs / 1000,
-          etcd.trouble().empty() ? "no leader of etcd" : etcd.trouble());
+          "cluster {}: the first start requires etcd, which did not respond within {} s: {}",
+          config_.id, kEtcdFirstStartTimeoutMs / 1000,
+          etcd.trouble().empty() ? "etcd has no leader" : etcd.trouble());
     loop.RunOnce();
   }
   volume_id_ = etcd.volume_id();
@@ -64,10 +64,10 @@ bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
     if (status->copies.size() != 2 || status->volume_id != volume_id_) return false;
   }
   if (Status put = state_.Put("volume/created", "1"); !put.ok()) {
-    log::Error("{}", MessageOf(put));
+    log::Error("cannot record that the volume was created, retrying: {}", MessageOf(put));
     return false;
   }
-  log::Info("cluster {}: volume {} has its six copies", config_.id, volume_id_);
+  log::Info("cluster {}: created volume {} with six copies", config_.id, volume_id_);
   if (EtcdStore* const etcd = topology_.etcd()) etcd->NoteCreated();
   creating_ = false;
   return true;

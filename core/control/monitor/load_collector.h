@@ -1,4 +1,5 @@
-// Asks each instance every few seconds who was at work there, for its history (load_history.h).
+// LoadCollector fetches the active session samples of every ready instance every five seconds and
+// adds them to the load history (load_history.h). It runs on the event loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +14,11 @@ namespace sixfold::control {
 
 class LoadCollector {
  public:
-  /// All live longer; the history is in `directory`.
+  /// Opens the history in `directory`. `instances` must outlive the result.
   static StatusOr<std::unique_ptr<LoadCollector>> Open(const std::string& directory,
                                                        const InstanceList& instances);
 
+  /// Requests new samples if a collection is due.
   void Poll(uint64_t now_ms);
   const LoadHistory& history() const { return *history_; }
 
@@ -26,7 +28,7 @@ class LoadCollector {
 
   std::unique_ptr<LoadHistory> history_;
   const InstanceList& instances_;
-  std::map<std::string, int64_t> after_s_;  // by instance: known up to there
+  std::map<std::string, int64_t> after_s_;  // The last second collected, by instance.
   uint64_t asked_ms_ = 0;
 };
 

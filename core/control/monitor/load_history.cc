@@ -16,7 +16,7 @@ constexpr size_t kMaxHistoryBytes = 1ull << 30;
 constexpr uint32_t kMinutesADay = 1440;
 constexpr uint32_t kDaysKept = 7;
 
-/// As stored, in the machine's byte order.
+/// The stored form of one combination of dimensions, in the machine's byte order.
 struct LoadRow {
   std::array<uint64_t, kLoadDimensions> kind;
   uint64_t seconds;
@@ -70,10 +70,10 @@ StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view
         minute.seconds[kind] += entry.at(kind.size()).get<uint32_t>();
       }
     }
-    // The second that runs is not counted yet.
+    // The current second is not complete yet.
     return json.at("now").get<int64_t>() - 1;
   } catch (const std::exception& error) {
-    return InvalidArgument("instance {}: load: {}", instance, error.what());
+    return InvalidArgument("instance {} sent malformed load samples: {}", instance, error.what());
   }
 }
 
@@ -86,7 +86,7 @@ Status LoadHistory::Finish(const std::string& instance, Minute& minute) {
     rows.append(reinterpret_cast<const char*>(&row), sizeof(row));
     for (const uint64_t hash : kind) {
       const auto text = texts_.find(hash);
-      if (text == texts_.end()) continue;  // written by another row
+      if (text == texts_.end()) continue;  // Another row has already written it.
       changes.emplace_back(TextKey(hash), BigEndian(minute.number / kMinutesADay) + text->second);
       texts_.erase(text);
     }
@@ -97,7 +97,7 @@ Status LoadHistory::Finish(const std::string& instance, Minute& minute) {
   return store_->Write(changes);
 }
 
-/// Once a day.
+/// Adds the deletion of expired minutes and strings to `changes`, at most once a day.
 void LoadHistory::DropOld(uint32_t minute, KeyStore::Changes* changes) {
   const uint32_t day = minute / kMinutesADay;
   if (day == dropped_day_) return;
@@ -118,7 +118,7 @@ StatusOr<std::string> LoadHistory::TextOf(uint64_t hash) const {
   return stored ? stored->substr(4) : "?";
 }
 
-StatusOr<std::vector<LoadSeries>> LoadHistory::Ask(const LoadQuery& query) const {
+StatusOr<std::vector<LoadSeries>> LoadHistory::Query(const LoadQuery& query) const {
   const auto steps =
       static_cast<size_t>((query.to_s - query.from_s + query.step_s - 1) / query.step_s);
   std::array<std::optional<uint64_t>, kLoadDimensions> only;

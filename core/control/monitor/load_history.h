@@ -1,13 +1,13 @@
-// LoadHistory: the average active sessions of each instance, by wait, statement, user, host and
-// database: what the instances count every second (LoadSamples), summed up by the minute and kept
-// for seven days in D/load.
+// LoadHistory stores the average active sessions of each instance by wait, statement, user, host
+// and database. Instances sample their sessions every second (LoadSamples). The samples are
+// aggregated by minute and retained for seven days in <data_dir>/load:
 //
-//   "m" instance "\0" minute      u32, big endian; minutes since 1970
-//       -> LoadRow …              the sums of one minute
-//   "t" XXH3 of a text            u64
-//       -> day u32, text          when it was last used
+//   key                             value
+//   "m" instance "\0" minute (u32)  the LoadRows of that minute
+//   "t" XXH3 of a string (u64)      the day of its last use (u32), then the string
 //
-// The minute that runs is in memory: a sixfoldd that dies loses it.
+// Minutes and days count from 1970 and are big-endian. The current minute is held only in memory
+// and is lost when sixfoldd exits. The class is not thread-safe.
 #pragma once
 
 #include <array>
@@ -24,51 +24,55 @@
 
 namespace sixfold::control {
 
-/// By what load is grouped; also the places in a LoadRow.
+/// A dimension by which load can be grouped. The values are also indexes into a stored row.
 enum class LoadDimension : uint8_t { kWait, kStatement, kUser, kHost, kDatabase };
 inline constexpr size_t kLoadDimensions = 5;
 
 struct LoadQuery {
   std::string instance;
-  int64_t from_s = 0;  // since 1970, UTC; whole minutes
-  int64_t to_s = 0;    // exclusive
+  int64_t from_s = 0;  // Unix time, at a whole minute.
+  int64_t to_s = 0;    // Unix time, exclusive.
   int64_t step_s = 60;
   LoadDimension by = LoadDimension::kWait;
-  size_t most = 10;  // the heaviest
-  /// By dimension: the load of this alone, as a series is named.
+  size_t most = 10;  // The number of series to return, heaviest first.
+  /// Restricts the load to one value in each dimension that is set. The values are series names.
   std::array<std::optional<std::string>, kLoadDimensions> only{};
 };
 
+/// The load that belongs to one value of a dimension.
 struct LoadSeries {
   std::string name;
-  double average = 0;          // active sessions over the whole time
-  std::vector<double> values;  // … of each step
+  double average = 0;          // Average active sessions over the whole period.
+  std::vector<double> values;  // Average active sessions in each step.
 };
 
 class LoadHistory {
  public:
+  /// Opens the history in `directory`, creating it if necessary.
   static StatusOr<std::unique_ptr<LoadHistory>> Open(const std::string& directory);
 
-  /// Takes what an instance answered to `load`; gives the second to ask after next time.
+  /// Adds an instance's reply to the `load` command. Returns the Unix time to pass as `after` in
+  /// the next command, or InvalidArgument if the reply is malformed.
   StatusOr<int64_t> Add(const std::string& instance, std::string_view answer);
-  /// The heaviest first.
-  StatusOr<std::vector<LoadSeries>> Ask(const LoadQuery& query) const;
+  /// Returns the series that match `query`, heaviest first.
+  StatusOr<std::vector<LoadSeries>> Query(const LoadQuery& query) const;
 
  private:
-  using Kind = std::array<uint64_t, kLoadDimensions>;  // hashes of texts
+  using Kind = std::array<uint64_t, kLoadDimensions>;  // The hashes of one string per dimension.
   struct Minute {
     uint32_t number = 0;
-    std::map<Kind, uint32_t> seconds;  // of one session at work
+    std::map<Kind, uint32_t> seconds;  // Active session-seconds.
   };
 
   explicit LoadHistory(std::unique_ptr<KeyStore> store) : store_(std::move(store)) {}
+  /// Writes a completed minute to the store and clears it.
   Status Finish(const std::string& instance, Minute& minute);
   void DropOld(uint32_t minute, KeyStore::Changes* changes);
   StatusOr<std::string> TextOf(uint64_t hash) const;
 
   std::unique_ptr<KeyStore> store_;
   std::map<std::string, Minute> running_;
-  std::map<uint64_t, std::string> texts_;  // used in running minutes
+  std::map<uint64_t, std::string> texts_;  // Strings used in the current minutes, by hash.
   uint32_t dropped_day_ = 0;
 };
 

@@ -11,9 +11,9 @@ namespace {
 using testing::ElementsAre;
 using testing::SizeIs;
 
-constexpr int64_t kStart = 29'000'000ll * 60;  // a whole minute
+constexpr int64_t kStart = 29'000'000ll * 60;  // A whole minute.
 
-/// `sessions` of the user at work on that statement, in one second.
+/// Returns an instance's reply for one second in which `sessions` sessions ran `statement`.
 std::string Answer(int64_t at_s, const std::string& user, const std::string& statement,
                    int sessions) {
   return fmt::format(R"({{"ok":true,"now":{},"texts":["CPU","{}","{}","host","shop"],)"
@@ -42,24 +42,24 @@ TEST(LoadHistory, SumsUpBySteps) {
   ASSERT_TRUE(history->Add("db-1", Answer(kStart + 1800, "bob", "COMMIT", 60)).ok());
   ASSERT_TRUE(history->Add("db-2", Answer(kStart, "eve", "SELECT ?", 9)).ok());
 
-  const auto by_user = history->Ask(TheHourFrom(kStart, LoadDimension::kUser));
+  const auto by_user = history->Query(TheHourFrom(kStart, LoadDimension::kUser));
   ASSERT_TRUE(by_user.ok()) << ToString(by_user.status());
   ASSERT_THAT(*by_user, SizeIs(2));
   EXPECT_EQ((*by_user)[0].name, "ann");
   EXPECT_THAT((*by_user)[0].values, ElementsAre(0.1, 0.0));
   EXPECT_DOUBLE_EQ((*by_user)[0].average, 0.05);
   EXPECT_EQ((*by_user)[1].name, "bob");
-  const auto by_wait = history->Ask(TheHourFrom(kStart, LoadDimension::kWait));
+  const auto by_wait = history->Query(TheHourFrom(kStart, LoadDimension::kWait));
   ASSERT_THAT(*by_wait, SizeIs(1));
   EXPECT_EQ((*by_wait)[0].name, "CPU");
 
   LoadQuery of_bob = TheHourFrom(kStart, LoadDimension::kStatement);
   of_bob.only[static_cast<size_t>(LoadDimension::kUser)] = "bob";
-  const auto his_statements = history->Ask(of_bob);
+  const auto his_statements = history->Query(of_bob);
   ASSERT_THAT(*his_statements, SizeIs(1));
   EXPECT_EQ((*his_statements)[0].name, "COMMIT");
   of_bob.only[static_cast<size_t>(LoadDimension::kWait)] = "io";
-  EXPECT_THAT(*history->Ask(of_bob), SizeIs(0));
+  EXPECT_THAT(*history->Query(of_bob), SizeIs(0));
 }
 
 TEST(LoadHistory, OutlivesItsProcessAndForgetsAfterSevenDays) {
@@ -70,16 +70,16 @@ TEST(LoadHistory, OutlivesItsProcessAndForgetsAfterSevenDays) {
   history.reset();
   history = std::move(*LoadHistory::Open(directory / "load"));
   const LoadQuery query = TheHourFrom(kStart, LoadDimension::kStatement);
-  auto known = history->Ask(query);
-  ASSERT_THAT(*known, SizeIs(1));  // but for the minute that was running
+  auto known = history->Query(query);
+  ASSERT_THAT(*known, SizeIs(1));  // The minute that was still in memory is lost.
   EXPECT_EQ((*known)[0].name, "SELECT ?");
   EXPECT_DOUBLE_EQ((*known)[0].average, 60.0 / 3600);
 
   const int64_t later = kStart + 9 * 86'400;
   ASSERT_TRUE(history->Add("db-1", Answer(later, "bob", "DO ?", 1)).ok());
   ASSERT_TRUE(history->Add("db-1", Answer(later + 60, "bob", "DO ?", 1)).ok());
-  EXPECT_THAT(*history->Ask(query), SizeIs(0));
-  EXPECT_THAT(*history->Ask(TheHourFrom(later, LoadDimension::kStatement)), SizeIs(1));
+  EXPECT_THAT(*history->Query(query), SizeIs(0));
+  EXPECT_THAT(*history->Query(TheHourFrom(later, LoadDimension::kStatement)), SizeIs(1));
 }
 
 TEST(LoadHistory, NonsenseIsAnError) {

@@ -1,4 +1,4 @@
-// Figures as Prometheus reads them: the text exposition format, version 0.0.4.
+// MetricsText builds a document in the Prometheus text exposition format, version 0.0.4.
 #pragma once
 
 #include <initializer_list>
@@ -12,10 +12,12 @@ class MetricsText {
  public:
   using Labels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
-  /// Every metric has its samples in one place: Begin(), then each Add(). A name that ends in
-  /// _total is a counter, any other a gauge. `cluster` is a label of every sample.
+  /// `cluster` becomes a label of every sample.
   explicit MetricsText(std::string cluster) : cluster_(std::move(cluster)) {}
+  /// Starts a metric. All its samples must be added before the next call. A name that ends in
+  /// _total is a counter, and any other is a gauge.
   void Begin(std::string_view name, std::string_view help);
+  /// Adds a sample to the current metric.
   void Add(Labels labels, double value);
   const std::string& text() const { return text_; }
 

@@ -17,10 +17,10 @@ using OrderedJson = nlohmann::ordered_json;
 
 namespace {
 
-constexpr uint64_t kSectorBytes = 512;  // whatever the disk's own are
+constexpr uint64_t kSectorBytes = 512;  // The kernel's unit, regardless of the disk's sector size.
 
-/// Some of the kernel's counters step back now and then, the time spent waiting for disks above
-/// all.
+/// Returns the increase of a counter, or 0 if it decreased. Some kernel counters occasionally do,
+/// in particular the I/O wait time.
 double Grown(uint64_t before, uint64_t now) {
   return now > before ? static_cast<double>(now - before) : 0;
 }
@@ -31,7 +31,7 @@ double Percent(double part, double whole) {
   return whole <= 0 ? 0 : Hundredths(100 * part / whole);
 }
 
-/// Processor time of each kind between two samples, in ticks.
+/// CPU time of each kind between two samples, in ticks.
 struct CpuShares {
   double user, nice, system, idle, wait, irq, steal, guest, all;
 };
@@ -66,7 +66,7 @@ uint64_t MemoryOf(const OsSample& sample, std::string_view name) {
   return found == sample.memory.end() ? 0 : found->second;
 }
 
-/// In KiB, and huge pages by number.
+/// Returns the memory metrics. Sizes are in KiB, and huge pages are counts.
 OrderedJson MemoryJson(const OsSample& sample) {
   constexpr std::pair<const char*, const char*> kNames[] = {{"active", "Active"},
                                                             {"buffers", "Buffers"},
@@ -98,8 +98,8 @@ OrderedJson SwapJson(const OsSample& before, const OsSample& now) {
           {"total", MemoryOf(now, "SwapTotal")}};
 }
 
-/// The kernel tells threads as its tasks, and of those that neither run nor wait for a disk no more
-/// than their number. To look at each would cost more than all the rest.
+/// Returns the thread counts. Every thread that is neither running nor blocked on I/O counts as
+/// sleeping, because inspecting each one would cost more than the rest of the sample.
 OrderedJson TasksJson(const OsSample& sample) {
   const uint64_t awake = sample.running + sample.blocked;
   return {{"blocked", sample.blocked},
@@ -108,7 +108,7 @@ OrderedJson TasksJson(const OsSample& sample) {
           {"total", sample.tasks}};
 }
 
-/// Across the moment at which 32 bits were full.
+/// Returns the difference of two 32-bit millisecond counters, allowing for wraparound.
 double MillisBetween(uint64_t before, uint64_t now) { return static_cast<uint32_t>(now - before); }
 
 bool IsSameDisk(const DiskCounters& before, const DiskCounters& now) {
@@ -146,7 +146,7 @@ OrderedJson DiskJson(const std::string& name, const DiskCounters& before, const 
           {"wrqmPS", per_second(Grown(before.writes_merged, now.writes_merged))}};
 }
 
-/// Those that were ever used.
+/// Returns the metrics of the disks that have ever been used.
 OrderedJson DisksJson(const OsSample& before, const OsSample& now, double seconds) {
   OrderedJson disks = OrderedJson::array();
   for (const auto& [name, counters] : now.disks) {

@@ -1,5 +1,5 @@
-// A host's figures in the form of Aurora's Enhanced Monitoring (docs/openapi.yaml, OsMetrics): one
-// JSON document of what happened between two samples.
+// Formats a host's metrics like Aurora's Enhanced Monitoring (OsMetrics in docs/openapi.yaml). One
+// JSON document describes the interval between two samples.
 #pragma once
 
 #include <string>
@@ -10,15 +10,17 @@ namespace sixfold::control {
 struct CpuTicks;
 struct OsSample;
 
+/// Identifies the host and the cluster that a document describes.
 struct OsDocumentOwner {
   std::string host;
   std::string cluster;
 };
 
-/// Of a disk, interface or process that came, or was counted anew, in between it says nothing yet.
+/// Returns the document for the interval between two samples. It omits disks, interfaces and
+/// processes that appeared, or whose counters were reset, during the interval.
 std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, const OsSample& now);
 
-/// How busy the processors were in between, all together, in percent.
+/// Returns the utilization of all CPUs together between two samples, in percent.
 double UsedCpuPercent(const CpuTicks& before, const CpuTicks& now);
 
 }  // namespace sixfold::control

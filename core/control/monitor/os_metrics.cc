@@ -11,7 +11,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kDocumentKeptMs = 3'600'000;
-constexpr size_t kMaxDocumentBytes = 16 << 20;  // an hour of them each second, and some more
+constexpr size_t kMaxDocumentBytes = 16 << 20;  // Enough for an hour of one document a second.
 
 }  // namespace
 

@@ -1,6 +1,7 @@
-// OsMetrics: Aurora's Enhanced Monitoring. A sample of the host's figures is taken each so many
-// seconds, by a thread of its own, for a dead disk may hold it up; two samples make a document
-// (os_document.h). Those of the last hour are kept, in memory and up to a limit.
+// OsMetrics collects operating system metrics, like Aurora's Enhanced Monitoring. It samples the
+// host periodically on a worker thread, because a failed disk can block a sample. Two consecutive
+// samples make one document (os_document.h). The documents of the last hour are retained in memory,
+// up to 16 MiB. All methods run on the event loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -22,25 +23,26 @@ namespace sixfold::control {
 
 class OsMetrics {
  public:
-  /// `targets` is asked for each sample, on the loop's thread.
+  /// `targets` is called before each sample, on the loop's thread.
   OsMetrics(TaskLoop& loop, const Clock& clock, OsDocumentOwner owner,
             std::function<OsTargets()> targets);
-  /// Waits for the sample under way.
+  /// Waits for the sample in progress.
   ~OsMetrics();
 
-  /// Has a sample taken where it is time. With an interval of 0 nothing is taken or kept.
+  /// Starts a sample if one is due. An interval of 0 disables sampling and discards the history.
   void Poll(uint64_t now_ms, uint64_t interval_s);
+  /// Adds a sample, creates the document for the interval since the previous one, and discards
+  /// expired documents.
   void Add(OsSample sample);
 
-  /// A JSON list, the oldest first, of the documents from `from_s` to `to_s`, both since 1970 and
-  /// included.
+  /// Returns a JSON array of the documents between two Unix times, inclusive, oldest first.
   std::string Documents(int64_t from_s, int64_t to_s) const;
-  /// The same of the last one alone.
+  /// Returns a JSON array that holds the newest document, or an empty array if there is none.
   std::string Newest() const;
 
-  /// Null: none yet.
+  /// Returns the newest sample, or null if there is none.
   const OsSample* sample() const { return sample_ ? &*sample_ : nullptr; }
-  /// Before that sample.
+  /// Returns the CPU utilization between the last two samples, or nothing if there are fewer.
   std::optional<double> used_cpu_percent() const { return used_cpu_percent_; }
 
  private:
@@ -55,9 +57,9 @@ class OsMetrics {
   const Clock& clock_;
   const OsDocumentOwner owner_;
   const std::function<OsTargets()> targets_;
-  std::unique_ptr<WorkerThread> reader_;  // from the first sample on
+  std::unique_ptr<WorkerThread> reader_;  // Created for the first sample.
   bool reading_ = false;
-  std::optional<uint64_t> read_ms_;  // when the last reading began
+  std::optional<uint64_t> read_ms_;  // The time at which the last sample began.
   std::optional<OsSample> sample_;
   std::optional<double> used_cpu_percent_;
   std::deque<Document> documents_;

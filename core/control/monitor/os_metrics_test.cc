@@ -22,7 +22,7 @@ json DocumentOf(const OsSample& before, const OsSample& now) {
   return json::parse(OsDocument(kOwner, before, now));
 }
 
-/// The keys of a JSON object's list, by one of its values.
+/// Returns the value of `key` in each object of a JSON array.
 std::vector<std::string> NamesOf(const json& list, const char* key) {
   std::vector<std::string> names;
   for (const json& entry : list) names.push_back(entry.at(key).get<std::string>());
@@ -42,7 +42,7 @@ TEST(OsSample, ReadsWhatTheKernelWrites) {
       "cpu  400 30 20 1000 50 1 2 3 100 10\ncpu0 1 1 1 1\ncpu1 1 1 1 1\nintr 99 0 0\n"
       "procs_running 3\nprocs_blocked 1\n",
       &sample);
-  EXPECT_EQ(sample.cpu.user, 300u);  // without the guests'
+  EXPECT_EQ(sample.cpu.user, 300u);  // Excludes guest time.
   EXPECT_EQ(sample.cpu.nice, 20u);
   EXPECT_EQ(sample.cpu.irq, 3u);
   EXPECT_EQ(sample.cpu.guest, 110u);
@@ -103,7 +103,7 @@ TEST(OsSample, NonsenseIsNothing) {
 TEST(OsDocument, TellsWhatWasInBetween) {
   OsSample before = SampleAt(0), now = SampleAt(10);
   before.cpu = {.user = 1000, .idle = 5000, .wait = 70};
-  now.cpu = {.user = 1100, .system = 100, .idle = 5800, .wait = 60};  // waiting steps back
+  now.cpu = {.user = 1100, .system = 100, .idle = 5800, .wait = 60};  // The I/O wait decreases.
   now.processors = 2;
   now.tasks = 306, now.running = 3, now.blocked = 1;
   now.uptime_s = 10 * 86'400 + 3'600 + 53 * 60 + 4;
@@ -138,7 +138,7 @@ TEST(OsDocument, TellsWhatWasInBetween) {
   EXPECT_EQ(disk.at("readKb"), 100);
   EXPECT_EQ(disk.at("readKbPS"), 10);
   EXPECT_EQ(disk.at("avgReqSz"), 3);
-  EXPECT_EQ(disk.at("await"), 1);  // 100 ms for 100 requests, although the counter began anew
+  EXPECT_EQ(disk.at("await"), 1);  // 100 ms for 100 requests, across a wraparound.
   EXPECT_EQ(disk.at("util"), 25);
   EXPECT_EQ(disk.at("avgQueueLen"), 0.5);
   EXPECT_EQ(document.at("network").at(0).at("rx"), 500);
@@ -203,7 +203,7 @@ TEST_F(OsMetricsTest, LargeDocumentsAreFewer) {
 TEST_F(OsMetricsTest, TakesThemInTheBackgroundWhileThereIsAnInterval) {
   metrics_.Poll(1000, 1);
   while (metrics_.sample() == nullptr) loop_.RunOnce();
-  metrics_.Poll(1999, 1);  // not yet
+  metrics_.Poll(1999, 1);  // No sample is due yet.
   EXPECT_EQ(metrics_.Newest(), "[]");
   metrics_.Poll(2000, 1);
   while (metrics_.Newest() == "[]") loop_.RunOnce();

@@ -22,7 +22,7 @@ void EachLine(std::string_view text, const Body& body) {
   }
 }
 
-/// Takes the text up to the next blank from its beginning.
+/// Removes the first space-delimited word from `text` and returns it.
 std::string_view TakeWord(std::string_view* text) {
   text->remove_prefix(std::min(text->find_first_not_of(' '), text->size()));
   const std::string_view word = text->substr(0, text->find(' '));
@@ -45,7 +45,7 @@ std::array<uint64_t, kCount> TakeNumbers(std::string_view text) {
   return numbers;
 }
 
-/// The time of guests is counted as their host's user time, too.
+/// Parses the `cpu` line. The kernel includes guest time in user time, so it is subtracted here.
 CpuTicks CpuTicksOf(std::string_view text) {
   const auto [user, nice, system, idle, wait, irq, soft_irq, steal, guest, guest_nice] =
       TakeNumbers<10>(text);
@@ -59,7 +59,8 @@ CpuTicks CpuTicksOf(std::string_view text) {
           .guest = guest + guest_nice};
 }
 
-/// sda1 of sda, nvme0n1p1 of nvme0n1; but loop10 is none of loop1.
+/// Returns true if `name` is a partition of `disk`. For example, sda1 is a partition of sda and
+/// nvme0n1p1 of nvme0n1, but loop10 is not a partition of loop1.
 bool IsPartition(std::string_view name, std::string_view disk) {
   if (disk.empty() || !name.starts_with(disk)) return false;
   std::string_view rest = name.substr(disk.size());
@@ -95,7 +96,7 @@ void ParseStat(std::string_view text, OsSample* sample) {
   });
 }
 
-/// "0.18 0.17 0.14 2/306 9016": of the 306 two are running.
+/// Parses a line such as "0.18 0.17 0.14 2/306 9016", in which 306 is the number of threads.
 void ParseLoadAverage(std::string_view text, OsSample* sample) {
   for (double& load : sample->load) load = TakeNumber<double>(&text);
   std::string_view tasks = TakeWord(&text);
@@ -122,12 +123,12 @@ void ParseSwapping(std::string_view text, OsSample* sample) {
   });
 }
 
-/// A disk's partitions stand behind it.
+/// Skips partitions, which the kernel lists directly after their disk.
 void ParseDisks(std::string_view text, OsSample* sample) {
   std::string disk;
   EachLine(text, [&](std::string_view line) {
-    TakeWord(&line);  // major …
-    TakeWord(&line);  // … and minor number
+    TakeWord(&line);  // The major number.
+    TakeWord(&line);  // The minor number.
     const std::string_view name = TakeWord(&line);
     if (name.empty() || IsPartition(name, disk)) return;
     disk = name;
@@ -141,12 +142,12 @@ void ParseDisks(std::string_view text, OsSample* sample) {
 
 void ParseInterfaces(std::string_view text, OsSample* sample) {
   EachLine(text, [sample](std::string_view line) {
-    const size_t colon = line.rfind(':');  // the two lines of the head have none
+    const size_t colon = line.rfind(':');  // The two header lines have no colon.
     if (colon == std::string_view::npos) return;
     std::string_view before = line.substr(0, colon);
     const std::string_view name = TakeWord(&before);
     if (name.empty() || name == "lo") return;
-    const auto numbers = TakeNumbers<16>(line.substr(colon + 1));  // 8 each way, bytes first
+    const auto numbers = TakeNumbers<16>(line.substr(colon + 1));  // 8 per direction, bytes first.
     sample->interfaces[std::string(name)] = {numbers[0], numbers[8]};
   });
 }
@@ -166,7 +167,7 @@ OsSample ReadOsSample(const OsTargets& targets, const Clock& clock) {
     if (const auto usage = UsageOf(pid)) sample.processes.push_back({name, pid, *usage});
   for (const auto& [name, path] : targets.directories) {
     struct statvfs room {};
-    if (::statvfs(path.c_str(), &room) != 0) continue;  // sixfold-storage says what is wrong there
+    if (::statvfs(path.c_str(), &room) != 0) continue;  // sixfold-storage reports such errors.
     sample.file_systems.push_back({.name = name,
                                    .path = path,
                                    .total_bytes = room.f_blocks * room.f_frsize,

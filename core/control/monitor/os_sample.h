@@ -1,5 +1,5 @@
-// What the kernel counts on this host, at one moment, proc(5). Each parser takes the text of one
-// file; a line that is missing or makes no sense leaves its figure at 0.
+// Reads a snapshot of the kernel's counters from proc(5). Each parser takes the contents of one
+// file. A missing or malformed line leaves its value at 0.
 #pragma once
 
 #include <array>
@@ -18,18 +18,18 @@ class Clock;
 
 namespace sixfold::control {
 
-/// Time of all processors since the host started, in ticks. None of them contains another.
+/// The time of all CPUs since boot, in ticks. The categories do not overlap.
 struct CpuTicks {
   uint64_t user = 0, nice = 0, system = 0, idle = 0, wait = 0, irq = 0, steal = 0, guest = 0;
 };
 
-/// Since the device came. Milliseconds are counted in 32 bits and begin again at 0 one day.
+/// The counters of a block device since it appeared. Milliseconds wrap around at 32 bits.
 struct DiskCounters {
   uint64_t reads = 0, reads_merged = 0, sectors_read = 0, read_ms = 0;
   uint64_t writes = 0, writes_merged = 0, sectors_written = 0, write_ms = 0;
   uint64_t in_flight = 0;
-  uint64_t busy_ms = 0;    // at least one request was under way
-  uint64_t queued_ms = 0;  // summed up over the requests
+  uint64_t busy_ms = 0;    // Time with at least one request in progress.
+  uint64_t queued_ms = 0;  // Time in progress, summed over all requests.
 };
 
 struct InterfaceCounters {
@@ -41,7 +41,7 @@ struct FileSystemRoom {
   std::string path;
   uint64_t total_bytes = 0;
   uint64_t used_bytes = 0;
-  uint64_t free_bytes = 0;  // for others than root
+  uint64_t free_bytes = 0;  // Available to users other than root.
   uint64_t files_max = 0;
   uint64_t files_used = 0;
 };
@@ -52,18 +52,19 @@ struct NamedProcess {
   ProcessUsage usage;
 };
 
+/// One snapshot of the host.
 struct OsSample {
-  int64_t at_us = 0;  // since 1970
+  int64_t at_us = 0;  // Unix time.
   uint64_t monotonic_ms = 0;
   CpuTicks cpu;
   size_t processors = 0;
-  uint64_t tasks = 0, running = 0, blocked = 0;  // threads
-  std::array<double, 3> load{};                  // over 1, 5 and 15 minutes
+  uint64_t tasks = 0, running = 0, blocked = 0;  // Numbers of threads.
+  std::array<double, 3> load{};                  // Averages over 1, 5 and 15 minutes.
   uint64_t uptime_s = 0;
-  std::map<std::string, uint64_t, std::less<>> memory;  // as /proc/meminfo calls and counts it
+  std::map<std::string, uint64_t, std::less<>> memory;  // Names and units of /proc/meminfo.
   uint64_t pages_swapped_in = 0, pages_swapped_out = 0;
-  std::map<std::string, DiskCounters> disks;            // whole ones, without their partitions
-  std::map<std::string, InterfaceCounters> interfaces;  // without the host's to itself
+  std::map<std::string, DiskCounters> disks;            // Whole disks, without partitions.
+  std::map<std::string, InterfaceCounters> interfaces;  // All except the loopback interface.
   std::vector<FileSystemRoom> file_systems;
   std::vector<NamedProcess> processes;
 };
@@ -76,15 +77,16 @@ void ParseSwapping(std::string_view text, OsSample* sample);     // /proc/vmstat
 void ParseDisks(std::string_view text, OsSample* sample);        // /proc/diskstats
 void ParseInterfaces(std::string_view text, OsSample* sample);   // /proc/net/dev
 
-/// What of a host is a cluster's.
+/// The directories and processes of a cluster that a sample covers.
 struct OsTargets {
-  std::vector<std::pair<std::string, std::string>>
-      directories;                                          // a name, and a path on a file system
-  std::vector<std::pair<std::string, uint64_t>> processes;  // a name, and the process's number
+  /// Names, each with a path on the file system to measure.
+  std::vector<std::pair<std::string, std::string>> directories;
+  /// Names, each with a process id.
+  std::vector<std::pair<std::string, uint64_t>> processes;
 };
 
-/// Reads each file once. Blocks for as long as a file system takes to tell its room, which may be
-/// for ever where its disk is dead: not for a loop's thread.
+/// Takes a sample. It calls statvfs(), which can block indefinitely on a failed disk, so it must
+/// not run on an event loop's thread.
 OsSample ReadOsSample(const OsTargets& targets, const Clock& clock);
 
 }  // namespace sixfold::control

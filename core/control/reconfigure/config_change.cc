@@ -19,7 +19,8 @@ Status CheckWhatStays(const ClusterConfig& running, const ClusterConfig& wanted)
   if (running.console != wanted.console) changed.push_back("console");
   if (changed.empty()) return OkStatus();
   return FailedPrecondition(
-      "cluster {}: {} cannot change while it runs: stop sixfoldd, change the YAML, start it again",
+      "cluster {}: {} cannot be changed while the cluster is running. Stop sixfoldd, edit the "
+      "configuration file, then start sixfoldd again",
       running.id, fmt::join(changed, ", "));
 }
 
@@ -34,19 +35,19 @@ void CompareParameters(const std::string& instance, const TextMap& running, cons
   }
 }
 
-/// Of one that stays.
+/// Compares an instance that exists in both configurations.
 void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted,
                      ConfigChange* change) {
   const auto tell = [&wanted](std::vector<std::string>* list, std::string_view what) {
     list->push_back(fmt::format("instance {}: {}", wanted.id, what));
   };
-  if (running.tier != wanted.tier) tell(&change->done, fmt::format("tier {}", wanted.tier));
-  if (running.tags != wanted.tags) tell(&change->done, "tags changed");
+  if (running.tier != wanted.tier) tell(&change->applied, fmt::format("tier {}", wanted.tier));
+  if (running.tags != wanted.tags) tell(&change->applied, "tags changed");
   if (running.size_class != wanted.size_class)
-    tell(&change->later, fmt::format("class {}, from its next start",
-                                     wanted.size_class.empty() ? "none" : wanted.size_class));
+    tell(&change->pending, fmt::format("class {}, effective at its next restart",
+                                       wanted.size_class.empty() ? "none" : wanted.size_class));
   if (running.az != wanted.az)
-    tell(&change->later, fmt::format("az {}, from its next start", wanted.az));
+    tell(&change->pending, fmt::format("az {}, effective at its next restart", wanted.az));
   CompareParameters(wanted.id, running.parameters, wanted.parameters, change);
 }
 
@@ -55,13 +56,13 @@ Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wante
   for (const InstanceConfig& instance : running.instances) {
     if (wanted.FindInstance(instance.id) != nullptr) continue;
     change->gone_instances.push_back(instance.id);
-    change->done.push_back(fmt::format("instance {} removed", instance.id));
+    change->applied.push_back(fmt::format("instance {} removed", instance.id));
   }
   for (const InstanceConfig& instance : wanted.instances) {
     const InstanceConfig* const now = running.FindInstance(instance.id);
     if (now == nullptr) {
       change->new_instances.push_back(instance);
-      change->done.push_back(
+      change->applied.push_back(
           fmt::format("instance {} added in {}, tier {}", instance.id, instance.az, instance.tier));
       CompareParameters(instance.id, {}, instance.parameters, change);
       continue;
@@ -69,8 +70,8 @@ Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wante
     const bool moves = running.several_hosts() && now->az != instance.az;
     if (moves || now->port != instance.port)
       return FailedPrecondition(
-          "instance {}: its {} cannot change{}. Remove the instance, then add it again",
-          instance.id, moves ? "az" : "port", moves ? " where AZs have hosts of their own" : "");
+          "instance {}: its {} cannot be changed{}. Remove the instance, then add it again",
+          instance.id, moves ? "az" : "port", moves ? " in a cluster with several hosts" : "");
     CompareInstance(*now, instance, change);
   }
   return OkStatus();
@@ -78,29 +79,29 @@ Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wante
 
 void CompareEndpoints(const ClusterConfig& running, const ClusterConfig& wanted,
                       ConfigChange* change) {
-  const size_t before = change->done.size();
+  const size_t before = change->applied.size();
   for (const EndpointConfig& endpoint : running.endpoints)
     if (wanted.FindEndpoint(endpoint.name) == nullptr)
-      change->done.push_back(fmt::format("endpoint {} removed", endpoint.name));
+      change->applied.push_back(fmt::format("endpoint {} removed", endpoint.name));
   for (const EndpointConfig& endpoint : wanted.endpoints) {
     const EndpointConfig* const now = running.FindEndpoint(endpoint.name);
     if (now == nullptr)
-      change->done.push_back(fmt::format("endpoint {} added", endpoint.name));
+      change->applied.push_back(fmt::format("endpoint {} added", endpoint.name));
     else if (*now != endpoint)
-      change->done.push_back(fmt::format("endpoint {} changed", endpoint.name));
+      change->applied.push_back(fmt::format("endpoint {} changed", endpoint.name));
   }
-  change->proxy |= change->done.size() != before;
+  change->proxy |= change->applied.size() != before;
 }
 
 void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
                      ConfigChange* change) {
   for (const SettingChange& setting : ChangedSettings(running.settings, wanted.settings)) {
     if (setting.at_once) {
-      change->done.push_back(fmt::format("settings.{} changed", setting.name));
+      change->applied.push_back(fmt::format("settings.{} changed", setting.name));
       change->proxy = true;
     } else {
-      change->later.push_back(
-          fmt::format("settings.{}: each process goes by it from its next start", setting.name));
+      change->pending.push_back(fmt::format(
+          "settings.{} changed, effective in each process at its next restart", setting.name));
       change->instance_settings |= setting.instances;
     }
   }
@@ -110,13 +111,13 @@ void CompareUpkeep(const ClusterConfig& running, const ClusterConfig& wanted,
                    ConfigChange* change) {
   if (running.auto_scaling != wanted.auto_scaling) {
     const auto& scaling = wanted.auto_scaling;
-    change->done.push_back(scaling ? fmt::format("auto scaling: {} to {} readers with {} {} each",
-                                                 scaling->min, scaling->max, scaling->target,
-                                                 UnitOf(ToString(scaling->metric)))
-                                   : "no auto scaling");
+    change->applied.push_back(
+        scaling ? fmt::format("auto scaling: {} to {} readers with {} {} each", scaling->min,
+                              scaling->max, scaling->target, UnitOf(ToString(scaling->metric)))
+                : "no auto scaling");
   }
   if (running.maintenance_window != wanted.maintenance_window)
-    change->done.push_back(
+    change->applied.push_back(
         wanted.maintenance_window
             ? fmt::format("maintenance window: {}, UTC", wanted.maintenance_window->ToString())
             : "no maintenance window");
@@ -136,10 +137,10 @@ void ConfigChange::TellParameters(const ParameterFindings& findings) {
         std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();
     const std::string whose =
         parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
-    const std::string what = parameter.value ? *parameter.value : "not set any more";
-    (waits ? later : done)
+    const std::string what = parameter.value ? *parameter.value : "unset";
+    (waits ? pending : applied)
         .push_back(fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
-                               waits ? ", from an instance's next start" : ""));
+                               waits ? ", effective in each instance at its next restart" : ""));
   }
 }
 
@@ -163,12 +164,13 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareSettings(running, wanted, &change);
   CompareUpkeep(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
-  if (running.tags != wanted.tags) change.done.push_back("tags changed");
+  if (running.tags != wanted.tags) change.applied.push_back("tags changed");
   if (running.master_user != wanted.master_user ||
       running.master_password != wanted.master_password ||
       running.master_auth_plugin != wanted.master_auth_plugin)
-    change.later.push_back(
-        "the master user is made at a cluster's first start: change the account with ALTER USER or "
+    change.pending.push_back(
+        "the master user settings apply only at a cluster's first start; to change the account, "
+        "use ALTER USER or "
         "`sixfoldctl reset-password`");
   return change;
 }

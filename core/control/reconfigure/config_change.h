@@ -1,6 +1,6 @@
-// What a new YAML changes of a cluster that runs: instances and endpoints come, go and change, some
-// settings and parameters count at once and others from a process's next start. Where the data is,
-// and who the hosts are, cannot change.
+// Compares the configuration of a running cluster with a new one. Instances and endpoints can be
+// added, removed and changed. Some settings and parameters take effect immediately, and others at
+// the next start of a process. The location of the data and the set of hosts cannot change.
 #pragma once
 
 #include <optional>
@@ -11,43 +11,48 @@
 
 namespace sixfold::control {
 
-/// A system variable that the YAML sets to another value than before, or no more.
+/// Describes a system variable that the new configuration sets to a different value or unsets.
 struct ParameterChange {
-  std::string instance;  // empty: of all
+  std::string instance;  // Empty for a cluster-wide parameter.
   std::string name;
+  /// Empty if the parameter is unset.
   std::optional<std::string> value;
 
   bool operator==(const ParameterChange&) const = default;
 };
 
-/// An instance's findings about valid parameter changes.
+/// Holds the result of an instance's validation of parameter changes that it accepts.
 struct ParameterFindings {
-  std::vector<std::string> static_names = {};  // take effect at an instance's next start
-  std::vector<std::string> warnings = {};      // about parameters that will have no effect
+  std::vector<std::string> static_names = {};  // Parameters that need a restart.
+  std::vector<std::string> warnings = {};  // Warnings about parameters that will have no effect.
 };
 
+/// Lists the differences between the running configuration and a new one.
 struct ConfigChange {
   std::vector<InstanceConfig> new_instances;
   std::vector<std::string> gone_instances;
-  std::vector<ParameterChange> parameters;  // only an instance knows whether they can be
-  bool proxy = false;                       // it has to hear of it
-  bool instance_settings = false;           // instances that run were started with others
-  std::vector<std::string> done;            // in words: what is so at once …
-  std::vector<std::string> later;           // … and what waits for a start
+  std::vector<ParameterChange> parameters;  // Not validated yet; only an instance can do that.
+  bool proxy = false;                       // The proxy must reload its configuration.
+  bool instance_settings = false;           // A setting changed that instances read at startup.
+  std::vector<std::string> applied;  // Descriptions of the changes that take effect immediately.
+  std::vector<std::string> pending;  // Descriptions of the changes that need a restart.
   std::vector<std::string> warnings;
 
-  bool empty() const { return done.empty() && later.empty() && parameters.empty(); }
-  /// Puts the parameters in words. The static ones wait for an instance's start.
+  bool empty() const { return applied.empty() && pending.empty() && parameters.empty(); }
+  /// Adds a description of each parameter change to `pending` if the parameter is static, and to
+  /// `applied` otherwise. Also sets `warnings`.
   void TellParameters(const ParameterFindings& findings);
 };
 
-/// What a target of auto scaling counts, in words; `metric` as the YAML has it.
+/// Returns the unit of an auto scaling target, for messages. `metric` is the name that the
+/// configuration file uses.
 std::string_view UnitOf(std::string_view metric);
 
 /// Returns FailedPrecondition if `running` has a cluster endpoint and `wanted` has none.
 Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted);
 
-/// FailedPrecondition names what cannot change while the cluster runs, and what to do.
+/// Returns the differences between two configurations. Returns FailedPrecondition, with a remedy,
+/// if one of them cannot be applied while the cluster is running.
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted);
 
 }  // namespace sixfold::control

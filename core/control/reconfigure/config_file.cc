@@ -36,13 +36,14 @@ size_t IndentOf(const std::string& line) {
   return std::min(line.find_first_not_of(" \t\r"), line.size());
 }
 
-/// Neither empty nor a comment alone.
+/// Returns true if the line contains more than whitespace and a comment.
 bool HasContent(const std::string& line) {
   const size_t at = IndentOf(line);
   return at < line.size() && line[at] != '#';
 }
 
-/// " # …" at the end of a line, not inside quotes.
+/// Returns the comment at the end of a line with the spaces before it, or an empty string. A "#"
+/// inside quotes does not start a comment.
 std::string CommentOf(const std::string& line) {
   char quote = 0;
   for (size_t i = 0; i < line.size(); ++i) {
@@ -73,7 +74,7 @@ std::string QuotedYaml(std::string_view text) {
   return quoted + '"';
 }
 
-/// Without quotes it would be a number or a truth value.
+/// Returns true if YAML could read the unquoted text as a number, a Boolean or null.
 bool NeedsQuotes(const std::string& text) {
   constexpr std::string_view kWords[] = {"true", "false", "yes", "no", "on", "off", "null"};
   return !std::isalpha(static_cast<unsigned char>(text[0])) ||
@@ -90,7 +91,7 @@ std::string ScalarText(const YAML::Node& node) {
   return word && !(was_quoted && NeedsQuotes(text)) ? text : QuotedYaml(text);
 }
 
-/// On one line.
+/// Returns the node in YAML's flow style, on one line.
 std::string FlowText(const YAML::Node& node) {
   std::vector<std::string> parts;
   if (node.IsSequence()) {
@@ -111,14 +112,15 @@ std::string EntryText(const Fields& fields) {
   return fmt::format("{{{}}}", fmt::join(parts, ", "));
 }
 
-/// The lines of one entry, and the column of its dash.
+/// Holds the line range of one entry and the column of its dash.
 struct Extent {
   size_t first = 0;
-  size_t end = 0;  // behind its last line with content
+  size_t end = 0;  // One past its last line with content.
   size_t indent = 0;
 };
 
-/// All that is further in than `indent` belongs to the first line.
+/// Returns the extent that consists of line `first` and the lines after it that are indented by
+/// more than `indent`.
 Extent ExtentFrom(const Lines& lines, size_t first, size_t indent) {
   Extent extent{first, first + 1, indent};
   for (size_t i = extent.end; i < lines.size(); ++i) {
@@ -138,8 +140,9 @@ StatusOr<Extent> ExtentOf(const Lines& lines, const YAML::Node& entry, std::stri
       lines[first].find_first_not_of(' ', indent + 1) == static_cast<size_t>(mark.column);
   if (!own_line)
     return FailedPrecondition(
-        "line {}: {} is not written with one entry a line (\"- {{…}}\"): change it there by hand, "
-        "then apply it",
+        "line {}: cannot edit {} because it is not written with one entry per line (\"- "
+        "{{...}}\"). Edit the file manually, "
+        "then run `sixfoldctl apply`",
         first + 1, list);
   return ExtentFrom(lines, first, indent);
 }
@@ -162,7 +165,7 @@ void SetFields(const Fields& values, Fields* fields) {
 
 const char* NameKeyOf(std::string_view list) { return list == "endpoints" ? "name" : "id"; }
 
-/// Null: there is none of that name.
+/// Returns the entry with the given name, or a null node if there is none.
 YAML::Node FindEntry(const YAML::Node& list, const char* name_key, const std::string& name) {
   YAML::Node found;
   for (const YAML::Node& each : list)
@@ -184,7 +187,9 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
   Lines lines = SplitLines(text);
   if (edit.action == ConfigEdit::Action::kRemove) {
     if (!there) return std::string(text);
-    if (list.size() == 1) return FailedPrecondition("{} is the last of {}", edit.name, edit.list);
+    if (list.size() == 1)
+      return FailedPrecondition("cannot remove {}: it is the last entry in {}", edit.name,
+                                edit.list);
     ASSIGN_OR_RETURN(const Extent extent, ExtentOf(lines, entry, edit.list));
     lines.erase(lines.begin() + static_cast<ptrdiff_t>(extent.first),
                 lines.begin() + static_cast<ptrdiff_t>(extent.end));
@@ -200,7 +205,7 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
         now.emplace_back(field.first.Scalar(), FlowText(field.second));
       if (std::is_permutation(now.begin(), now.end(), fields.begin(), fields.end()))
         return std::string(text);
-      return AlreadyExists("there is {} in {} already", edit.name, edit.list);
+      return AlreadyExists("{} already exists in {}", edit.name, edit.list);
     }
     ASSIGN_OR_RETURN(const Extent last, ExtentOf(lines, list[list.size() - 1], edit.list));
     lines.insert(lines.begin() + static_cast<ptrdiff_t>(last.end),
@@ -228,10 +233,10 @@ struct Position {
   size_t column = 0;
 };
 
-/// Behind the "}" that closes the "{" at `from`.
+/// Returns the position just after the "}" that closes the "{" at `from`.
 StatusOr<Position> EndOfFlow(const Lines& lines, Position from) {
   int depth = 0;
-  char quote = 0, before = 0;  // the last character that is no blank
+  char quote = 0, before = 0;  // `before` is the last character other than a space.
   for (Position at = from; at.line < lines.size(); ++at.line, at.column = 0) {
     const std::string& line = lines[at.line];
     for (; at.column < line.size(); ++at.column) {
@@ -249,16 +254,18 @@ StatusOr<Position> EndOfFlow(const Lines& lines, Position from) {
       } else if (c == '}') {
         if (--depth == 0) return Position{at.line, at.column + 1};
       } else if ((c == '"' || c == '\'') && std::string_view("{[,:").find(before) != line.npos) {
-        quote = c;  // elsewhere it is part of a word
+        quote = c;  // In any other position a quote is part of a plain scalar.
       }
       if (c != ' ') before = c;
     }
   }
-  return FailedPrecondition("line {}: cannot tell where this {{ ends: change it there by hand",
-                            from.line + 1);
+  return FailedPrecondition(
+      "line {}: cannot find the end of this {{...}} mapping. Edit the file manually",
+      from.line + 1);
 }
 
-/// `value` is YAML; empty: the name goes.
+/// Returns the mapping in flow style with `name` set to `value` (YAML text), or without `name` if
+/// `value` is empty.
 std::string FlowWith(const YAML::Node& mapping, const std::string& name, const std::string& value) {
   Fields fields;
   if (mapping && mapping.IsMap())
@@ -268,7 +275,7 @@ std::string FlowWith(const YAML::Node& mapping, const std::string& name, const s
   return EntryText(fields);
 }
 
-/// A mapping that is written as {a: 1, b: 2}.
+/// Sets or removes a key in a flow-style mapping, such as {a: 1, b: 2}.
 Status SetInFlow(const YAML::Node& mapping, const std::string& name, const std::string& value,
                  Lines* lines) {
   const Position from{static_cast<size_t>(mapping.Mark().line),
@@ -282,7 +289,7 @@ Status SetInFlow(const YAML::Node& mapping, const std::string& name, const std::
   return OkStatus();
 }
 
-/// A mapping that has a line for each name.
+/// Sets or removes a key in a block-style mapping, which has one key per line.
 void SetInBlock(const YAML::Node& mapping, const std::string& name, const std::string& value,
                 Lines* lines) {
   const std::string entry = fmt::format("{}: {}", ScalarText(YAML::Node(name)),
@@ -303,7 +310,7 @@ void SetInBlock(const YAML::Node& mapping, const std::string& name, const std::s
                   std::string(last.indent, ' ') + entry);
 }
 
-/// The "- " of an entry stands before its first key; if that one goes, the next one gets it.
+/// Moves the "- " of a list entry to its second key if `removed_key` is its first key.
 void PassOnDash(const YAML::Node& entry, const std::string& leaving, Lines* lines) {
   auto field = entry.begin();
   if (entry.size() < 2 || field->first.Scalar() != leaving) return;
@@ -315,7 +322,7 @@ void PassOnDash(const YAML::Node& entry, const std::string& leaving, Lines* line
   (*lines)[static_cast<size_t>(to.line)].replace(0, static_cast<size_t>(to.column), dash);
 }
 
-/// The line of a mapping that is empty now, unless it says something in a comment.
+/// Removes the line of a mapping that has become empty, unless the line has a comment.
 void DropKey(const YAML::Node& owner, const std::string& key, Lines* lines) {
   for (const auto& field : owner) {
     const auto line = static_cast<size_t>(field.first.Mark().line);
@@ -324,7 +331,7 @@ void DropKey(const YAML::Node& owner, const std::string& key, Lines* lines) {
   }
 }
 
-/// The first name of a mapping that is not there yet, or empty.
+/// Adds the first key to a mapping that is missing or empty, in block style.
 Status BeginBlock(const YAML::Node& owner, const ConfigEdit& edit, const std::string& name,
                   const std::string& value, Lines* lines) {
   const auto indent = static_cast<size_t>(owner.begin()->first.Mark().column);
@@ -333,7 +340,7 @@ Status BeginBlock(const YAML::Node& owner, const ConfigEdit& edit, const std::st
   size_t at = extent.end;
   std::string comment;
   for (const auto& field : owner) {
-    if (field.first.Scalar() != edit.mapping) continue;  // else "parameters:" with nothing behind
+    if (field.first.Scalar() != edit.mapping) continue;  // A match is a key without a value.
     at = static_cast<size_t>(field.first.Mark().line);
     comment = CommentOf((*lines)[at]);
     lines->erase(lines->begin() + static_cast<ptrdiff_t>(at));
@@ -345,6 +352,8 @@ Status BeginBlock(const YAML::Node& owner, const ConfigEdit& edit, const std::st
   return OkStatus();
 }
 
+/// Returns `text` with `name` set to `value` in the mapping `edit.mapping`. An empty `value`
+/// removes the name.
 StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
                                const std::string& name, const std::string& value) {
   const YAML::Node root = YAML::Load(text);
@@ -376,7 +385,8 @@ StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
     if (last) DropKey(owner, edit.mapping, &lines);
   } else if (owner.Style() == YAML::EmitterStyle::Flow) {
     return FailedPrecondition(
-        "cluster {} is written in one {{…}}: change its {} there by hand, then apply it",
+        "cluster {} is written as a single {{...}} mapping, which cannot be edited. Change its {} "
+        "manually, then run `sixfoldctl apply`",
         edit.cluster, edit.mapping);
   } else {
     RETURN_IF_ERROR(BeginBlock(owner, edit, name, value, &lines));
@@ -384,7 +394,8 @@ StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
   return Joined(lines);
 }
 
-/// A key of the cluster itself. `value` is YAML; empty: the key goes.
+/// Returns `text` with a key of the cluster itself set to `value` (YAML text). An empty `value`
+/// removes the key.
 StatusOr<std::string> WithKey(const std::string& text, const ConfigEdit& edit,
                               const std::string& key, const std::string& value) {
   const YAML::Node root = YAML::Load(text);
@@ -395,7 +406,8 @@ StatusOr<std::string> WithKey(const std::string& text, const ConfigEdit& edit,
   if (value.empty() ? !has : has && FlowText(now) == FlowText(YAML::Load(value))) return text;
   if (cluster.Style() == YAML::EmitterStyle::Flow)
     return FailedPrecondition(
-        "cluster {} is written in one {{…}}: change its {} there by hand, then apply it",
+        "cluster {} is written as a single {{...}} mapping, which cannot be edited. Change its {} "
+        "manually, then run `sixfoldctl apply`",
         edit.cluster, key);
   Lines lines = SplitLines(text);
   if (has) {
@@ -419,7 +431,8 @@ StatusOr<std::string> EditedMapping(std::string_view text, const ConfigEdit& edi
   return edited;
 }
 
-/// Takes `list[3]` off the front of a place in a YAML: 3.
+/// Removes a prefix such as "instances[3]" from the key path `place` and returns its index.
+/// Returns nullopt if the path does not start with `list`.
 std::optional<size_t> TakeIndex(std::string_view list, std::string_view* place) {
   const size_t end = place->find(']');
   if (end == place->npos || !place->starts_with(std::string(list) + "[")) return std::nullopt;
@@ -429,7 +442,7 @@ std::optional<size_t> TakeIndex(std::string_view list, std::string_view* place) 
   return index;
 }
 
-/// The entries of `list` once it is edited, in their order.
+/// Returns the names of the entries of `list` after the edit, in order.
 std::vector<std::string> EntriesAfter(const ClusterConfig& cluster, const ConfigEdit& edit,
                                       std::string_view list) {
   std::vector<std::string> names;
@@ -443,8 +456,9 @@ std::vector<std::string> EntriesAfter(const ClusterConfig& cluster, const Config
   return names;
 }
 
-/// "c.yaml:12: clusters[0].instances[1].az: missing" is of a YAML that nobody will see, for it is
-/// refused: "instance db-4: az: missing".
+/// Rewrites a validation error to name the entry instead of its position, because the user never
+/// sees the rejected file. For example, "c.yaml:12: clusters[0].instances[1].az: missing" becomes
+/// "instance db-4: az: missing".
 Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const ConfigEdit& edit) {
   const std::string text(MessageOf(refused));
   std::string_view place = text;
@@ -477,7 +491,8 @@ StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit
 
 std::string KeptByHand(const Config& config) {
   return fmt::format(
-      "{} is kept by hand (settings: api_writes_config: false): change it there, then `sixfoldctl "
+      "{} is managed manually (settings: api_writes_config: false). Edit the file, then run "
+      "`sixfoldctl "
       "apply`",
       config.path);
 }
@@ -486,8 +501,9 @@ StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
   ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(edit.cluster));
   if (edit.list == "instances" && IsScaledReader(cluster, edit.name))
     return FailedPrecondition(
-        "instance {}: auto scaling makes and removes readers of such names by itself; its min and "
-        "max say how many there may be",
+        "instance {}: readers with such names are managed by auto scaling. To control their "
+        "number, change its min and "
+        "max",
         edit.name);
   const auto text = EditedConfig(before.text, edit);
   if (!text.ok()) return WithContext(text.status(), before.path);
@@ -513,8 +529,9 @@ Status ReplaceConfig(const Config& before, const std::string& text) {
   if (text == before.text) return OkStatus();
   Status written = ReplaceFileIf(before.path, before.text, text);
   if (written.ok() || written.code() == StatusCode::kAborted) return written;
-  return FailedPrecondition("{} cannot be changed from here ({}): change it by hand, then apply it",
-                            before.path, MessageOf(written));
+  return FailedPrecondition(
+      "cannot write {}: {}. Edit the file manually, then run `sixfoldctl apply`", before.path,
+      MessageOf(written));
 }
 
 }  // namespace sixfold::control

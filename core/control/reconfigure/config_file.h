@@ -1,6 +1,8 @@
-// Changes one entry of a YAML's `instances` or `endpoints`, or single names of a mapping like
-// `parameters`, as a person would: those lines alone; comments, order and everything else stay.
-// Such a list has one entry a line (or several lines an entry), not all of them in one [ … ].
+// Edits the text of the configuration file. An edit adds, changes or removes one entry of
+// `instances` or `endpoints`, or sets keys in a mapping such as `parameters`. Only the affected
+// lines are rewritten; comments, order and formatting elsewhere are preserved.
+//
+// To be editable, a list must use YAML's block style, with each entry starting on its own line.
 #pragma once
 
 #include <optional>
@@ -18,38 +20,50 @@ struct Config;
 
 namespace sixfold::control {
 
+/// Describes one edit of the configuration file.
 struct ConfigEdit {
   enum class Action { kAdd, kChange, kRemove, kSetNames };
 
   Action action = Action::kAdd;
-  std::string cluster;  // its id
-  std::string list;     // "instances" or "endpoints"; kSetNames, empty: the cluster itself
-  std::string name;     // of the entry: an instance's `id`, an endpoint's `name`
-  /// Keys with their values as YAML: "az-b", "[db-2, db-3]". An empty value takes the key out.
+  std::string cluster;  // The id of the cluster.
+  /// "instances" or "endpoints". For kSetNames, an empty string selects the cluster itself.
+  std::string list;
+  std::string name;  // The entry: an instance's `id` or an endpoint's `name`.
+  /// The keys to set, with their values in YAML syntax, such as "az-b" or "[db-2, db-3]". An empty
+  /// value removes the key.
   std::vector<std::pair<std::string, std::string>> values;
-  /// kSetNames: the values are of this one: "parameters", "tags". Empty: they are keys of the
-  /// cluster itself.
+  /// For kSetNames, the mapping that contains the keys, such as "parameters" or "tags". If it is
+  /// empty, they are keys of the cluster itself.
   std::string mapping = {};
 };
 
-/// The YAML's text with that change. To add what is there just so, or to remove what is not there,
-/// changes nothing. Whether the result makes sense is for ParseConfig() to say.
+/// Returns `text` with the edit applied. Adding an identical entry or removing a missing one
+/// changes nothing. The result is not validated; use ParseConfig() for that.
+///
+/// Returns NotFound if the cluster or the entry to change is missing, AlreadyExists if a different
+/// entry has the name to add, InvalidArgument for malformed YAML, and FailedPrecondition if the
+/// layout cannot be edited or the list would become empty.
 StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit);
 
-/// What the YAML would be, checked; nothing is written. Refused where people keep it themselves
-/// (settings.api_writes_config), and for readers that auto scaling makes.
+/// Returns the edited and validated configuration without writing it. In addition to the errors
+/// above, returns FailedPrecondition if `api_writes_config` is false or the edit names an auto
+/// scaling reader, and InvalidArgument if the result is invalid.
 StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit);
 
-/// Why sixfoldctl and the API leave a YAML with that setting alone.
+/// Returns the error message for an edit that is refused because `api_writes_config` is false.
 std::string KeptByHand(const Config& config);
 
-/// The turn to change a YAML, for whoever reads it, edits it and writes it: sixfoldctl and sixfoldd
-/// alike. It ends when the descriptor is closed. It is the lock of the file's directory, for a
-/// changed YAML is another file; where there can be none (NFS), the descriptor is invalid and
-/// people have to take turns themselves. Nothing: somebody else has it, and `wait` is false.
+/// Acquires the lock that sixfoldctl and sixfoldd hold while they read, edit and write the
+/// configuration file. Closing the descriptor releases it. The lock is on the file's directory,
+/// because each edit replaces the file.
+///
+/// Returns nullopt if another process holds the lock and `wait` is false. Returns an invalid
+/// descriptor if the directory cannot be locked, for example on NFS; edits are then not serialized.
 std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait);
 
-/// Writes the YAML, unless it is not `before` any more: people change it without taking turns.
+/// Replaces the configuration file with `text`. Returns Aborted if the file no longer matches
+/// `before`, which can happen because manual edits do not take the lock. Returns FailedPrecondition
+/// if the file cannot be written.
 Status ReplaceConfig(const Config& before, const std::string& text);
 
 }  // namespace sixfold::control

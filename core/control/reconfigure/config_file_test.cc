@@ -182,7 +182,7 @@ TEST(ConfigFile, KeysOfTheClusterComeChangeAndGo) {
                 "auto_scaling", ""),
             "clusters:\n  # its name\n- id: shop\n  tags: {}\n");
   EXPECT_THAT(set("clusters: [{id: shop}]", "maintenance_window", "x"),
-              HasSubstr("change its maintenance_window there by hand"));
+              HasSubstr("Change its maintenance_window manually"));
 }
 
 TEST(ConfigFile, TheSameTwiceChangesNothing) {
@@ -194,7 +194,7 @@ TEST(ConfigFile, TheSameTwiceChangesNothing) {
 
 TEST(ConfigFile, SaysWhyNot) {
   EXPECT_THAT(Edit({Action::kAdd, "shop", "instances", "db-1", {{"az", "az-c"}}}),
-              HasSubstr("there is db-1 in instances already"));
+              HasSubstr("db-1 already exists in instances"));
   EXPECT_THAT(Edit({Action::kChange, "shop", "instances", "db-9", {{"tier", "1"}}}),
               HasSubstr("there is no db-9 in instances"));
   EXPECT_THAT(Edit({Action::kAdd, "other", "instances", "db-3", {}}),
@@ -203,12 +203,13 @@ TEST(ConfigFile, SaysWhyNot) {
       "      - {name: shop,    type: cluster, listen: \"127.0.0.1:3306\"}   # the writer\n", "");
   ConfigEdit remove{Action::kRemove, "shop", "endpoints", "reports", {}};
   EXPECT_THAT(std::string(MessageOf(EditedConfig(in_one_line, remove).status())),
-              HasSubstr("reports is the last of endpoints"));
-  EXPECT_THAT(std::string(MessageOf(
-                  EditedConfig("clusters: [{id: shop, instances: [{id: db-1}, {id: db-2}]}]",
-                               {Action::kRemove, "shop", "instances", "db-1", {}})
-                      .status())),
-              HasSubstr("line 1: instances is not written with one entry a line"));
+              HasSubstr("cannot remove reports: it is the last entry in endpoints"));
+  EXPECT_THAT(
+      std::string(
+          MessageOf(EditedConfig("clusters: [{id: shop, instances: [{id: db-1}, {id: db-2}]}]",
+                                 {Action::kRemove, "shop", "instances", "db-1", {}})
+                        .status())),
+      HasSubstr("line 1: cannot edit instances because it is not written with one entry per line"));
   EXPECT_THAT(std::string(MessageOf(EditedConfig("clusters: [", remove).status())),
               HasSubstr("expected YAML"));
 }
@@ -289,12 +290,12 @@ TEST_F(ConfigFileTest, WhatPeopleKeepByHandIsLeftToThem) {
   };
   Write(With("{hang_after_ms: 500}", "{api_writes_config: false}"));
   EXPECT_THAT(refusal(add_),
-              HasSubstr("is kept by hand (settings: api_writes_config: false): change it there"));
+              HasSubstr("is managed manually (settings: api_writes_config: false). Edit the file"));
   EXPECT_EQ(refusal({Action::kRemove, "shop", "instances", "db-9", {}}), "");
   Write(std::string(kSample) + "    auto_scaling: {max: 5, metric: cpu, target: 60}\n");
   EXPECT_EQ(refusal(add_), "");
   EXPECT_THAT(refusal({Action::kRemove, "shop", "instances", "scaled-1", {}}),
-              HasSubstr("auto scaling makes and removes readers of such names by itself"));
+              HasSubstr("readers with such names are managed by auto scaling"));
 }
 
 ClusterConfig Parsed(const std::string& text) {
@@ -311,21 +312,21 @@ TEST(ConfigChange, SaysWhatChanges) {
       running, Parsed(With("{id: db-1, az: az-a, tier: 0}",
                            "{id: db-1, az: az-a, tier: 1}\n      - {id: db-3, az: az-c}")));
   ASSERT_TRUE(added.ok());
-  EXPECT_THAT(added->done,
+  EXPECT_THAT(added->applied,
               ElementsAre("instance db-1: tier 1", "instance db-3 added in az-c, tier 1"));
   EXPECT_EQ(added->new_instances[0].id, "db-3");
   EXPECT_FALSE(added->proxy);
 
   const auto moved = CompareClusters(running, Parsed(With("127.0.0.1:3306", "0.0.0.0:3306")));
-  EXPECT_THAT(moved->done, ElementsAre("endpoint shop changed"));
+  EXPECT_THAT(moved->applied, ElementsAre("endpoint shop changed"));
   EXPECT_TRUE(moved->proxy);
 
   const auto settings = CompareClusters(
       running, Parsed(With("hang_after_ms: 500",
                            "hang_after_ms: 600, os_metrics_interval_s: 1, max_connections: 9")));
-  EXPECT_THAT(settings->done, ElementsAre("settings.hang_after_ms changed",
-                                          "settings.os_metrics_interval_s changed"));
-  EXPECT_THAT(settings->later, ElementsAre(HasSubstr("settings.max_connections")));
+  EXPECT_THAT(settings->applied, ElementsAre("settings.hang_after_ms changed",
+                                             "settings.os_metrics_interval_s changed"));
+  EXPECT_THAT(settings->pending, ElementsAre(HasSubstr("settings.max_connections")));
 }
 
 TEST(ConfigChange, WhatTheClusterDoesByItselfCountsAtOnce) {
@@ -334,10 +335,10 @@ TEST(ConfigChange, WhatTheClusterDoesByItselfCountsAtOnce) {
       Parsed(std::string(kSample) +
              "    auto_scaling: {min: 2, max: 5, metric: connections, target: 100}\n"
              "    maintenance_window: \"sun:03:00-sun:04:00\"\n");
-  EXPECT_THAT(CompareClusters(running, wanted)->done,
+  EXPECT_THAT(CompareClusters(running, wanted)->applied,
               ElementsAre("auto scaling: 2 to 5 readers with 100 connections each",
                           "maintenance window: sun:03:00-sun:04:00, UTC"));
-  EXPECT_THAT(CompareClusters(wanted, running)->done,
+  EXPECT_THAT(CompareClusters(wanted, running)->applied,
               ElementsAre("no auto scaling", "no maintenance window"));
   EXPECT_FALSE(CompareClusters(running, wanted)->instance_settings);
   EXPECT_TRUE(CompareClusters(running, Parsed(With("hang_after_ms: 500", "workers: 3")))
@@ -357,13 +358,14 @@ TEST(ConfigChange, AnInstanceTellsWhichParametersWait) {
                                               ParameterChange{"", "back_log", "80"},
                                               ParameterChange{"", "wait_timeout", "60"}));
   change->TellParameters({.static_names = {"back_log"}});
-  EXPECT_THAT(change->done,
+  EXPECT_THAT(change->applied,
               ElementsAre("instance db-1: tags changed", "parameter wait_timeout: 60"));
-  EXPECT_THAT(change->later,
-              ElementsAre("instance db-1: class db.t.small, from its next start",
-                          "instance db-1: parameter back_log: not set any more, from an instance's "
-                          "next start",
-                          "parameter back_log: 80, from an instance's next start"));
+  EXPECT_THAT(
+      change->pending,
+      ElementsAre("instance db-1: class db.t.small, effective at its next restart",
+                  "instance db-1: parameter back_log: unset, effective in each instance at its "
+                  "next restart",
+                  "parameter back_log: 80, effective in each instance at its next restart"));
 }
 
 TEST(ConfigChange, AnInstanceMovesToAnotherAzAtItsNextStart) {
@@ -371,11 +373,12 @@ TEST(ConfigChange, AnInstanceMovesToAnotherAzAtItsNextStart) {
   ClusterConfig wanted = Parsed(With("{id: db-1, az: az-a", "{id: db-1, az: az-b"));
   const auto change = CompareClusters(running, wanted);
   ASSERT_TRUE(change.ok()) << ToString(change.status());
-  EXPECT_THAT(change->later, ElementsAre("instance db-1: az az-b, from its next start"));
+  EXPECT_THAT(change->pending,
+              ElementsAre("instance db-1: az az-b, effective at its next restart"));
   EXPECT_THAT(change->gone_instances, testing::IsEmpty());
   running.hosts = wanted.hosts = {{"host-a", "10.0.0.1"}, {"host-b", "10.0.0.2"}};
   EXPECT_THAT(std::string(MessageOf(CompareClusters(running, wanted).status())),
-              HasSubstr("instance db-1: its az cannot change where AZs have hosts of their own"));
+              HasSubstr("instance db-1: its az cannot be changed in a cluster with several hosts"));
 }
 
 TEST(ConfigChange, WhatAnInstanceAnswersMayBeAnything) {
@@ -393,7 +396,8 @@ TEST(ConfigChange, WhereTheDataIsCannotChange) {
   const auto refusal = [&](std::string_view from, std::string_view to) {
     return std::string(MessageOf(CompareClusters(running, Parsed(With(from, to))).status()));
   };
-  EXPECT_THAT(refusal("[./a]", "[./other]"), HasSubstr("azs cannot change while it runs"));
+  EXPECT_THAT(refusal("[./a]", "[./other]"),
+              HasSubstr("azs cannot be changed while the cluster is running"));
 }
 
 }  // namespace

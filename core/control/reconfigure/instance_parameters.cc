@@ -10,11 +10,13 @@ constexpr uint64_t kLookAgainMs = 1'000;
 
 }  // namespace
 
-/// The last one of `ids` first.
+/// Tries the instances in `ids` from last to first, until one replies.
 void InstanceParameters::AskOneOf(std::vector<std::string> ids, const std::string& request,
                                   const Call::Done& answer) const {
   if (ids.empty())
-    return answer(Unavailable("no instance answers, and only they know what parameters may be"));
+    return answer(
+        Unavailable("cannot validate the parameters because no instance is responding; try again "
+                    "when one is ready"));
   const std::string id = std::move(ids.back());
   ids.pop_back();
   instances_.Ask(id, request, [this, ids, request, answer](StatusOr<std::string> reply) {
@@ -36,7 +38,7 @@ void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
   AskOneOf(std::move(ids), CheckParametersRequest(changes),
            [changes, done](const StatusOr<std::string>& reply) {
              if (reply.ok()) return done(ParseParameterFindings(*reply));
-             // To take some out is always possible: they wait for whoever starts next.
+             // Parameters can be unset without validation. That takes effect at the next restart.
              std::vector<std::string> names;
              for (const ParameterChange& change : changes) {
                if (change.value) return done(reply.status());
@@ -71,9 +73,9 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
                    --being_told_;
                    auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
                    if (!pending.ok())
-                     log::Warning("{} did not take its parameters: {}", id,
+                     log::Warning("cannot apply parameters to {}: {}", id,
                                   MessageOf(pending.status()));
-                   // One that refused them is not asked again before something changes.
+                   // An instance that refused the parameters is not retried until they change.
                    for (LocalInstance* const each : instances_.local())
                      if (reply.ok() && each->id() == id)
                        each->NoteConfigured(pid, configuration,

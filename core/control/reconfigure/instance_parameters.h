@@ -1,5 +1,6 @@
-// Parameters of the YAML on their way to the instances: one of them checks what is new before it is
-// written or applied, and those of this host are told.
+// InstanceParameters delivers the parameters in the configuration file to the instances. One
+// instance validates each change before it is written or applied, and the result is then sent to
+// all instances on this host. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -13,16 +14,21 @@ namespace sixfold::control {
 
 class InstanceParameters {
  public:
-  /// Both live longer.
+  /// The arguments must outlive the object.
   InstanceParameters(const ClusterConfig& config, const InstanceList& instances)
       : config_(config), instances_(instances) {}
 
   /// Receives the findings, or the reason why a parameter is refused.
   using Checked = std::function<void(StatusOr<ParameterFindings> findings)>;
+  /// Has one instance validate the changes, preferably the writer. `done` receives InvalidArgument
+  /// if a parameter is refused. If no instance responds, it receives Unavailable, unless the
+  /// changes only unset parameters.
   void Check(const std::vector<ParameterChange>& changes, const Checked& done) const;
-  /// Another host's instances hear it from their own sixfoldd, which goes by its own YAML.
+  /// Sends the current parameters to every ready local instance that lacks them, then runs `done`.
+  /// Instances on other hosts get theirs from their own sixfoldd and its configuration file.
   void Tell(std::function<void()> done);
-  /// Tells those that started while they changed, or were started by an earlier sixfoldd.
+  /// Calls Deliver() once a second. This reaches instances that were starting during a change or
+  /// were started by a previous sixfoldd.
   void Poll(uint64_t now_ms);
 
  private:

@@ -9,10 +9,10 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kMaintenanceDrainMs = 60'000;  // for transactions: nobody is in a hurry
+constexpr uint64_t kMaintenanceDrainMs = 60'000;  // Generous, because maintenance is not urgent.
 constexpr uint64_t kLookAtWindowMs = 1'000;
 
-/// What ControlState has of an instance.
+/// These functions return an instance's keys in the control state.
 std::string OldSettingsKey(const std::string& id) { return "settings/" + id; }
 std::string LastTurnKey(const std::string& id) { return "maintenance/" + id; }
 
@@ -32,7 +32,9 @@ void Maintenance::NoteOldSettings() {
     if (!instance->running()) continue;
     const Status noted =
         state_.Put(OldSettingsKey(instance->id()), std::to_string(instance->start_time()));
-    if (!noted.ok()) log::Error("{}", MessageOf(noted));
+    if (!noted.ok())
+      log::Error("cannot record that {} needs a restart for new settings: {}", instance->id(),
+                 MessageOf(noted));
   }
 }
 
@@ -47,7 +49,9 @@ bool Maintenance::TakeTurn(const std::string& id, const std::string& turn) {
   const auto last = state_.Get(LastTurnKey(id));
   if (last.ok() && *last == turn) return false;
   const Status noted = last.ok() ? state_.Put(LastTurnKey(id), turn) : last.status();
-  if (!noted.ok()) log::Error("{}", MessageOf(noted));
+  if (!noted.ok())
+    log::Error("maintenance: skipping the restart of {} because it cannot be recorded: {}", id,
+               MessageOf(noted));
   return noted.ok();
 }
 
@@ -70,16 +74,17 @@ void Maintenance::Poll(uint64_t now_ms) {
   }
   const auto next = NextTurn(instances);
   if (!next) return;
-  // Noted first: who does not come up again must not be tried for ever.
+  // The restart is recorded first, so that an instance that fails to start is not retried forever.
   if (!TakeTurn(*next, turn)) return;
-  log::Info("maintenance: {} starts anew, for {}", *next,
+  log::Info("maintenance: restarting {} to apply {}", *next,
             fmt::join(WaitingFor(*instances_.Find(*next)), ", "));
   rebooting_ = true;
-  reboot_(*next, kMaintenanceDrainMs, turn,
-          [this, id = *next](const StatusOr<std::string>& answer) {
-            rebooting_ = false;
-            if (!answer.ok()) log::Warning("maintenance of {}: {}", id, MessageOf(answer.status()));
-          });
+  reboot_(
+      *next, kMaintenanceDrainMs, turn, [this, id = *next](const StatusOr<std::string>& answer) {
+        rebooting_ = false;
+        if (!answer.ok())
+          log::Warning("maintenance: the restart of {} failed: {}", id, MessageOf(answer.status()));
+      });
 }
 
 }  // namespace sixfold::control

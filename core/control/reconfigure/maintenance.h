@@ -1,5 +1,5 @@
-// The maintenance window: in it instances get what waits for their next start, one after the other
-// (maintenance_turn.h).
+// Maintenance restarts the instances that have pending changes during the maintenance window, one
+// at a time (maintenance_turn.h). All methods run on the event loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -16,23 +16,26 @@ class Election;
 
 class Maintenance {
  public:
-  /// Starts an instance anew, on whatever host it is; transactions get `patience_ms` to end. `turn`
-  /// is for that host's TakeTurn().
+  /// Restarts an instance on any host. Open transactions get `drain_timeout_ms` to finish. `turn`
+  /// identifies the maintenance window and is passed to TakeTurn() on the instance's host.
   using Reboot = std::function<void(const std::string& id, uint64_t patience_ms,
                                     const std::string& turn, const Call::Done& answer)>;
 
-  /// All live longer.
+  /// The arguments must outlive the object.
   Maintenance(const Clock& clock, const ClusterConfig& config, ControlState& state,
               const InstanceList& instances, const Election& election, Reboot reboot);
 
-  /// For the host that decides.
+  /// Starts the next restart if the window is open and none is in progress. Call it only on the
+  /// leader.
   void Poll(uint64_t now_ms);
-  /// False: the instance has had its turn in this window. Now it has. Each host remembers that of
-  /// its own instances, should another one decide from now on.
+  /// Records durably that the instance is being restarted in the window `turn`. Returns false if it
+  /// has already been restarted in that window or the control state cannot be updated. Each host
+  /// also records this for its own instances, in case the leader changes.
   bool TakeTurn(const std::string& id, const std::string& turn);
-  /// Those that run were started with other settings than there are from now on.
+  /// Records that the running local instances were started with settings that have since changed.
   void NoteOldSettings();
-  /// What an instance's next start will bring: parameters, "class", "az", "settings".
+  /// Returns the changes that take effect at the instance's next restart: parameter names, "class",
+  /// "az" and "settings".
   std::vector<std::string> WaitingFor(const Instance& instance) const;
 
  private:

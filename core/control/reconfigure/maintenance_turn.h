@@ -1,4 +1,5 @@
-// Whose turn it is in a maintenance window: pure, so that the rule can be tested by itself.
+// The rule for the order of restarts in a maintenance window. It is a pure function, so that it can
+// be tested in isolation.
 #pragma once
 
 #include <optional>
@@ -7,16 +8,18 @@
 
 namespace sixfold::control {
 
+/// Describes an instance for NextTurn().
 struct MaintainedInstance {
   std::string id;
   bool writer = false;
   bool ready = false;
-  bool waits = false;     // something of it counts from its next start on
-  bool had_turn = false;  // in this window
+  bool waits = false;     // It has changes that take effect at its next restart.
+  bool had_turn = false;  // It has already been restarted in this window.
 };
 
-/// Readers first, the writer last, nobody twice. Nobody at all while one is not ready: what was
-/// changed may be what keeps it from starting.
+/// Returns the id of the next instance to restart, or nullopt if there is none. Readers come first
+/// and the writer last, and no instance is restarted twice. Returns nullopt while any instance is
+/// not ready, because the change itself may be keeping it from starting.
 std::optional<std::string> NextTurn(const std::vector<MaintainedInstance>& instances);
 
 }  // namespace sixfold::control

@@ -8,20 +8,20 @@ using Json = nlohmann::json;
 
 namespace {
 
-/// The YAML may hold what is no UTF-8.
+/// Serializes a request. Invalid UTF-8, which the configuration file may contain, is replaced.
 std::string RequestOf(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-/// The list of that name in a reply; none is an empty one.
+/// Returns the list `key` of a reply, or an empty list if the reply has no such key.
 StatusOr<std::vector<std::string>> NamesIn(std::string_view reply, const char* key) {
   const auto json = Json::parse(reply, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return Unavailable("an instance answered \"{}\"", reply);
+  if (!json.is_object()) return Unavailable("an instance sent a malformed reply \"{}\"", reply);
   try {
     if (!json.value("ok", false)) return InvalidArgument("{}", json.value("error", "refused"));
     return json.value(key, std::vector<std::string>());
   } catch (const Json::exception& error) {
-    return Unavailable("an instance answered \"{}\": {}", reply, error.what());
+    return Unavailable("an instance sent a malformed reply \"{}\": {}", reply, error.what());
   }
 }
 

@@ -1,6 +1,6 @@
-// What sixfoldd says to an instance about parameters, and what it hears
-// (docs/formats/control-api.md). Which system variables there are, and what they may be, only
-// instances know.
+// Builds the parameter requests that sixfoldd sends to an instance and parses the replies
+// (docs/internals/formats/control-api.md). Only instances know which system variables exist and
+// which values are valid.
 #pragma once
 
 #include <string>
@@ -12,14 +12,16 @@
 
 namespace sixfold::control {
 
-/// May these be? Those that are taken out are named without a value.
+/// Returns a request to validate the changes. A parameter that is being unset has no value in it.
 std::string CheckParametersRequest(const std::vector<ParameterChange>& changes);
-/// Parses the reply to that request. Returns InvalidArgument if a parameter was refused.
+/// Parses the reply to CheckParametersRequest(). Returns InvalidArgument if a parameter was
+/// refused, and Unavailable if the reply is malformed.
 StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply);
 
-/// All that the YAML says of an instance's parameters and class.
+/// Returns a request that gives an instance its configured parameters, size class and AZ.
 std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance);
-/// What waits for its next start.
+/// Parses the reply to ConfigureRequest() and returns the names of the changes that need a restart.
+/// Returns InvalidArgument if the request was refused, and Unavailable if the reply is malformed.
 StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply);
 
 }  // namespace sixfold::control

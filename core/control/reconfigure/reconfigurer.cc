@@ -16,19 +16,19 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kReaderSyncIntervalMs = 100;
-constexpr uint64_t kReaderSyncRetryMs = 5'000;  // after a failure
+constexpr uint64_t kReaderSyncRetryMs = 5'000;  // The delay after a failure.
 
 ChangeSummary SummaryOf(const ConfigChange& change) {
-  return {change.done, change.later, change.warnings};
+  return {change.applied, change.pending, change.warnings};
 }
 
 }  // namespace
 
 struct Reconfigurer::PreparedChange {
-  std::string text;  // for the children
+  std::string text;  // The applied copy, which the child processes read.
   ClusterConfig wanted;
   ConfigChange change;
-  /// An edit changes the YAML itself, too.
+  /// The configuration file before and after an edit, which must be written too.
   struct Edited {
     Config before;
     Config after;
@@ -82,7 +82,7 @@ void Reconfigurer::Poll(uint64_t now_ms) {
 void Reconfigurer::StartNextEdit() {
   if (edits_.empty() || editing_) return;
   auto turn = TakeConfigTurn(config_path_, /*wait=*/false);
-  if (!turn) return;  // until the next poll
+  if (!turn) return;  // Try again at the next poll.
   editing_ = true;
   ChangeRequest request = std::move(edits_.front());
   edits_.pop_front();
@@ -134,10 +134,11 @@ StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig
   ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
   for (const std::string& id : prepared.change.gone_instances) {
     if (failover_.election().CanDoWithout(id)) continue;
-    return FailedPrecondition("instance {} cannot be removed: {}", id,
-                              failover_.election().steady()
-                                  ? "it is the writer. Fail over first: sixfoldctl failover"
-                                  : "a change of the writer is under way. Try again");
+    return FailedPrecondition(
+        "instance {} cannot be removed: {}", id,
+        failover_.election().steady()
+            ? "it is the writer. Run `sixfoldctl failover` first"
+            : "the cluster has no writer at the moment. Try again when a writer has been promoted");
   }
   const std::set<std::string> leaving = supervisor_.instances().Leaving();
   for (const InstanceConfig& instance : prepared.change.new_instances)
@@ -161,8 +162,8 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   auto listeners = sockets_.OpenNew(prepared.wanted);
   if (!listeners.ok()) return done(listeners.status());
   if (const Status written = WriteConfigFiles(prepared); !written.ok()) return done(written);
-  for (const std::string& line : change.done) log::Info("applied: {}", line);
-  for (const std::string& line : change.later) log::Info("noted: {}", line);
+  for (const std::string& line : change.applied) log::Info("applied: {}", line);
+  for (const std::string& line : change.pending) log::Info("pending: {}", line);
   if (change.instance_settings) maintenance_.NoteOldSettings();
   sockets_.Take(prepared.wanted, *listeners);
   config_.endpoints = prepared.wanted.endpoints;
@@ -185,7 +186,10 @@ Status Reconfigurer::WriteConfigFiles(const PreparedChange& prepared) const {
   Status applied = ReplaceFile(config_.AppliedConfigFile(), prepared.text);
   if (edited && !applied.ok())
     if (const Status restored = ReplaceConfig(edited->after, edited->before.text); !restored.ok())
-      log::Error("take back what was refused: {}", MessageOf(restored));
+      log::Error(
+          "cannot restore the configuration file after a failed change, so it contains an edit "
+          "that is not applied: {}",
+          MessageOf(restored));
   return applied;
 }
 
@@ -209,7 +213,7 @@ void Reconfigurer::RemoveInstance(const std::string& id) {
 void Reconfigurer::ProposeScaledReaders(const std::vector<InstanceConfig>& readers,
                                         const StatusCallback& done) {
   if (etcd_ == nullptr) return ApplyScaledReaders(readers, done);
-  if (!etcd_->leads()) return done(Unavailable("another host decides now"));
+  if (!etcd_->leads()) return done(Unavailable("this host is no longer the leader"));
   etcd_->PutReaders(EncodeReaders(readers));
   done(OkStatus());  // SyncScaledReaders() applies them on each host.
 }
@@ -218,16 +222,17 @@ void Reconfigurer::SyncScaledReaders(uint64_t now_ms) {
   if (etcd_ == nullptr || !etcd_->known() || now_ms < next_reader_sync_ms_) return;
   next_reader_sync_ms_ = now_ms + kReaderSyncIntervalMs;
   if (!config_.auto_scaling) {
-    if (!etcd_->readers().empty()) etcd_->PutReaders("");  // by whoever decides
+    if (!etcd_->readers().empty()) etcd_->PutReaders("");  // Has an effect only on the leader.
     return;
   }
   const auto agreed = AgreedReaders();
   if (agreed.ok() && *agreed == ScaledReaders(config_)) return;
   const auto done = [this](const Status& status) {
     if (status.ok()) return;
-    log::Warning("auto scaling: {}", MessageOf(status));
+    log::Warning("auto scaling: cannot apply the list of readers in etcd: {}", MessageOf(status));
     next_reader_sync_ms_ = clock_.MonotonicMillis() + kReaderSyncRetryMs;
-    etcd_->PutReaders(EncodeReaders(ScaledReaders(config_)));  // by whoever decides: what can be
+    // On the leader, this resets the list in etcd to the readers that are in effect.
+    etcd_->PutReaders(EncodeReaders(ScaledReaders(config_)));
   };
   if (agreed.ok()) return ApplyScaledReaders(*agreed, done);
   done(agreed.status());

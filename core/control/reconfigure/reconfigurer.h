@@ -6,8 +6,8 @@
 // 1. After the start, nothing else modifies the running ClusterConfig.
 // 2. Every step that can fail comes before the first one that takes effect, so a failed change
 //    leaves the cluster and its files as they were.
-// 3. The child processes read only the applied copy of the configuration file, never a file that
-//    somebody is editing.
+// 3. The child processes read only the applied copy of the configuration file, never the file that
+//    the operator edits.
 // 4. Edits run one at a time, under the lock that sixfoldctl also takes to edit the file.
 //
 // All methods run on the event loop's thread.
@@ -34,8 +34,8 @@ class Supervisor;
 
 /// Describes the outcome of a configuration change in sentences for the user.
 struct ChangeSummary {
-  std::vector<std::string> applied;  // in effect now
-  std::vector<std::string> pending;  // in effect after the next start of a process
+  std::vector<std::string> applied;  // Changes that are in effect now.
+  std::vector<std::string> pending;  // Changes that take effect when a process restarts.
   std::vector<std::string> warnings;
 };
 using ChangeCallback = ResultCallback<ChangeSummary>;
@@ -49,7 +49,7 @@ class Reconfigurer {
     EndpointSockets& sockets;
     Supervisor& supervisor;
     FailoverCoordinator& failover;
-    EtcdStore* etcd;  // null on a single host
+    EtcdStore* etcd;  // Null on a single host.
   };
 
   /// The dependencies must outlive the object. `config_path` is the configuration file.
@@ -78,11 +78,11 @@ class Reconfigurer {
  private:
   struct PreparedChange;
   struct ChangeRequest {
-    std::optional<ConfigEdit> edit;  // without one, the file is applied as it is
+    std::optional<ConfigEdit> edit;  // If empty, the file is applied as it is.
     ChangeCallback done;
     bool force = false;
-    std::vector<ParameterChange> checked = {};  // the changes that an instance has validated
-    ParameterFindings findings = {};            // the result of that validation
+    std::vector<ParameterChange> checked = {};  // The changes that an instance has validated.
+    ParameterFindings findings = {};            // The result of that validation.
   };
 
   void StartNextEdit();
@@ -111,8 +111,8 @@ class Reconfigurer {
 
   InstanceParameters parameters_;
   Maintenance maintenance_;
-  std::deque<ChangeRequest> edits_;  // bounded by the number of API clients
-  bool editing_ = false;             // an edit that has left the queue is in progress
+  std::deque<ChangeRequest> edits_;  // Bounded by the number of API clients.
+  bool editing_ = false;             // An edit that has left the queue is in progress.
   uint64_t next_reader_sync_ms_ = 0;
 };
 

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kScaledPrefix = "scaled-";
 constexpr uint32_t kLastTier = 15;
-constexpr uint16_t kRelayPortsFrom = 7430;  // above those that the YAML's instances get by default
+constexpr uint16_t kRelayPortsFrom = 7430;  // Above the default ports of the configured instances.
 
 std::string YamlWithReaders(const std::string& text, const std::string& cluster_id,
                             const std::vector<InstanceConfig>& readers) {
@@ -64,8 +64,8 @@ Status CheckOwnNames(const ClusterConfig& cluster) {
   const auto scaled = ScaledReaders(cluster);
   if (scaled.empty()) return OkStatus();
   return InvalidArgument(
-      "cluster {}: instance {} has a name that auto_scaling gives to readers it makes: expected "
-      "another one",
+      "cluster {}: instance {} has a name that is reserved for auto_scaling readers; choose "
+      "another name",
       cluster.id, scaled[0].id);
 }
 
@@ -100,12 +100,12 @@ StatusOr<Config> WithScaledReaders(const Config& config, const std::string& clus
   try {
     text = YamlWithReaders(config.text, cluster_id, readers);
   } catch (const YAML::Exception& error) {
-    return Internal("add readers to {}: {}", config.path, error.what());
+    return Internal("cannot add the auto scaling readers to {}: {}", config.path, error.what());
   }
   std::error_code error;
   auto changed = ParseConfig(text, config.path, std::filesystem::current_path(error).string(),
                              MissingPassword::kIgnore);
-  if (!changed.ok()) return WithContext(changed.status(), "with the readers of auto_scaling");
+  if (!changed.ok()) return WithContext(changed.status(), "after adding the auto scaling readers");
   return changed;
 }
 
@@ -135,7 +135,7 @@ StatusOr<std::vector<InstanceConfig>> ParseReaders(std::string_view text) {
       readers.push_back(std::move(reader));
     }
   } catch (const Json::exception& error) {
-    return InvalidArgument("readers of auto scaling: {}", error.what());
+    return InvalidArgument("malformed list of auto scaling readers: {}", error.what());
   }
   return readers;
 }

@@ -1,7 +1,9 @@
-// The readers that auto scaling makes. They are in nobody's YAML but in the copy of it that was
-// applied last (ClusterConfig::AppliedConfigFile), which sixfoldd's children read, and the next
-// sixfoldd. They are known by their names, which no instance of the YAML itself may have while it
-// has `auto_scaling`. Several hosts agree on them in etcd.
+// Functions for the readers that auto scaling creates ("scaled readers").
+//
+// They are not listed in the operator's configuration file, only in its applied copy
+// (ClusterConfig::AppliedConfigFile), which the child processes and the next sixfoldd read. They
+// are recognized by their names, which other instances must not use while `auto_scaling` is set.
+// Several hosts agree on the list through etcd.
 #pragma once
 
 #include <set>
@@ -13,27 +15,32 @@
 
 namespace sixfold::control {
 
-/// "scaled-" and a number.
+/// Returns true if `id` is "scaled-" followed by a number.
 bool IsScaledName(std::string_view id);
-/// Is this instance of the cluster one of them?
+/// Returns true if the cluster uses auto scaling and `id` is the name of a scaled reader.
 bool IsScaledReader(const ClusterConfig& cluster, std::string_view id);
+/// Returns the cluster's scaled readers, in configuration order.
 std::vector<InstanceConfig> ScaledReaders(const ClusterConfig& cluster);
 
-/// Of a YAML as people write it: none of its instances has such a name.
+/// Checks the operator's configuration. Returns InvalidArgument if one of its instances has a name
+/// that is reserved for scaled readers.
 Status CheckOwnNames(const ClusterConfig& cluster);
 
-/// One more, in the AZ with the fewest instances, promoted last. `taken` are ids it must not have,
-/// `down` AZs to be left out, unless all are.
+/// Returns the configuration of a new scaled reader, in the AZ with the fewest instances and with
+/// the lowest promotion priority. The ids in `taken` are not used. The AZs in `down` are avoided
+/// unless all AZs are down.
 InstanceConfig NextReader(const ClusterConfig& cluster, const std::set<std::string>& taken,
                           const std::set<std::string>& down = {});
 
-/// The YAML with just these beside its own instances, checked. Its comments are lost where
-/// something changes: only programs read it.
+/// Returns the validated configuration with its scaled readers replaced by `readers`. If that
+/// changes the text, its comments are lost; only programs read the result.
 StatusOr<Config> WithScaledReaders(const Config& config, const std::string& cluster_id,
                                    const std::vector<InstanceConfig>& readers);
 
-/// As hosts tell each other (docs/formats/host-links.md); "": none.
+/// Encodes the readers for etcd (docs/internals/formats/host-links.md). No readers yield an empty
+/// string.
 std::string EncodeReaders(const std::vector<InstanceConfig>& readers);
+/// Parses the result of EncodeReaders(). Returns InvalidArgument if it is malformed.
 StatusOr<std::vector<InstanceConfig>> ParseReaders(std::string_view text);
 
 }  // namespace sixfold::control

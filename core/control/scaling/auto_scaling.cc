@@ -11,7 +11,7 @@ namespace {
 constexpr uint64_t kLookAtLoadMs = 1'000;
 constexpr uint64_t kUsageMs = 10'000;
 
-/// How many of its host's processors an instance can keep busy.
+/// Returns the number of CPUs that an instance can keep busy on a host that has `all` CPUs.
 double ProcessorsOf(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
   const uint64_t workers = cluster.SettingsOf(*cluster.FindInstance(id)).workers;
   return static_cast<double>(workers == 0 ? all : std::min(all, workers));

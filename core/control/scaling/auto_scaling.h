@@ -1,5 +1,5 @@
-// Looks at what a cluster's readers carry and says whether there should be more, or fewer
-// (scaling_policy.h). Processor time is that of the last ten seconds.
+// AutoScaling measures the load on a cluster's readers and passes it to ScalingPolicy to decide
+// whether readers should be added or removed. CPU usage is averaged over the last ten seconds.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,13 @@ class Instance;
 
 class AutoScaling {
  public:
-  /// So many readers more, or fewer where it is below zero. Looks once a second; 0 in between.
+  /// Returns the number of readers to add, or a negative number of readers to remove. Evaluates the
+  /// load once a second and returns 0 in between. `cluster.auto_scaling` must be set.
   int Look(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
            const std::string& writer, uint64_t now_ms);
-  /// It has nothing to say before.
+  /// Makes Evaluate() return 0 until the monotonic time `ms`.
   void WaitUntil(uint64_t ms) { next_ms_ = ms; }
-  /// What a ready reader carries on average, in the target's unit.
+  /// Returns the average load of a ready reader, in the unit of the target.
   double average() const { return average_; }
 
  private:
@@ -32,12 +33,12 @@ class AutoScaling {
     uint64_t cpu_ms;
   };
 
-  /// Nothing: it is not known (yet).
+  /// Returns the instance's load in the unit of the target, or nullopt if it is not known yet.
   std::optional<double> LoadOf(const ClusterConfig& cluster, const Instance& instance);
   std::optional<double> CpuPercent(const ClusterConfig& cluster, const Instance& instance);
 
   ScalingPolicy policy_;
-  std::map<std::string, std::deque<Usage>> usages_;  // by instance
+  std::map<std::string, std::deque<Usage>> usages_;  // Recent samples, by instance id.
   uint64_t next_ms_ = 0;
   double average_ = 0;
 };

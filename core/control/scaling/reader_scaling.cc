@@ -8,9 +8,9 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kScalingDrainMs = 60'000;  // for transactions: nobody is in a hurry
+constexpr uint64_t kScalingDrainMs = 60'000;  // Generous, because scaling in is not urgent.
 constexpr uint64_t kAfterTroubleMs = 60'000;
-constexpr uint64_t kAfterChangeMs = 1'000;  // until all hosts know of it
+constexpr uint64_t kAfterChangeMs = 1'000;  // Time for all hosts to learn of the change.
 
 }  // namespace
 
@@ -27,7 +27,7 @@ ReaderScaling::ReaderScaling(const Clock& clock, const ClusterConfig& config,
 
 void ReaderScaling::Poll(uint64_t now_ms, bool decides) {
   if (!config_.auto_scaling || !election_.steady()) return;
-  // Whoever decided before may have been about to end one.
+  // The previous leader may have been draining a reader's connections in order to remove it.
   if (decides && !decided_)
     for (const InstanceConfig& reader : ScaledReaders(config_)) instances_.ServeOn(reader.id);
   decided_ = decides;
@@ -35,11 +35,12 @@ void ReaderScaling::Poll(uint64_t now_ms, bool decides) {
       scaling_.Look(config_, instances_.Pointers(), election_.topology().writer, now_ms);
   if (!decides) return;
   if (more > 0) Add(more);
-  if (more < 0) RemoveOne();  // one at a time; the next look tells whether that was enough
+  if (more < 0) RemoveOne();  // One at a time; the next evaluation shows whether that was enough.
 }
 
 void ReaderScaling::Settle(const Status& status) {
-  if (!status.ok()) log::Warning("auto scaling: {}", MessageOf(status));
+  if (!status.ok())
+    log::Warning("auto scaling: cannot change the number of readers: {}", MessageOf(status));
   scaling_.WaitUntil(clock_.MonotonicMillis() + (status.ok() ? kAfterChangeMs : kAfterTroubleMs));
 }
 
@@ -47,25 +48,29 @@ void ReaderScaling::Add(int count) {
   ClusterConfig wanted = config_;
   for (; count > 0; --count)
     wanted.instances.push_back(NextReader(wanted, instances_.Leaving(), down_azs_()));
-  log::Info("auto scaling: a reader has {:.1f} {} on average, the target is {}", average(),
-            UnitOf(ToString(config_.auto_scaling->metric)), config_.auto_scaling->target);
+  log::Info(
+      "auto scaling: adding readers; the average per reader is {:.1f} {} and the target is {}",
+      average(), UnitOf(ToString(config_.auto_scaling->metric)), config_.auto_scaling->target);
   set_readers_(ScaledReaders(wanted),
                [this](const StatusOr<std::string>& answer) { Settle(answer.status()); });
 }
 
-/// The last one made, after its transactions. Its idle clients go on at another reader.
+/// Drains the connections of the newest scaled reader and removes it. Its idle clients move to
+/// another reader.
 void ReaderScaling::RemoveOne() {
   const std::string& writer = election_.topology().writer;
   std::string id;
   for (const InstanceConfig& reader : ScaledReaders(config_))
     if (reader.id != writer) id = reader.id;
   if (id.empty()) return;
-  log::Info("auto scaling: {} is not needed any more", id);
+  log::Info("auto scaling: removing {}, which is no longer needed", id);
   scaling_.WaitUntil(UINT64_MAX);
   calls_.Keep(
       [&](Call::Done done) { return instances_.Find(id)->Drain(kScalingDrainMs, std::move(done)); },
       [this, id](const auto&) {
-        if (!IsScaledReader(config_, id)) {  // none is any more: the YAML may have it now
+        // If auto scaling was turned off meanwhile, the name may now belong to a configured
+        // instance.
+        if (!IsScaledReader(config_, id)) {
           instances_.ServeOn(id);
           return Settle(OkStatus());
         }

@@ -1,5 +1,6 @@
-// Makes and removes readers as the load asks for it (auto_scaling.h). Of several hosts all look, so
-// that cooldowns hold whichever decides next, and the one that decides acts.
+// ReaderScaling adds and removes readers as AutoScaling recommends. Every host evaluates the load,
+// so that the cooldown periods survive a change of leader, but only the leader acts. All methods
+// run on the event loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -18,25 +19,28 @@ class Election;
 
 class ReaderScaling {
  public:
-  /// Makes these the readers that auto scaling has made, on all hosts; other instances stay.
+  /// Replaces the set of scaled readers on all hosts. Other instances are not affected.
   using SetReaders =
       std::function<void(const std::vector<InstanceConfig>& readers, const Call::Done& answer)>;
 
-  /// AZs whose storage does not answer.
+  /// Returns the names of the AZs whose storage daemons are unreachable.
   using DownAzs = std::function<std::set<std::string>()>;
 
-  /// All live longer.
+  /// The arguments must outlive the object.
   ReaderScaling(const Clock& clock, const ClusterConfig& config, const InstanceList& instances,
                 const Election& election, OpenCalls& calls, DownAzs down_azs,
                 SetReaders set_readers);
 
+  /// Evaluates the load and, if `is_leader` is true, adds or removes readers. Does nothing while
+  /// the cluster has no writer.
   void Poll(uint64_t now_ms, bool decides);
-  /// What a ready reader carries on average, in the target's unit.
+  /// Returns the average load of a ready reader, in the unit of the target.
   double average() const { return scaling_.average(); }
 
  private:
   void Add(int count);
   void RemoveOne();
+  /// Logs a failure, and delays the next evaluation after a change.
   void Settle(const Status& status);
 
   const Clock& clock_;
@@ -46,7 +50,7 @@ class ReaderScaling {
   OpenCalls& calls_;
   const DownAzs down_azs_;
   const SetReaders set_readers_;
-  bool decided_ = false;  // at the last poll
+  bool decided_ = false;  // As of the previous poll.
   AutoScaling scaling_;
 };
 

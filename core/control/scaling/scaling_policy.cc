@@ -8,7 +8,8 @@ namespace {
 
 constexpr double kClearlyBelow = 0.8;
 
-/// For how long it has been so, without a break.
+/// Returns for how long `condition` has been continuously true, or nullopt if it is false. Updates
+/// `since_ms`, the time at which it became true.
 std::optional<uint64_t> LastedMs(bool so, uint64_t now_ms, std::optional<uint64_t>* since_ms) {
   if (!so) since_ms->reset();
   if (so && !*since_ms) *since_ms = now_ms;

@@ -1,13 +1,15 @@
-// How many readers a cluster should have, so that they carry a target on average. Pure: what was
-// seen goes in, a number comes out. Meant as Aurora's target tracking.
+// ScalingPolicy computes how many readers a cluster needs to keep their average load at a target,
+// like Aurora's target tracking. It performs no I/O and reads no clock.
 //
-// 1. Never fewer than `min`, never more than `max`: a reader that is missing there comes at once.
-// 2. As many as the load asks for, once it was above the target for kAboveMs (or for the cooldown,
-//    where that is shorter), and not before scale_out_cooldown_s after the last ones.
-// 3. One fewer, once the others could have carried the load at four fifths of the target for all of
-//    scale_in_cooldown_s. So nobody comes back for the load that was there when he left.
-// 4. Only readers that scaling made ever leave.
-// 5. A reader that is not ready counts as one that soon will be; none leaves meanwhile.
+// 1. The number of readers stays between `min` and `max`. Readers below `min` are added at once.
+// 2. The policy scales out to the number that the load requires once the load has been above the
+//    target for kAboveMs, or for `scale_out_cooldown_s` if that is shorter. At least
+//    `scale_out_cooldown_s` must have passed since the previous scale-out.
+// 3. It removes one reader once the others could have carried the load at 80% of the target
+//    throughout `scale_in_cooldown_s`. The same load therefore cannot cause a scale-out again.
+// 4. It removes only readers that auto scaling created.
+// 5. A reader that is not ready counts as one that soon will be. No reader is removed for low load
+//    meanwhile.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +23,16 @@ class ScalingPolicy {
  public:
   static constexpr uint64_t kAboveMs = 10'000;
 
+  /// Describes the readers at one point in time.
   struct Seen {
     uint64_t now_ms = 0;
     uint64_t readers = 0;
-    uint64_t removable = 0;  // of them: made by scaling
-    uint64_t ready = 0;      // of them: their load is known
-    double load = 0;         // of those together, in the target's unit
+    uint64_t removable = 0;  // The readers that auto scaling created.
+    uint64_t ready = 0;      // The readers whose load is known.
+    double load = 0;         // Their total load, in the unit of the target.
   };
-  /// What it says is taken to be done.
+  /// Returns the number of readers that the cluster should have. The cooldown periods start on the
+  /// assumption that the caller acts on the result.
   uint64_t Wanted(const AutoScalingConfig& config, const Seen& seen);
 
  private:

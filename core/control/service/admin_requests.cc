@@ -8,12 +8,12 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kSessionRequestTimeoutMs = 15'000;
-constexpr uint64_t kPasswordResetTimeoutMs = 60'000;  // a lock wait and a commit
+constexpr uint64_t kPasswordResetTimeoutMs = 60'000;  // Allows for a lock wait and a commit.
 
 StatusOr<std::string> DecodeAdminReply(const std::string& instance,
                                        const StatusOr<std::string>& reply) {
   if (!reply.ok())
-    return Unavailable("instance {} does not answer: {}", instance, MessageOf(reply.status()));
+    return Unavailable("instance {} is unreachable: {}", instance, MessageOf(reply.status()));
   auto json = nlohmann::ordered_json::parse(*reply, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance);
   if (json["ok"] == true) {
@@ -58,7 +58,7 @@ void AdminRequests::ResetMasterPassword(const std::string& writer, const std::st
 void AdminRequests::Send(const std::string& id, const std::string& request, uint64_t timeout_ms,
                          const Call::Done& answer) const {
   if (id.empty())
-    return answer(Unavailable("the cluster has no writer now; see `sixfoldctl status`"));
+    return answer(Unavailable("the cluster currently has no writer; see `sixfoldctl status`"));
   Instance* const instance = instances_.Find(id);
   if (instance == nullptr) return answer(NotFound("there is no instance {}", id));
   calls_.Keep([&](Call::Done done) { return instance->Ask(request, timeout_ms, std::move(done)); },

@@ -2,9 +2,9 @@
 // instance runs. They need no MySQL connection and no worker thread there
 // (core/server/admin/admin_commands.h).
 //
-// Each answer is the instance's JSON reply with the key "instance" added. A refusal by the instance
-// becomes a Status. An empty instance id stands for "there is no writer" and yields Unavailable.
-// All methods run on the loop's thread.
+// Each result is the instance's JSON reply with the key "instance" added. A refusal by the instance
+// becomes a Status. An empty instance id means that there is no writer, and yields Unavailable. All
+// methods run on the loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ class AdminRequests {
 
   /// Lists one page of the sessions whose ids are greater than `after`.
   void ListSessions(const std::string& instance, uint64_t after, const Call::Done& answer) const;
-  /// Ends a session, or only its statement. Answers NotFound if there is no such session.
+  /// Ends a session, or only its statement. Reports NotFound if there is no such session.
   void KillSession(const std::string& instance, uint64_t session, bool query_only,
                    const Call::Done& answer) const;
   /// Sets the password of the master account. `password` must be valid UTF-8.

@@ -13,8 +13,8 @@
 
 namespace sixfold::control {
 
-/// A JSON document whose format another process defines (docs/formats/control-api.md). The service
-/// passes it on without interpreting it.
+/// A JSON document whose format another process defines (docs/internals/formats/control-api.md).
+/// The service passes it on without interpreting it.
 using JsonDocument = std::string;
 
 /// Keys of the configuration file with their new values in YAML syntax, such as `az-b` or
@@ -23,25 +23,27 @@ using ConfigValues = std::vector<std::pair<std::string, std::string>>;
 
 /// Creates, modifies or deletes one instance or endpoint.
 struct ResourceChange {
-  std::string name;  // the id of an instance or the name of an endpoint
+  std::string name;  // The id of an instance or the name of an endpoint.
   ConfigValues values = {};
-  bool force = false;  // allows the removal of the last cluster endpoint
+  bool force = false;  // Allows the removal of the last cluster endpoint.
 };
 
 struct FailoverRequest {
-  std::string target = {};                       // default: the best reader
-  std::optional<uint64_t> drain_timeout_s = {};  // for open transactions; default: 5, maximum: 600
+  std::string target = {};  // Default: the best reader.
+  /// The time that open transactions get to finish. Default: 5, maximum: 600.
+  std::optional<uint64_t> drain_timeout_s = {};
 };
 
 struct RebootRequest {
   std::string instance;
-  std::optional<uint64_t> drain_timeout_s = {};  // for open transactions; default: 5, maximum: 600
+  /// The time that open transactions get to finish. Default: 5, maximum: 600.
+  std::optional<uint64_t> drain_timeout_s = {};
 };
 
 struct KillSessionRequest {
-  std::string instance;  // default: the writer
+  std::string instance;  // Default: the writer.
   uint64_t session = 0;
-  bool query_only = false;  // ends the running statement and keeps the session
+  bool query_only = false;  // Ends the running statement and keeps the session.
 };
 
 struct DeclareLostRequest {
@@ -52,21 +54,21 @@ struct DeclareLostRequest {
 
 /// Selects a part of the load history. Numbers are clamped to the range from 1 to their maximum.
 struct LoadRequest {
-  std::optional<std::string> instance;  // default: the writer
+  std::optional<std::string> instance;  // Default: the writer.
   LoadDimension by = LoadDimension::kWait;
-  std::optional<int64_t> minutes;       // default: 60, maximum: seven days
-  std::optional<int64_t> step_minutes;  // default: minutes / 120, maximum: one day
-  std::optional<int64_t> to_s;          // Unix time; default and maximum: now
-  std::optional<int64_t> max_series;    // default: 10, maximum: 100
+  std::optional<int64_t> minutes;       // Default: 60, maximum: seven days.
+  std::optional<int64_t> step_minutes;  // Default: minutes / 120, maximum: one day.
+  std::optional<int64_t> to_s;          // Unix time. Default and maximum: now.
+  std::optional<int64_t> max_series;    // Default: 10, maximum: 100.
   /// Restricts the load to one value in each dimension that is set.
   std::array<std::optional<std::string>, kLoadDimensions> filters;
 };
 
 struct LoadReport {
   std::string instance;
-  int64_t from_s = 0;  // Unix time
+  int64_t from_s = 0;  // Unix time.
   int64_t step_s = 0;
-  std::vector<LoadSeries> series;  // the heaviest first
+  std::vector<LoadSeries> series;  // The heaviest series comes first.
 };
 
 /// Selects the samples between two Unix times, inclusive, or the newest sample if neither is set.
@@ -77,13 +79,13 @@ struct OsMetricsRequest {
 
 struct OsMetricsReport {
   uint64_t interval_s = 0;
-  JsonDocument samples;  // an array in the format of Aurora's Enhanced Monitoring
+  JsonDocument samples;  // An array in the format of Aurora's Enhanced Monitoring.
 };
 
 struct ReadLogRequest {
   std::string name;
-  std::optional<uint64_t> offset = {};    // default: the last `max_bytes` of the file
-  std::optional<int64_t> max_bytes = {};  // default and maximum: 1 MiB, minimum: 1
+  std::optional<uint64_t> offset = {};    // Default: the last `max_bytes` of the file.
+  std::optional<int64_t> max_bytes = {};  // Default and maximum: 1 MiB, minimum: 1.
 };
 
 }  // namespace sixfold::control

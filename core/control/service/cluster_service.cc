@@ -14,13 +14,13 @@ namespace {
 
 constexpr uint64_t kDefaultDrainSeconds = 5;
 constexpr uint64_t kMaxDrainSeconds = 600;
-constexpr int64_t kMaxLogBytes = 1 << 20;  // in one reply
+constexpr int64_t kMaxLogBytes = 1 << 20;  // The limit for one reply.
 constexpr int64_t kMinutesPerDay = 1440;
 
 StatusOr<uint64_t> DrainTimeoutMs(std::optional<uint64_t> requested_s) {
   const uint64_t seconds = requested_s.value_or(kDefaultDrainSeconds);
   if (seconds > kMaxDrainSeconds)
-    return InvalidArgument("expected \"drain_s\" from 0 to {}", kMaxDrainSeconds);
+    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}", kMaxDrainSeconds);
   return seconds * 1000;
 }
 
@@ -50,7 +50,7 @@ ClusterService::ClusterService(const Dependencies& dependencies)
 }
 
 Status ClusterService::CheckAvailable() const {
-  return supervisor_.stopping() ? Unavailable("the cluster is being stopped") : OkStatus();
+  return supervisor_.stopping() ? Unavailable("the cluster is shutting down") : OkStatus();
 }
 
 void ClusterService::DescribeCluster(std::function<void(const ClusterDescription&)> done) {
@@ -77,7 +77,7 @@ StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
   query.from_s = query.to_s - minutes * 60;
   query.most = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
   query.only = request.filters;
-  auto series = monitoring_.load_history().Ask(query);
+  auto series = monitoring_.load_history().Query(query);
   if (!series.ok()) return Unavailable("{}", MessageOf(series.status()));
   return LoadReport{query.instance, query.from_s, query.step_s, *std::move(series)};
 }
@@ -220,12 +220,12 @@ void ClusterService::ModifyInstanceParameters(const std::string& instance,
 
 void ClusterService::GetInstanceParameters(const std::string& instance,
                                            const ResultCallback<JsonDocument>& done) {
-  supervisor_.instances().Ask(instance, R"({"cmd":"parameters"})", done);
+  supervisor_.instances().SendRequest(instance, R"({"cmd":"parameters"})", done);
 }
 
 StatusOr<size_t> ClusterService::FindAz(const std::string& name) const {
   const AzConfig* const az = config_.FindAz(name);
-  if (az == nullptr) return NotFound("there is no AZ of that name");
+  if (az == nullptr) return NotFound("the cluster has no AZ with that name");
   return static_cast<size_t>(az - config_.azs.data());
 }
 

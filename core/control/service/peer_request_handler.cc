@@ -26,7 +26,7 @@ ProcessReport ReportOf(const Supervised& child) {
 
 void PeerRequestHandler::Handle(const std::string& to, const std::string& request,
                                 const Call::Done& answer) {
-  if (supervisor_.stopping()) return answer(Unavailable("sixfoldd is being stopped"));
+  if (supervisor_.stopping()) return answer(Unavailable("sixfoldd is shutting down"));
   if (to == kSixfolddRecipient) return HandleCommand(request, answer);
   std::string socket;
   if (const InstanceConfig* const instance = config_.FindInstance(to);
@@ -50,16 +50,17 @@ void PeerRequestHandler::HandleCommand(const std::string& request, const Call::D
   try {
     const std::string command = json.value("cmd", "");
     if (command == "report") {
-      // Who asks takes it for the state after the question: a new writer is none in an older one.
+      // Refresh the instances first. The requester assumes that the report is newer than its
+      // request, and an older state might not show a newly promoted writer.
       const uint64_t now_ms = clock_.MonotonicMillis();
       for (LocalInstance* const instance : supervisor_.instances().local()) instance->Poll(now_ms);
       return answer(EncodeHostReport(MakeReport()));
     }
     if (command == "failover")
-      return Failover(json.value("to", ""), json.value("patience_ms", uint64_t{0}), answer);
+      return Failover(json.value("to", ""), json.value("drain_timeout_ms", uint64_t{0}), answer);
     if (command == "reboot")
       return Reboot(json.at("instance").get<std::string>(), json.value("turn", ""),
-                    json.value("patience_ms", uint64_t{0}), answer);
+                    json.value("drain_timeout_ms", uint64_t{0}), answer);
     if (command != "look") return answer(InvalidArgument("unknown command \"{}\"", command));
     topology_.etcd()->ReadSoon();
     answer("{}");

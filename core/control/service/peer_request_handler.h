@@ -1,7 +1,7 @@
 // PeerRequestHandler answers the requests of the other hosts' sixfoldds
-// (docs/formats/host-links.md). It relays a request for an instance or a storage daemon to that
-// process's control socket, and executes the others itself. All methods run on the event loop's
-// thread.
+// (docs/internals/formats/host-links.md). It relays a request for an instance or a storage daemon
+// to that process's control socket, and executes the others itself. All methods run on the event
+// loop's thread.
 #pragma once
 
 #include <cstdint>

@@ -1,15 +1,19 @@
-// What sixfoldd remembers across its own death: D/control, one small LMDB environment, fully
-// durable.
+// ControlState is the durable state that sixfoldd needs after a restart or crash. It is a small
+// LMDB environment in <data_dir>/control with these keys:
 //
-//   volume/id        the volume's uuid, chosen before anything is formatted
-//   volume/created   "1" once all three daemons reported their founding copies, or existing copies
-//                    were taken over; after that nothing is ever formatted again
-//   port/<endpoint>  what port 0 of its `listen` came to; tried again at the next start
-//   process/<name>   "<boot id> <pid> <start time>" of a child, written before its program runs
-//   state/file       device and inode of this environment, which tell it from a copy
-//   settings/<instance>     start time of its process, if that was started with other settings
-//   maintenance/<instance>  when the maintenance window began (since 1970) in which it had its turn
-//   class/<instance>        the size class that an instance started with
+//   volume/id               the volume's UUID, chosen before any copy is formatted
+//   volume/created          "1" once all three storage daemons have reported their initial
+//                           copies or existing copies were adopted; after that, nothing is
+//                           formatted again
+//   port/<endpoint>         the port assigned for `listen` port 0; reused at the next start
+//   process/<name>          "<boot id> <pid> <start time>" of a child process, written before
+//                           its program runs
+//   state/file              device and inode of this environment, to distinguish it from a copy
+//   settings/<instance>     start time of its process, if that runs with outdated settings
+//   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
+//   class/<instance>        the size class with which the instance was started
+//
+// Every write is durable when the call returns.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +28,7 @@
 
 namespace sixfold::control {
 
+/// Identifies a process. The start time distinguishes it from a later process with the same pid.
 struct ProcessIdentity {
   uint64_t pid = 0;
   uint64_t start_time = 0;
@@ -31,17 +36,20 @@ struct ProcessIdentity {
 
 class ControlState {
  public:
-  /// Creates the directory and the environment where needed.
+  /// Opens the state, creating the directory and the environment if they are missing.
   static StatusOr<std::unique_ptr<ControlState>> Open(const std::string& directory);
 
+  /// Returns the value of `key`, or nullopt if there is none.
   StatusOr<std::optional<std::string>> Get(std::string_view key) const { return store_->Get(key); }
-  /// Durable when it returns.
+  /// Stores a value durably.
   Status Put(std::string_view key, std::string_view value);
+  /// Deletes a key durably. A missing key is not an error.
   Status Delete(std::string_view key);
 
+  /// Records a child process durably, so that the next sixfoldd can adopt it.
   Status RecordProcess(std::string_view name, const ProcessIdentity& identity);
   Status ForgetProcess(std::string_view name);
-  /// Those of this boot, by name; whether they live is not looked at.
+  /// Returns the processes recorded since the host last booted, by name. They may have exited.
   StatusOr<std::map<std::string, ProcessIdentity>> Processes() const;
 
  private:

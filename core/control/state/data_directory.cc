@@ -26,7 +26,8 @@ Status DataDirectory::Lock(const ClusterConfig& config) {
   if (!lock_.valid()) return ErrnoStatus(errno, "open " + path);
   if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0)
     return AlreadyExists(
-        "cluster {}: another sixfoldd runs it (it holds {}). Stop that one first. A second cluster "
+        "cluster {}: another sixfoldd is already running it and holds the lock {}. Stop that one "
+        "first. A second cluster "
         "needs its own data_dir, mounts and ports",
         config.id, path);
   return OkStatus();

@@ -1,5 +1,6 @@
-// A small LMDB environment of one unnamed table: keys and values are bytes, keys in their order.
-// What a call wrote is durable when it returns.
+// KeyStore is a small, ordered key-value store: an LMDB environment with one unnamed table. Keys
+// and values are byte strings. Every write is durable when the call returns. LMDB errors are
+// returned as Internal.
 #pragma once
 
 #include <functional>
@@ -18,18 +19,22 @@ namespace sixfold::control {
 
 class KeyStore {
  public:
-  /// Creates the directory and the environment where needed. `what` names it in errors.
+  /// Opens the store, creating the directory and the environment if they are missing. `what` names
+  /// the store in error messages. The store cannot grow beyond `max_bytes`.
   static StatusOr<std::unique_ptr<KeyStore>> Open(const std::string& directory,
                                                   std::string_view what, size_t most_bytes);
   ~KeyStore();
   KeyStore(const KeyStore&) = delete;
 
+  /// Returns the value of `key`, or nullopt if there is none.
   StatusOr<std::optional<std::string>> Get(std::string_view key) const;
-  /// From that key on, until `visit` says false. The views end with the call.
+  /// Calls `visit` for each entry in key order, starting at the first key that is not less than
+  /// `from`, until it returns false. The views are valid only during that call of `visit`.
   Status Scan(std::string_view from,
               const std::function<bool(std::string_view key, std::string_view value)>& visit) const;
-  /// All or nothing; an entry without a value is deleted.
+  /// A list of keys with their new values. A key without a value is deleted.
   using Changes = std::vector<std::pair<std::string, std::optional<std::string>>>;
+  /// Applies the changes atomically.
   Status Write(const Changes& changes);
 
  private:

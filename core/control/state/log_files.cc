@@ -28,7 +28,7 @@ std::vector<LogFileInfo> ListLogFiles(const std::string& directory) {
 
 StatusOr<std::string> ReadLogFile(const std::string& directory, const std::string& name,
                                   std::optional<uint64_t> from, size_t most) {
-  // A name leads to nothing outside of the directory, be it by a link.
+  // The name must not lead outside the directory, even through a symbolic link.
   const bool is_name = !name.empty() && name.find('/') == name.npos;
   const std::string path = directory + "/" + name;
   const UniqueFd file(is_name ? ::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)

@@ -1,5 +1,5 @@
-// The logs in a cluster's log directory, as the API lists and reads them: those of its processes on
-// this host, the query and audit logs, and older ones that were renamed there.
+// Lists and reads the files in a cluster's log directory for the API: the logs of the processes on
+// this host, the query and audit logs, and rotated logs.
 #pragma once
 
 #include <cstddef>
@@ -15,13 +15,14 @@ namespace sixfold::control {
 struct LogFileInfo {
   std::string name;
   uint64_t bytes = 0;
-  int64_t written_s = 0;  // last, since 1970
+  int64_t written_s = 0;  // The last modification time, in Unix seconds.
 };
-/// By name.
+/// Returns the regular files in the directory, sorted by name. Errors are ignored.
 std::vector<LogFileInfo> ListLogFiles(const std::string& directory);
 
-/// At most `most` bytes from that place on; from none, the end of the log, beginning with a line.
-/// NotFound for what is no log of this directory.
+/// Returns up to `max_bytes` of a log, starting at offset `from`. Without `from`, returns the end
+/// of the log, starting at a line boundary. Returns NotFound unless `name` is a readable regular
+/// file in the directory.
 StatusOr<std::string> ReadLogFile(const std::string& directory, const std::string& name,
                                   std::optional<uint64_t> from, size_t most);
 

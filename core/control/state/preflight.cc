@@ -29,12 +29,13 @@ constexpr std::array<std::string_view, 15> kNetworkFilesystems = {
 
 Status MakeWritable(const std::string& directory, std::string_view what) {
   if (const Status created = CreatePrivateDirectories(directory); !created.ok())
-    return FailedPrecondition("{} {}: cannot be created: {}. Create it, or name another directory",
-                              what, directory, MessageOf(created));
+    return FailedPrecondition(
+        "{} {}: cannot be created: {}. Create it, or configure another directory", what, directory,
+        MessageOf(created));
   if (::access(directory.c_str(), W_OK | X_OK) != 0)
     return FailedPrecondition(
-        "{} {}: cannot be written by user {}: {}. Give that user the directory (chown), or name "
-        "another one",
+        "{} {}: is not writable by user {}: {}. Make that user its owner (chown), or configure "
+        "another directory",
         what, directory, ::geteuid(), std::strerror(errno));
   return OkStatus();
 }
@@ -44,24 +45,26 @@ Status CheckMount(const ClusterConfig& config, const AzConfig& az, const std::st
   const std::string type = FilesystemOf(mount);
   if (IsNetworkFilesystem(type) && !config.settings.allow_network_filesystem)
     return FailedPrecondition(
-        "AZ {}: mount {} is on a network file system ({}). Copies need a local one (ext4, xfs): "
-        "name a directory on a local disk",
+        "AZ {}: mount {} is on a network file system ({}). Copies require a local file system "
+        "(ext4, xfs); "
+        "configure a directory on a local disk",
         az.name, mount, type);
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(mount, error)) {
     const std::string name = entry.path().filename().string();
     if (name.starts_with("sixfold-") && name != "sixfold-" + config.id)
       return FailedPrecondition(
-          "AZ {}: mount {} holds a volume of another cluster ({}). Name another directory, or move "
-          "{} away; nothing was touched",
+          "AZ {}: mount {} holds a volume of another cluster ({}). Configure another directory, or "
+          "move "
+          "{} away; nothing was changed",
           az.name, mount, name.substr(8), entry.path().string());
   }
   return OkStatus();
 }
 
 struct DataFormat {
-  int number = 0;       // 0: nobody noted one
-  std::string release;  // the first that wrote in it
+  int number = 0;       // 0 if no format has been recorded.
+  std::string release;  // The first release that wrote this format.
 };
 
 std::string DataFormatFile(const ClusterConfig& config) { return config.data_dir + "/format"; }
@@ -76,8 +79,7 @@ StatusOr<DataFormat> ReadDataFormat(const ClusterConfig& config) {
   if (stream >> format.number >> format.release) return format;
   return Corrupt(
       "cluster {}: {} is corrupt, so the format of the data is unknown. Restore the file, or "
-      "remove "
-      "it if no release newer than {} has run here; nothing was touched",
+      "remove it if no release newer than {} has run here; nothing was changed",
       config.id, path, kVersion);
 }
 
@@ -106,8 +108,9 @@ Status CheckDataFormat(const ClusterConfig& config) {
   ASSIGN_OR_RETURN(const DataFormat found, ReadDataFormat(config));
   if (found.number <= kDataFormat) return OkStatus();
   return FailedPrecondition(
-      "cluster {}: Sixfold {} wrote its data, in format {} ({}); this is {}, which reads up to {}. "
-      "Install {} or a newer one; nothing was touched",
+      "cluster {}: its data was written by Sixfold {} in format {} (see {}), but this is Sixfold "
+      "{}, which supports formats up to {}. "
+      "Install {} or later; nothing was changed",
       config.id, found.release, found.number, DataFormatFile(config), kVersion, kDataFormat,
       found.release);
 }
@@ -119,7 +122,7 @@ Status NoteDataFormat(const ClusterConfig& config) {
 }
 
 bool IsNetworkFilesystem(std::string_view type) {
-  // What is behind FUSE cannot be told; the storage daemon takes none of it.
+  // A FUSE mount could be backed by anything, and the storage daemon rejects it too.
   return type.starts_with("fuse") ||
          std::find(kNetworkFilesystems.begin(), kNetworkFilesystems.end(), type) !=
              kNetworkFilesystems.end();
@@ -187,7 +190,7 @@ Status CheckDataDir(const ClusterConfig& config) {
 
 Status CheckMounts(const ClusterConfig& config) {
   for (const AzConfig& az : config.azs) {
-    if (!config.IsLocal(az)) continue;  // its own host's business
+    if (!config.IsLocal(az)) continue;  // The AZ's own host checks its mounts.
     for (const std::string& mount : az.mounts) RETURN_IF_ERROR(CheckMount(config, az, mount));
   }
   return OkStatus();

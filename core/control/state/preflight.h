@@ -1,6 +1,6 @@
-// What is checked before anything is started or touched: directories can be written, mounts of
-// copies are local file systems and hold no other cluster's volume. Each error names the thing and
-// the way out.
+// The checks that sixfoldd runs before it starts any process or modifies any data. Directories must
+// be writable, and the mounts for copies must be on local file systems and must not contain another
+// cluster's volume. Each error names the problem and a remedy.
 #pragma once
 
 #include <string>
@@ -11,23 +11,28 @@
 
 namespace sixfold::control {
 
-/// Creates data_dir and its parts where missing, and checks them.
+/// Creates data_dir and its subdirectories if they are missing. Returns FailedPrecondition if one
+/// cannot be created or is not writable.
 Status CheckDataDir(const ClusterConfig& config);
-/// The same for the mounts of all AZs.
+/// Creates the mount directories of this host's AZs if they are missing. Returns FailedPrecondition
+/// if one is not writable, is on a network file system without `allow_network_filesystem`, or
+/// contains another cluster's volume.
 Status CheckMounts(const ClusterConfig& config);
 
-/// Refuses data that a newer release wrote. `format` in data_dir says so: one line with kDataFormat
-/// and the first release that wrote in it. Packages read it, too, before they replace a newer one.
+/// Returns FailedPrecondition if the data is in a newer format than this release can read.
+///
+/// The file `format` in data_dir has one line with the format number (kDataFormat) and the first
+/// release that wrote that format here. The packages also read it before a downgrade.
 Status CheckDataFormat(const ClusterConfig& config);
-/// From here on the data may be as this release writes it.
+/// Raises the number in the file `format` to kDataFormat. Call it before writing any data.
 Status NoteDataFormat(const ClusterConfig& config);
 
-/// Is it the name of a network file system, as /proc/self/mountinfo says it?
+/// Returns true if `type`, as /proc/self/mountinfo shows it, is a network or FUSE file system.
 bool IsNetworkFilesystem(std::string_view type);
-/// The file system's type of the mount a path is on; "" when not known.
+/// Returns the type of the file system that contains `path`, or an empty string if it is unknown.
 std::string FilesystemOf(const std::string& path);
-/// Returns whether any mount of this host holds files of a copy of this cluster. A mount that
-/// cannot be examined is an error.
+/// Returns true if any mount of this host holds files of a copy of this cluster. Returns an error
+/// if a mount cannot be examined.
 StatusOr<bool> AnyCopyExists(const ClusterConfig& config);
 /// Returns an error if a copy on this host is in use by another cluster or by a stray storage
 /// daemon. Call it only while none of this cluster's processes runs.

@@ -1,5 +1,5 @@
-// One question to a process of the cluster and its one answer, wherever that process is: over its
-// control socket on this host, or through the sixfoldd of its own (HostLinks).
+// Call is the handle of one asynchronous request to a process of the cluster. The request goes to
+// the process's control socket on this host, or through the sixfoldd of another host (HostLinks).
 #pragma once
 
 #include <functional>
@@ -12,18 +12,20 @@
 
 namespace sixfold::control {
 
-/// A call under way. Given up, without an answer, when this dies.
+/// Owns a pending request. Destroying or overwriting the handle cancels the request without running
+/// its callback.
 class Call {
  public:
   using Done = std::function<void(StatusOr<std::string> reply)>;
 
+  /// Holds the state that the handle shares with the transport.
   struct State {
-    /// Answers once; later answers find nobody.
+    /// Runs the callback. Later calls do nothing.
     void Finish(StatusOr<std::string> reply) {
       limit.Cancel();
       if (done) std::exchange(done, nullptr)(std::move(reply));
     }
-    Done done;  // empty once answered or given up
+    Done done;  // Empty once the call has finished or been canceled.
     EventLoop::Watch limit;
     topology::PendingCall local;
   };
@@ -39,9 +41,10 @@ class Call {
   }
   ~Call() { GiveUp(); }
 
+  /// Returns true while the call is waiting for its reply.
   bool active() const { return state_ != nullptr && state_->done; }
 
-  /// Over a control socket of this host. `done` never runs before this returns.
+  /// Sends a request to a control socket on this host. `done` never runs before this returns.
   static Call OnSocket(EventLoop& loop, const std::string& path, std::string_view request,
                        uint64_t timeout_ms, Done done) {
     auto state = std::make_shared<State>();

@@ -20,11 +20,11 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kCpuPeriodUs = 100'000;
-/// memory.high is that part below memory.max: who comes so near is slowed down a little while the
-/// kernel drops cached pages. A wider band would slow down an instance that is merely large until
-/// it counts as hung.
+/// memory.high is 1/64 below memory.max. An instance in that band is throttled a little while the
+/// kernel reclaims cached pages. With a wider band, an instance that is merely large would be
+/// throttled until it counts as hung.
 constexpr uint64_t kBrakePart = 64;
-/// Where systemd runs a service's other commands once the service has groups of its own.
+/// The subgroup in which systemd runs the auxiliary commands of a service that has subgroups.
 constexpr std::string_view kBesideService = "/.control";
 
 std::string FileText(const std::string& path) {
@@ -32,7 +32,7 @@ std::string FileText(const std::string& path) {
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 
-/// The kernel takes each write as one request.
+/// Writes to a cgroup file. The kernel treats each write() as one command.
 Status WriteRequest(const std::string& path, std::string_view text) {
   const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
   if (file.valid() && ::write(file.get(), text.data(), text.size()) >= 0) return OkStatus();
@@ -41,14 +41,15 @@ Status WriteRequest(const std::string& path, std::string_view text) {
 
 Status MakeGroup(const std::string& directory) {
   if (::mkdir(directory.c_str(), 0755) == 0 || errno == EEXIST) return OkStatus();
-  return ErrnoStatus(errno, "make the control group " + directory);
+  return ErrnoStatus(errno, "create the control group " + directory);
 }
 
 std::string OwnDirectory() {
   return GroupDirectory(FileText("/proc/self/cgroup"), FileText("/proc/self/mountinfo"));
 }
 
-/// A terminal's group, say, has other processes that nobody may move.
+/// Returns an error if the group contains other programs, which must not be moved. That is the case
+/// in a terminal's group, for example.
 Status CheckAlone(const std::string& directory) {
   std::istringstream pids(FileText(directory + "/cgroup.procs"));
   for (std::string pid, name; pids >> pid;) {
@@ -63,14 +64,15 @@ Status CheckAlone(const std::string& directory) {
 
 StatusOr<std::string> FindOwnGroup() {
   const std::string directory = OwnDirectory();
-  if (directory.empty()) return NotFound("this system has no control groups of version 2");
-  // Only the root of all groups has no type.
+  if (directory.empty()) return NotFound("this system does not provide version 2 control groups");
+  // Only the root group lacks the file cgroup.type.
   if (::access((directory + "/cgroup.type").c_str(), F_OK) != 0)
-    return FailedPrecondition("sixfoldd was started in no control group of its own");
+    return FailedPrecondition("sixfoldd was not started in a control group of its own");
   if (::access(directory.c_str(), W_OK) != 0 ||
       ::access((directory + "/cgroup.procs").c_str(), W_OK) != 0)
     return FailedPrecondition(
-        "user {} may make no control groups in {} (a systemd service wants Delegate=cpu memory)",
+        "user {} cannot create control groups in {} (for a systemd service, set Delegate=cpu "
+        "memory)",
         ::geteuid(), directory);
   RETURN_IF_ERROR(CheckAlone(directory));
   return directory;
@@ -121,9 +123,9 @@ ControlGroups ControlGroups::OfThisProcess() {
   ControlGroups groups =
       directory.ok() ? ControlGroups(*directory) : ControlGroups(directory.status());
   if (groups.trouble_.empty())
-    log::Info("size classes: the kernel holds instances to their memory and processors");
+    log::Info("size classes: memory and CPU limits are enforced with control groups");
   else
-    log::Info("size classes: the kernel does not hold instances to all their limits: {}",
+    log::Info("size classes: not all memory and CPU limits can be enforced with control groups: {}",
               groups.trouble_);
   return groups;
 }
@@ -169,9 +171,9 @@ void ControlGroups::DealOut() {
 std::string ControlGroups::Make(const std::string& name, const GroupLimits& limits) const {
   if (control_.empty()) return "";
   std::string group = directory_ + "/" + name;
-  (void)::rmdir(group.c_str());  // what its last process left is not counted any more
+  (void)::rmdir(group.c_str());  // Recreating the group resets the previous process's counters.
   if (const Status made = MakeGroup(group); !made.ok()) {
-    log::Warning("{} runs without limits: {}", name, MessageOf(made));
+    log::Warning("{} runs without memory and CPU limits: {}", name, MessageOf(made));
     return control_;
   }
   std::vector<std::pair<const char*, std::string>> values;
@@ -185,7 +187,8 @@ std::string ControlGroups::Make(const std::string& name, const GroupLimits& limi
                         fmt::format("{} {}", limits.cores * kCpuPeriodUs, kCpuPeriodUs));
   for (const auto& [file, value] : values)
     if (const Status written = WriteRequest(group + file, value); !written.ok())
-      log::Warning("{} runs without one of its limits: {}", name, MessageOf(written));
+      log::Warning("cannot set a resource limit for {}, which runs without it: {}", name,
+                   MessageOf(written));
   return group;
 }
 

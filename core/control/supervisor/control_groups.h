@@ -1,16 +1,16 @@
-// Control groups, cgroups(7) version 2, by which the kernel holds instances to their size classes.
-// Where sixfoldd was started in a group of its own (a service with Delegate=, or one that somebody
-// made for it), there are below that
+// Control groups (cgroups(7), version 2), with which the kernel enforces the limits of the
+// instances' size classes. If sixfoldd starts in a group of its own, such as a systemd service with
+// Delegate=, it creates these subgroups:
 //
-//   control          sixfoldd, storage, the proxy, and instances without a class: no limits
+//   control          sixfoldd, storage daemons, proxy and instances without a class: no limits
 //   <id>@<cluster>   one instance: memory.max, memory.high, cpu.max
 //
-// The kernel lets no process into a group that deals out memory to groups below it. So sixfoldd
-// leaves the one it was started in; and as its children outlive it, the next sixfoldd could not be
-// started there. Hence whoever does that calls LiftLimits() in between, as sixfold.service does.
-// The next one sets the limits again.
+// The kernel allows no processes in a group that enables the memory controller for its subgroups.
+// sixfoldd therefore moves out of the group in which it started. Its children outlive it, so the
+// next sixfoldd could not start in that group. The service manager must call LiftLimits() between
+// the two, as sixfold.service does. The next sixfoldd sets the limits again.
 //
-// Nothing depends on groups: where there can be none, everything runs without.
+// Control groups are optional. If they are unavailable, all processes run without limits.
 #pragma once
 
 #include <cstdint>
@@ -21,28 +21,34 @@
 
 namespace sixfold::control {
 
+/// Holds the resource limits of one group.
 struct GroupLimits {
   uint64_t memory_bytes = 0;
   uint64_t cores = 0;
 };
 
+/// Creates and removes the subgroups of the group in which sixfoldd started.
 class ControlGroups {
  public:
-  /// Below the group of this process, if it is there alone. Logs what can be limited.
+  /// Sets up subgroups in this process's group, provided that it contains only Sixfold processes.
+  /// Logs whether the limits can be enforced.
   static ControlGroups OfThisProcess();
-  /// Below `directory`, whose processes all move to `control`.
+  /// Sets up subgroups in the group `directory`, and moves its processes to the subgroup `control`.
   explicit ControlGroups(const std::string& directory);
 
   bool limits_memory() const { return limits_memory_; }
   bool limits_cpu() const { return limits_cpu_; }
-  /// Why not both of them; else empty.
+  /// Returns the reason why memory or CPU cannot be limited, or an empty string if both can.
   const std::string& trouble() const { return trouble_; }
-  /// The directory of the group without limits; empty: there are no groups.
+  /// Returns the directory of the group without limits, or an empty string if control groups are
+  /// unavailable.
   const std::string& control() const { return control_; }
 
-  /// The directory of a group with these limits; control() where there can be none.
+  /// Creates the group `name` with the given limits and returns its directory. Returns control() if
+  /// the group cannot be created.
   std::string Make(const std::string& name, const GroupLimits& limits) const;
-  /// Its process has ended. True: the kernel ended it, because it took more memory than it may.
+  /// Removes a group whose process has exited. Returns true if the kernel's OOM killer ended a
+  /// process in it.
   bool Remove(const std::string& name) const;
 
  private:
@@ -57,17 +63,19 @@ class ControlGroups {
   bool limits_cpu_ = false;
 };
 
-/// Moves a process with all its threads, which may take the kernel some milliseconds. What memory
-/// it has already is counted where it was.
+/// Moves a process with all its threads into a group, which may take several milliseconds. Memory
+/// that the process already uses remains charged to its previous group.
 Status EnterGroup(const std::string& directory, uint64_t pid);
 
-/// After sixfoldd ended, called where systemd runs what belongs to a service beside its main
-/// process: its group takes processes again. Anywhere else it does nothing.
+/// Disables the controllers of the service's group, so that the next sixfoldd can start in it. Does
+/// nothing unless the caller runs in the subgroup `.control`, where systemd runs a service's
+/// auxiliary commands. Call it after sixfoldd has exited.
 Status LiftLimits();
+/// Disables all controllers for the subgroups of `directory`.
 Status LiftLimits(const std::string& directory);
 
-/// The directory of a process's group by its /proc/<pid>/cgroup and mountinfo; empty: it is in none
-/// of version 2, or that is not to be seen.
+/// Returns the directory of a process's group, given the contents of its /proc/<pid>/cgroup and
+/// mountinfo files. Returns an empty string if it is not in a visible version 2 group.
 std::string GroupDirectory(std::string_view cgroup, std::string_view mountinfo);
 
 }  // namespace sixfold::control

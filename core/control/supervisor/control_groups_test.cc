@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-/// A plain directory that has the files a group would have.
+/// Simulates a control group with an ordinary directory that contains the same files.
 class ControlGroupsTest : public testing::Test {
  protected:
   ControlGroupsTest() {
@@ -63,11 +63,11 @@ TEST_F(ControlGroupsTest, WhatTheGroupCannotDealOutIsNotLimited) {
 
 TEST_F(ControlGroupsTest, WithoutGroupsEverythingGoesOn) {
   const ControlGroups groups(directory_ / "gone");
-  EXPECT_THAT(groups.trouble(), HasSubstr("make the control group"));
+  EXPECT_THAT(groups.trouble(), HasSubstr("create the control group"));
   EXPECT_EQ(groups.control(), "");
   EXPECT_EQ(groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3}), "");
   EXPECT_FALSE(groups.Remove("db-1@demo"));
-  // One that cannot be made: its process is where those without limits are.
+  // If a group cannot be created, the process goes to the group without limits.
   const ControlGroups others(directory_.path());
   EXPECT_EQ(others.Make("no/directory", {.memory_bytes = 64 << 20, .cores = 3}), others.control());
 }
@@ -102,7 +102,7 @@ TEST_F(ControlGroupsTest, AProcessEntersItsGroupBeforeItsProgramRuns) {
   const auto process = Process::Spawn(loop, *state, spec, [&](const ProcessEnd&) { loop.Stop(); });
   ASSERT_TRUE(process.ok()) << ToString(process.status());
   loop.Run();
-  EXPECT_EQ(Read("log"), "0");  // the kernel's word for whoever writes it
+  EXPECT_EQ(Read("log"), "0");  // In cgroup.procs, "0" means the writing process.
 }
 
 TEST(GroupDirectory, IsFoundWhereverTheGroupsAreMounted) {

@@ -32,8 +32,8 @@ Status EndpointSockets::Open(bool proxy_runs) {
   return OkStatus();
 }
 
-/// Port 0 picks a port once and then tries to keep it: clients of a cluster that was restarted, or
-/// died, find it where it was.
+/// Opens an endpoint's socket. For port 0, it tries the port that was assigned last time, so that
+/// clients find the cluster at the same address after a restart or crash.
 StatusOr<UniqueFd> EndpointSockets::OpenAsBefore(const EndpointConfig& endpoint,
                                                  const std::vector<int>& leaving) const {
   if (!endpoint.listen.unix_path.empty() || endpoint.listen.port != 0)

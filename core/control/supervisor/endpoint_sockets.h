@@ -1,5 +1,6 @@
-// The listening sockets of a cluster's endpoints (core/topology/listeners.h). They change in two
-// steps: all that can fail comes first.
+// EndpointSockets owns the listening sockets of a cluster's endpoints (core/topology/listeners.h).
+// A change has two steps: OpenNew() does everything that can fail, and Commit() puts the result
+// into effect. All methods run on the event loop's thread.
 #pragma once
 
 #include <memory>
@@ -17,21 +18,22 @@ struct ProcessSpec;
 
 class EndpointSockets {
  public:
-  /// All live longer.
+  /// The arguments must outlive the object.
   EndpointSockets(EventLoop& loop, const ClusterConfig& config, ControlState& state)
       : loop_(loop), config_(config), state_(state) {}
 
-  /// Gets them from the proxy, if one runs; opens those that it does not have.
+  /// Obtains a socket for each endpoint. If the proxy is running, takes the sockets that it holds,
+  /// and opens only the missing ones.
   Status Open(bool proxy_runs);
-  /// What the endpoints of `wanted` need beside those there are. An endpoint that takes over
-  /// another one's address takes its socket, too: no client is refused.
+  /// Opens the additional sockets that the endpoints of `wanted` need. An endpoint that takes over
+  /// the address of another also takes over its socket, so that no client is refused.
   StatusOr<topology::Listeners> OpenNew(const ClusterConfig& wanted) const;
-  /// These are the sockets from now on; without those that `wanted` has no endpoint for.
+  /// Adopts the sockets that OpenNew() returned, and closes those of endpoints not in `wanted`.
   void Take(const ClusterConfig& wanted, topology::Listeners& opened);
 
-  /// Where the endpoint really listens.
+  /// Returns the address on which the endpoint listens, with port 0 replaced by the actual port.
   std::string Address(const EndpointConfig& endpoint) const;
-  /// A new proxy inherits them.
+  /// Adds the sockets to the descriptors that a new proxy process inherits.
   void PassTo(ProcessSpec* proxy) const;
 
  private:
@@ -42,7 +44,8 @@ class EndpointSockets {
   const ClusterConfig& config_;
   ControlState& state_;
   topology::Listeners listeners_;
-  std::unique_ptr<topology::ListenerServer> server_;  // for the proxy, after a change
+  /// Passes the sockets to the proxy after a change.
+  std::unique_ptr<topology::ListenerServer> server_;
 };
 
 }  // namespace sixfold::control

@@ -1,6 +1,6 @@
-// One DB instance as sixfoldd sees it: does its process run, what does it say of itself, does it
-// hang. On this host (LocalInstance) that is looked at; of another host's (RemoteInstance) its
-// sixfoldd tells.
+// Instance is sixfoldd's view of one DB instance: whether its process is running, what its status
+// page says, and whether it is hung. LocalInstance observes a process on this host directly.
+// RemoteInstance relies on the reports of another host's sixfoldd.
 #pragma once
 
 #include <fmt/format.h>
@@ -16,9 +16,10 @@
 
 namespace sixfold::control {
 
+/// Holds a sample of a process's CPU usage.
 struct ProcessorTime {
-  uint64_t used_ms = 0;     // by the process so far
-  uint64_t processors = 0;  // of its host
+  uint64_t used_ms = 0;     // The CPU time used since the process started.
+  uint64_t processors = 0;  // The number of CPUs on its host.
 };
 
 class Instance {
@@ -26,37 +27,38 @@ class Instance {
   explicit Instance(InstanceConfig config) : instance_(std::move(config)) {}
   virtual ~Instance() = default;
 
-  /// Looks again.
+  /// Refreshes the state that the accessors return.
   virtual void Poll(uint64_t now_ms) = 0;
   virtual bool running() const = 0;
-  /// Nothing is known of it: its host's sixfoldd is silent.
+  /// Returns true if there is no current report from the sixfoldd of the instance's host.
   virtual bool unknown() const = 0;
   virtual uint64_t pid() const = 0;
   virtual uint64_t start_time() const = 0;
   virtual uint64_t restarts() const = 0;
-  /// What is known was true at this moment or later (monotonic).
+  /// Returns a monotonic time at or after which the current state was observed.
   virtual uint64_t seen_ms() const = 0;
-  /// As of seen_ms(); nothing: it is not known.
+  /// Returns the CPU usage as of seen_ms(), or nullopt if it is unknown.
   virtual std::optional<ProcessorTime> processor_time() const { return std::nullopt; }
-  /// One request to its control socket.
+  /// Sends a request to the instance's control socket.
   virtual Call Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) = 0;
-  /// Asks it to get ready to end: answered when nobody would lose anything, or after `patience_ms`.
+  /// Tells the instance to drain its connections before a shutdown. `done` runs when the process
+  /// can exit without disturbing clients, or after `drain_timeout_ms`.
   Call Drain(uint64_t patience_ms, Call::Done done) {
     constexpr uint64_t kAnswerMs = 1'000;
-    return Ask(fmt::format(R"({{"cmd":"drain","patience_ms":{}}})", patience_ms),
+    return Ask(fmt::format(R"({{"cmd":"drain","drain_timeout_ms":{}}})", patience_ms),
                patience_ms + kAnswerMs, std::move(done));
   }
-  /// Ends the process, the hard way or politely; it is started again. An instance of another host
-  /// is left to its own sixfoldd.
+  /// Sends SIGKILL to the process, which is then restarted. Does nothing for a remote instance.
   virtual void Kill() = 0;
+  /// Sends SIGTERM to the process, which is then restarted. Does nothing for a remote instance.
   virtual void Terminate() = 0;
 
   const InstanceConfig& config() const { return instance_; }
-  /// The AZ whose copies its next process will read.
+  /// Sets the AZ whose copies the instance's next process will read.
   void SetAz(const std::string& az) { instance_.az = az; }
   void SetTier(uint32_t tier) { instance_.tier = tier; }
   const std::string& id() const { return instance_.id; }
-  /// The page of the running process; nothing while it has not published one.
+  /// Returns the status page of the running process, or nullopt if it has not published one.
   const std::optional<topology::InstanceStatus>& page() const { return page_; }
   bool ready() const { return page_ && page_->state == topology::InstanceState::kReady && !hung_; }
   bool writer() const { return page_ && page_->role == topology::InstanceRole::kWriter; }
@@ -66,8 +68,10 @@ class Instance {
   uint64_t without_quorum_ms() const { return without_quorum_ms_; }
   /// Returns true if the global variable `super_read_only` is on, so that no account can write.
   bool super_read_only() const { return super_read_only_; }
-  /// Parameters, "class" and "az", that the YAML has changed and its next start will bring.
+  /// Returns the configuration changes that take effect at the next restart: parameter names,
+  /// "class" and "az".
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }
+  /// Returns the state with which the instance appears in the topology record.
   topology::MemberState member_state() const {
     if (ready()) return topology::MemberState::kUp;
     if (page_ && page_->state == topology::InstanceState::kDraining && !hung_)

@@ -7,16 +7,20 @@
 
 namespace sixfold::control {
 
-/// Memory: beside the class's own, the recent layer of its AZ. Pages in shared memory are counted
-/// where they were touched first and cannot be dropped; those of the bases' maps can.
-/// Processors: one more than workers, for what answers clients and writes the log beside them, so
-/// that a busy instance is not stopped in the middle of a commit.
+/// Creates the group for an instance and returns its directory.
+///
+/// The memory limit is that of the size class plus the size of the AZ's recent layer. Pages of
+/// shared memory are charged to the group that touches them first and cannot be reclaimed, unlike
+/// the mapped pages of a base store.
+///
+/// The CPU limit is one more than the number of workers. The extra CPU serves the network and log
+/// threads, so that a busy instance is not throttled in the middle of a commit.
 std::string InstanceGroups::GroupOf(const std::string& id, const std::string& size_class) const {
   const std::string name = id + "@" + config_.id;
   if (const SizeClass* const size = FindSizeClass(size_class); size != nullptr)
     return groups_.Make(name,
                         {size->memory_bytes + config_.settings.recent_bytes, size->workers + 1});
-  groups_.Remove(name);  // it may have had a class before
+  groups_.Remove(name);  // The instance may have had a size class before.
   return groups_.control();
 }
 
@@ -27,7 +31,7 @@ std::string InstanceGroups::OfNew(const std::string& id) const {
   const auto known = state_.Get(key);
   if (!known.ok() || *known != size_class)
     if (const Status put = state_.Put(key, size_class); !put.ok())
-      log::Warning("remember the class of {}: {}", id, MessageOf(put));
+      log::Warning("cannot record the size class of {}: {}", id, MessageOf(put));
   return GroupOf(id, size_class);
 }
 
@@ -39,15 +43,16 @@ void InstanceGroups::TakeIn(const std::map<std::string, ProcessIdentity>& record
     std::string size_class = instance == nullptr ? "" : instance->size_class;
     if (const auto known = state_.Get("class/" + name); known.ok() && *known) size_class = **known;
     if (const Status entered = EnterGroup(GroupOf(name, size_class), identity.pid); !entered.ok())
-      log::Warning("{} stays in its control group: {}", name, MessageOf(entered));
+      log::Warning("cannot move {} to its control group: {}", name, MessageOf(entered));
   }
 }
 
 void InstanceGroups::Leave(const std::string& id) const {
   if (groups_.Remove(id + "@" + config_.id))
     log::Warning(
-        "{}: the kernel ended it, because it took more memory than its size class allows. "
-        "`sixfoldctl instance change {} --class …` gives it a larger one",
+        "{}: killed by the kernel (out of memory) because it used more memory than its size class "
+        "allows. "
+        "To choose a larger class, run `sixfoldctl instance change {} --class CLASS`",
         id, id);
 }
 

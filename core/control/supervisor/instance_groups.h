@@ -1,5 +1,5 @@
-// Which control group the processes of this host are in: what a size class says is a limit of the
-// kernel's, too, where it may be (control_groups.h).
+// InstanceGroups assigns the processes of this host to control groups, so that the kernel enforces
+// the limits of their size classes where possible (control_groups.h).
 #pragma once
 
 #include <map>
@@ -14,16 +14,16 @@ class ControlGroups;
 
 class InstanceGroups {
  public:
-  /// All live longer.
+  /// The arguments must outlive the object.
   InstanceGroups(const ControlGroups& groups, const ClusterConfig& config, ControlState& state)
       : groups_(groups), config_(config), state_(state) {}
 
-  /// The directory of the group for a new process. It keeps the class it starts with, also when it
-  /// has another sixfoldd later.
+  /// Creates the group for a new process of an instance and returns its directory. Records the size
+  /// class, so that the process retains it if a later sixfoldd adopts it.
   std::string OfNew(const std::string& id) const;
-  /// Children that an earlier sixfoldd started, wherever they are.
+  /// Moves the running processes of a previous sixfoldd into their groups.
   void TakeIn(const std::map<std::string, ProcessIdentity>& recorded) const;
-  /// Its process has ended.
+  /// Removes the group of an instance whose process has exited, and logs an out-of-memory kill.
   void Leave(const std::string& id) const;
 
  private:

@@ -37,12 +37,12 @@ void InstanceList::Remove(const std::string& id, const std::function<void(const 
   all_.erase(found);
   gone(*instance);
   const auto local = std::find(local_.begin(), local_.end(), instance.get());
-  if (local == local_.end()) return;  // its own host ends it
+  if (local == local_.end()) return;  // The instance's own host stops it.
   Supervised& process = (*local)->process();
   local_.erase(local);
   leaving_.push_back(std::move(instance));
   process.Stop([this, id] {
-    // Not here: this function lives in what it forgets.
+    // Erasing is deferred, because the instance to be erased owns this callback.
     loop_.Post([this, id] {
       std::erase_if(leaving_, [&](const auto& leaving) { return leaving->id() == id; });
     });

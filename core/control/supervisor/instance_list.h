@@ -1,4 +1,5 @@
-// The instances of a cluster, this host's and the others', in the order in which they came.
+// InstanceList owns the instances of a cluster, both local and remote, in the order in which they
+// were added. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,7 @@ namespace sixfold::control {
 
 class InstanceList {
  public:
-  /// Both live longer.
+  /// The arguments must outlive the object.
   InstanceList(EventLoop& loop, OpenCalls& calls) : loop_(loop), calls_(calls) {}
 
   auto begin() const { return all_.begin(); }
@@ -22,22 +23,23 @@ class InstanceList {
   size_t size() const { return all_.size(); }
   std::vector<Instance*> Pointers() const;
   const std::vector<LocalInstance*>& local() const { return local_; }
-  /// Null: there is none of that name.
+  /// Returns the instance with the given id, or null if there is none.
   Instance* Find(const std::string& id) const;
 
   void Add(std::unique_ptr<Instance> instance) { all_.push_back(std::move(instance)); }
   LocalInstance* AddLocal(std::unique_ptr<LocalInstance> instance);
-  /// `gone` hears of it once it is none of them any more; then its process ends, if it is this
-  /// host's.
+  /// Removes an instance, which must exist, and then calls `on_removed`. After that, stops the
+  /// instance's process if it runs on this host.
   void Remove(const std::string& id, const std::function<void(const Instance&)>& gone);
-  /// Removed, their processes still end.
+  /// Returns the ids of the removed instances whose processes are still stopping.
   std::set<std::string> Leaving() const;
-  /// Of this host, the leaving ones included.
+  /// Returns the processes of the local instances, including those that are being removed.
   std::vector<Supervised*> Processes() const;
 
-  /// One request to the control socket of one of them.
+  /// Sends a request to an instance's control socket, with a timeout of five seconds. `answer`
+  /// receives NotFound if there is no such instance.
   void Ask(const std::string& id, const std::string& request, const Call::Done& answer) const;
-  /// Nobody waits any more for its clients to leave.
+  /// Tells an instance to stop draining connections and to accept new clients again.
   void ServeOn(const std::string& id) const {
     Ask(id, R"({"cmd":"undrain"})", [](const auto&) {});
   }

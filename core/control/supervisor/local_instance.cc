@@ -12,9 +12,10 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kAsleepMs = 150;  // a poll this late means sixfoldd or the host did not run
+// A longer gap between polls means that sixfoldd or the host was paused.
+constexpr uint64_t kAsleepMs = 150;
 constexpr uint64_t kProbeEveryMs = 250;
-constexpr uint64_t kWorkingShare = 20;  // one part in so many of a core
+constexpr uint64_t kWorkingShare = 20;  // A process that uses 1/20 of a CPU is working.
 
 }  // namespace
 
@@ -45,7 +46,7 @@ Call LocalInstance::Ask(std::string_view request, uint64_t timeout_ms, Call::Don
 
 void LocalInstance::NoteConfigured(uint64_t pid, std::string configuration,
                                    std::vector<std::string> pending) {
-  if (pid != this->pid()) return;  // it ended meanwhile
+  if (pid != this->pid()) return;  // That process has exited since.
   configuration_ = std::move(configuration);
   pending_reboot_ = std::move(pending);
 }
@@ -56,15 +57,16 @@ void LocalInstance::Poll(uint64_t now_ms) {
   page_.reset();
   if (!process_.running()) return;
   auto page = reader_.Read();
-  // The page of a predecessor says nothing about this process.
+  // The page may have been left behind by the instance's previous process.
   if (!page.ok() || page->pid != process_.identity().pid) return;
   page_ = std::move(*page);
   JudgeProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
   Probe(now_ms);
 }
 
-/// A statement may compute for long between two signs of progress. Whoever used this share of a
-/// core works; the heartbeats of a process whose workers are stuck use far less.
+/// Returns true if the process has used enough CPU time to count as working. A statement may
+/// compute for a long time without reporting progress, whereas a process whose workers are stuck
+/// uses far less CPU time, only for its heartbeats.
 bool LocalInstance::UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
   return CpuMillis() >= since_cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
 }
@@ -105,18 +107,20 @@ void LocalInstance::JudgeProgress(uint64_t now_ms, uint64_t asleep_ms) {
   progressed_ms_ = std::min(now_ms, progressed_ms_ + asleep_ms);
   progress_ = page_->worker_progress;
   const uint64_t still_ms = now_ms - progressed_ms_;
-  // The verdict waits while a thread is runnable; what hangs sleeps or is stopped. It is no
-  // progress though: a heartbeat caught running now must not start the count again.
+  // A hung process is sleeping or stopped, so it is not declared hung while a thread is runnable.
+  // That does not count as progress, though: a heartbeat that happens to be running must not reset
+  // the timer.
   const bool stalled = still_ms >= config_.settings.hang_after_ms;
   const bool hung = probe_failed_ || (stalled && (hung_ || !Runnable()));
   if (hung != hung_)
-    log::Warning("{}: {}", id(),
-                 !hung ? std::string("answers again")
-                 : probe_failed_
-                     ? fmt::format("hangs: its control socket gave no answer within {} ms",
-                                   config_.settings.hang_after_ms)
-                     : fmt::format("hangs: {} sessions busy and no progress for {} ms", page_->busy,
-                                   still_ms));
+    log::Warning(
+        "{} {}", id(),
+        !hung ? std::string("is responding again")
+        : probe_failed_
+            ? fmt::format("is hung: its control socket did not respond within {} ms",
+                          config_.settings.hang_after_ms)
+            : fmt::format("is hung: {} sessions are busy, but none has made progress for {} ms",
+                          page_->busy, still_ms));
   hung_ = hung;
 }
 
@@ -129,7 +133,7 @@ void LocalInstance::Probe(uint64_t now_ms) {
   probe_ = topology::ControlCallAsync(
       loop_, config_.ControlSocket(id()), R"({"cmd":"status"})", config_.settings.hang_after_ms,
       [this, asked_ms, asked_cpu_ms](StatusOr<std::string> reply) {
-        // A timeout while sixfoldd itself did not run proves nothing: the next probe will tell.
+        // A timeout proves nothing if sixfoldd itself was paused. The next probe decides.
         const bool slept = polled_ms_ - asked_ms > config_.settings.hang_after_ms + kAsleepMs;
         probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
                         !UsedProcessor(asked_cpu_ms, config_.settings.hang_after_ms) && !Runnable();

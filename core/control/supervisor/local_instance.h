@@ -1,10 +1,13 @@
-// An instance of this host: its process, its status page, and whether it hangs.
+// LocalInstance supervises the process of an instance on this host, reads its status page and
+// detects hangs.
 //
-// A hang is seen in two ways: sessions want a worker and no worker made progress for hang_after_ms
-// (the page), or the control socket did not answer a fresh connection for that long (the probe; a
-// stopped process has nobody busy). A process that computes meanwhile does not hang: a long
-// statement is no reason for a failover. A moment in which sixfoldd itself did not run counts for
-// nobody.
+// An instance is hung in either of two cases:
+// - The status page shows busy sessions, but no worker has made progress for `hang_after_ms`.
+// - The control socket does not answer a probe on a new connection within `hang_after_ms`. This
+//   detects a stopped process, which may have no busy sessions.
+//
+// A process that is using CPU time is not hung, because a long statement is no reason for a
+// failover. Time during which sixfoldd itself was not running does not count.
 #pragma once
 
 #include <functional>
@@ -22,8 +25,8 @@ class LocalInstance final : public Instance {
                 const ClusterConfig& config, const InstanceConfig& instance,
                 std::function<ProcessSpec()> make_spec, std::function<void()> ended);
 
-  /// Reads the page and judges. `now_ms` - the last poll's above a limit: sixfoldd slept, hangs
-  /// start over.
+  /// Reads the status page and checks for a hang. An unusually long gap since the previous poll
+  /// means that sixfoldd was not running, and is not counted against the instance.
   void Poll(uint64_t now_ms) override;
   bool running() const override { return process_.running(); }
   bool unknown() const override { return false; }
@@ -36,8 +39,10 @@ class LocalInstance final : public Instance {
   void Kill() override { process_.Kill(); }
   void Terminate() override { process_.Terminate(); }
 
-  /// The process `pid` knows what the YAML says of its parameters (InstanceParameters).
+  /// Records that process `pid` has received the request `configuration` (see InstanceParameters),
+  /// and that the changes in `pending` need a restart. Does nothing if that process has exited.
   void NoteConfigured(uint64_t pid, std::string configuration, std::vector<std::string> pending);
+  /// Returns true if `configuration` is the last one that the running process has received.
   bool IsConfigured(const std::string& configuration) const {
     return configuration_ == configuration;
   }
@@ -49,25 +54,25 @@ class LocalInstance final : public Instance {
   void JudgeProgress(uint64_t now_ms, uint64_t asleep_ms);
   void Probe(uint64_t now_ms);
   void NoteQuorum(bool without_quorum);
-  /// A thread of it wants the processor right now: it starves, as on an overloaded host, or
-  /// computes.
+  /// Returns true if a thread of the process is running or waiting for a CPU, for example on an
+  /// overloaded host.
   bool Runnable() const;
-  uint64_t CpuMillis() const;  // user and system time of the process so far
+  uint64_t CpuMillis() const;  // Returns the process's total user and system time.
   bool UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) const;
 
   EventLoop& loop_;
   const ClusterConfig& config_;
   Supervised process_;
-  std::string configuration_;  // as the process was told last; empty: not yet
+  std::string configuration_;  // The last one sent to the process; empty if none.
   topology::InstanceStatusReader reader_;
   uint64_t polled_ms_ = 0;
   uint64_t progress_ = 0;
-  std::optional<uint64_t> progressed_cpu_ms_;  // processor time used when progress stopped
-  uint64_t progressed_ms_ = 0;                 // when progress last changed or nobody was busy
+  std::optional<uint64_t> progressed_cpu_ms_;  // The CPU time used when progress stopped.
+  uint64_t progressed_ms_ = 0;                 // When it last made progress or was idle.
   bool probe_failed_ = false;
   uint64_t probed_ms_ = 0;
-  uint64_t quorum_seen_ms_ = 0;  // when it last had a write quorum, or was a reader
-  uint64_t quorum_lsn_ = 0;      // its durable LSN at the last probe
+  uint64_t quorum_seen_ms_ = 0;  // When it last had a write quorum, or was a reader.
+  uint64_t quorum_lsn_ = 0;      // Its durable LSN at the last probe.
   topology::PendingCall probe_;
 };
 

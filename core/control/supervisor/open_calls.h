@@ -1,5 +1,5 @@
-// Calls that somebody waits for: each is kept until it is answered. What is left when this dies is
-// given up without an answer.
+// OpenCalls owns pending calls until they finish, so that callers need not store the handles.
+// Destroying it cancels the remaining calls without running their callbacks.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,12 @@ namespace sixfold::control {
 
 class OpenCalls {
  public:
-  /// `ask` begins the call, with what is to run at its end.
+  /// Starts a call by invoking `start` with a completion callback, and passes the reply to
+  /// `answer`.
   void Keep(const std::function<Call(Call::Done)>& ask, Call::Done answer) {
     const uint64_t id = next_++;
     calls_[id] = ask([this, id, answer = std::move(answer)](StatusOr<std::string> reply) {
-      const auto ended = calls_.extract(id);  // this function lives in it
+      const auto ended = calls_.extract(id);  // The call owns this lambda, so keep it alive.
       answer(std::move(reply));
     });
   }

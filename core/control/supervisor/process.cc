@@ -21,11 +21,12 @@ extern "C" {
 namespace sixfold::control {
 namespace {
 
-/// Only async-signal-safe calls from here on: this is the forked child.
+/// Sets up the forked child and executes the program. Only async-signal-safe calls are allowed
+/// here.
 [[noreturn]] void RunProgram(char* const* arguments, char* const* environment, int gate, int log,
                              int group, std::vector<int>& inherited) {
   char go = 0;
-  if (::read(gate, &go, 1) != 1) ::_exit(127);  // sixfoldd died before it recorded us
+  if (::read(gate, &go, 1) != 1) ::_exit(127);  // sixfoldd did not record this process.
   ::setsid();
   sigset_t none;
   sigemptyset(&none);
@@ -65,7 +66,7 @@ std::vector<char*> Pointers(const std::vector<std::string>& texts) {
 
 std::string ProcessEnd::ToString() const {
   if (signal != 0) return fmt::format("killed by signal {} ({})", signal, ::strsignal(signal));
-  return exit_status >= 0 ? fmt::format("exit status {}", exit_status) : "ended";
+  return exit_status >= 0 ? fmt::format("exit status {}", exit_status) : "exit status unknown";
 }
 
 Process::Process(EventLoop& loop, const ProcessIdentity& identity, UniqueFd pidfd, OnEnd on_end)
@@ -81,7 +82,7 @@ Process::Process(EventLoop& loop, const ProcessIdentity& identity, UniqueFd pidf
       else
         end.signal = info.si_status;
     }
-    const OnEnd on_end = on_end_;  // it may destroy this
+    const OnEnd on_end = on_end_;  // The callback may destroy this object.
     on_end(end);
   });
 }
@@ -105,7 +106,7 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   std::vector<std::string> environment = spec.environment;
   for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
   const std::vector<char*> arguments = Pointers(spec.arguments), variables = Pointers(environment);
-  std::vector<int> inherited = spec.inherited;  // the child changes it, and must not allocate
+  std::vector<int> inherited = spec.inherited;  // The child modifies it and must not allocate.
   const pid_t pid = ::fork();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec.name);
   if (pid == 0) {
@@ -119,9 +120,9 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   Status recorded =
       pidfd.valid() ? state.RecordProcess(spec.name, identity) : ErrnoStatus(errno, "pidfd_open");
   if (!recorded.ok()) {
-    gate_write.Reset();  // the child sees the end of the gate and ends
+    gate_write.Reset();  // The child reads end-of-file from the pipe and exits.
     ::waitpid(pid, nullptr, 0);
-    return WithContext(recorded, "start " + spec.name);
+    return WithContext(recorded, "cannot start " + spec.name);
   }
   (void)!::write(gate_write.get(), "g", 1);
   return std::unique_ptr<Process>(new Process(loop, identity, std::move(pidfd), std::move(on_end)));
@@ -130,9 +131,9 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
 StatusOr<std::unique_ptr<Process>> Process::Adopt(EventLoop& loop, const ProcessIdentity& identity,
                                                   OnEnd on_end) {
   UniqueFd pidfd(::pidfd_open(static_cast<pid_t>(identity.pid), 0));
-  // The pidfd first: once held, the number cannot come to mean another process.
+  // Open the pidfd before checking the start time. After that, reuse of the pid does no harm.
   if (!pidfd.valid() || !topology::ProcessAlive(identity.pid, identity.start_time))
-    return NotFound("process {} is gone", identity.pid);
+    return NotFound("process {} is no longer running", identity.pid);
   return std::unique_ptr<Process>(new Process(loop, identity, std::move(pidfd), std::move(on_end)));
 }
 

@@ -1,6 +1,6 @@
-// One child process, followed by its pidfd: spawned here, or adopted from a sixfoldd that died. Its
-// end is seen at once either way. Children run in sessions of their own, so that neither a
-// terminal's Ctrl-C nor the death of sixfoldd reaches them.
+// Process tracks one child process through a pidfd. The process is either spawned here or adopted
+// from a previous sixfoldd; in both cases its exit is noticed immediately. Each child runs in its
+// own session, so that it survives Ctrl-C in a terminal and a crash of sixfoldd.
 #pragma once
 
 #include <functional>
@@ -15,16 +15,18 @@
 
 namespace sixfold::control {
 
+/// Describes how to start a child process.
 struct ProcessSpec {
-  std::string name;                      // "storage-az-a", "db-1", "proxy"
-  std::vector<std::string> arguments;    // [0] is the program's path
-  std::string log_file;                  // standard output and error, appended
-  std::vector<std::string> environment;  // "NAME=value", beside what sixfoldd has itself
-  std::vector<int> inherited;            // become descriptors 3, 4, … of the child
-  std::string control_group;             // the directory of the one it enters; empty: it stays
+  std::string name;                      // For example "storage-az-a", "db-1" or "proxy".
+  std::vector<std::string> arguments;    // The first is the program's path.
+  std::string log_file;                  // Standard output and error are appended here.
+  std::vector<std::string> environment;  // "NAME=value", added to sixfoldd's environment.
+  std::vector<int> inherited;            // These become the child's descriptors 3, 4 and so on.
+  std::string control_group;             // The group's directory; empty to stay in sixfoldd's.
 };
 
-/// How a process ended; `exit_status` -1 where unknown (an adopted one) or killed by `signal`.
+/// Describes how a process ended. `exit_status` is -1 if the process was killed by `signal` or if
+/// its status is unknown, as it is for an adopted process.
 struct ProcessEnd {
   int exit_status = -1;
   int signal = 0;
@@ -35,11 +37,12 @@ class Process {
  public:
   using OnEnd = std::function<void(const ProcessEnd&)>;
 
-  /// The program runs only once `state` has recorded the child durably: a sixfoldd that dies in
-  /// between leaves no child nobody knows of.
+  /// Starts a child process. The program runs only after `state` has recorded the child durably, so
+  /// a crash of sixfoldd cannot leave an unrecorded process behind. If the program cannot be
+  /// executed, the child exits with status 127.
   static StatusOr<std::unique_ptr<Process>> Spawn(EventLoop& loop, ControlState& state,
                                                   const ProcessSpec& spec, OnEnd on_end);
-  /// NotFound when that very process is gone.
+  /// Starts tracking an existing process. Returns NotFound if it is no longer running.
   static StatusOr<std::unique_ptr<Process>> Adopt(EventLoop& loop, const ProcessIdentity& identity,
                                                   OnEnd on_end);
 

@@ -13,8 +13,9 @@ namespace sixfold::control {
 std::optional<ProcessUsage> UsageOf(uint64_t pid) {
   std::ifstream stat(fmt::format("/proc/{}/stat", pid));
   const std::string text((std::istreambuf_iterator<char>(stat)), {});
-  // "pid (name) state parent …": user and system time are fields 14 and 15, the size in bytes and
-  // the resident pages fields 23 and 24; the name may hold anything.
+  // The line starts with "pid (name) state parent", and the name may contain any character. Fields
+  // 14 and 15 are the user and system time, 23 is the virtual size in bytes, and 24 is the number
+  // of resident pages.
   const size_t name_end = text.rfind(')');
   if (name_end == std::string::npos) return std::nullopt;
   std::istringstream fields(text.substr(name_end + 1));

@@ -1,4 +1,4 @@
-// What a process of this host has taken so far, proc(5).
+// Reads the resource usage of a process on this host from /proc; see proc(5).
 #pragma once
 
 #include <cstdint>
@@ -7,12 +7,12 @@
 namespace sixfold::control {
 
 struct ProcessUsage {
-  uint64_t cpu_ms = 0;  // user and system time
+  uint64_t cpu_ms = 0;  // User plus system time.
   uint64_t resident_bytes = 0;
   uint64_t virtual_bytes = 0;
-  uint64_t parent = 0;  // its number
+  uint64_t parent = 0;  // The pid of the parent process.
 };
-/// Nothing: there is no such process.
+/// Returns the usage of a process, or nullopt if there is no such process.
 std::optional<ProcessUsage> UsageOf(uint64_t pid);
 
 }  // namespace sixfold::control

@@ -15,7 +15,8 @@ constexpr uint64_t kStorageQuietMs = 1'000;
 constexpr uint64_t kRefreshLimitMs = 300;
 constexpr uint64_t kStorageLimitMs = 1'000;
 
-/// Ids may come as numbers or as texts of digits.
+/// Returns a number that is encoded as a JSON number or a string of digits, and 0 for anything
+/// else.
 uint64_t NumberOf(const Json& json) {
   if (json.is_number_unsigned()) return json.get<uint64_t>();
   if (json.is_string()) return std::strtoull(json.get<std::string>().c_str(), nullptr, 10);
@@ -36,7 +37,7 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
     status.epoch = NumberOf(json.at("epoch"));
     status.vdl = NumberOf(json.at("vdl"));
     status.bytes = NumberOf(json.at("bytes"));
-    // A daemon of before the next restart may not know it yet.
+    // A daemon that has not been restarted since an upgrade may omit the newer fields.
     if (json.contains("groups")) status.groups = NumberOf(json["groups"]);
     if (json.contains("group_changes")) status.group_changes = NumberOf(json["group_changes"]);
     if (const auto membership = json.find("membership"); membership != json.end()) {
@@ -130,7 +131,7 @@ void StorageMonitor::EndRefresh() {
 void StorageMonitor::Forget(size_t az_index) {
   azs_[az_index].call = {};
   azs_[az_index].answers = false;
-  observer_(az_index, Unavailable("its process ended"));
+  observer_(az_index, Unavailable("its process exited"));
   SettleRefresh();
 }
 

@@ -1,5 +1,6 @@
-// What the storage daemons say of themselves, asked over and over on fresh connections with a short
-// limit: the last answer of each AZ, and whether it still answers.
+// The status that the storage daemons report, and StorageMonitor, which polls it. Each request has
+// a short timeout. The monitor stores each AZ's latest status and whether its daemon is still
+// reachable. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -15,20 +16,22 @@
 
 namespace sixfold::control {
 
+/// Holds the status of one copy.
 struct CopyStatus {
   uint64_t id = 0;
   std::string az;
   std::string path;
   std::string state;
-  std::string reason;     // of a state that is not well
-  bool member = true;     // it belongs to the volume's membership
-  bool log_full = false;  // writes wait for space in its log
+  std::string reason;     // Explains an unhealthy state.
+  bool member = true;     // It belongs to the volume's membership.
+  bool log_full = false;  // Writes are waiting for space in its log.
   uint64_t durable_lsn = 0;
   uint64_t applied_lsn = 0;
-  uint64_t corruptions_found = 0;  // since its daemon started
+  uint64_t corruptions_found = 0;  // Counted since its daemon started.
   uint64_t corruptions_repaired = 0;
 };
 
+/// Holds the status of one AZ's storage daemon.
 struct StorageStatus {
   std::string az;
   std::string volume_id;
@@ -36,27 +39,30 @@ struct StorageStatus {
   uint64_t vdl = 0;
   uint64_t bytes = 0;
   uint64_t groups = 0;
-  uint64_t group_changes = 0;  // splits and merges that led to them
-  bool readable = true;        // a base is served to the instances
-  uint64_t apply_lag_ms = 0;   // this and the next three: see storage/node/apply/apply_monitor.h
+  uint64_t group_changes = 0;  // The number of protection group splits and merges so far.
+  bool readable = true;        // The daemon serves a base store to the instances.
+  /// For this and the next three fields, see storage/node/apply/apply_monitor.h.
+  uint64_t apply_lag_ms = 0;
   uint64_t apply_stalled_ms = 0;
   uint64_t backpressure_ms = 0;
   std::string apply_error;
-  uint64_t membership_epoch = 0;  // of the newest membership record that the AZ knows
+  uint64_t membership_epoch = 0;  // From the newest membership record that the AZ knows.
   uint64_t membership_version = 0;
-  uint64_t write_quorum = 4;  // under that record; 3 if all other copies were declared lost
+  uint64_t write_quorum = 4;  // Under that record; 3 if all other copies were declared lost.
   std::vector<std::string> warnings;
   std::vector<CopyStatus> copies;
 };
+/// Parses a daemon's reply to `status`. Returns Unavailable if the reply is an error, and
+/// InvalidArgument if it is malformed.
 StatusOr<StorageStatus> ParseStorageStatus(std::string_view json);
 
-/// Whose bytes and groups are those of the volume: of two answers the one that is further with
-/// splits and merges, then with the log.
+/// Returns true if `status` describes a later state of the volume than `other`. Compares the number
+/// of protection group splits and merges first, and then the VDL.
 bool IsNewer(const StorageStatus& status, const StorageStatus& other);
 
 class StorageMonitor {
  public:
-  /// One request to the daemon of an AZ, wherever it is.
+  /// Sends a request to the storage daemon of an AZ, on any host.
   using AskAz = std::function<Call(const AzConfig& az, const std::string& request,
                                    uint64_t timeout_ms, Call::Done done)>;
   /// Receives the result of every status request.
@@ -65,17 +71,21 @@ class StorageMonitor {
   StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config, AskAz ask,
                  Observer observer);
 
-  /// Asks every AZ that is not being asked right now: often while one does not answer, else seldom.
+  /// Sends the status requests that are due: every 50 ms while any daemon is unreachable, and once
+  /// a second otherwise.
   void Poll();
-  /// Asks all now; `done` runs once all answered or failed, or after a short while.
+  /// Requests the status of all AZs now. `done` runs when all requests have finished, or after 300
+  /// ms.
   void Refresh(std::function<void()> done);
-  /// The AZ's process ended: what it said is past.
+  /// Marks the AZ as unreachable and cancels its pending request. Call it when its daemon exits.
   void Forget(size_t az_index);
+  /// Returns true if the last status request to the AZ succeeded.
   bool answers(size_t az_index) const { return azs_[az_index].answers; }
   bool AllAnswer() const;
-  /// The last answer, also of one that answers no more.
+  /// Returns the AZ's latest status, even if it is now unreachable, or nullopt if there is none.
   const std::optional<StorageStatus>& last(size_t az_index) const { return azs_[az_index].last; }
-  /// The answer whose bytes and groups are those of the volume; null before the first.
+  /// Returns the newest status according to IsNewer(), or null if no AZ has replied yet. Use it for
+  /// the size of the volume and the number of protection groups.
   const StorageStatus* Newest() const;
 
  private:

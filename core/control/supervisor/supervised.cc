@@ -9,7 +9,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kHealthyAfterMs = 1'000;  // having lived this long, the back-off starts over
+constexpr uint64_t kHealthyAfterMs = 1'000;  // Running for this long resets the backoff.
 
 }  // namespace
 
@@ -48,7 +48,7 @@ void Supervised::Spawn() {
   auto process =
       Process::Spawn(loop_, state_, make_spec_(), [this](const ProcessEnd& end) { OnEnd(end); });
   if (!process.ok()) {
-    log::Error("{}", MessageOf(process.status()));
+    log::Error("{}; retrying", MessageOf(process.status()));
     delay_ms_ = std::min(delay_ms_ * 2, settings_.restart_delay_ms_max);
     timer_ = loop_.After(delay_ms_ * 1000, [this] { Spawn(); });
     return;
@@ -71,7 +71,7 @@ void Supervised::OnEnd(const ProcessEnd& end) {
   }
   if (clock_.MonotonicMillis() - started_ms_ >= kHealthyAfterMs)
     delay_ms_ = settings_.restart_delay_ms_min;
-  log::Warning("{}: process {} ended ({}); starting it again in {} ms", name_, pid, end.ToString(),
+  log::Warning("{}: process {} exited ({}); restarting it in {} ms", name_, pid, end.ToString(),
                delay_ms_);
   timer_ = loop_.After(delay_ms_ * 1000, [this] { Spawn(); });
   delay_ms_ = std::min(delay_ms_ * 2, settings_.restart_delay_ms_max);
@@ -87,7 +87,7 @@ void Supervised::Stop(std::function<void()> done) {
   }
   stopped_ = std::move(done);
   process_->Signal(SIGTERM);
-  process_->Signal(SIGCONT);  // a stopped process would not see it
+  process_->Signal(SIGCONT);  // A stopped process cannot handle SIGTERM until it resumes.
   timer_ = loop_.After(settings_.stop_timeout_ms * 1000, [this] {
     log::Warning("{}: did not stop within {} ms; killing it", name_, settings_.stop_timeout_ms);
     if (process_) process_->Signal(SIGKILL);

@@ -1,8 +1,12 @@
-// A child that is kept running: started, or adopted when its recorded process still lives; started
-// again after it ended, with a delay that doubles up to a limit and falls back to the least once it
-// lived for a while; stopped for good on request.
+// Supervised keeps one child process running. It adopts the recorded process if that is still
+// alive, and otherwise starts a new one. When the process exits, it is restarted after a delay. The
+// delay doubles up to `restart_delay_ms_max`, and returns to `restart_delay_ms_min` once a process
+// has run for a second.
 //
-//   idle -> running <-> waiting (back-off) ; running -> stopping -> stopped
+//   idle -> running <-> waiting (backoff)
+//           running -> stopping -> stopped
+//
+// All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -18,32 +22,33 @@
 namespace sixfold::control {
 
 class Supervised {
+  /// Holds the callbacks that run after each start and each exit of the process.
  public:
   struct Events {
     std::function<void(bool adopted)> started;
     std::function<void(const ProcessEnd&)> ended;
   };
 
-  /// `make_spec` is asked at each start.
+  /// Starts nothing. `make_spec` is called before each start of the process.
   Supervised(EventLoop& loop, const Clock& clock, ControlState& state,
              const ClusterSettings& settings, std::string name,
              std::function<ProcessSpec()> make_spec, Events events);
 
-  /// Adopts `recorded` if that process lives, else starts a new one.
+  /// Adopts `recorded` if that process is still running, and otherwise starts a new one.
   void Start(std::optional<ProcessIdentity> recorded);
-  /// SIGTERM, SIGKILL after the limit; no new start. `done` runs once it is gone (at once if it
-  /// is).
+  /// Stops the process for good with SIGTERM, followed by SIGKILL after `stop_timeout_ms`. `done`
+  /// runs when the process has exited, or immediately if it is not running.
   void Stop(std::function<void()> done);
-  /// Ends this process the hard way; it will be started again.
+  /// Sends SIGKILL to the process, which is then restarted.
   void Kill();
-  /// Asks this process to end; it will be started again.
+  /// Sends SIGTERM to the process, which is then restarted.
   void Terminate();
 
   const std::string& name() const { return name_; }
   bool running() const { return process_ != nullptr; }
   ProcessIdentity identity() const { return process_ ? process_->identity() : ProcessIdentity{}; }
   uint64_t restarts() const { return restarts_; }
-  /// Of the last process that ended.
+  /// Returns how the most recent process ended, or nullopt if none has ended yet.
   const std::optional<ProcessEnd>& last_end() const { return last_end_; }
 
  private:
@@ -59,17 +64,18 @@ class Supervised {
   std::function<ProcessSpec()> make_spec_;
   Events events_;
   std::unique_ptr<Process> process_;
-  std::unique_ptr<Process> ended_process_;  // kept until its own callback is over
+  std::unique_ptr<Process> ended_process_;  // Retained until its callback has returned.
   bool stopping_ = false;
   std::function<void()> stopped_;
   uint64_t started_ms_ = 0;
   uint64_t delay_ms_ = 0;
   uint64_t restarts_ = 0;
   std::optional<ProcessEnd> last_end_;
-  EventLoop::Watch timer_;  // back-off, or the limit of a stop
+  EventLoop::Watch timer_;  // The backoff delay or the stop timeout.
 };
 
-/// The last line of a log, for an error about a child that will not start.
+/// Returns the last non-empty line of a log, to explain why a child process failed to start.
+/// Returns an empty string if there is none.
 std::string LastLogLine(const std::string& path);
 
 }  // namespace sixfold::control

@@ -14,11 +14,12 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kStorageGraceMs = 3'000;  // instances start without storage's answer after this
+// After this time, instances start even if a storage daemon is unreachable.
+constexpr uint64_t kStorageGraceMs = 3'000;
 constexpr uint64_t kReloadLimitMs = 5'000;
 constexpr uint64_t kProbeProxyMs = 1'000;
-constexpr uint64_t kProxyHangs = 3;   // times hang_after_ms: nothing depends on it alone
-constexpr int kCannotWorkStatus = 2;  // a child's exit status for "wrong configuration or data"
+constexpr uint64_t kProxyHangs = 3;   // The proxy's probe timeout, as a multiple of hang_after_ms.
+constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid configuration or data.
 
 std::optional<ProcessIdentity> RecordedOf(const RecordedProcesses& recorded,
                                           const std::string& name) {
@@ -26,7 +27,7 @@ std::optional<ProcessIdentity> RecordedOf(const RecordedProcesses& recorded,
   return found == recorded.end() ? std::nullopt : std::optional(found->second);
 }
 
-/// Runs `done` once every one of them stopped.
+/// Stops the children and runs `done` once all of them have exited.
 void StopEach(const std::vector<Supervised*>& children, std::function<void()> done) {
   auto left = std::make_shared<size_t>(children.size() + 1);
   auto one_less = [left, done = std::move(done)] {
@@ -103,8 +104,7 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
     if (ours.contains(name)) continue;
     if (const auto stranger = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
         stranger.ok()) {
-      log::Warning("{} is not in the configuration any more; stopping process {}", name,
-                   identity.pid);
+      log::Warning("{} is no longer in the configuration; stopping process {}", name, identity.pid);
       (*stranger)->Signal(SIGTERM);
     }
     (void)state_.ForgetProcess(name);
@@ -156,10 +156,11 @@ void Supervisor::MakeInstances(const RecordedProcesses& recorded) {
     if (MakeInstance(config) == nullptr) continue;
     if (const auto identity = RecordedOf(recorded, config.id)) {
       recorded_instances_[config.id] = *identity;
-      // Adopted at once: it runs already.
+      // A running instance is adopted without waiting for the grace period.
       if (!topology::ProcessAlive(identity->pid, identity->start_time)) continue;
       started_ms_ = 0;
-      instances_.ServeOn(config.id);  // the last sixfoldd may have been about to end it
+      // The previous sixfoldd may have been draining its connections.
+      instances_.ServeOn(config.id);
     }
   }
 }
@@ -193,7 +194,8 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
         if (reply.status().code() != StatusCode::kDeadlineExceeded || slept ||
             proxy_->identity().pid != pid)
           return;
-        log::Warning("proxy: no answer within {} ms", limit_ms);
+        log::Warning("the proxy is hung: its control socket did not respond within {} ms",
+                     limit_ms);
         if (config_.settings.kill_old_writer) proxy_->Kill();
       });
 }
@@ -208,8 +210,10 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
         const auto json =
             nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
         if (!json.is_object() || !json.value("ok", false)) {
-          log::Warning("the proxy did not take its new endpoints ({}); starting it anew",
-                       reply.ok() ? *reply : std::string(MessageOf(reply.status())));
+          log::Warning(
+              "the proxy failed to reload its endpoints ({}); restarting it, which closes the "
+              "connections that it relays",
+              reply.ok() ? *reply : std::string(MessageOf(reply.status())));
           proxy_->Terminate();
         }
         done();
@@ -220,7 +224,8 @@ std::optional<std::string> Supervisor::FatalProblem() const {
   const auto told = [](const Supervised& child, const std::string& log) {
     return fmt::format("{}: {} (log: {})", child.name(), LastLogLine(log), log);
   };
-  // Storage says by ending what is wrong with a mount; the second time it is no accident.
+  // A storage daemon exits if a mount is unusable. After two exits, the error is taken as
+  // permanent.
   for (size_t i = 0; i < storage_.size(); ++i)
     if (storage_[i] != nullptr && storage_[i]->restarts() >= 2 &&
         storage_[i]->last_end()->exit_status > 0 && !storage_monitor_.last(i))
@@ -254,7 +259,6 @@ void Supervisor::Stop(std::function<void()> done) {
 }
 
 void Supervisor::StopInstances(std::function<void()> done) {
-  // The last record of a stopped cluster names nobody as running.
   StopEach(instances_.Processes(), [this, done = std::move(done)] { StopStorage(done); });
 }
 

@@ -115,14 +115,14 @@ class Supervisor {
   const std::string program_dir_;
   const Hooks hooks_;
 
-  std::vector<std::unique_ptr<Supervised>> storage_;  // by AZ index; null on other hosts
+  std::vector<std::unique_ptr<Supervised>> storage_;  // By AZ index; null for AZs on other hosts.
   InstanceGroups groups_;
   InstanceList instances_;
   std::unique_ptr<Supervised> proxy_;
   topology::PendingCall proxy_probe_;
   uint64_t proxy_probed_ms_ = 0;
   RecordedProcesses recorded_instances_;
-  uint64_t started_ms_ = 0;  // start of the grace period; 0 if an instance was already running
+  uint64_t started_ms_ = 0;  // The start of the grace period; 0 if an instance was already running.
   bool instances_started_ = false;
   bool stopping_ = false;
 };

@@ -16,50 +16,50 @@ namespace sixfold::control {
 
 struct EndpointDescription {
   EndpointConfig config;
-  std::string address;               // the address on which it actually listens
-  std::vector<std::string> targets;  // ids of the instances that can receive new connections
+  std::string address;               // The address on which it actually listens.
+  std::vector<std::string> targets;  // The instances that can receive new connections.
 };
 
 struct InstanceDescription {
   std::string id;
   bool writer = false;
   std::string az;
-  std::optional<std::string> host;  // set if the cluster has several hosts
+  std::optional<std::string> host;  // Set if the cluster has several hosts.
   uint32_t tier = 0;
   std::string size_class;
-  bool scaled = false;  // created by auto scaling
+  bool scaled = false;  // True if auto scaling created the instance.
   TextMap tags;
   std::string address;
-  std::string state;  // "unknown", "down", "hung" or the name of a topology::InstanceState
+  std::string state;  // "unknown", "down", "hung" or the name of a topology::InstanceState.
   uint64_t pid = 0;
   uint64_t restarts = 0;
   uint64_t epoch = 0;
   uint64_t replica_lag_us = 0;
   uint32_t sessions = 0;
   std::vector<std::pair<std::string, uint32_t>> sessions_by_endpoint;
-  std::vector<std::string> pending_reboot;  // changes that take effect at its next start
+  std::vector<std::string> pending_reboot;  // The changes that take effect at the next start.
 };
 
 struct ProcessDescription {
-  uint64_t pid = 0;  // 0 if no process runs
+  uint64_t pid = 0;  // 0 if no process is running.
   bool up = false;
   uint64_t restarts = 0;
 };
 
 struct StorageDescription {
   std::string az;
-  std::optional<std::string> host;       // set if the cluster has several hosts
-  ProcessDescription daemon;             // up if it answers
-  std::optional<uint64_t> apply_lag_ms;  // set if the daemon answers
-  std::vector<CopyStatus> copies;        // always two; in state "down" unless the daemon answers
+  std::optional<std::string> host;       // Set if the cluster has several hosts.
+  ProcessDescription daemon;             // The daemon is up if it is reachable.
+  std::optional<uint64_t> apply_lag_ms;  // Set if the daemon is reachable.
+  std::vector<CopyStatus> copies;        // Always two; "down" if the daemon is unreachable.
 };
 
 struct VolumeDescription {
   std::string id;
   uint64_t epoch = 0;
   uint64_t vdl = 0;
-  uint64_t bytes = 0;   // of one copy
-  uint64_t groups = 0;  // number of protection groups
+  uint64_t bytes = 0;   // The size of one copy.
+  uint64_t groups = 0;  // The number of protection groups.
 };
 
 struct HostDescription {
@@ -74,26 +74,26 @@ struct HostDescription {
 struct ClassLimits {
   bool memory = false;
   bool cpu = false;
-  std::string reason;  // why a limit is not enforced
+  std::string reason;  // Explains why a limit is not enforced.
 };
 
 struct ClusterDescription {
   std::string id;
   Health health;
-  uint64_t pid = 0;  // of sixfoldd
+  uint64_t pid = 0;  // The process id of sixfoldd.
   TextMap tags;
   std::vector<EndpointDescription> endpoints;
-  std::string metrics_address;  // empty if not configured
-  std::string console_address;  // empty if not configured
+  std::string metrics_address;  // Empty if not configured.
+  std::string console_address;  // Empty if not configured.
   std::vector<InstanceDescription> instances;
   std::optional<AutoScalingConfig> auto_scaling;
-  double average_reader_load = 0;  // in the unit of the auto scaling target
+  double average_reader_load = 0;  // In the unit of the auto scaling target.
   std::optional<MaintenanceWindow> maintenance_window;
   std::vector<StorageDescription> storage;
   VolumeDescription volume;
   ProcessDescription proxy;
   ClassLimits class_limits;
-  std::vector<HostDescription> hosts;  // empty for a cluster on a single host
+  std::vector<HostDescription> hosts;  // Empty for a single-host cluster.
 };
 
 }  // namespace sixfold::control

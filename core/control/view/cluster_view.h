@@ -46,7 +46,7 @@ class ClusterView {
   /// The sources must outlive the view.
   explicit ClusterView(Sources sources) : sources_(std::move(sources)) {}
 
-  /// Evaluates the health from the most recent reports of all processes (docs/health.md).
+  /// Evaluates the health from the most recent reports of all processes (docs/concepts/health.md).
   Health CheckHealth() const;
   /// Returns the state of the whole cluster.
   ClusterDescription Describe() const;

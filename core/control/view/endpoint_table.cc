@@ -26,7 +26,7 @@ std::string ClientLine(const ClusterConfig& config, const std::string& address,
 
 std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
                                 const std::string& config_path, bool with_password) {
-  std::vector<std::array<std::string, 3>> rows = {{"endpoint", "address", "leads to"}};
+  std::vector<std::array<std::string, 3>> rows = {{"endpoint", "address", "targets"}};
   std::array<size_t, 2> widths{};
   for (const auto& [endpoint, address, target_ids] : cluster.endpoints) {
     const std::string targets = fmt::format("{}", fmt::join(target_ids, ", "));
@@ -46,7 +46,7 @@ std::string FormatEndpointTable(const ClusterDescription& cluster, const Cluster
     table +=
         fmt::format("\n  {}\n", ClientLine(config, cluster.endpoints[0].address, with_password));
   if (!cluster.console_address.empty())
-    table += fmt::format("\n  console: {} (`sixfoldctl --config {} console` logs in)\n",
+    table += fmt::format("\n  console: {} (`sixfoldctl --config {} console` prints a login link)\n",
                          cluster.console_address, config_path);
   return table;
 }

@@ -13,10 +13,11 @@ std::string WriterProblem(const HealthInputs& inputs) {
   const auto found = std::ranges::find(inputs.instances, id, &Instance::id);
   if (found == inputs.instances.end()) return "is not in the configuration of this host";
   const Instance& writer = **found;
-  // Only its sixfoldd is silent. The election replaces it if readers stop hearing from it.
+  // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
+  // contact with it too.
   if (writer.unknown()) return "";
   if (!writer.page()) return "is not running";
-  if (writer.hung()) return "hangs";
+  if (writer.hung()) return "is not responding";
   if (writer.fenced()) return "was fenced by a newer epoch";
   if (!inputs.storage.CanRead(writer.config()))
     return "cannot run statements: no AZ on its host applies the log";
@@ -26,7 +27,8 @@ std::string WriterProblem(const HealthInputs& inputs) {
   return "";
 }
 
-/// Returns whether there is a writer that could commit, given a write quorum.
+/// Adds the writer's problems to `health`. Returns true if there is a writer that could commit,
+/// given a write quorum.
 bool ReportWriter(const HealthInputs& inputs, Health* health) {
   if (!inputs.election.steady()) {
     health->AddMissing({ReasonKind::kWriter, "the writer",
@@ -59,10 +61,10 @@ void ReportInstance(const HealthInputs& inputs, const Instance& instance, Health
 
 void ReportEndpoints(const HealthInputs& inputs, Health* health) {
   if (!inputs.proxy_running)
-    health->AddMissing({ReasonKind::kEndpoint, "the proxy", "the proxy does not run"});
+    health->AddMissing({ReasonKind::kEndpoint, "the proxy", "the proxy is not running"});
   for (const std::string& name : inputs.endpoints_without_target)
     health->AddMissing({ReasonKind::kEndpoint, "endpoint " + name,
-                        fmt::format("endpoint {} leads nowhere", name)});
+                        fmt::format("endpoint {} has no available target", name)});
   if (std::ranges::count(inputs.config.endpoints, EndpointType::kCluster, &EndpointConfig::type) ==
       0)
     health->Add({ReasonKind::kEndpoint, "the cluster endpoint",
@@ -78,7 +80,7 @@ Health EvaluateHealth(const HealthInputs& inputs) {
     ReportInstance(inputs, *instance, &health);
   const bool has_writer = ReportWriter(inputs, &health);
   if (!inputs.has_leader)
-    health.AddMissing({ReasonKind::kControl, "the control plane", "no host decides"});
+    health.AddMissing({ReasonKind::kControl, "the control plane", "no host is the leader"});
   ReportEndpoints(inputs, &health);
   health.writable = has_writer && inputs.storage.HasWriteQuorum() && inputs.proxy_running;
   return health;

@@ -20,9 +20,10 @@ struct HealthInputs {
   std::vector<Instance*> instances;
   std::vector<std::string> endpoints_without_target;
   bool proxy_running = false;
-  bool has_leader = false;  // some host decides on failovers; always true on one host
+  bool has_leader = false;  // True if some host is the leader; always true for a single host.
 };
 
+/// Returns the cluster's health: its reasons for degradation and whether it is writable.
 Health EvaluateHealth(const HealthInputs& inputs);
 
 }  // namespace sixfold::control

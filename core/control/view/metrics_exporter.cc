@@ -17,41 +17,51 @@ using nlohmann::json;
 
 constexpr uint64_t kAnswerLimitMs = 2'000;
 
-/// Metrics of instances that their counters give, under the names CloudWatch has for them.
+/// A metric that exports one of an instance's counters, under its CloudWatch name if it has one.
 struct CounterMetric {
-  const char* counter;  // as the instance calls it
+  const char* counter;  // The key in the instance's reply.
   const char* name;
   const char* help;
 };
 constexpr CounterMetric kInstanceMetrics[] = {
-    {"queries", "sixfold_Queries_total", "Statements, those in stored programs not counted."},
-    {"slow_queries", "sixfold_SlowQueries_total", "Statements longer than long_query_time."},
-    {"connections", "sixfold_ConnectionAttempts_total", "Clients that came, let in or not."},
-    {"aborted_connects", "sixfold_LoginFailures_total", "Clients that were not let in."},
-    {"aborted_clients", "sixfold_AbortedClients_total", "Clients that left without a goodbye."},
-    {"errors", "sixfold_Errors_total", "Statements that failed."},
-    {"deadlocks", "sixfold_Deadlocks_total", "Transactions rolled back to end a deadlock."},
-    {"lock_waits", "sixfold_RowLockWaits_total", "Waits for a lock that another transaction held."},
-    {"row_lock_ms", "sixfold_RowLockTime_total", "Milliseconds that waits for rows have taken."},
-    {"active_transactions", "sixfold_ActiveTransactions", "Transactions that are open."},
-    {"blocked_transactions", "sixfold_BlockedTransactions", "Those that wait for a row."},
-    {"bytes_received", "sixfold_NetworkReceived_bytes_total", "From clients."},
-    {"bytes_sent", "sixfold_NetworkSent_bytes_total", "To clients."},
-    {"uptime_s", "sixfold_EngineUptime", "Seconds since the instance started."},
+    {"queries", "sixfold_Queries_total",
+     "Number of statements executed, excluding those in stored programs."},
+    {"slow_queries", "sixfold_SlowQueries_total",
+     "Number of statements that took longer than long_query_time."},
+    {"connections", "sixfold_ConnectionAttempts_total",
+     "Number of connection attempts, successful or not."},
+    {"aborted_connects", "sixfold_LoginFailures_total", "Number of failed connection attempts."},
+    {"aborted_clients", "sixfold_AbortedClients_total",
+     "Number of client connections that were not closed properly."},
+    {"errors", "sixfold_Errors_total", "Number of statements that failed."},
+    {"deadlocks", "sixfold_Deadlocks_total",
+     "Number of transactions rolled back to resolve a deadlock."},
+    {"lock_waits", "sixfold_RowLockWaits_total",
+     "Number of waits for a lock held by another transaction."},
+    {"row_lock_ms", "sixfold_RowLockTime_total",
+     "Time spent waiting for row locks, in milliseconds."},
+    {"active_transactions", "sixfold_ActiveTransactions", "Number of open transactions."},
+    {"blocked_transactions", "sixfold_BlockedTransactions",
+     "Number of transactions waiting for a row lock."},
+    {"bytes_received", "sixfold_NetworkReceived_bytes_total", "Bytes received from clients."},
+    {"bytes_sent", "sixfold_NetworkSent_bytes_total", "Bytes sent to clients."},
+    {"uptime_s", "sixfold_EngineUptime", "Time since the instance started, in seconds."},
 };
 
 struct EndpointMetric {
-  const char* key;  // in the proxy's status
+  const char* key;  // The key in the proxy's status.
   const char* name;
   const char* help;
 };
 constexpr EndpointMetric kEndpointMetrics[] = {
-    {"accepted", "sixfold_endpoint_accepted_total", "Connections accepted."},
+    {"accepted", "sixfold_endpoint_accepted_total", "Number of connections accepted."},
     {"handed_over", "sixfold_endpoint_handed_over_total",
-     "Connections given to an instance whole."},
-    {"relayed", "sixfold_endpoint_relayed_total", "Connections relayed byte by byte."},
-    {"failed", "sixfold_endpoint_failed_total", "Connections that found no target in time."},
-    {"waiting", "sixfold_endpoint_waiting", "Connections that wait for a target now."},
+     "Number of connections whose socket was handed off to an instance."},
+    {"relayed", "sixfold_endpoint_relayed_total", "Number of connections relayed by the proxy."},
+    {"failed", "sixfold_endpoint_failed_total",
+     "Number of connections that timed out waiting for a target."},
+    {"waiting", "sixfold_endpoint_waiting",
+     "Number of connections currently waiting for a target."},
 };
 
 }  // namespace
@@ -123,17 +133,19 @@ std::string MetricsExporter::Format(const Replies& replies) const {
 
 void MetricsExporter::AddHealthMetrics(MetricsText* text) const {
   const Health health = view_.CheckHealth();
-  text->Begin("sixfold_healthy", "1: the cluster is not degraded.");
+  text->Begin("sixfold_healthy", "1 if the cluster is healthy, 0 if it is degraded.");
   text->Add({}, health.degraded() ? 0 : 1);
-  text->Begin("sixfold_writable", "1: a commit would succeed now.");
+  text->Begin("sixfold_writable", "1 if a commit would currently succeed, otherwise 0.");
   text->Add({}, health.writable ? 1 : 0);
-  text->Begin("sixfold_degraded", "1: the cluster is degraded for a reason of this kind.");
+  text->Begin("sixfold_degraded",
+              "1 if the cluster is degraded for this kind of reason, otherwise 0.");
   for (size_t i = 0; i < std::size(kReasonKindNames); ++i) {
     const auto count =
         std::ranges::count(health.reasons, static_cast<ReasonKind>(i), &HealthReason::kind);
     text->Add({{"reason", kReasonKindNames[i]}}, count > 0 ? 1 : 0);
   }
-  text->Begin("sixfold_apply_lag_seconds", "Age of the oldest durable batch not yet applied.");
+  text->Begin("sixfold_apply_lag_seconds",
+              "Age of the oldest durable log batch that the AZ has not applied, in seconds.");
   for (size_t i = 0; i < config_.azs.size(); ++i)
     if (storage_.monitor().answers(i))
       text->Add({{"az", config_.azs[i].name}},
@@ -147,25 +159,29 @@ void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
       lags_us.push_back(instance->page()->replica_lag_us);
   if (lags_us.empty()) return;
   const auto [least, most] = std::minmax_element(lags_us.begin(), lags_us.end());
-  text->Begin("sixfold_AuroraReplicaLagMinimum", "Milliseconds, of the reader that is nearest.");
+  text->Begin("sixfold_AuroraReplicaLagMinimum",
+              "Lowest replica lag of any reader, in milliseconds.");
   text->Add({}, static_cast<double>(*least) / 1000);
-  text->Begin("sixfold_AuroraReplicaLagMaximum", "Milliseconds, of the one furthest behind.");
+  text->Begin("sixfold_AuroraReplicaLagMaximum",
+              "Highest replica lag of any reader, in milliseconds.");
   text->Add({}, static_cast<double>(*most) / 1000);
 }
 
 void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
-  text->Begin("sixfold_instance_ready", "1: it serves clients.");
+  text->Begin("sixfold_instance_ready",
+              "1 if the instance is ready to serve clients, otherwise 0.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
               instance->ready() ? 1 : 0);
-  text->Begin("sixfold_instance_writer", "1: it is the writer.");
+  text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}}, instance->writer() ? 1 : 0);
-  text->Begin("sixfold_DatabaseConnections", "Open client connections.");
+  text->Begin("sixfold_DatabaseConnections", "Number of open client connections.");
   for (const auto& instance : instances_)
     if (instance->page())
       text->Add({{"instance", instance->id()}}, static_cast<double>(instance->page()->sessions));
-  text->Begin("sixfold_AuroraReplicaLag", "Milliseconds a reader is behind the writer.");
+  text->Begin("sixfold_AuroraReplicaLag",
+              "Time by which the reader lags behind the writer, in milliseconds.");
   for (const auto& instance : instances_)
     if (instance->page() && !instance->writer())
       text->Add({{"instance", instance->id()}},
@@ -180,7 +196,9 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
   const std::pair<const char*, const char*> sums[] = {
       {"sixfold_statements_total", "count"}, {"sixfold_statement_seconds_total", "seconds"}};
   for (const auto& [name, key] : sums) {
-    text->Begin(name, "By kind: select, insert, update, delete, ddl, commit, other.");
+    text->Begin(name,
+                "Statement count or execution time by kind: select, insert, update, delete, ddl, "
+                "commit or other.");
     for (const auto& [id, answer] : replies.instances) {
       if (!answer.is_object() || !answer.contains("statements")) continue;
       for (const auto& [kind, figures] : answer["statements"].items())
@@ -191,12 +209,12 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
 
 void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
   if (const StorageStatus* sized = storage_.monitor().Newest()) {
-    text->Begin("sixfold_VolumeBytesUsed", "What one copy of the volume takes on its disk.");
+    text->Begin("sixfold_VolumeBytesUsed", "Disk space used by one copy of the volume, in bytes.");
     text->Add({}, static_cast<double>(sized->bytes));
-    text->Begin("sixfold_volume_groups", "Protection groups.");
+    text->Begin("sixfold_volume_groups", "Number of protection groups in the volume.");
     text->Add({}, static_cast<double>(sized->groups));
   }
-  text->Begin("sixfold_copy_healthy", "1: the copy can acknowledge commits.");
+  text->Begin("sixfold_copy_healthy", "1 if the copy can acknowledge commits, otherwise 0.");
   for (size_t i = 0; i < config_.azs.size(); ++i) {
     const auto& last = storage_.monitor().last(i);
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
@@ -209,11 +227,13 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
     double (*of)(const CopyStatus& copy);
   };
   constexpr CopyMetric kMetrics[] = {
-      {"sixfold_copy_durable_lsn", "Its log is on disk up to here.",
+      {"sixfold_copy_durable_lsn", "LSN up to which the copy's log is durable.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
-      {"sixfold_copy_corruptions_found_total", "Batches and rows its disk lost.",
+      {"sixfold_copy_corruptions_found_total",
+       "Number of corrupt log batches and rows found in the copy.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_found); }},
-      {"sixfold_copy_corruptions_repaired_total", "… of them put right from other copies.",
+      {"sixfold_copy_corruptions_repaired_total",
+       "Number of corrupt log batches and rows repaired from other copies.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_repaired); }}};
   for (const CopyMetric& metric : kMetrics) {
     text->Begin(metric.name, metric.help);
@@ -232,11 +252,12 @@ void MetricsExporter::AddProcessMetrics(MetricsText* text) const {
   std::vector<std::pair<std::string, ProcessUsage>> processes;
   for (const auto& [name, pid] : supervisor_.LocalProcesses())
     if (const auto usage = UsageOf(pid)) processes.emplace_back(name, *usage);
-  text->Begin("sixfold_process_cpu_seconds_total", "User and system time.");
+  text->Begin("sixfold_process_cpu_seconds_total",
+              "User and system CPU time of the process, in seconds.");
   for (const auto& [name, usage] : processes)
     text->Add({{"process", name}}, static_cast<double>(usage.cpu_ms) / 1000);
   text->Begin("sixfold_process_resident_bytes",
-              "Memory in use, what it shares with others included.");
+              "Resident memory of the process, including shared memory, in bytes.");
   for (const auto& [name, usage] : processes)
     text->Add({{"process", name}}, static_cast<double>(usage.resident_bytes));
 }
@@ -249,12 +270,12 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
     return found == sample->memory.end() ? 0.0 : 1024 * static_cast<double>(found->second);
   };
   if (const auto percent = os_metrics_.used_cpu_percent()) {
-    text->Begin("sixfold_CPUUtilization", "Of all processors of the host, in percent.");
+    text->Begin("sixfold_CPUUtilization", "Utilization of all CPUs of the host, in percent.");
     text->Add({}, *percent);
   }
-  text->Begin("sixfold_FreeableMemory", "Bytes of the host's memory that programs could get.");
+  text->Begin("sixfold_FreeableMemory", "Available memory of the host, in bytes.");
   text->Add({}, memory_bytes("MemAvailable"));
-  text->Begin("sixfold_SwapUsage", "Bytes swapped out.");
+  text->Begin("sixfold_SwapUsage", "Swap space in use, in bytes.");
   text->Add({}, memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
   std::optional<uint64_t> least;
   for (const FileSystemRoom& room : sample->file_systems) {
@@ -262,11 +283,12 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
       least = std::min(least.value_or(room.free_bytes), room.free_bytes);
       continue;
     }
-    text->Begin("sixfold_FreeLocalStorage", "Bytes left for logs and temporary files.");
+    text->Begin("sixfold_FreeLocalStorage", "Free space for logs and temporary files, in bytes.");
     text->Add({}, static_cast<double>(room.free_bytes));
   }
   if (!least) return;
-  text->Begin("sixfold_AuroraVolumeBytesLeftTotal", "Bytes left on the fullest disk of a copy.");
+  text->Begin("sixfold_AuroraVolumeBytesLeftTotal",
+              "Free space on the fullest disk that holds a copy, in bytes.");
   text->Add({}, static_cast<double>(*least));
 }
 

@@ -1,6 +1,7 @@
-// MetricsExporter produces a cluster's metrics in the Prometheus text format (docs/metrics.md). It
-// queries all instances, the proxy and the storage daemons concurrently, and leaves out the metrics
-// of any process that does not answer in time. All methods run on the event loop's thread.
+// MetricsExporter produces a cluster's metrics in the Prometheus text format
+// (docs/reference/metrics.md). It queries all instances, the proxy and the storage daemons
+// concurrently, and leaves out the metrics of any process that does not answer in time. All methods
+// run on the event loop's thread.
 #pragma once
 
 #include <functional>

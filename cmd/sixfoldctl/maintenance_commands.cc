@@ -1,0 +1,49 @@
+#include "cmd/sixfoldctl/maintenance_commands.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+
+namespace sixfold::control {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr uint64_t kShowWindowTimeoutMs = 10'000;
+
+int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
+  const auto answer = AskApi(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
+  if (!answer.ok()) return Fail(MessageOf(answer.status()));
+  const std::string text = WindowText(*answer);
+  return Done(as_json, Json::parse(*answer).value("maintenance_window", Json()),
+              text.empty() ? "no maintenance window" : text);
+}
+
+}  // namespace
+
+std::string WindowText(const std::string& status) {
+  const std::string window = Json::parse(status).value("maintenance_window", "");
+  return window.empty() ? "" : fmt::format("maintenance window: {}, UTC", window);
+}
+
+MaintenanceCommands::MaintenanceCommands(CLI::App& app)
+    : maintenance_(app.add_subcommand(
+          "maintenance", "Show or set the weekly window for applying pending restarts")),
+      show_(maintenance_->add_subcommand("show", "Show the maintenance window")),
+      set_(maintenance_->add_subcommand("set", "Set the maintenance window")) {
+  maintenance_->require_subcommand(1);
+  maintenance_->add_subcommand("off", "Remove the maintenance window");
+  set_->add_option("window", window_, "Start and end in UTC, such as sun:03:00-sun:04:00")
+      ->required();
+}
+
+int MaintenanceCommands::Run(const ClusterConfig& cluster, const std::string& config_path,
+                             bool as_json) const {
+  if (show_->parsed()) return ShowMaintenanceWindow(cluster, as_json);
+  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = cluster.id};
+  edit.values.emplace_back("maintenance_window", set_->parsed() ? YamlOf(window_) : "");
+  return EditAndApply(cluster, config_path, edit, as_json);
+}
+
+}  // namespace sixfold::control
