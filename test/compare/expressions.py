@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Runs generated expressions on two servers and prints where the answers differ: values, types, warnings, errors.
+"""Runs generated expressions on two servers and prints the differences in values, types, warnings and errors.
 
     expressions.py --port 3306 --password secret --other-port 3307 [--seed 1] [--count 10000] [--only CONCAT]
 
-Each function and operator is called with columns and literals of every type, over rows of ordinary and border values.
-What a table made from the expression looks like is compared too, and the same expression with parameters.
+Each function and operator is called with columns and literals of every type, on rows with ordinary and boundary values.
+The script also compares a table created from the expression, and the expression as a prepared statement with parameters.
 """
 import random
 import re
@@ -12,7 +12,7 @@ import sys
 
 from two_servers import Comparison, arguments, lines
 
-COLUMNS = {  # name: type; one value for each row
+COLUMNS = {  # Maps each column name to its type and its value in each row.
     "i1": ("TINYINT", ["1", "-128", "127", "0", "5"]),
     "u1": ("TINYINT UNSIGNED", ["1", "0", "255", "0", "5"]),
     "i2": ("SMALLINT", ["12", "-32768", "32767", "0", "3"]),
@@ -67,7 +67,7 @@ LITERALS = {
     "i": "0; 1; 2; 3; 5; -1; 20; NULL",
     "p": "'$'; '$.a'; '$[0]'; '$[1]'; '$.a[1]'; '$**.a'; '$.*'; '$[last]'; 'a'",
 }
-FITTING = {  # the columns that a slot of the letter is mostly filled with
+SLOT_COLUMNS = {  # Maps each slot letter to the columns that usually fill it.
     "n": "i1 u1 i2 i3 i4 u4 i8 u8 n4 de dn dl fl fd db dd ye b7 b8",
     "s": "vc vl vb vn ch bi vy tt tx lt bl en se",
     "d": "da dt d3 ts",
@@ -89,6 +89,8 @@ PLAIN = re.compile(r"^(-?[\d.]+(e-?\d+)?|'[^'\\]*')$")
 
 
 class Expressions:
+    """Generates random queries from the templates in expressions.txt."""
+
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.literals = {letter: texts.split("; ") for letter, texts in LITERALS.items()}
@@ -106,8 +108,8 @@ class Expressions:
             return "(" + self.fill(self.random.choice(self.inner)) + ")"
         if letter == "x":
             return self.random.choice([*COLUMNS, "NULL"])
-        if self.random.random() < 0.6 and FITTING[letter]:
-            return self.random.choice(FITTING[letter].split())
+        if self.random.random() < 0.6 and SLOT_COLUMNS[letter]:
+            return self.random.choice(SLOT_COLUMNS[letter].split())
         literal = self.random.choice(self.literals[letter])
         if self.parameters is not None and PLAIN.match(literal):
             self.parameters.append(literal)
@@ -126,7 +128,7 @@ class Expressions:
         return f"SELECT {text}{name} FROM v{'' if kind == 'aggregate' else ' ORDER BY id'}"
 
     def prepared(self, kind, family):
-        """What prepares a statement, and what executes it."""
+        """Returns the statements that set the parameters of a generated query, prepare it and execute it."""
         self.parameters = []
         text, values = self.select(kind, family), self.parameters
         self.parameters = None
@@ -140,7 +142,7 @@ SESSION = "SET SESSION sql_mode = '', timestamp = 1709201472.5, time_zone = '+00
 
 
 def make_tables(comparison):
-    # Zero dates and texts cut short are part of the rows, so they are put in without strictness.
+    # The rows include zero dates and truncated strings, so they are inserted without strict mode.
     comparison.both(SESSION)
     comparison.both(f"CREATE TABLE v (id INT PRIMARY KEY, {', '.join(f'{name} {kind}' for name, (kind, _) in COLUMNS.items())})")
     for row in range(5):
@@ -153,22 +155,22 @@ def compare_prepared(comparison, family, statements):
     *before, execute = statements
     answers = [[server.answer(statement) for statement in before] for server in comparison.servers]
     if all(answer[-1][0][0] != "error" for answer in answers):
-        comparison.compare(f"parameters of {family}", execute, told="; ".join(statements))
+        comparison.compare(f"parameters of {family}", execute, label="; ".join(statements))
 
 
 def compare_table(comparison, family, select):
-    """What a table looks like that is made of the column c of a query."""
+    """Compares the definition of a table that is created from a query with the single column c."""
     comparison.both("DROP TEMPORARY TABLE IF EXISTS c")
     answers = [server.answer(f"CREATE TEMPORARY TABLE c {select}") for server in comparison.servers]
     if all(answer[0][0] != "error" for answer in answers):
-        comparison.compare(f"table of {family}", "SHOW CREATE TABLE c", told=select)
+        comparison.compare(f"table of {family}", "SHOW CREATE TABLE c", label=select)
 
 
 def main():
     parser = arguments(__doc__)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=5000)
-    parser.add_argument("--only", default="", help="families that contain this text")
+    parser.add_argument("--only", default="", help="use only the templates that contain this text")
     parser.add_argument("--sql-mode", default="DEFAULT")
     options = parser.parse_args()
     comparison = Comparison(options, "compare_expressions")

@@ -1,4 +1,4 @@
--- What servers say of themselves. One a line.
+-- Statements whose output system_metadata.py compares, one per line.
 SHOW BINARY LOGS
 SHOW BINLOG EVENTS
 SHOW CHARACTER SET

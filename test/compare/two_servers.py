@@ -1,4 +1,4 @@
-"""What two servers answer to the same statement, down to the types of the columns, and where they differ."""
+"""Runs the same statements on two servers and reports differences in results, column metadata, warnings and errors."""
 import argparse
 import collections
 import json
@@ -17,7 +17,7 @@ def flags(bits):
 
 
 class Server:
-    """A connection that says all there is to say about an answer, as a list of (what, value)."""
+    """A connection to one of the compared servers, with a newly created default database."""
 
     def __init__(self, host, port, user, password, database):
         self.options = {"host": host, "port": port, "user": user, "password": password, "charset": "utf8mb4"}
@@ -38,7 +38,7 @@ class Server:
             return cursor.fetchall()
 
     def answer(self, sql, rows=True):
-        """`rows`: whether the values count."""
+        """Runs a statement and returns its result or error as (attribute, value) pairs. Omits the rows if `rows` is false."""
         with self.connection.cursor() as cursor:
             try:
                 cursor.execute(sql)
@@ -62,7 +62,7 @@ class Server:
 
 
 def lines(name):
-    """A file beside this one, without comments."""
+    """Returns the lines of a file in this directory, without blank lines and comments."""
     return [line for line in (DIRECTORY / name).read_text().split("\n") if line and not line.startswith(("-- ", "# "))]
 
 
@@ -73,7 +73,7 @@ def text(value):
 
 
 class Comparison:
-    """Counts statements and keeps the differences, by what differs and the family a statement belongs to."""
+    """Runs statements on both servers and collects the differences, grouped by attribute and statement family."""
 
     def __init__(self, options, database):
         self.servers = [Server(options.host, options.port, options.user, options.password, database),
@@ -85,31 +85,33 @@ class Comparison:
         for server in self.servers:
             server.run(sql)
 
-    def compare(self, family, sql, rows=True, told=None):
-        """The answers. `told`: what the report shows in the place of the statement."""
+    def compare(self, family, sql, rows=True, label=None):
+        """Records the differences for a statement and returns both results. `label` replaces the statement in the report."""
         self.compared += 1
         first, second = answers = [server.answer(sql, rows) for server in self.servers]
         if first == second:
             return answers
-        sql = told or sql
-        if [what for what, _ in first] != [what for what, _ in second]:
-            self.note("answer", family, sql, *(next((part for part in answer if part[0] == "error"), answer[1:3] + answer[-1:])
-                                               for answer in answers))
+        sql = label or sql
+        if [attribute for attribute, _ in first] != [attribute for attribute, _ in second]:
+            self.record_difference("answer", family, sql,
+                                   *(next((part for part in answer if part[0] == "error"), answer[1:3] + answer[-1:])
+                                     for answer in answers))
             return answers
-        for (what, ours), (_, theirs) in zip(first, second, strict=True):
+        for (attribute, ours), (_, theirs) in zip(first, second, strict=True):
             if ours != theirs:
-                self.note(what, family, sql, ours, theirs)
+                self.record_difference(attribute, family, sql, ours, theirs)
         return answers
 
-    def note(self, what, family, sql, ours, theirs):
-        self.differences[what, family].append((sql, ours, theirs))
+    def record_difference(self, attribute, family, sql, ours, theirs):
+        self.differences[attribute, family].append((sql, ours, theirs))
 
     def report(self, examples):
-        for (what, family), found in sorted(self.differences.items(), key=lambda item: -len(item[1])):
+        """Prints the differences with up to `examples` statements per group. Returns true if there are any."""
+        for (attribute, family), found in sorted(self.differences.items(), key=lambda item: -len(item[1])):
             pairs = collections.Counter(shorten(ours, theirs) for _, ours, theirs in found)
             short = [f"{ours} -> {theirs} ({count})" for (ours, theirs), count in pairs.most_common(6) if len(ours + theirs) < 60]
-            print(f"{len(found)} x {what}: {family}: {', '.join(short)}")
-            if isinstance(found[0][1], bool):  # only the names tell something
+            print(f"{len(found)} x {attribute}: {family}: {', '.join(short)}")
+            if isinstance(found[0][1], bool):  # The entry exists on only one server, so its name is enough.
                 print("    " + " ".join(sql for sql, _, _ in found[:examples * 50]))
                 continue
             for sql, ours, theirs in found[:examples]:
@@ -121,7 +123,7 @@ class Comparison:
 
 
 def shorten(ours, theirs):
-    """Of two lists of one length, only what differs."""
+    """Formats two values for the report. Lists of equal length are reduced to their first three differences."""
     if isinstance(ours, list) and isinstance(theirs, list) and len(ours) == len(theirs):
         pairs = [pair for pair in zip(ours, theirs, strict=True) if pair[0] != pair[1]][:3]
         ours, theirs = [pair[0] for pair in pairs], [pair[1] for pair in pairs]
@@ -135,5 +137,5 @@ def arguments(description):
         parser.add_argument(f"--{prefix}port", type=int, required=True)
         parser.add_argument(f"--{prefix}user", default="root")
         parser.add_argument(f"--{prefix}password", default="")
-    parser.add_argument("--examples", type=int, default=2, help="how many to print of each kind of difference")
+    parser.add_argument("--examples", type=int, default=2, help="the number of examples to print for each kind of difference")
     return parser

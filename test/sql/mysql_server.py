@@ -1,9 +1,10 @@
-"""A real MySQL 8.0, which the tests take as the authority on MySQL's behaviour. Debian has none; its
-programs come from conda-forge where micromamba is installed, once per user, or from the directory that
-SIXFOLD_MYSQL names (with bin/mysqld in it).
+"""Starts a real MySQL 8.0 server, which the tests use as the reference for MySQL's behaviour.
+
+Debian does not package MySQL. The binaries are taken from the directory in SIXFOLD_MYSQL, which must
+contain bin/mysqld. If that is not set, micromamba downloads them from conda-forge, once per user.
 
     with MySqlServer(programs()) as server:
-        … 127.0.0.1, server.port, user root without a password …
+        ...  # Connect to 127.0.0.1 and server.port as root, without a password.
 """
 import fcntl
 import os
@@ -15,37 +16,37 @@ import tempfile
 import time
 
 PACKAGES = ["mysql-server=8.0", "mysql-client=8.0"]
-KEPT_IN = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sixfold/mysql-8.0"
+CACHE_DIRECTORY = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sixfold/mysql-8.0"
 
 
 class Missing(Exception):
-    """There is no MySQL and no way to get one; the text says why."""
+    """Raised if MySQL is not installed and cannot be downloaded. The message gives the reason."""
 
 
 def programs():
-    """The directory of mysqld, mysql, mysqldump …; fetched on first use."""
-    named = os.environ.get("SIXFOLD_MYSQL")
-    if named:
-        directory = pathlib.Path(named) / "bin"
+    """Returns the directory of the MySQL binaries, downloading them on first use. Raises Missing on failure."""
+    configured = os.environ.get("SIXFOLD_MYSQL")
+    if configured:
+        directory = pathlib.Path(configured) / "bin"
         if not (directory / "mysqld").exists():
-            raise Missing(f"SIXFOLD_MYSQL is {named}, where bin/mysqld does not exist")
+            raise Missing(f"SIXFOLD_MYSQL is set to {configured}, but that directory does not contain bin/mysqld")
         return directory
-    fetched = KEPT_IN / "fetched"  # written last: a fetch that was cut short is begun again
+    fetched = CACHE_DIRECTORY / "fetched"  # Created last, so that an interrupted download is restarted.
     if not fetched.exists():
         micromamba = shutil.which("micromamba")
         if micromamba is None:
-            raise Missing("no MySQL 8.0: set SIXFOLD_MYSQL to its directory, or install micromamba")
-        KEPT_IN.parent.mkdir(parents=True, exist_ok=True)
-        with open(f"{KEPT_IN}.lock", "w") as lock:
+            raise Missing("MySQL 8.0 was not found: set SIXFOLD_MYSQL to its directory, or install micromamba")
+        CACHE_DIRECTORY.parent.mkdir(parents=True, exist_ok=True)
+        with open(f"{CACHE_DIRECTORY}.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if not fetched.exists():
-                shutil.rmtree(KEPT_IN, ignore_errors=True)
-                made = subprocess.run([micromamba, "create", "--yes", "--prefix", KEPT_IN, "--channel", "conda-forge",
+                shutil.rmtree(CACHE_DIRECTORY, ignore_errors=True)
+                result = subprocess.run([micromamba, "create", "--yes", "--prefix", CACHE_DIRECTORY, "--channel", "conda-forge",
                                        *PACKAGES], capture_output=True, text=True)
-                if made.returncode != 0:
-                    raise Missing(f"conda-forge gave no MySQL 8.0: {(made.stderr or made.stdout).strip()[-300:]}")
+                if result.returncode != 0:
+                    raise Missing(f"cannot install MySQL 8.0 from conda-forge: {(result.stderr or result.stdout).strip()[-300:]}")
                 fetched.touch()
-    return KEPT_IN / "bin"
+    return CACHE_DIRECTORY / "bin"
 
 
 def free_port():
@@ -55,16 +56,16 @@ def free_port():
 
 
 class MySqlServer:
-    """One server with MySQL's own defaults and the system's time zones, in a directory that goes with it.
+    """A MySQL server with default settings and the system's time zones. Its directory is deleted when it stops.
 
-    `settings` are further options of mysqld. Where shared memory is large enough the data is there: this
-    server's speed is measured elsewhere, with its data on a disk (`directory`)."""
+    `settings` are additional mysqld options. By default the data is stored in /dev/shm if that has more than
+    2 GiB free. Benchmarks pass `directory` to store the data on a disk instead."""
 
     def __init__(self, programs_directory, settings=(), directory=None):
         self.programs = programs_directory
         shared = pathlib.Path("/dev/shm")
-        roomy = shared.is_dir() and shutil.disk_usage(shared).free > 2 << 30
-        self.directory = pathlib.Path(directory or tempfile.mkdtemp(prefix="mysql-", dir=shared if roomy else None))
+        has_space = shared.is_dir() and shutil.disk_usage(shared).free > 2 << 30
+        self.directory = pathlib.Path(directory or tempfile.mkdtemp(prefix="mysql-", dir=shared if has_space else None))
         self.settings = settings
         self.port = free_port()
         self.process = None
@@ -81,7 +82,7 @@ class MySqlServer:
         self.stop()
 
     def start(self):
-        # conda-forge compiles with utf8mb3 as the default character set; Oracle's own builds do not.
+        # The character set is specified below because conda-forge's build defaults to utf8mb3, unlike Oracle's.
         common = [self.programs / "mysqld", "--no-defaults", "--user=root", f"--datadir={self.directory / 'data'}",
                   f"--log-error={self.directory / 'log'}"]
         subprocess.run([*common, "--initialize-insecure"], check=True)
@@ -93,7 +94,7 @@ class MySqlServer:
         deadline = time.monotonic() + 60
         while self.query("SELECT 1").returncode != 0:
             if self.process.poll() is not None or time.monotonic() > deadline:
-                raise RuntimeError(f"mysqld does not answer: {(self.directory / 'log').read_text()[-1000:]}")
+                raise RuntimeError(f"mysqld did not start accepting connections: {(self.directory / 'log').read_text()[-1000:]}")
             time.sleep(0.1)
         zones = subprocess.run([self.programs / "mysql_tzinfo_to_sql", "/usr/share/zoneinfo"], capture_output=True)
         self.query(zones.stdout, "mysql").check_returncode()

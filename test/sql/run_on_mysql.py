@@ -1,14 +1,15 @@
 #!/usr/bin/python3
-"""Runs test/sql against a real MySQL 8.0: what the files expect of Sixfold is what MySQL answers.
+"""Runs test/sql against a real MySQL 8.0, to verify that the expected results match MySQL's behaviour.
 
-Its last line has the totals. Without a MySQL (see mysql_server.py) everything is skipped."""
+Files marked `# sixfold only` are reported as not applicable and are not counted. If MySQL is not
+available (see mysql_server.py), all other files are skipped. The last line of output has the totals."""
 import argparse
 import pathlib
 import subprocess
 import sys
 
 from mysql_server import Missing, MySqlServer, programs
-from run_sql_tests import applies_to_mysql
+from run_sql_tests import select_for_mysql
 
 DIRECTORY = pathlib.Path(__file__).resolve().parent
 
@@ -17,7 +18,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--filter", default="")
     options = parser.parse_args()
-    files = sorted(path for path in DIRECTORY.rglob("*.test") if options.filter in str(path) and applies_to_mysql(path))
+    files = select_for_mysql(sorted(path for path in DIRECTORY.rglob("*.test") if options.filter in str(path)))
     try:
         directory = programs()
     except Missing as reason:
@@ -27,7 +28,7 @@ def main():
         print("0 passed, 0 failed, 0 skipped")
         return 0
     with MySqlServer(directory, ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite"]) as server:
-        # One file after the other: some take a lock on the whole server.
+        # The files run one at a time, because some of them lock the whole server.
         return subprocess.run([sys.executable, DIRECTORY / "run_sql_tests.py", "--port", str(server.port), "--user", "root",
                                "--password", "", "--stock", "--jobs", "1", *files]).returncode
 

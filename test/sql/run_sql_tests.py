@@ -1,38 +1,50 @@
 #!/usr/bin/python3
-"""Runs the text SQL tests (test/sql/<area>/*.test) against a server.
+"""Runs the SQL test files (test/sql/<area>/**/*.test) against a server.
 
-    run_sql_tests.py --port P [--host H] [--user U] [--password W] [--record] [FILE …]
+    run_sql_tests.py --port P [--host H] [--user U] [--password W] [--record] [FILE ...]
 
-A file is a list of steps. A step is one statement ending in ';' at a line's end (one with a line
-that begins with BEGIN after its first: in the line that begins with END), then what is expected of it:
+A file is a list of steps. A step is a statement followed by its expected result. The statement ends
+with ';' at the end of a line. If a line other than its first begins with BEGIN, the statement ends
+only in a line that begins with END.
 
     INSERT INTO t VALUES (1, 'x');
-    --> ok 1                       affected rows; the number may be left out
-    --> ok 1 warnings 1265         and the numbers of the warnings it leaves, in order
+    --> ok 1                       the number of affected rows, which may be omitted
+    --> ok 1 warnings 1265         the same, with the codes of the warnings in order
 
     INSERT INTO t VALUES (1, 'y');
-    --> error 1062 23000           number and, if given, SQLSTATE and text
+    --> error 1062 23000           the error code, optionally with the SQLSTATE and message
 
     SELECT * FROM t;
-    --> rows a, b                  column names may be left out; `rows sorted` compares as a multiset
+    --> rows a, b                  column names may be omitted; `rows sorted` ignores row order
     1 | x
     2 | NULL
 
-Lines that begin with '#' are comments. `@name` before a statement runs it on the connection of that
-name (opened on first use). `@name send STATEMENT;` does not wait for the answer (`--> sent`); `@name reap;` then
-takes it. `@name wait lock;` waits until the statement sent on that connection shows up as waiting.
-`@name login USER [PASSWORD];` opens that connection anew as another user, without a current database.
-Each file runs in a database of its own, `t_<area>_<file>`, which is dropped afterwards; accounts and
-global variables are a file's own business to put back; one that would disturb others meanwhile has
-a line `# alone`, and runs by itself after them. What LOAD … LOCAL INFILE names is a path from
-this directory. NULL prints as NULL, bytes that are not UTF-8 as 0x…, the empty string as '', a '|' or
-newline inside a value with a backslash. A blank line ends a list of rows.
+A blank line ends a list of rows. NULL is written as NULL, the empty string as '', and bytes that
+are not valid UTF-8 as 0x followed by hexadecimal digits. A '|' or newline inside a value is escaped
+with a backslash. Paths in LOAD DATA LOCAL INFILE are relative to test/sql.
 
---record rewrites the expectations with what the server answered; read the difference before you
-commit it. The same files run against a stock MySQL or MariaDB, but for those whose first line is
-`# sixfold only`. Those do not apply there and are not counted.
+A file can use several connections:
 
-Exit status 0 if all passed. The last line is `N passed, N failed, N skipped`.
+    @name STATEMENT;               Runs the statement on that connection, opening it on first use.
+    @name send STATEMENT;          Sends the statement without waiting; the result is `--> sent`.
+    @name wait lock;               Waits until the sent statement is blocked on a lock.
+    @name reap;                    Waits for the result of the sent statement.
+    @name login USER [PASSWORD];   Reconnects as another user, without a default database.
+
+Each file runs in its own database, `t_<area>_<file>`, which is dropped afterwards. Subdirectories
+are not part of that name, so file names must be unique within an area. Files run concurrently, and
+each must drop the accounts that it creates and restore the global variables that it changes.
+
+Lines that begin with '#' are comments. The following comments are directives:
+
+    # sixfold only: REASON         The file is not applicable to a stock MySQL or MariaDB and is not
+                                   counted there. This must be the first line.
+    # alone                        The file would disturb other files, so it runs by itself after them.
+    # database: NAME               The file runs in this database instead of `t_<area>_<file>`.
+
+--record replaces the expected results with the actual ones. Review the diff before committing it.
+
+The exit status is 0 if all files passed. The last line of output is `N passed, N failed, N skipped`.
 """
 import argparse
 import concurrent.futures
@@ -50,16 +62,19 @@ from pymysql.constants import CLIENT, FIELD_TYPE
 
 ROOT = pathlib.Path(__file__).resolve().parent
 STEP = re.compile(r"^@(\w+)\s+(.*)$", re.S)
+DATABASE_DIRECTIVE = re.compile(r"^# database: (\w+)$", re.M)
 
 
 class Step:
+    """A statement, the name of the connection that runs it, and its expected result lines."""
+
     def __init__(self, line, connection, statement, expected):
         self.line, self.connection, self.statement, self.expected = line, connection, statement, expected
         self.comments = []
 
 
 def parse(path):
-    """The steps of a file, each with the comment lines before it (for --record)."""
+    """Returns the steps of a file and its trailing comment lines. Each step keeps the comments before it for --record."""
     steps, comments, statement, start = [], [], [], 0
     lines = path.read_text().split("\n")
     i = 0
@@ -92,7 +107,8 @@ def parse(path):
     return steps, comments
 
 
-def show(value):
+def format_value(value):
+    """Returns a result value in the form in which test files write it."""
     if value is None:
         return "NULL"
     if value == b"":
@@ -107,10 +123,10 @@ def show(value):
 
 
 class Connection:
-    """One client connection, with at most one statement sent and not yet reaped."""
+    """A client connection. At most one statement can be pending between send() and reap()."""
 
     def __init__(self, options, database, user=None, password=""):
-        # Values stay bytes as the text protocol sends them: no client-side conversion to hide behind.
+        # Values stay the raw bytes of the text protocol, so that client-side conversion cannot hide a difference.
         self.raw = pymysql.connect(host=options.host, port=options.port, user=user or options.user,
                                    password=password if user else options.password, database=database, charset="utf8mb4",
                                    client_flag=CLIENT.MULTI_STATEMENTS, autocommit=None,
@@ -120,21 +136,21 @@ class Connection:
         self.answer = None
 
     def run(self, statement):
-        """The outcome as expectation lines: the first '--> …', then the rows."""
+        """Runs a statement and returns its result as expectation lines: a '-->' line, followed by any rows."""
         try:
             with self.raw.cursor() as cursor:
                 affected = cursor.execute(statement)
                 if cursor.description is not None:
                     rows = cursor.fetchall()
-                    # A NULL and an empty string differ; nothing else is converted.
+                    # NULL and the empty string are distinguished. No other value is converted.
                     names = [d[0] for d in cursor.description]
-                    return ["--> rows " + ", ".join(names)] + [" | ".join(show(v) for v in row) for row in rows]
+                    return ["--> rows " + ", ".join(names)] + [" | ".join(format_value(v) for v in row) for row in rows]
                 result = cursor._result
                 numbers = ""
                 if result is not None and result.warning_count:
-                    with self.raw.cursor() as again:
-                        again.execute("SHOW WARNINGS")
-                        numbers = " warnings " + " ".join(show(w[1]) for w in again.fetchall())
+                    with self.raw.cursor() as warnings_cursor:
+                        warnings_cursor.execute("SHOW WARNINGS")
+                        numbers = " warnings " + " ".join(format_value(w[1]) for w in warnings_cursor.fetchall())
                 return [f"--> ok {affected}{numbers}"]
         except pymysql.MySQLError as error:
             number, text = error.args[0], error.args[1] if len(error.args) > 1 else ""
@@ -148,7 +164,7 @@ class Connection:
     def reap(self):
         self.thread.join(60)
         if self.thread.is_alive():
-            return ["--> error 0 no answer within 60 s"]
+            return ["--> error 0 no response within 60 s"]
         return self.answer
 
     def waiting(self):
@@ -156,6 +172,7 @@ class Connection:
 
 
 def matches(expected, actual):
+    """Returns true if the actual result lines satisfy the expected ones. An empty expectation matches any result."""
     if not expected:
         return True
     want, got = expected[0], actual[0]
@@ -178,10 +195,21 @@ def matches(expected, actual):
     return want == got
 
 
+def database_name(path):
+    """Returns the database for a test file: the name in its `# database:` line, or else t_<area>_<file>."""
+    explicit = DATABASE_DIRECTIVE.search(path.read_text())
+    if explicit:
+        return explicit.group(1)
+    area = path.relative_to(ROOT).parts[0] if path.parent.parent.is_relative_to(ROOT) else path.parent.name
+    return re.sub(r"\W", "_", f"t_{area}_{path.stem}")
+
+
 class FileRun:
+    """Runs one test file in its own database and collects the failures."""
+
     def __init__(self, path, options):
         self.path, self.options = path, options
-        self.database = re.sub(r"\W", "_", f"t_{path.parent.name}_{path.stem}")
+        self.database = database_name(path)
         self.connections = {}
         self.failures = []
 
@@ -191,7 +219,7 @@ class FileRun:
         return self.connections[name]
 
     def login(self, name, words):
-        """Opens a connection as somebody else: USER [PASSWORD]."""
+        """Reopens the named connection as another user. `words` has the form USER [PASSWORD]."""
         if name in self.connections:
             self.connections.pop(name).raw.close()
         user, password = (words.split() + [""])[:2]
@@ -202,11 +230,12 @@ class FileRun:
         return ["--> ok"]
 
     def wait_for_lock(self, connection):
-        """Until the server says that the connection's sent statement waits, for a row, a definition or a named lock."""
+        """Waits up to 10 s until the connection's pending statement is blocked on a row, metadata or user-level lock."""
         waits = (f"SELECT 1 FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id = {connection.id} "
                  f"AND trx_state = 'LOCK WAIT' UNION ALL SELECT 1 FROM information_schema.PROCESSLIST "
                  f"WHERE ID = {connection.id} AND (STATE LIKE 'Waiting for%' OR STATE = 'User lock')")
-        if "_watcher" not in self.connections:  # in no database: a process list may be asked for those in the test's
+        # The watcher has no default database, because tests may list the sessions that use theirs.
+        if "_watcher" not in self.connections:
             self.connections["_watcher"] = Connection(self.options, None)
         watcher = self.connections["_watcher"]
         deadline = time.monotonic() + 10
@@ -216,8 +245,8 @@ class FileRun:
             if watcher.run(waits)[1:]:
                 return ["--> ok"]
             if self.options.stock:
-                time.sleep(0.11)  # MySQL renews INNODB_TRX only after 100 ms in which nobody read it
-        return ["--> error 0 never waited"]
+                time.sleep(0.11)  # MySQL refreshes INNODB_TRX only if it has not been read for 100 ms.
+        return ["--> error 0 the statement was not reported as waiting for a lock within 10 s"]
 
     def step(self, step):
         if step.statement.startswith("login "):
@@ -236,9 +265,9 @@ class FileRun:
         steps, trailing = parse(self.path)
         admin = Connection(self.options, None)
         admin.run(f"DROP DATABASE IF EXISTS `{self.database}`")
-        made = admin.run(f"CREATE DATABASE `{self.database}`")
-        if not made[0].startswith("--> ok"):
-            self.failures.append(f"{self.path}: CREATE DATABASE: {made[0]}")
+        created = admin.run(f"CREATE DATABASE `{self.database}`")
+        if not created[0].startswith("--> ok"):
+            self.failures.append(f"{self.path}: CREATE DATABASE: {created[0]}")
             return
         recorded = []
         for step in steps:
@@ -259,7 +288,7 @@ class FileRun:
         for step, actual in recorded:
             comments = step.comments
             if out and not out[-1] and comments and not comments[0]:
-                comments = comments[1:]  # the blank line that ends a list of rows is there already
+                comments = comments[1:]  # The blank line that ends a list of rows has already been written.
             out += comments
             prefix = f"@{step.connection} " if step.connection else ""
             out.append(prefix + step.statement + ";")
@@ -273,7 +302,7 @@ class FileRun:
 
 
 def become_admin(options):
-    """The tests run as `admin`@`%`, whom their expectations name; a stock server gets that account first."""
+    """Creates `admin`@`%` on a stock server and switches to it, because the expected results name that account."""
     login = Connection(options, None)
     for statement in ("CREATE USER IF NOT EXISTS admin@'%'", "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION"):
         answer = login.run(statement)[0]
@@ -286,13 +315,21 @@ def applies_to_mysql(path):
     return not path.read_text().startswith("# sixfold only")
 
 
+def select_for_mysql(files):
+    """Returns the files that apply to MySQL, and prints how many do not."""
+    selected = [path for path in files if applies_to_mysql(path)]
+    if len(selected) < len(files):
+        print(f"{len(files) - len(selected)} not applicable to MySQL (marked `# sixfold only`)", flush=True)
+    return selected
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--host", default="127.0.0.1")
     parser.add_argument("--port", type=int, required=True)
     parser.add_argument("--user", default="admin")
     parser.add_argument("--password", default="sixfold")
-    parser.add_argument("--record", action="store_true")
+    parser.add_argument("--record", action="store_true", help="replace the expected results with the actual ones")
     parser.add_argument("--stock", action="store_true", help="the server is a stock MySQL or MariaDB")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("files", nargs="*", type=pathlib.Path)
@@ -300,24 +337,24 @@ def main():
     warnings.simplefilter("ignore")
     if options.stock and options.user != "admin":
         become_admin(options)
-    files = [f.resolve() for f in options.files] or sorted(ROOT.glob("*/*.test"))
+    files = [f.resolve() for f in options.files] or sorted(ROOT.rglob("*.test"))
     if options.stock:
-        files = [path for path in files if applies_to_mysql(path)]
+        files = select_for_mysql(files)
     os.chdir(ROOT)
     passed = failed = 0
 
-    def one(path):
+    def run_file(path):
         run = FileRun(path, options)
         try:
             run.run()
-        except Exception as error:  # a broken file or a dead server fails this file, not the run
+        except Exception as error:  # A malformed file or a crashed server fails this file, not the whole run.
             run.failures.append(f"{path}: {type(error).__name__}: {error}")
         return run
 
     alone = [path for path in files if "# alone" in path.read_text().split("\n")]
     together = [path for path in files if path not in alone]
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for path, run in zip(together + alone, itertools.chain(pool.map(one, together), map(one, alone))):
+        for path, run in zip(together + alone, itertools.chain(pool.map(run_file, together), map(run_file, alone))):
             if run.failures:
                 failed += 1
                 print(f"FAIL {path.relative_to(ROOT) if path.is_relative_to(ROOT) else path}")
